@@ -33,7 +33,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     (await import('./apps/apps.ts')).open(name, options),
   );
   add(program, 'run <name> <command...>', 'Run a command with the files and settings of an application.')
-    .option('--service <name>', 'use the kept folder of this service (default: the first one)')
+    .option('--service <name>', 'use the image or the kept folder of this service (default: the first one)')
     .passThroughOptions()
     .action(async (name, words, options) => (await import('./apps/apps.ts')).run(name, words, options));
   addAppsCommand(program, add);

@@ -1,3 +1,4 @@
+import type { Container, PublicPort } from './containers/container.ts';
 import type { PostgresOptions } from './data/postgresOptions.ts';
 
 /** How many instances a service may have. */
@@ -14,8 +15,19 @@ export interface Service {
   /** The database of a store; missing: keys in the system's own store. */
   readonly engine?: 'postgres' | undefined;
   readonly postgres?: PostgresOptions | undefined;
-  /** The path in the release of a folder that outlives the one instance of a program. */
+  /** The path in the release of a folder that outlives the one instance of a program. `.` for volumes. */
   readonly keep?: string | undefined;
+  /** The service after which that folder is named; missing: this one. Services with one keeper run on one peer. */
+  readonly keeper?: string | undefined;
+  /** It runs an image instead of `command`. */
+  readonly container?: Container | undefined;
+  /** The earlier release whose instance keeps running, because nothing of this service has changed since. */
+  readonly unchangedSince?: number | undefined;
+  /** Further host names under which containers reach it. */
+  readonly aliases?: readonly string[] | undefined;
+  /** What it speaks at its port; missing: HTTP. */
+  readonly protocol?: 'tcp' | undefined;
+  readonly publicPorts?: readonly PublicPort[] | undefined;
   /** Run by a shell in the folder of the release. */
   readonly command: string;
   /** The folder whose files are served. */
@@ -38,6 +50,8 @@ export interface Service {
   readonly environment: Readonly<Record<string, string>>;
   /** Names of secrets that it gets as environment variables. */
   readonly secrets: readonly string[];
+  /** With it, the values of `environment` are templates. It names the further secrets that they may use. */
+  readonly references?: readonly string[] | undefined;
   readonly memoryBytes: number;
   /** The grace period of a graceful shutdown: the time between SIGTERM and SIGKILL. */
   readonly stopMs: number;
@@ -57,6 +71,7 @@ export interface Job {
   readonly uses: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly secrets: readonly string[];
+  readonly references?: Service['references'];
   readonly memoryBytes: number;
 }
 
@@ -214,8 +229,37 @@ export function isKeyStore({ kind, engine }: Service): boolean {
 }
 
 /** Whether a service is a worker, which no requests reach. */
-export function isWorker({ services }: AppPlan, { name, path, kind }: Service): boolean {
+export function isWorker({ services }: AppPlan, { name, path, kind, protocol, container }: Service): boolean {
+  // Other containers reach a container without naming it, so it may have state that must not exist twice.
+  if (container !== undefined) return path === '';
+  if (protocol === 'tcp') return false;
+
   return kind === 'program' && path === '' && services.every(({ uses }) => !uses.includes(name));
+}
+
+/** Returns the name of the kept folder of a service within its application. */
+export function keeperOf({ name, keeper = name }: Service): string {
+  return keeper;
+}
+
+/** `container`: its files belong to the users of containers. */
+export type WantedIsolation = Service['isolation'] | 'container';
+
+export function isolationOf({ container, isolation }: Service): WantedIsolation {
+  return container === undefined ? isolation : 'container';
+}
+
+/** Returns the secrets that a service or a job gets, as variables or through references. */
+export function secretNamesOf({ secrets, references = [] }: Pick<Job, 'secrets' | 'references'>): readonly string[] {
+  return [...secrets, ...references];
+}
+
+/** Whether one instance of a service can serve in both releases. */
+export function isSameIn(app: App, service: string, a: number, b: number): boolean {
+  const versionIn = (number: number): number =>
+    releaseOf(app, number)?.services.find(({ name }) => name === service)?.unchangedSince ?? number;
+
+  return versionIn(a) === versionIn(b);
 }
 
 declare module '../records/index.ts' {

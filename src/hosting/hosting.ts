@@ -215,7 +215,7 @@ class HostingPeer {
       if (isCut) this.#runs.stop();
       this.#runs.follow(this.#stored, runner.report.instances);
       const order = orderFor(this.#name, this.#placedApps, this.#hosts(), this.#runs.names);
-      runner.follow({ ...order, assignments: order.assignments.filter(({ isOnce }) => !(isOnce && isCut)) });
+      runner.follow({ ...order, isCut, assignments: order.assignments.filter(({ isOnce }) => !(isOnce && isCut)) });
       this.#report();
     } else if (runner.report.relay !== '') runner.follow({ assignments: [], routes: [] });
 
@@ -272,6 +272,9 @@ class HostingPeer {
       traffic,
       installed = [],
       folders,
+      pinned = [],
+      containers,
+      blockedPorts = [],
     } = this.#init.runner.report;
     if (relay === '' && ingress === '') return;
 
@@ -285,6 +288,9 @@ class HostingPeer {
       instances,
       ...(installed.length > 0 && { installed }),
       ...(folders && { folders }),
+      ...(pinned.length > 0 && { pinned }),
+      ...(containers && { containers }),
+      ...(blockedPorts.length > 0 && { blockedPorts }),
       freeBytes,
       traffic,
     };

@@ -15,6 +15,7 @@ export {
   isRollingOut,
   isUnprepared,
   type Job,
+  keeperOf,
   memoryOf,
   newApp,
   type Release,
@@ -23,9 +24,26 @@ export {
   releaseOf,
   requestedOf,
   type Service,
+  secretNamesOf,
   wantedOf,
 } from './app.ts';
 export { freeBytesOn, roomFor } from './capacity.ts';
+export {
+  type Container,
+  type ContainerCheck,
+  type DeployedPath,
+  defaultCapabilities,
+  type ImageSource,
+  type Mount,
+  type PinnedImage,
+  type PublicPort,
+  type StartCondition,
+  type Template,
+  volumeNamePattern,
+} from './containers/container.ts';
+export { type ContainerSupport, needsContainerLevel, obstacleTo } from './containers/requirements.ts';
+export { withUnchanged } from './containers/unchangedServices.ts';
+export { anonymousVolumeOf, withImageVolumes, withVolumeFolders } from './containers/volumeFolders.ts';
 export { commonBuildOf } from './data/commonBuild.ts';
 export { canRun, hasRoomFor as hasRoomForCopy } from './data/copyPlacement.ts';
 export {
@@ -85,6 +103,7 @@ export {
 } from './data/postgresOptions.ts';
 export { bestForBackups, ownBackupsOf, sourceOfRestore } from './data/restoreRules.ts';
 export type { DataMember } from './data/situation.ts';
+export type { Endpoint, EndpointInstance } from './endpoints.ts';
 export { Hosting } from './hosting.ts';
 export {
   type AppPlacements,
@@ -102,10 +121,12 @@ export {
 } from './instance.ts';
 export { type JobStatus, jobStatusesOf } from './jobs/jobStatus.ts';
 export { keeperFor } from './jobs/keeper.ts';
+export { modelOf } from './jobs/runModel.ts';
 export { parseSchedule } from './jobs/schedule.ts';
 export {
   appsMax,
   backlogLevel,
+  containerLevel,
   instancesMax,
   memoryBytesDefault,
   partBytes,
@@ -121,12 +142,23 @@ export {
 export { type Assignment, type Route, type Runner, type RunnerOrder, type RunnerReport, runOf } from './order.ts';
 export { hostsIn } from './peerReports.ts';
 export { Apps, type ServiceFigures } from './port.ts';
+export { asTemplate, expand, type LookUp, referencesIn, releaseValuePrefix } from './references.ts';
 export type { CheckRules } from './rollout/checkRules.ts';
 export { checkLeftData } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
 export { shellWord } from './shellWord.ts';
-export { isPassable, unusedSecrets, unusedText, urlVariablesOf, variablePattern } from './variables.ts';
+export {
+  type AddressPart,
+  addressPartsOf,
+  asUsed,
+  isPassable,
+  type UsedService,
+  unusedSecrets,
+  unusedText,
+  urlVariablesOf,
+  variablePattern,
+} from './variables.ts';
 export {
   fileCopies,
   streamLevel,

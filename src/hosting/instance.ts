@@ -1,3 +1,5 @@
+import type { ContainerSupport } from './containers/requirements.ts';
+
 /** An instance of a service, and the peer that is to run it. */
 export interface Placement {
   /** Such as `web.3`. */
@@ -8,6 +10,8 @@ export interface Placement {
   readonly restarts: number;
   /** The instance that ends when this one is ready, because its peer runs more than others; empty: none. */
   readonly instead: string;
+  /** Its container has completed, and does not run again, not even after the loss of its peer. */
+  readonly isDone?: true;
 }
 
 /** A run of a command: a job, or the preparation of a release. */
@@ -51,7 +55,7 @@ export const noPlacements: AppPlacements = { next: 1, instances: [], runs: [], j
 export type InstanceState = 'preparing' | 'starting' | 'ready' | 'failing' | 'stopping' | 'ended';
 
 /** How an instance is kept apart from its peer and from others. */
-export type Isolation = 'jail' | 'user' | 'none';
+export type Isolation = 'container' | 'jail' | 'user' | 'none';
 
 /** The state of an instance or a run, as its peer reports it. */
 export interface InstanceReport {
@@ -69,6 +73,8 @@ export interface InstanceReport {
   /** How it last ended, or why it could not start. */
   readonly problem: string;
   readonly isolation: Isolation;
+  /** The TCP ports on which its container listens. */
+  readonly ports?: readonly number[] | undefined;
 }
 
 /** A peer that is alive, with its report and its failure domains. */
@@ -127,6 +133,11 @@ export interface HostReport {
   readonly installed?: readonly string[];
   /** Its copies of kept folders, by their names. */
   readonly folders?: Readonly<Record<string, 'primary' | 'current'>>;
+  /** The names of its folders that do not follow an instance. */
+  readonly pinned?: readonly string[] | undefined;
+  readonly containers?: ContainerSupport;
+  /** The public ports that it cannot open. */
+  readonly blockedPorts?: readonly number[];
 }
 
 declare module '../records/index.ts' {

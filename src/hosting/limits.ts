@@ -138,3 +138,8 @@ export const sameDistanceMs = 5;
 /** The first and the longest pause between two records of the crashes of a service. */
 export const crashRecordMs = 15_000;
 export const crashRecordMsMax = 3_600_000;
+/** The feature level from which all peers know containers, TCP services, references and lists of kept folders. */
+export const containerLevel = 7;
+/** A container of a new release may be restarted this often, unless an attempt takes longer than that time. */
+export const containerRetriesMax = 2;
+export const containerRetryMsMax = 20_000;

@@ -2,15 +2,22 @@ import {
   type App,
   baseOf,
   entryOf,
+  isolationOf,
   isWorker,
   type Job,
+  keeperOf,
   memoryOf,
   type Release,
   releaseOf,
   type Service,
+  type WantedIsolation,
 } from './app.ts';
+import type { Container } from './containers/container.ts';
+import { reasonToWait } from './containers/startOrder.ts';
 import { type DataSpec, dataSpecsOf } from './data/dataOrder.ts';
+import { type Endpoint, endpointsOf } from './endpoints.ts';
 import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
+import { modelOf } from './jobs/runModel.ts';
 import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts';
 import { isOnceIn } from './placement.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
@@ -38,9 +45,17 @@ export interface Assignment {
   readonly environment: Readonly<Record<string, string>>;
   /** Sealed values. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** Missing unless it has templates. These secrets fill them, and do not become variables. */
+  readonly references?: Service['references'];
   readonly uses: readonly UsedService[];
+  readonly protocol?: Service['protocol'];
+  readonly container?: Container | undefined;
+  /** The memory at which the kernel kills its container. */
+  readonly memoryLimitBytes?: number | undefined;
+  /** Why it must not start yet. */
+  readonly reasonToWait?: string | undefined;
   readonly keep?: Service['keep'];
-  /** For a run: the service whose folder that is. */
+  /** The service whose folder that is; missing: its own. */
   readonly keeper?: string;
   readonly memoryBytes: number;
   readonly stopMs: number;
@@ -48,7 +63,7 @@ export interface Assignment {
   /** Replaces `startMs` until the instance was ready once. */
   readonly firstStartMs?: number;
   readonly shell?: Release['shell'];
-  readonly isolation: Service['isolation'];
+  readonly isolation: WantedIsolation;
   /** It must not run while this peer cannot know whether it runs elsewhere. */
   readonly isOnce: boolean;
 }
@@ -79,12 +94,15 @@ export interface RunnerOrder {
   /** Instances that this peer may have to take over: their releases are installed in advance. */
   readonly standby?: readonly Assignment[];
   readonly routes: readonly Route[];
+  readonly endpoints?: readonly Endpoint[];
+  /** This peer has lost the store, so others will soon replace the instances that it stops. */
+  readonly isCut?: boolean;
   /** The databases and folders of all applications. */
   readonly data?: readonly DataSpec[];
 }
 
 /** The actual state that a runner sends to its peer after each change. */
-export interface RunnerReport {
+export interface RunnerReport extends Pick<HostReport, 'pinned' | 'containers' | 'blockedPorts'> {
   /** Where it serves applications; empty if it cannot, for the reason in `problem`. */
   readonly ingress: string;
   readonly relay: string;
@@ -126,8 +144,10 @@ export function orderFor(
     ...placed.instances.flatMap((one) => {
       const release = releaseOf(app, one.release);
       const service = release?.services.find(({ name }) => name === one.service);
-      if (one.peer !== peer || release === undefined || service === undefined) return [];
-      return [assignmentOf(app, release, service, one.id)];
+      if (one.peer !== peer || one.isDone || release === undefined || service === undefined) return [];
+
+      const reason = reasonToWait({ app, placed, hosts }, release, service);
+      return [{ ...assignmentOf(app, release, service, one.id), reasonToWait: reason }];
     }),
     ...placed.runs.flatMap((run) => {
       const release = releaseOf(app, run.release);
@@ -146,7 +166,9 @@ export function orderFor(
   const standby = apps.flatMap((one) => standbyOf(one, peer, roomy));
   const data = apps.flatMap(({ app }) => dataSpecsOf(app));
   const others = hostsByApp(hosts.filter((host) => host.peer !== peer && host.relay !== ''));
-  return { assignments, standby, data, routes: apps.flatMap(({ app }) => routesOf(app, others.get(app.name) ?? [])) };
+  const routes = apps.flatMap(({ app }) => routesOf(app, others.get(app.name) ?? []));
+  const endpoints = apps.flatMap(({ app }) => endpointsOf(app, peer, hosts));
+  return { assignments, standby, data, routes, endpoints };
 }
 
 /** Returns the hosts that have instances of each application. */
@@ -185,8 +207,8 @@ function standbyOf(
 }
 
 function assignmentOf(app: App, release: Release, service: Service, id: string): Assignment {
-  const { kind, command, folder, fallback, path, check, stopMs, startMs, isolation } = service;
-  const isInterrupting = service.keep !== undefined && app.live !== 0 && !release.wasLive;
+  const { kind, command, folder, fallback, path, check, stopMs, startMs, protocol, keeper, container } = service;
+  const isInterrupting = service.keep !== undefined && container === undefined && app.live !== 0 && !release.wasLive;
 
   return {
     app: app.name,
@@ -202,7 +224,10 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
     stopMs,
     startMs,
     ...(isInterrupting && startMs === undefined && { firstStartMs: keeperStartMsDefault }),
-    isolation,
+    isolation: isolationOf(service),
+    protocol,
+    ...containerOf(app, container, service),
+    ...(keeper && { keeper }),
     memoryBytes: memoryOf(app, service),
     check: isWorker(release, service) ? '' : check,
     checkRules: checkRulesOf(release, service),
@@ -212,24 +237,38 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
   };
 }
 
-function surroundings(release: Release, { environment, secrets, uses }: Pick<Job, 'environment' | 'secrets' | 'uses'>) {
+function containerOf(app: App, container: Container | undefined, user: Pick<Job, 'memoryBytes'>) {
+  const memoryLimitBytes = container?.hasNoMemoryLimit ? app.allowed?.memoryBytes : memoryOf(app, user);
+  return container && { container, memoryLimitBytes };
+}
+
+function surroundings(release: Release, user: Pick<Job, 'environment' | 'secrets' | 'references' | 'uses'>) {
+  const { environment, uses } = user;
+  const references = user.references?.filter(
+    (name) => !user.secrets.includes(name) && entryOf(release.secrets, name) !== undefined,
+  );
+  const secrets = [...user.secrets, ...(references ?? [])];
+
   return {
     shell: release.shell,
     environment,
+    references,
     secrets: Object.fromEntries(secrets.map((name) => [name, entryOf(release.secrets, name) ?? ''])),
     uses: uses.flatMap((used) => release.services.filter(({ name }) => name === used).map(asUsed)),
   };
 }
 
-/** A run has the environment of its job; other commands have that of the first program, and all databases. */
+/** A run has the environment of its job; other commands have that of `modelOf`, and all databases. */
 export function runOf(
   app: App,
   release: Release,
   { id, command, keeper }: Pick<Run, 'id' | 'command' | 'keeper'>,
+  service?: string,
 ): Assignment {
-  const kept = release.services.find(({ name }) => name === keeper);
+  const first = modelOf(release, keeper, service);
+  const kept = release.services.find((one) => one.keep !== undefined && keeperOf(one) === keeper);
+  const owner = kept ?? first;
   const job = release.jobs.find(({ name }) => id.startsWith(`${name}@`));
-  const first = release.services.find(({ kind }) => kind === 'program');
   const base = first ?? { environment: {}, secrets: [], uses: [], memoryBytes: 0 };
   const databases = release.services.filter(({ engine }) => engine !== undefined).map(({ name }) => name);
   const like = job ?? { ...base, uses: [...new Set([...base.uses, ...databases])] };
@@ -248,8 +287,9 @@ export function runOf(
     memoryBytes: memoryOf(app, like),
     stopMs: first?.stopMs ?? 0,
     ...surroundings(release, like),
-    ...(kept && { keep: kept.keep, keeper: kept.name }),
-    isolation: (kept ?? first)?.isolation ?? 'any',
+    ...(kept && { keep: kept.keep, keeper: keeperOf(kept) }),
+    ...containerOf(app, first?.container, like),
+    isolation: owner === undefined ? 'any' : isolationOf(owner),
     isOnce: true,
   };
 }

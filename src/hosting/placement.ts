@@ -1,5 +1,6 @@
-import { type App, baseOf, isWorker, memoryOf, releaseOf, type Service, wantedOf } from './app.ts';
+import { type App, baseOf, isSameIn, isWorker, keeperOf, memoryOf, releaseOf, type Service, wantedOf } from './app.ts';
 import { hasRoomFor } from './capacity.ts';
+import { canRunOn } from './containers/requirements.ts';
 import { dataNameOf } from './data/dataOrder.ts';
 import type { AppPlacements, Host, InstanceState, Placement } from './instance.ts';
 import { onceStartMs } from './limits.ts';
@@ -22,6 +23,8 @@ export interface AppSnapshot {
 /** A service during one decision. */
 interface Part {
   readonly name: string;
+  /** Missing if the release does not have it. */
+  readonly service?: Service;
   readonly memoryBytes: number;
   readonly release: number;
   readonly wanted: number;
@@ -74,11 +77,14 @@ function partOf(app: App, number: number, name: string): Part {
     return { ...common, memoryBytes: 0, wanted: 0, isOnce: false, stopMs: 0 };
 
   const memoryBytes = memoryOf(app, service);
+  // No requests reach it on a lost peer, and it writes only to its own copy of the folder.
+  const isHarmless = service.keep !== undefined && !isWorker(release, service);
   return {
     ...common,
     memoryBytes,
-    // No requests reach it there, and it writes only to its own copy of the folder.
-    stopMs: service.keep !== undefined && !isWorker(release, service) ? 0 : service.stopMs,
+    service,
+    // A peer that is cut off kills its containers in time.
+    stopMs: isHarmless || service.container !== undefined ? 0 : service.stopMs,
     wanted: wantedOf(app, service),
     isOnce: isOnceIn(release, service),
   };
@@ -109,6 +115,27 @@ class PlacementPlan {
 
   isReady = ({ id, peer }: Placement): boolean => this.#stateOf(id, peer) === 'ready';
 
+  hasEnded = ({ id, peer }: Placement): boolean => this.#stateOf(id, peer) === 'ended';
+
+  /** Returns the peer whose pinned folder a service needs. */
+  pinOf({ service }: Part): string | undefined {
+    const { app, hosts } = this.snapshot;
+    if (service?.keep === undefined) return undefined;
+
+    const folder = dataNameOf(app.name, keeperOf(service));
+    return hosts.find(({ pinned, isLeaving }) => !isLeaving && pinned?.includes(folder))?.peer;
+  }
+
+  /** CONT-5: returns the peer of another service with the same folder. */
+  #peerOfPartner({ name, service }: Part): string | undefined {
+    const { app, placed } = this.snapshot;
+    if (service?.keeper === undefined) return undefined;
+
+    const isPartner = (one: Placement): boolean =>
+      one.service !== name && !one.isDone && partOf(app, one.release, one.service).service?.keeper === service.keeper;
+    return [...this.#instances, ...placed.instances].find(isPartner)?.peer;
+  }
+
   #stateOf(id: string, peer: string): InstanceState | undefined {
     const report = this.snapshot.hosts.find((host) => host.peer === peer);
     return report?.instances.find((one) => one.app === this.snapshot.app.name && one.id === id)?.state;
@@ -129,7 +156,9 @@ class PlacementPlan {
   }
 
   /** Spreads over zones, then machines, then peers. A peer where the release has failed comes last, one with its folder first. */
-  bestFor({ name, release, memoryBytes }: Part, beside: readonly Placement[]): Host | undefined {
+  bestFor(part: Part, beside: readonly Placement[]): Host | undefined {
+    const { name, release, memoryBytes, service } = part;
+    const required = this.pinOf(part) ?? this.#peerOfPartner(part);
     const { app, hosts, hasFailed } = this.snapshot;
     const files = releaseOf(app, release)?.files ?? '';
     const used = beside.flatMap(({ peer }) => hosts.find((host) => host.peer === peer) ?? []);
@@ -138,7 +167,7 @@ class PlacementPlan {
     const addedOn = (host: Host) => this.#added.filter(({ peer }) => peer === host.peer);
     const ranks = (host: Host): readonly number[] => [
       Number(hasFailed(name, release, host.peer)),
-      { primary: 0, current: 1, none: 2 }[host.folders?.[dataNameOf(app.name, name)] ?? 'none'],
+      { primary: 0, current: 1, none: 2 }[host.folders?.[dataNameOf(app.name, service?.keeper ?? name)] ?? 'none'],
       sharing(host, ({ zone }) => zone !== '' && zone === host.zone),
       sharing(host, ({ machine }) => machine !== '' && machine === host.machine),
       beside.filter(({ peer }) => peer === host.peer).length,
@@ -146,6 +175,7 @@ class PlacementPlan {
       host.instances.length + addedOn(host).length,
     ];
     return hosts
+      .filter((host) => host.peer === (required ?? host.peer) && canRunOn(service, host))
       .filter((host) =>
         hasRoomFor(
           host,
@@ -228,19 +258,32 @@ function balance(part: Part, current: readonly Placement[], plan: PlacementPlan)
 /** The instance ends before its successor starts. One on a lost peer may still run there for some time. */
 function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
   const { hosts, goneMs, app } = plan.snapshot;
-  const stays = ({ peer, release, restarts }: Placement): boolean => {
+  const stays = ({ peer, release, restarts, isDone }: Placement): boolean => {
+    if (isDone) return release === part.release && restarts === app.restarts;
+
     const host = hosts.find((one) => one.peer === peer);
     if (host === undefined) return goneMs(peer) < onceStartMs + part.stopMs;
-    return !host.isLeaving && release === part.release && restarts === app.restarts;
+    if (host.isLeaving || peer !== (plan.pinOf(part) ?? peer)) return false;
+
+    return isSameIn(app, part.name, release, part.release) && restarts === app.restarts;
   };
 
   const left = placed.filter(stays);
-  if (left.length > 0 || part.wanted === 0) return part.wanted === 0 ? [] : left.slice(0, 1);
+  if (left.length > 0 || part.wanted === 0) return part.wanted === 0 ? [] : [updated(left[0]!, part, plan)];
 
   const isEnding = hosts.some(({ instances }) =>
     instances.some(({ app: name, service, state }) => name === app.name && service === part.name && state !== 'ended'),
   );
   return isEnding ? [] : plan.add(1, part, []);
+}
+
+/** An unchanged container passes to the next release, and one that has ended is done. */
+function updated(placement: Placement, { name, release, service }: Part, plan: PlacementPlan): Placement {
+  if (service?.container === undefined || placement.isDone) return placement;
+  if (plan.hasEnded(placement)) return { ...placement, isDone: true };
+
+  const isPassedOn = placement.release !== release && isSameIn(plan.snapshot.app, name, placement.release, release);
+  return isPassedOn ? { ...placement, release } : placement;
 }
 
 /** Keeps at most this many instances: ready ones first, and among them those on peers with few instances. */

@@ -1,4 +1,4 @@
-import { type AppPlan, isKeyStore, type Service } from './app.ts';
+import { type AppPlan, isKeyStore, type Service, secretNamesOf } from './app.ts';
 
 /** The variables that tell an instance where it listens and what it is. */
 const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INSTANCE', 'APP_RELEASE', 'APP_START_ID'];
@@ -8,7 +8,25 @@ export const variablePattern = /^[A-Za-z_][A-Za-z0-9_]*$/;
 /** Returns the variables that have the address of a service. */
 export function urlVariablesOf({ service, isStore, isDatabase }: UsedService): readonly string[] {
   const common = isStore ? ['REDIS_URL'] : isDatabase ? ['DATABASE_URL'] : [];
-  return [`${service.toUpperCase().replaceAll('-', '_')}_URL`, ...common];
+  return [`${prefixOf(service)}_URL`, ...common];
+}
+
+/** Returns the names by which templates refer to the parts of the address of a service. */
+export function addressPartsOf(service: string): Readonly<Record<AddressPart, string>> {
+  const prefix = prefixOf(service);
+  return {
+    hostname: `${prefix}_HOST`,
+    port: `${prefix}_PORT`,
+    username: `${prefix}_USER`,
+    password: `${prefix}_PASSWORD`,
+    pathname: `${prefix}_NAME`,
+  };
+}
+
+export type AddressPart = 'hostname' | 'port' | 'username' | 'password' | 'pathname';
+
+function prefixOf(service: string): string {
+  return service.toUpperCase().replaceAll('-', '_');
 }
 
 /** A service whose address an instance gets. `isStore`: keys in the system's own store. */
@@ -16,6 +34,9 @@ export interface UsedService {
   readonly service: string;
   readonly isStore: boolean;
   readonly isDatabase?: true;
+  readonly protocol?: Service['protocol'];
+  /** The port in its container. */
+  readonly port?: number | undefined;
   /** The instance starts when its database has these. */
   readonly extensions?: readonly string[];
 }
@@ -23,7 +44,13 @@ export interface UsedService {
 export function asUsed(service: Service): UsedService {
   const extensions = service.postgres?.extensions;
   const database = service.engine && { isDatabase: true as const, ...(extensions && { extensions }) };
-  return { service: service.name, isStore: isKeyStore(service), ...database };
+  return {
+    service: service.name,
+    isStore: isKeyStore(service),
+    protocol: service.protocol,
+    port: service.container?.port,
+    ...database,
+  };
 }
 
 /** Whether a secret reaches instances although no file lists it: it must not replace a variable that they get anyway. */
@@ -43,7 +70,7 @@ export function withAllSecrets<T extends AppPlan>(plan: T, names: readonly strin
 /** Returns the names of the secrets that reach no service and no job. */
 export function unusedSecrets(plan: AppPlan, names: readonly string[]): readonly string[] {
   const { services, jobs } = withAllSecrets(plan, names);
-  const used = new Set([...services, ...jobs].flatMap(({ secrets }) => secrets));
+  const used = new Set([...services, ...jobs].flatMap(secretNamesOf));
   return names.filter((name) => !used.has(name));
 }
 

@@ -23,6 +23,10 @@ export interface DataReport {
     /** For a folder `lag` is that of SQLite commits, and this is that of other files. */
     readonly fileLag?: number;
   }[];
+  /** A database in a folder whose files cannot be copied while it runs. */
+  readonly engine?: string;
+  /** For that reason the folder has no copies, and stays on its peer. */
+  readonly isPinned?: true;
   /** The number of further copies that other peers could take. Missing before version 0.5.0. */
   readonly spareCopies?: number;
   /** The disk of the primary is nearly full, so the database accepts only reads. */

@@ -33,6 +33,14 @@ export interface AppReport {
     readonly keyPrefix?: string;
     /** Its database or kept folder; missing without one, and until that exists. */
     readonly data?: DataReport;
+    /** The digest of the image that it runs. */
+    readonly image?: string;
+    /** Commands run in its image unless they name another service. */
+    readonly isDefaultForRuns?: boolean;
+    /** Its container has completed. */
+    readonly isDone?: boolean;
+    /** The TCP ports that lead to it, and the peers that cannot open each. */
+    readonly publicPorts?: readonly { readonly port: number; readonly blockedOn: readonly string[] }[];
     /** The path at which clients reach it; empty if they do not. */
     readonly path: string;
     readonly domains: readonly string[];
@@ -81,7 +89,7 @@ export interface AppReport {
     /** How it last ended, or why it does not start. */
     readonly problem: string;
     /** `jail`: it sees only its own files. `user`: files of the peer are closed to it. `none`: nothing keeps it apart. */
-    readonly isolation: 'jail' | 'user' | 'none';
+    readonly isolation: 'container' | 'jail' | 'user' | 'none';
   }[];
 }
 

@@ -211,3 +211,7 @@ export const abandonedAfterMs = 1_500;
 export const stalledAfterMs = 70_000;
 /** The longest long poll for which that time is raised. */
 export const longPollMsMax = 900_000;
+/** Open connections at one port of a TCP service on one peer. */
+export const tcpConnectionsMax = 20_000;
+/** How often a public port that is in use is tried again. */
+export const publicPortRetryMs = 2_000;

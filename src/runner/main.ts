@@ -1,8 +1,11 @@
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { UsedService } from '../hosting/index.ts';
 import { authenticator } from '../network/index.ts';
 import { idOfAuthority, PeerCredential, readKeys } from '../security/index.ts';
+import { Containers } from './containers/containers.ts';
+import { containerSupport } from './containers/tools.ts';
 import { DataTier } from './data/dataTier.ts';
 import { Ingress } from './ingress/ingress.ts';
 import { listen } from './ingress/listeners.ts';
@@ -17,6 +20,8 @@ import type { PathOrder, PeerMessage, RunnerMessage, RunnerSettings, Task, TaskO
 import { OlderPeerPort } from './peers/olderPeerPort.ts';
 import { RunnerStreams } from './peers/runnerStreams.ts';
 import { TaskList } from './taskList.ts';
+import { TcpPorts } from './tcp/tcpPorts.ts';
+import { TcpRouter } from './tcp/tcpRouter.ts';
 
 closeInheritedFiles();
 const tlsPort = 443;
@@ -64,6 +69,8 @@ function scheduleReport(): void {
       problem,
       ...(tunnel && { tunnel: tunnel.address }),
       ...report,
+      containers: containerSupport(),
+      blockedPorts: tcpPorts.blocked,
       traffic: [...report.traffic, ...ingress.outcomes.refused],
     });
   });
@@ -80,10 +87,12 @@ function sendHeartbeat(): void {
 const services = new Map<string, Promise<string>>();
 
 /** Other services of an application are reached at ports of this ingress, which balances over their instances. */
-function addressOf(app: string, service: string): Promise<string> {
-  const name = `${app} ${service}`;
-  const known =
-    services.get(name) ?? listen(ingress.openFor(app, service), '127.0.0.1', 0).then((at) => `http://${at}`);
+function addressOf(app: string, { service, protocol }: UsedService): Promise<string> {
+  const scheme = protocol ?? 'http';
+  const name = `${app} ${service} ${scheme}`;
+  const open = () => (scheme === 'tcp' ? tcpPorts.serverFor(() => ({ app, service })) : ingress.openFor(app, service));
+
+  const known = services.get(name) ?? listen(open(), '127.0.0.1', 0).then((at) => `${scheme}://${at}`);
   services.set(name, known);
   return known;
 }
@@ -94,8 +103,9 @@ const machine = new Machine(
   async ({ app, uses }) => {
     const urls = uses
       .filter(({ isStore }) => !isStore)
-      .map(async ({ service, isDatabase, extensions }) => {
-        const url = await (isDatabase ? data.urlOf(app, service, extensions) : addressOf(app, service));
+      .map(async (used) => {
+        const { service, isDatabase, extensions } = used;
+        const url = await (isDatabase ? data.urlOf(app, service, extensions) : addressOf(app, used));
         return [service, url] as const;
       });
     return new Map(await Promise.all(urls));
@@ -111,6 +121,19 @@ const data: DataTier = new DataTier({
   onReport: (report) => send({ kind: 'data', data: { ...report, relay: olderPeerPort.address } }),
 });
 const tasks = new TaskList(folder, machine, (task) => data.claim(task));
+const tcpRouter = new TcpRouter(data.links, (app, id, port) => tasks.connect(app, id, port));
+const tcpPorts: TcpPorts = new TcpPorts(
+  tcpRouter,
+  settings.ingress.map(({ host }) => host),
+  scheduleReport,
+);
+const containers = new Containers({
+  machine,
+  folder: join(settings.folder, 'containers'),
+  router: tcpRouter,
+  openImage: () => Promise.reject(new Error('this peer does not have its image')),
+});
+machine.containers = containers;
 /** The log of an application is removed after a day without requests. */
 const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
 const ingress = new Ingress(
@@ -178,7 +201,10 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     followPeers(order);
     followVideo(order);
     followed = order.tasks;
-    return tasks.follow(followed, order.standby);
+    for (const part of [tcpRouter, tcpPorts, containers]) part.follow(order.endpoints ?? []);
+    tasks.follow(followed, order.standby);
+    if (order.isCut) tasks.hurry();
+    return;
   }
 
   if (order.kind === 'data') return data.follow(order);
@@ -202,6 +228,7 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
 function shutDownGracefully(): void {
   tasks.follow(followed.filter(({ check }) => check !== ''));
   olderPeerPort.close();
+  tcpPorts.follow([]);
   const databases = data.stopDatabases();
   void listeners
     .close()

@@ -1,4 +1,12 @@
-import type { Assignment, DataOrder, MachineData, RequestCounts, Route, RunnerReport } from '../hosting/index.ts';
+import type {
+  Assignment,
+  DataOrder,
+  Endpoint,
+  MachineData,
+  RequestCounts,
+  Route,
+  RunnerReport,
+} from '../hosting/index.ts';
 import type { HandoverMessage } from '../network/index.ts';
 import type { Paths } from '../network/protocol/index.ts';
 import type { Admission } from '../security/index.ts';
@@ -21,6 +29,9 @@ export interface TaskOrder {
   readonly standby: readonly Task[];
   /** Missing until the peer has read them. */
   readonly routes?: readonly Route[];
+  readonly endpoints?: readonly Endpoint[] | undefined;
+  /** The peer has lost the store. */
+  readonly isCut?: boolean | undefined;
   readonly certificates: readonly HostCertificate[];
   /** The responses to ACME challenges, by token. */
   readonly challenges: Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { readdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import { PassThrough } from 'node:stream';
+import { type Duplex, PassThrough } from 'node:stream';
 import type { RunnerReport, Traffic } from '../hosting/index.ts';
 import type { FolderClaim } from './data/folders/folderClaim.ts';
 import { Command } from './instance/command.ts';
@@ -75,11 +75,29 @@ export class TaskList {
     this.#standby.follow(standby);
     this.#wanted = new Map(tasks.map((task) => [`${task.app}.${task.id}`, task]));
     for (const [name, instance] of this.#instances) {
-      if (this.#wanted.has(name) || this.#stopping.has(name)) continue;
+      if (this.#stopping.has(name)) continue;
+
+      const task = this.#wanted.get(name);
+      if (task !== undefined) {
+        instance.follow(task);
+        continue;
+      }
+
       this.#stopping.add(name);
       void instance.stop().then(() => this.#remove(name, instance));
     }
     this.#beginWanted();
+  }
+
+  /** Shortens the stop of containers, because other peers are about to replace them. */
+  hurry(): void {
+    for (const one of this.#instances.values()) if (one instanceof Program) one.hurry();
+  }
+
+  /** Opens a TCP connection to an instance; undefined if it refuses. */
+  async connect(app: string, id: string, port: number | undefined): Promise<Duplex | undefined> {
+    const instance = this.#instances.get(`${app}.${id}`);
+    return instance instanceof Program ? instance.openStream(port) : undefined;
   }
 
   #beginWanted(): void {

@@ -76,7 +76,14 @@ function serviceRows(app: AppReport, service: Service, problems: readonly Condit
   const count = `${ready === wanted ? wanted : `${ready} of ${wanted}`}${min === max ? '' : ` (${min}-${max})`}`;
   const rate = requestsPerSecond === 0 ? '' : String(Number(requestsPerSecond.toPrecision(2)));
 
-  const row = [name, count, rate, msText(latencyMs), msText(goalMs), stateOf(app, problems)];
+  const row = [
+    name,
+    count,
+    rate,
+    msText(latencyMs),
+    msText(goalMs),
+    service.isDone ? 'completed' : stateOf(app, problems),
+  ];
   return data === undefined ? [row] : [row, [name, 'folder', '', '', '', dataStateText(data)]];
 }
 

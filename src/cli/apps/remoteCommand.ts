@@ -11,6 +11,8 @@ export interface RemoteCommand {
   readonly command: string;
   /** The service whose kept folder it needs. Missing: it gets the first one, if that is available. */
   readonly service?: string | undefined;
+  /** It serves `selfman files`. */
+  readonly isForFiles?: boolean;
   /** It is destroyed when the command has ended. */
   readonly input: Readable;
   readonly output: Writable;
@@ -18,13 +20,15 @@ export interface RemoteCommand {
 
 /** Runs a command of an application, on the peer with its kept folder if it has one. Throws its exit code. */
 export async function runRemotely(
-  { app, command, service, input, output }: RemoteCommand,
+  { app, command, service, isForFiles, input, output }: RemoteCommand,
   flags: PeerFlags,
 ): Promise<void> {
   try {
     const holder = await holderOf(app, service, flags);
     const at = holder === undefined ? {} : { [atParameter]: holder };
     const query = new URLSearchParams({ command, input: '', ...(service !== undefined && { service }), ...at });
+    if (isForFiles) query.set('files', '');
+
     const begun = (id: string, url: string): void =>
       void passInput(input, `${url}/apps/${app}/input?${new URLSearchParams({ id, ...at })}`, deployKeyIn(flags.data));
 
@@ -38,11 +42,15 @@ export async function runRemotely(
 }
 
 async function holderOf(app: string, service: string | undefined, flags: PeerFlags): Promise<string | undefined> {
-  const { services = [] } =
+  const { services = [], instances = [] } =
     (await fetchJson<readonly AppReport[]>('/apps', flags)).find(({ name }) => name === app) ?? {};
-  const folder = services.find(({ name, data }) => data?.kind === 'folder' && name === (service ?? name))?.data;
+  const chosen = service ?? services.find(({ isDefaultForRuns }) => isDefaultForRuns)?.name;
+  const folder = services.find(({ name, data }) => data?.kind === 'folder' && name === (chosen ?? name))?.data;
+  // A peer with an instance of a container can run it, and has its image.
+  if (folder === undefined)
+    return instances.find((one) => one.service === chosen && one.isolation === 'container')?.peer;
 
-  return folder?.state === 'unavailable' ? undefined : folder?.primary;
+  return folder.state === 'unavailable' ? undefined : folder.primary;
 }
 
 /** Sends input to a command, until the input or the command ends. */

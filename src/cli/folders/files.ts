@@ -26,7 +26,7 @@ export async function getFiles(name: string, directory: string, path: string, fl
     const { tar, problem } = startTar(['-xzpof', '-', '-C', join(scratch, 'files')]);
 
     try {
-      await runRemotely({ ...folder, command, input: Readable.from([]), output: tar.stdin }, flags);
+      await runRemotely({ ...folder, command, isForFiles: true, input: Readable.from([]), output: tar.stdin }, flags);
     } finally {
       tar.stdin.end();
       await problem;
@@ -61,7 +61,9 @@ export async function putFiles(name: string, source: string, path: string, flags
     return input.end();
   });
 
-  await runRemotely({ ...folder, command, input, output: process.stdout }, flags).finally(() => tar.kill());
+  await runRemotely({ ...folder, command, isForFiles: true, input, output: process.stdout }, flags).finally(() =>
+    tar.kill(),
+  );
   console.log(`${name} has the files.`);
 }
 

@@ -122,6 +122,26 @@ export const appRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'port/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'PortBlocked', afterMs: 20 * secondMs },
+    when: 'a machine cannot open a public TCP port of a service',
+    nextStep: 'Stop the program that has this port, or publish another one. Ports below 1024 need root.',
+    source: 'apps',
+    *find(apps) {
+      for (const { name: app, services } of running(apps))
+        for (const { name, publicPorts } of services) {
+          const blocked = publicPorts?.find(({ blockedOn }) => blockedOn.length > 0);
+          if (blocked !== undefined)
+            yield {
+              app,
+              name,
+              cause: `Port ${blocked.port} of ${app}.${name} cannot be opened on ${blocked.blockedOn.join(', ')}`,
+            };
+        }
+    },
+  }),
+  row({
     id: 'rollback/APP',
     severity: 'warning',
     alert: { name: 'ReleaseFailed', afterMs: 0 },

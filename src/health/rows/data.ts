@@ -101,15 +101,43 @@ export const dataRows: readonly Row[] = [
       if (new Set(holders.map(({ program }) => program)).size < 2) return;
 
       for (const data of dataOf(apps))
-        if (data.state === 'exposed' && lackOf(data, context) === undefined)
+        if (data.state === 'exposed' && !data.isPinned && lackOf(data, context) === undefined)
           yield about(data, `has its only copy on ${data.primary}`);
+    },
+  }),
+  row({
+    id: 'pinned/APP.NAME',
+    severity: 'info',
+    when: 'a volume has a database such as MariaDB, so it [stays on its peer](../operate/containers.md#databases-in-containers)',
+    nextStep: 'Keep regular backups of it.',
+    source: 'apps',
+    *find(apps) {
+      for (const data of dataOf(apps))
+        if (data.isPinned)
+          yield about(data, `has the files of ${data.engine}, and does not survive a failure of ${data.primary}`);
+    },
+  }),
+  row({
+    id: 'unsafe-copies/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'UnsafeCopies', afterMs: 5 * minuteMs },
+    when: 'the kept folder of a process has a database such as MariaDB, whose files cannot be copied while it runs',
+    nextStep: 'Run that database from an image, or use `store: postgres`.',
+    source: 'apps',
+    *find(apps) {
+      for (const data of dataOf(apps))
+        if (data.engine !== undefined && !data.isPinned)
+          yield about(data, `has the files of ${data.engine}, which may be damaged after a failover`);
     },
   }),
 ];
 
 /** Returns the databases and folders. Those of a stopped application keep their copies and backups. */
 export function dataOf(apps: readonly AppReport[]): readonly DataReport[] {
-  return apps.flatMap(({ services }) => services.flatMap(({ data }) => data ?? []));
+  const all = apps.flatMap(({ services }) => services.flatMap(({ data }) => data ?? []));
+
+  // Services may share a folder.
+  return [...new Map(all.map((data) => [`${data.kind} ${data.app}.${data.service}`, data])).values()];
 }
 
 /** Returns the copies that keep up with the primary. */

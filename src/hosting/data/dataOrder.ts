@@ -1,10 +1,11 @@
 import type { BackupSettings } from '../../autopilot/index.ts';
 import type { RepositoryAccess } from '../../backup/index.ts';
-import { type App, memoryOf, releaseOf, type Service } from '../app.ts';
+import { type App, isolationOf, keeperOf, memoryOf, releaseOf, type Service, type WantedIsolation } from '../app.ts';
 import type { Database, Folder } from './dataRecords.ts';
 
 /** A database or a folder that an application wants. */
-export interface DataSpec extends Pick<Service, 'memoryBytes' | 'isolation' | 'postgres'> {
+export interface DataSpec extends Pick<Service, 'memoryBytes' | 'postgres'> {
+  readonly isolation: WantedIsolation;
   readonly kind: 'database' | 'folder';
   readonly name: string;
 }
@@ -71,8 +72,9 @@ export function dataSpecsOf(app: App): readonly DataSpec[] {
   const specs = new Map<string, DataSpec>();
   for (const service of [app.live, coming].flatMap((number) => releaseOf(app, number)?.services ?? [])) {
     const kind = dataKindOf(service);
-    const name = dataNameOf(app.name, service.name);
-    const { isolation, postgres } = service;
+    const name = dataNameOf(app.name, keeperOf(service));
+    const isolation = isolationOf(service);
+    const { postgres } = service;
     if (kind !== undefined)
       specs.set(`${kind} ${name}`, { kind, name, memoryBytes: memoryOf(app, service), isolation, postgres });
   }

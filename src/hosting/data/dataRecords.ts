@@ -78,6 +78,10 @@ export interface RestoreOutcome {
 /** A folder that outlives the instances of a service. */
 export interface Folder extends DataSet {
   readonly kind: 'folder';
+  /** It has the volumes of containers, whose owners are kept. */
+  readonly hasVolumes?: true | undefined;
+  /** The database whose files its volumes have. No copy follows such a folder while it is open (CONT-6). */
+  readonly pinnedBy?: string | undefined;
   /** The primary may create the folder. */
   readonly isNew: boolean;
   /** The claim of the instance that may write (KEEP-1); empty: none. */
@@ -141,6 +145,9 @@ export interface DatabaseState {
 export interface FolderState {
   readonly term: number;
   readonly hasData: boolean;
+  readonly hasVolumes?: true | undefined;
+  /** On the primary: a database in the folder whose files cannot be copied while it runs. */
+  readonly engine?: string | undefined;
   /** On the primary: the copies that keep up well enough to take over, and those that lack writes of some age. */
   readonly linked: readonly string[];
   readonly late?: readonly string[] | undefined;

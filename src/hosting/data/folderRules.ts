@@ -49,7 +49,16 @@ export function decideFolder(folder: Folder, situation: Situation): Step<Folder>
   if (restored !== undefined || !own.hasData) return restored;
 
   const openFor = self.claims[folder.name] ?? '';
-  if (folder.isNew || folder.openFor !== openFor) return { record: { ...folder, isNew: false, openFor } };
+  const { hasVolumes } = own;
+  const pinnedBy = hasVolumes && own.engine;
+  const isNews = folder.openFor !== openFor || folder.hasVolumes !== hasVolumes || folder.pinnedBy !== pinnedBy;
+  if (folder.isNew || isNews) {
+    const current = pinnedBy === undefined ? folder.current : [];
+    return { record: { ...folder, isNew: false, openFor, hasVolumes, pinnedBy, current } };
+  }
+
+  // CONT-6: a pinned folder moves only after its database has stopped with its peer.
+  if (pinnedBy !== undefined && (openFor !== '' || !self.isLeaving)) return undefined;
 
   const health: Parameters<typeof placeCopies>[1] = {
     bytes: own.figures.bytes,

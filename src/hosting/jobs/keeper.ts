@@ -1,18 +1,24 @@
-import { type AppPlan, releaseOf, type Service } from '../app.ts';
+import { type AppPlan, keeperOf, releaseOf } from '../app.ts';
 import { dataNameOf } from '../data/dataOrder.ts';
 import type { Host, HostReport, Placement, Run } from '../instance.ts';
 import type { AppSnapshot } from '../placement.ts';
+import { modelOf } from './runModel.ts';
 
-/** Returns the service whose kept folder a run gets: the first such service among `preferred`, or else among all. */
-export function keeperFor({ services }: AppPlan, preferred: readonly string[] = []): Service | undefined {
-  const keepers = services.filter(({ keep }) => keep !== undefined);
-  return keepers.find(({ name }) => preferred.includes(name)) ?? keepers[0];
+/** Returns the folder that a run gets: that of its container, or of the first process among `preferred`, or among all. */
+export function keeperFor(plan: AppPlan, preferred: readonly string[] = [], chosen?: string): string | undefined {
+  const model = modelOf(plan, undefined, chosen);
+  if (model?.container !== undefined) return model.keeper;
+
+  const keepers = plan.services.filter(({ keep, container }) => keep !== undefined && container === undefined);
+  return (keepers.find(({ name }) => preferred.includes(name)) ?? keepers[0])?.name;
 }
 
 /** A folder follows its instance, so a run that uses it goes there, or else to its best copy. */
 export function holderFor({ app, placed, hosts }: AppSnapshot, keeper: string): Host | undefined {
-  const usesFolder = ({ service, release }: Placement) =>
-    service === keeper && releaseOf(app, release)?.services.find(({ name }) => name === keeper)?.keep !== undefined;
+  const usesFolder = ({ service, release, isDone }: Placement): boolean => {
+    const user = releaseOf(app, release)?.services.find(({ name }) => name === service);
+    return !isDone && user?.keep !== undefined && keeperOf(user) === keeper;
+  };
   const instance = placed.instances.find(usesFolder);
 
   const staying = hosts.filter(({ isLeaving }) => !isLeaving);

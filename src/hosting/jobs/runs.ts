@@ -1,11 +1,13 @@
 import { minuteText } from '../../base/index.ts';
 import { type App, baseOf, isUnprepared, type Job, releaseOf } from '../app.ts';
+import { canRunOn } from '../containers/requirements.ts';
 import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runStuckMsMin, runsKept } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
 import { preparationOf } from '../rollout/rollout.ts';
 import { hasEnded, isRunOf } from './jobStatus.ts';
 import { awaitsFolder, holderFor, keeperFor } from './keeper.ts';
+import { modelOf } from './runModel.ts';
 import { lastDue, parseSchedule } from './schedule.ts';
 
 /**
@@ -28,7 +30,7 @@ export function placeRuns(snapshot: AppSnapshot): AppPlacements {
     command,
     ...fresh,
     ...(keeper && { keeper }),
-    peer: hostFor(snapshot, keeper)!.peer,
+    peer: hostFor(snapshot, keeper, release)!.peer,
     atMs: nowMs,
   }));
   const jobsUntilMs = due.some(({ isJob }) => isJob) ? nowMs : placed.jobsUntilMs;
@@ -68,7 +70,7 @@ function preparation(app: App): readonly Due[] {
 
   const release = releaseOf(app, app.rollout.to)!;
   const { number, prepare: command } = release;
-  return [{ id: preparationOf(number), release: number, command, keeper: keeperFor(release)?.name, isJob: false }];
+  return [{ id: preparationOf(number), release: number, command, keeper: keeperFor(release), isJob: false }];
 }
 
 function jobs(app: App, { runs, jobsUntilMs }: AppPlacements, nowMs: number): readonly Due[] {
@@ -81,7 +83,7 @@ function jobs(app: App, { runs, jobsUntilMs }: AppPlacements, nowMs: number): re
     if (dueMs === undefined) return [];
     const id = `${job.name}@${minuteText(dueMs)}`;
     const blockedBy = runs.find((run) => isRunOf(job.name, run) && !hasEnded(run));
-    const keeper = keeperFor(release, job.uses)?.name;
+    const keeper = keeperFor(release, job.uses);
     return [{ id, release: release.number, command: job.command, keeper, isJob: true, blockedBy }];
   });
 }
@@ -101,7 +103,7 @@ function follow(run: Run, snapshot: AppSnapshot): Run {
   if (!isGone) return run;
   if (isBegun) return { ...run, state: 'lost', problem: 'its peer stopped' };
 
-  const other = hostFor(snapshot, run.keeper);
+  const other = hostFor(snapshot, run.keeper, run.release);
   return other === undefined ? run : { ...run, peer: other.peer };
 }
 
@@ -113,10 +115,14 @@ function followFolder(run: Run, snapshot: AppSnapshot): Run {
   return peer === run.peer ? run : { ...run, peer };
 }
 
-function hostFor(snapshot: AppSnapshot, keeper?: string): Host | undefined {
+function hostFor(snapshot: AppSnapshot, keeper?: string, number = snapshot.app.live): Host | undefined {
   const holder = keeper === undefined ? undefined : holderFor(snapshot, keeper);
   if (holder !== undefined) return holder;
 
+  const release = releaseOf(snapshot.app, number);
+  const isUnfit = (host: Host): number => Number(!canRunOn(release && modelOf(release), host));
   const able = snapshot.hosts.filter(({ isLeaving, hasRoom }) => !isLeaving && hasRoom);
-  return able.sort((a, b) => a.instances.length - b.instances.length || (a.peer < b.peer ? -1 : 1))[0];
+  return able.sort(
+    (a, b) => isUnfit(a) - isUnfit(b) || a.instances.length - b.instances.length || (a.peer < b.peer ? -1 : 1),
+  )[0];
 }

@@ -1,5 +1,5 @@
 import { failure, type Result, success } from '../../base/index.ts';
-import type { App, AppPlan } from '../app.ts';
+import { type App, type AppPlan, keeperOf } from '../app.ts';
 import { type DataSpec, dataKindOf, dataNameOf, dataSpecsOf, partsOfDataName } from '../data/dataOrder.ts';
 
 type Data = Pick<DataSpec, 'kind' | 'name'>;
@@ -16,7 +16,7 @@ export function checkLeftData(
 ): Result<readonly string[], string> {
   const wanted = plan.services.flatMap((service) => {
     const kind = dataKindOf(service);
-    return kind === undefined ? [] : { kind, name: dataNameOf(app.name, service.name) };
+    return kind === undefined ? [] : { kind, name: dataNameOf(app.name, keeperOf(service)) };
   });
   const left = dataSpecsOf(app).filter((data) => isAmong(data, existing) && !isAmong(data, wanted));
 

@@ -1,5 +1,6 @@
-import type { App, Release } from '../app.ts';
+import type { App, Release, Service } from '../app.ts';
 import { releasesKept } from '../limits.ts';
+import { isOnceIn } from '../placement.ts';
 import { withAllSecrets } from '../variables.ts';
 
 /** The content of a new release. */
@@ -9,9 +10,17 @@ export type ReleaseContent = Omit<Release, 'number' | 'atMs' | 'wasLive'>;
 export function withRelease(app: App, content: ReleaseContent, nowMs: number): App {
   const number = Math.max(0, ...app.releases.map((release) => release.number)) + 1;
   const release = { ...withAllSecrets(content, Object.keys(content.secrets)), number, atMs: nowMs, wasLive: false };
-  const phase = content.prepare !== '' ? 'preparing' : app.live === 0 ? 'replacing' : 'first';
+  const phase = content.prepare !== '' ? 'preparing' : canHaveCanary(app, content) ? 'first' : 'replacing';
   const rollout = { to: number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
   return { ...app, isStopped: false, rollout, releases: kept([...app.releases, release], app.live) };
+}
+
+/** A canary could wait for ever for a container that starts only when the old one has ended. */
+export function canHaveCanary({ live }: App, content: ReleaseContent): boolean {
+  const awaited = content.services.flatMap(({ container }) => container?.waitsFor ?? []).map(({ service }) => service);
+  const startsLate = (service: Service): boolean => isOnceIn(content, service) && service.unchangedSince === undefined;
+
+  return live !== 0 && !content.services.some((service) => awaited.includes(service.name) && startsLate(service));
 }
 
 /** The last releases, the last ones that served, and the one that serves. */

@@ -11,12 +11,14 @@ import {
   wantedOf,
 } from '../app.ts';
 import { hasRoomFor } from '../capacity.ts';
+import { canRunOn } from '../containers/requirements.ts';
 import type { Host, InstanceReport } from '../instance.ts';
-import { capacityWaitMs, slowPasses } from '../limits.ts';
+import { capacityWaitMs, containerRetriesMax, containerRetryMsMax, slowPasses } from '../limits.ts';
 import { type AppSnapshot, isOnceIn } from '../placement.ts';
 import { quantile } from '../scaling/latency.ts';
 import { added, type Figures, noFigures, type TrafficHistory } from '../scaling/trafficHistory.ts';
 import { canPromote, faultOf, isSlower } from './canary.ts';
+import { canHaveCanary } from './newRelease.ts';
 
 /** The number of consecutive passes in which the canary of each application was too slow. */
 export type SlowPasses = Map<string, number>;
@@ -74,11 +76,11 @@ function live(app: App, { number }: Release, nowMs: number): App {
   return { ...enter(app, app.rollout!, 'live', nowMs, ''), live: number, releases };
 }
 
-function afterPreparation({ placed, app }: AppSnapshot, { number }: Release, to: (phase: RolloutPhase) => App): App {
-  const run = placed.runs.find(({ id }) => id === preparationOf(number));
+function afterPreparation({ placed, app }: AppSnapshot, release: Release, to: (phase: RolloutPhase) => App): App {
+  const run = placed.runs.find(({ id }) => id === preparationOf(release.number));
   if (run?.state !== 'done') return app;
 
-  const hasCanary = app.live !== 0 && app.rollout?.rolledBackBy === undefined;
+  const hasCanary = canHaveCanary(app, release) && app.rollout?.rolledBackBy === undefined;
   return to(hasCanary ? 'first' : 'replacing');
 }
 
@@ -102,8 +104,21 @@ function startFault(snapshot: AppSnapshot, release: Release): string | undefined
   if (run?.state === 'failed' || run?.state === 'lost') return `its preparation ended: ${run.problem}`;
   const room = capacityFault(snapshot, release);
   if (room !== undefined) return room;
-  const failing = instancesOf(snapshot, release).find(({ state, restarts }) => state === 'failing' || restarts > 0);
+
+  const instances = instancesOf(snapshot, release);
+  const failing = instances.find((one) => hasFailedToStart(one, instances));
   return failing && `${failing.id} on peer ${failing.peer} does not start: ${failing.problem}`;
+}
+
+/** Containers often exit until their database is up, and count on being restarted. */
+function hasFailedToStart(instance: InstanceReport, all: readonly InstanceReport[]): boolean {
+  const { isolation, service, state, restarts, sinceMs, lastRunMs = 0 } = instance;
+  if (isolation !== 'container') return state === 'failing' || restarts > 0;
+  if (state !== 'failing' || (restarts < containerRetriesMax && lastRunMs < containerRetryMsMax)) return false;
+
+  const wasMissing = (other: InstanceReport): boolean =>
+    other.state === 'starting' || (other.state === 'ready' && other.sinceMs > sinceMs - lastRunMs);
+  return !all.some((other) => other.service !== service && other.restarts === 0 && wasMissing(other));
 }
 
 /** Which service finds no peer that could take one more instance. */
@@ -114,16 +129,22 @@ function capacityFault({ app, placed, hosts, nowMs }: AppSnapshot, { services, n
     placed.instances.some(({ service, release }) => service === name && release === number);
   const without = services.find(
     (service) =>
-      service.kind !== 'store' && !isPlaced(service) && !hosts.some((host) => hasRoomFor(host, memoryOf(app, service))),
+      service.kind !== 'store' &&
+      !isPlaced(service) &&
+      !hosts.some((host) => canRunOn(service, host) && hasRoomFor(host, memoryOf(app, service))),
   );
   if (without === undefined) return undefined;
+
+  if (!hosts.some((host) => canRunOn(without, host))) return `no peer can run the container of ${without.name}`;
 
   const megabytes = Math.round(memoryOf(app, without) / 2 ** 20);
   return `no peer has ${megabytes} MB of memory, and room on its disk, for an instance of ${without.name}`;
 }
 
 function readyOf(snapshot: AppSnapshot, release: Release, service: string): number {
-  return instancesOf(snapshot, release).filter((one) => one.service === service && one.state === 'ready').length;
+  const ready = instancesOf(snapshot, release).filter(({ state }) => state === 'ready');
+  const done = snapshot.placed.instances.filter((one) => one.isDone && one.release === release.number);
+  return [...ready, ...done].filter((one) => one.service === service).length;
 }
 
 /** Whether all instances of the release are ready, and none of another one is left. */

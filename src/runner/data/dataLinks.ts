@@ -8,7 +8,7 @@ import { releaseHeader } from '../ingress/headers.ts';
 import type { Handlers } from '../ingress/port.ts';
 import { refuseUpgrade } from '../ingress/upgrade.ts';
 import { connectMsMax, linkPollMs, linkWaitMs } from '../limits.ts';
-import type { PeerDialer } from '../peers/peerDialer.ts';
+import type { PeerDialer, RemoteRunner } from '../peers/peerDialer.ts';
 
 /** A request for a stream of bytes to a copy on another peer. */
 export interface LinkRequest {
@@ -25,13 +25,17 @@ export interface LinkRequest {
 /** Returns the function that takes over the link; undefined if this peer cannot serve it now. */
 export type Acceptor = (request: LinkRequest) => ((link: Duplex) => void) | undefined;
 
-const pathPattern = /^\/\.data\/(client|admin|backup|folder)\/(\w+)\/(\d+)$/;
+/** The same for another purpose, by the rest of its path. The link may be closed by the time it is taken. */
+export type LinkServer = (path: readonly string[]) => Promise<ReturnType<Acceptor>>;
+
+const pathPattern = /^\/\.data(\/[\w.:-]+)+$/;
 const tokenHeader = 'x-selfman-data';
 const accepted = 'HTTP/1.1 101 Switching Protocols\r\n\r\n';
 
-/** Links for databases and folders, over streams between runners. Without TLS only its token protects a link. */
+/** Links for databases, folders, images and TCP services, over streams between runners. Without TLS only its token protects a link. */
 export class DataLinks {
   readonly #dialer: PeerDialer;
+  readonly #servers = new Map<string, LinkServer>();
   /** Empty until the first order. */
   key = '';
   relays: DataOrder['relays'] = {};
@@ -54,20 +58,37 @@ export class DataLinks {
   /** Returns a paused link; undefined if the peer cannot be reached or refuses. The caller sends the first bytes. */
   async dial(peer: string, { purpose, id, term }: LinkRequest, options?: StreamOptions): Promise<Duplex | undefined> {
     const relay = this.relays[peer];
-    const link = relay ? await this.#dialer.connect({ peer, relay }, options).catch(() => undefined) : undefined;
+    return relay ? this.open({ peer, relay }, [purpose, id, term], options) : undefined;
+  }
+
+  serve(purpose: 'tcp' | 'image', server: LinkServer): void {
+    this.#servers.set(purpose, server);
+  }
+
+  /** Like `dial`, for a path that begins with any purpose. Either side may send first. */
+  async open(
+    runner: RemoteRunner,
+    parts: readonly (string | number)[],
+    options?: StreamOptions,
+  ): Promise<Duplex | undefined> {
+    const link = await this.#dialer.connect(runner, options).catch(() => undefined);
     if (link === undefined) return undefined;
 
-    const path = `/.data/${purpose}/${id}/${term}`;
+    const path = `/.data/${parts.join('/')}`;
     const headers = `host: peer\r\nconnection: upgrade\r\nupgrade: data\r\n${tokenHeader}: ${this.secretFor(path)}`;
     link.on('error', () => link.destroy()).write(`GET ${path} HTTP/1.1\r\n${headers}\r\n\r\n`);
     return new Promise((resolve) => {
       let head = '';
       const onData = (chunk: Buffer): void => {
         head += chunk.toString('latin1');
-        if (head === accepted) resolve(link.pause().off('data', onData));
-        else if (accepted.startsWith(head)) return;
-        else link.destroy();
+        if (head.length < accepted.length && accepted.startsWith(head)) return;
+
         clearTimeout(timeout);
+        link.pause().off('data', onData);
+        if (head.length > accepted.length) link.unshift(Buffer.from(head.slice(accepted.length), 'latin1'));
+
+        if (head.startsWith(accepted)) resolve(link);
+        else link.destroy();
       };
 
       const timeout = setTimeout(() => link.destroy(), linkWaitMs + connectMsMax);
@@ -81,7 +102,7 @@ export class DataLinks {
     const upgrade: Handlers['upgrade'] = (request, link, head) => {
       if (!pathPattern.test(request.url ?? '') || request.headers[releaseHeader] !== undefined)
         return others.upgrade(request, link, head);
-      link.on('error', () => link.destroy()).once('end', () => link.end());
+      link.on('error', () => link.destroy());
       void this.#serve(request, link, accept);
     };
     return { ...others, upgrade };
@@ -90,16 +111,26 @@ export class DataLinks {
   async #serve({ url = '', headers }: IncomingMessage, link: Duplex, accept: Acceptor): Promise<void> {
     if (!this.isSecretFor(url, String(headers[tokenHeader]))) return refuseUpgrade(link, '403 Forbidden');
 
-    const [, purpose, id = '', term] = pathPattern.exec(url)!;
+    const [, , purpose = '', ...path] = url.split('/');
+    const server = this.#servers.get(purpose);
+    if (server !== undefined) return answer(link, await server(path).catch(() => undefined));
+
+    link.once('end', () => link.end());
+    const [id = '', term] = path;
     const request = { purpose: purpose as LinkRequest['purpose'], id, term: Number(term) };
     for (const endMs = performance.now() + linkWaitMs; performance.now() < endMs; await pause(linkPollMs)) {
       if (link.destroyed) return;
       const take = accept(request);
-      if (take === undefined) continue;
-      link.write(accepted);
-      return take(link);
+      if (take !== undefined) return answer(link, take);
     }
 
-    refuseUpgrade(link, '503 Service Unavailable');
+    answer(link, undefined);
   }
+}
+
+function answer(link: Duplex, take: ReturnType<Acceptor>): void {
+  if (take === undefined) return refuseUpgrade(link, '503 Service Unavailable');
+
+  link.write(accepted);
+  take(link);
 }

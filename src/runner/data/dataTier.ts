@@ -66,6 +66,10 @@ export class DataTier {
     setInterval(() => void removeReplaced(folder, []), replacedPollMs).unref();
   }
 
+  get links(): DataLinks {
+    return this.#context.links;
+  }
+
   follow(order: DataMessage): void {
     const isFirst = this.#order === undefined;
     const isNews = order.deleted.length !== this.#order?.deleted.length;

@@ -1,11 +1,11 @@
 import type { Readable } from 'node:stream';
 import type { FolderClaim } from '../data/folders/folderClaim.ts';
 import type { Task } from '../messages.ts';
-import { environmentOf } from './environment.ts';
 import { ErrorTail } from './errorTail.ts';
 import { Instance } from './instance.ts';
 import type { Machine } from './machine.ts';
 import type { Print, ProcessGroup } from './processGroup.ts';
+import type { Workload } from './workload.ts';
 
 export interface CommandInit {
   readonly print: Print;
@@ -18,7 +18,7 @@ export interface CommandInit {
 /** A command that runs once: a job, the preparation of a release, or a command of an operator. */
 export class Command extends Instance {
   readonly #folder: string;
-  readonly #errorTail = new ErrorTail();
+  readonly #errorTail = new ErrorTail(this.task.container && []);
   readonly #claim: FolderClaim | undefined;
   #group: ProcessGroup | undefined;
   readonly code: Promise<number>;
@@ -41,34 +41,30 @@ export class Command extends Instance {
 
   async #run(print: Print, input: Readable | undefined): Promise<number> {
     const { task } = this;
-    const execute = (release: string) => this.#execute(release, print, input);
-    const { code, problem } = await (task.buildIn === ''
-      ? execute(await this.machine.releases.folderOf(task))
-      : this.machine.lend(task, task.buildIn, () => execute(task.buildIn)));
+    const execute = async () => {
+      const workload = await this.machine.prepare(task, this.#folder);
+      return this.#execute(workload, print, input).finally(() => workload.close());
+    };
+
+    const { code, problem } = await (task.buildIn === '' ? execute() : this.machine.lend(task, task.buildIn, execute));
     return this.#end(code, problem);
   }
 
   async #execute(
-    release: string,
+    workload: Workload,
     print: Print,
     input: Readable | undefined,
   ): Promise<{ readonly code: number; readonly problem: string }> {
-    const services = await this.machine.servicesFor(this.task);
-    const kept = await this.#claim?.open(release);
+    const kept = await this.#claim?.open(workload.release);
     if (this.isStopping) return { code: 1, problem: 'it was stopped before it began' };
 
-    const isBuilding = this.task.buildIn !== '';
-    const home = this.machine.makeHome(this.task, this.#folder, isBuilding);
-    const env = {
-      ...environmentOf(this.task, { port: 0, release, home, services }),
-      ...this.#claim?.variablesIn(release),
-    };
+    const variables = this.#claim?.variablesIn(workload.release, kept);
     const onOutput: Print = (chunk, isError) => {
       this.#errorTail.append(chunk);
       return print(chunk, isError);
     };
 
-    this.#group = this.machine.start(this.task, { release, home, env, input, isBuilding, kept }, onOutput);
+    this.#group = workload.start({ kept, print: onOutput, input, variables });
     this.#claim?.attach(
       this.#group,
       () => void onOutput(Buffer.from('It is stopped, because its folder is restored or moves.\n'), true),

@@ -1,5 +1,5 @@
 import { delimiter, dirname, join } from 'node:path';
-import { urlVariablesOf } from '../../hosting/index.ts';
+import { type AddressPart, addressPartsOf, entryOf, expand, urlVariablesOf } from '../../hosting/index.ts';
 import { binFolder } from '../build/layout.ts';
 import type { Task } from '../messages.ts';
 
@@ -23,13 +23,9 @@ export function baseEnvironment(release: string, home: string): Record<string, s
 
 /** Returns the environment of an instance. It inherits no variable from its peer. */
 export function environmentOf(task: Task, { port, release, home, services }: Surroundings): Record<string, string> {
-  const urls = task.uses.flatMap((used) => {
-    const url = (used.isStore ? task.stores[used.service] : services.get(used.service)) ?? '';
-    return urlVariablesOf(used).map((name) => [name, url] as const);
-  });
-  const database = services.get(task.uses.find(({ isDatabase }) => isDatabase)?.service ?? '');
+  const urls = addressesOf(task, services);
   const heapMb = Math.floor((0.75 * task.memoryBytes) / 1_048_576);
-  return {
+  const given = {
     ...baseEnvironment(release, home),
     LANG: 'C.UTF-8',
     TZ: 'UTC',
@@ -38,16 +34,65 @@ export function environmentOf(task: Task, { port, release, home, services }: Sur
     NODE_ENV: 'production',
     NODE_OPTIONS: `--max-old-space-size=${heapMb}`,
     ...(port !== 0 && { PORT: String(port), HOST: '127.0.0.1' }),
+    ...systemVariables(task, urls),
+    ...(task.keep !== undefined && { DATA_DIR: join(release, task.keep) }),
+  };
+
+  return variablesOf(task, given, urls).environment;
+}
+
+/** Returns the addresses of all services that a task uses, by their names. */
+export function addressesOf(task: Task, services: Surroundings['services']): ReadonlyMap<string, string> {
+  return new Map(
+    task.uses.map(({ service, isStore }) => [service, (isStore ? task.stores[service] : services.get(service)) ?? '']),
+  );
+}
+
+/** Returns the variables that tell a task what it is, and where its services are. */
+export function systemVariables(task: Task, urls: ReadonlyMap<string, string>): Record<string, string> {
+  const named = task.uses.flatMap((used) => urlVariablesOf(used).map((name) => [name, urls.get(used.service)]));
+  const database = urls.get(task.uses.find(({ isDatabase }) => isDatabase)?.service ?? '');
+
+  return {
     APP_NAME: task.app,
     APP_INSTANCE: task.id,
     APP_RELEASE: String(task.release),
     ...(task.service !== '' && { APP_SERVICE: task.service }),
-    ...Object.fromEntries(urls),
+    ...Object.fromEntries(named),
     ...(database && { DATABASE_URL: database, ...(task.kind === 'run' && libpqVariables(new URL(database))) }),
-    ...(task.keep !== undefined && { DATA_DIR: join(release, task.keep) }),
-    ...task.environment,
-    ...task.secrets,
   };
+}
+
+export interface Variables {
+  readonly environment: Record<string, string>;
+  /** Replaces the references in a text of the task, if it has any. Throws if a required value is missing. */
+  expand(template: string): string;
+}
+
+/** Adds the variables and secrets of a task to the `given` ones. A secret is never expanded. */
+export function variablesOf(task: Task, given: Record<string, string>, urls: ReadonlyMap<string, string>): Variables {
+  const { references } = task;
+  if (references === undefined)
+    return { environment: { ...given, ...task.environment, ...task.secrets }, expand: (text) => text };
+
+  const values = { ...Object.fromEntries([...urls].flatMap(partsOfAddress)), ...given, ...task.secrets };
+  const expanded = (template: string): string => {
+    const result = expand(template, (name) => entryOf(values, name));
+    if (!result.ok) throw new Error(result.error);
+    return result.value;
+  };
+
+  const own = Object.entries(task.environment).map(([name, template]) => [name, expanded(template)]);
+  const secrets = Object.entries(task.secrets).filter(([name]) => !references.includes(name));
+  return { environment: { ...given, ...Object.fromEntries([...own, ...secrets]) }, expand: expanded };
+}
+
+function partsOfAddress([service, address]: readonly [string, string]): (readonly [string, string])[] {
+  const url = new URL(address);
+  return Object.entries(addressPartsOf(service)).map(([part, name]) => [
+    name,
+    url[part as AddressPart].replaceAll(/^\/|[[\]]/g, ''),
+  ]);
 }
 
 /** With these, `psql` and `pg_dump` need no arguments. */

@@ -3,7 +3,7 @@ import { errorLengthMax, errorTailBytesMax } from '../limits.ts';
 const error = /^(([A-Z]\w*)?(Error|Exception)\b|\[Error:|error:|ERROR:|FATAL:|PANIC:)/;
 
 /** Errors that are caused by a rule for instances, each with advice. */
-const advice: readonly (readonly [RegExp, string])[] = [
+const processAdvice: readonly (readonly [RegExp, string])[] = [
   [/EADDRINUSE|[Aa]ddress already in use|listen EACCES/, 'It must listen on the port in PORT, not on a fixed one'],
   [
     // Node's recursive mkdir fails with ENOENT in a read-only folder.
@@ -14,7 +14,13 @@ const advice: readonly (readonly [RegExp, string])[] = [
 
 /** The last output of an instance or a run, which usually explains a failure. */
 export class ErrorTail {
+  readonly #advice: typeof processAdvice;
   #text = '';
+
+  /** The default advice does not hold for containers. */
+  constructor(advice = processAdvice) {
+    this.#advice = advice;
+  }
 
   append(chunk: Buffer): void {
     this.#text = (this.#text + String(chunk)).slice(-errorTailBytesMax);
@@ -29,7 +35,7 @@ export class ErrorTail {
     const reason = printed.findLast((line) => error.test(line)) ?? printed.at(-1);
     if (reason === undefined) return ending;
 
-    const hint = advice.find(([pattern]) => pattern.test(reason))?.[1];
+    const hint = this.#advice.find(([pattern]) => pattern.test(reason))?.[1];
     return `${ending}, ${reason.slice(0, errorLengthMax)}${hint === undefined ? '' : `. ${hint}`}`;
   }
 }

@@ -14,6 +14,9 @@ export interface HealthCheck extends ProbeTarget {
   readonly hungMsMax: number;
 }
 
+export type CheckRequest = Omit<HealthCheck, 'port'>;
+export type OnCheck = (isReady: boolean, problem: string) => void;
+
 /**
  * Runs health checks periodically and reports each result. Resolves with the reason only if the instance fails to start
  * or hangs. Later failed or slow checks take it out of the routes, but do not stop it.
@@ -91,8 +94,10 @@ class StartupCheck {
         ? `it listens on port ${others.join(' and ')}, and not on PORT, which is ${this.#port}`
         : `it answers ${this.#path} with status ${status}`;
 
-    return nowMs - this.#beganMs > this.#msMax
-      ? `it did not answer ${this.#path} within ${this.#msMax / 1_000} s. If it needs longer, set start_timeout in selfman.yaml`
-      : undefined;
+    if (nowMs - this.#beganMs <= this.#msMax) return undefined;
+
+    const isMute = status === noResponse && others.includes(this.#port);
+    const advice = isMute ? '. If it listens, but not for HTTP, set protocol: tcp' : '';
+    return `it did not answer ${this.#path} within ${this.#msMax / 1_000} s. If it needs longer, set start_timeout in selfman.yaml${advice}`;
   }
 }

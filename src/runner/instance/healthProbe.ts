@@ -1,13 +1,18 @@
 import { get } from 'node:http';
+import type { Socket } from 'node:net';
 import type { CheckRules } from '../../hosting/index.ts';
 import { healthCheckMsMax, responseHeaderBytesMax } from '../limits.ts';
-import { loopbackHosts } from './ports.ts';
+import { connectTo, loopbackHosts } from './ports.ts';
 
 export interface ProbeTarget {
   readonly app: string;
   readonly path: string;
   readonly port: number;
   readonly rules?: CheckRules | undefined;
+  /** With `tcp`, a connection counts as a success. */
+  readonly protocol?: 'tcp' | undefined;
+  /** For a port that is not on loopback. */
+  readonly connect?: () => Promise<Socket | undefined>;
 }
 
 export interface ProbeResult {
@@ -122,16 +127,25 @@ export function resultOf(status: number): ProbeResult {
   return { status, isReady: status !== noResponse && status < 500 };
 }
 
-function statusOf(host: string, { port, path }: ProbeTarget, name: string | undefined): Promise<number> {
+async function statusOf(host: string, target: ProbeTarget, name: string | undefined): Promise<number> {
+  const { port, path, protocol, connect = () => connectTo(host, port) } = target;
+  const socket = await connect();
+  if (socket === undefined) return noResponse;
+
+  if (protocol === 'tcp') {
+    socket.destroy();
+    return 200;
+  }
+
   return new Promise((resolve) => {
     const headers = { 'x-forwarded-proto': 'https', ...(name !== undefined && { host: name }) };
-    const limits = { timeout: healthCheckMsMax, maxHeaderSize: responseHeaderBytesMax };
-    const request = get({ host, port, path, headers, ...limits }, (response) => {
+    const limits = { maxHeaderSize: responseHeaderBytesMax };
+    const request = get({ host, port, path, headers, ...limits, createConnection: () => socket }, (response) => {
       response.destroy();
       resolve(response.statusCode ?? 500);
     });
 
-    request.on('timeout', () => request.destroy());
+    request.setTimeout(healthCheckMsMax, () => request.destroy());
     request.on('error', () => resolve(noResponse));
   });
 }

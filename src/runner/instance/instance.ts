@@ -4,7 +4,7 @@ import type { Machine } from './machine.ts';
 
 /** The state and the report that programs, static sites and commands have in common. */
 export abstract class Instance {
-  readonly task: Task;
+  task: Task;
   protected readonly machine: Machine;
   protected state: InstanceState = 'preparing';
   /** When the state began, in milliseconds since 1970. */
@@ -19,6 +19,11 @@ export abstract class Instance {
   }
 
   abstract stop(): Promise<void>;
+
+  /** A container may wait for others, and may pass to the next release. */
+  follow(task: Task): void {
+    if (task.container !== undefined) this.task = task;
+  }
 
   get app(): string {
     return this.task.app;

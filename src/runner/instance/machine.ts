@@ -1,9 +1,9 @@
 import { existsSync, lchownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { Isolation } from '../../hosting/index.ts';
+import { type Isolation, shellWord } from '../../hosting/index.ts';
 import type { Places } from '../isolation/jail.ts';
-import { Launcher } from '../isolation/launcher.ts';
+import { type Launch, Launcher } from '../isolation/launcher.ts';
 import { type MemoryGroup, MemoryGroups } from '../isolation/memoryGroups.ts';
 import {
   handOver,
@@ -22,12 +22,17 @@ import { baseEnvironment } from './environment.ts';
 import { Guard } from './guard.ts';
 import { InstanceLog } from './instanceLog.ts';
 import { logName } from './keptLogs.ts';
+import { freePort } from './ports.ts';
 import { type Print, ProcessGroup, type StartOptions } from './processGroup.ts';
+import { ProcessWorkload } from './processWorkload.ts';
+import type { Workload, WorkloadInit } from './workload.ts';
 
 /** The owner of a process or a folder: an application or a database, with the isolation that it permits. */
 export type Owner = Pick<Task, 'app' | 'isolation'>;
 
-export interface StartRequest extends Pick<StartOptions, 'env' | 'input'>, Pick<Places, 'readOnly' | 'kept'> {
+export interface StartRequest
+  extends Pick<StartOptions, 'env' | 'input'>,
+    Pick<Places, 'readOnly' | 'kept' | 'network'> {
   readonly release: string;
   /** From `makeHome`. */
   readonly home: string;
@@ -67,6 +72,8 @@ export class Machine implements ReleaseFoldersHost {
   readonly #apps: string;
   /** The packages that all applications can read. */
   readonly provided: string;
+  /** Set by the runner, because containers need the links to other peers. */
+  containers: { prepare(task: Task, init: WorkloadInit): Promise<Workload> } | undefined;
 
   /** `data` is the peer's folder. `folder` is the one for instances, inside the folder for applications. */
   constructor(
@@ -100,7 +107,7 @@ export class Machine implements ReleaseFoldersHost {
 
   /** Returns the isolation of a task, for reports. */
   shownIsolation({ isolation }: Pick<Task, 'isolation'>): Isolation {
-    return isolation === 'none' ? 'none' : this.#launcher.isolation;
+    return isolation === 'any' ? this.#launcher.isolation : isolation;
   }
 
   uidOf(task: Owner): number | undefined {
@@ -136,7 +143,7 @@ export class Machine implements ReleaseFoldersHost {
 
   /** Packages may run scripts when they are installed, so the installation is isolated too. */
   install(task: Task, release: string, scratch: string): Promise<void> {
-    const command = installCommand(release);
+    const command = task.isolation === 'container' ? '' : installCommand(release);
     return this.lend(task, release, async () => {
       if (command === '') return;
 
@@ -159,9 +166,26 @@ export class Machine implements ReleaseFoldersHost {
     });
   }
 
+  /** Prepares one start of a task. `folder`: for its temporary files. */
+  async prepare(task: Task, folder: string): Promise<Workload> {
+    const release = task.buildIn || (await this.releases.folderOf(task));
+    const init = { folder, release, services: await this.servicesFor(task) };
+    if (task.container !== undefined) return this.containers!.prepare(task, init);
+
+    return new ProcessWorkload(task, this, init, task.kind === 'program' ? await freePort() : 0);
+  }
+
+  /** Returns a line for a shell that runs a command in a jail, as the root of containers. */
+  jailLine(app: string, command: string, places: Places): string {
+    const request = { app, command, isolation: 'container', env: {} } as const;
+    const { words } = this.#launcher.launch({ ...request, places: { ...places, provided: this.provided } });
+
+    return words.map(shellWord).join(' ');
+  }
+
   /** Throws if a system with TLS cannot isolate the task, unless its application file allows that. */
   start(task: Owner & Pick<Task, 'command' | 'shell'>, request: StartRequest, print: Print): ProcessGroup {
-    const { release, home, env, input, isBuilding, memoryGroup, isNobody, readOnly = [], kept } = request;
+    const { release, home, env, input, isBuilding, memoryGroup, isNobody, readOnly = [], kept, network } = request;
     const { app, command, shell } = task;
     const isolation = this.shownIsolation(task);
     if (isolation === 'none' && task.isolation !== 'none' && this.#isSecured)
@@ -179,7 +203,7 @@ export class Machine implements ReleaseFoldersHost {
       memoryGroup,
       isNobody,
       ignoresModes: request.ignoresModes,
-      places: { release, own: home, provided: this.provided, readOnly, kept, ...(packages && { packages }) },
+      places: { release, own: home, provided: this.provided, readOnly, kept, network, ...(packages && { packages }) },
       env: {
         ...(isolation === 'user' && { USER: app }),
         ...env,
@@ -187,9 +211,15 @@ export class Machine implements ReleaseFoldersHost {
         ...(isBuilding && existsSync(authorities) && { NODE_EXTRA_CA_CERTS: authorities }),
       },
     });
-    const group = new ProcessGroup(launch, { cwd: release, env: launchEnv, input }, this.#guard, print);
+    const group = this.spawn(launch, { cwd: release, env: launchEnv, input }, print, request.isForData);
     if (isBuilding) group.lowerPriority();
-    this.#groups.set(group, request.isForData ?? false);
+    return group;
+  }
+
+  /** Starts processes that end with the runner. They are isolated only as far as `launch` does that. */
+  spawn(launch: Launch, options: StartOptions, print: Print, isForData = false): ProcessGroup {
+    const group = new ProcessGroup(launch, options, this.#guard, print);
+    this.#groups.set(group, isForData);
     void group.isGone.then(() => this.#groups.delete(group));
     return group;
   }

@@ -36,3 +36,8 @@ export function machineMemory(): { readonly total: number; readonly free: number
   const total = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
   return { total, free: total < totalmem() ? Math.min(freemem(), process.availableMemory()) : freemem() };
 }
+
+export function memoryProblem(usedBytes: number, allowedBytes: number): string {
+  const [used, most] = [usedBytes, allowedBytes].map((one) => Math.round(one / 1_048_576));
+  return `it used ${used} MB of memory, and may use ${most} MB`;
+}

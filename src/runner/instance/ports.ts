@@ -1,9 +1,9 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { readdirSync, readlinkSync } from 'node:fs';
+import { connect, createServer, type Socket } from 'node:net';
 import { attempt } from '../../base/index.ts';
-import { portFrom, portTo } from '../limits.ts';
+import { peerConnectMsMax, portFrom, portTo } from '../limits.ts';
 import type { ProcessGroup } from './processGroup.ts';
-import { processes } from './processTable.ts';
+import { processes, readProcFile } from './processTable.ts';
 
 /** The addresses on which an instance may listen. On many machines `localhost` is the second one. */
 export const loopbackHosts: readonly string[] = ['127.0.0.1', '::1'];
@@ -25,24 +25,46 @@ function isFree(host: string, port: number): Promise<boolean> {
   });
 }
 
+/** Returns undefined if the connection fails. */
+export function connectTo(host: string, port: number): Promise<Socket | undefined> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, noDelay: true, timeout: peerConnectMsMax }, () =>
+      resolve(socket.setTimeout(0)),
+    );
+    socket.once('timeout', () => socket.connecting && socket.destroy(new Error('timeout')));
+    socket.on('error', () => resolve(undefined));
+  });
+}
+
 /** The ports on which the processes of a group listen. */
 export function listeningPorts(group: ProcessGroup): readonly number[] {
-  const own = group.membersIn(processes());
-  if (own.length === 0) return [];
+  return portsOfProcesses(group.membersIn(processes()).map(({ pid }) => pid));
+}
 
-  const sockets = new Set(own.flatMap(({ pid }) => socketsOf(pid)));
-  const tables = ['tcp', 'tcp6'].flatMap((name) => tableOf(name).split('\n').slice(1));
-  const ports = tables.flatMap((line) => {
+export function portsOfProcesses(pids: readonly number[]): readonly number[] {
+  const sockets = new Set(pids.flatMap(socketsOf));
+  return sockets.size === 0 ? [] : portsIn('self', (_address, inode) => sockets.has(inode));
+}
+
+/** The ports in the network namespace of a process, except those on loopback. None until it has left that of the runner. */
+export function portsInNetworkOf(pid: number): readonly number[] {
+  const [theirs, own] = [pid, 'self'].map((one) => attempt(() => readlinkSync(`/proc/${one}/ns/net`)));
+  return theirs === own ? [] : portsIn(pid, (address) => !loopbackPattern.test(address));
+}
+
+/** 127.0.0.0/8 and ::1, as a little-endian kernel prints them. */
+const loopbackPattern = /7F$|^0{24}01000000$/;
+const listeningState = '0A';
+
+function portsIn(pid: number | 'self', isWanted: (address: string, inode: string) => boolean): readonly number[] {
+  const lines = ['tcp', 'tcp6'].flatMap((name) => readProcFile(pid, `net/${name}`).split('\n').slice(1));
+  const ports = lines.flatMap((line) => {
     const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/);
-    return state === '0A' && sockets.has(inode) ? [Number.parseInt(local.split(':')[1]!, 16)] : [];
+    const [address = '', port = ''] = local.split(':');
+    return state === listeningState && isWanted(address, inode) ? [Number.parseInt(port, 16)] : [];
   });
 
   return [...new Set(ports)];
-}
-
-/** Empty on a machine without that version of IP. */
-function tableOf(name: string): string {
-  return attempt(() => readFileSync(`/proc/net/${name}`, 'utf8')) ?? '';
 }
 
 /** Empty if the process has just exited. */

@@ -35,6 +35,7 @@ export class ProcessGroup {
   readonly #child: ChildProcess;
   readonly #mark: Mark | undefined;
   readonly #isJailed: boolean;
+  readonly #stopSignal: number | undefined;
   readonly #startTicks: number;
   #isTerminating = false;
   #isOver = false;
@@ -51,7 +52,7 @@ export class ProcessGroup {
   readonly outputEnded: Promise<void>;
 
   constructor(
-    { words: [program, ...words], uid, mark, isJailed = false }: Launch,
+    { words: [program, ...words], uid, mark, isJailed = false, stopSignal }: Launch,
     { input, ...options }: StartOptions,
     guard: Guard,
     print: Print,
@@ -62,6 +63,7 @@ export class ProcessGroup {
     this.#guard = guard;
     this.#child = child;
     this.#isJailed = isJailed;
+    this.#stopSignal = stopSignal;
 
     const first = processWith(this.id);
     this.#startTicks = first?.startTicks ?? 0;
@@ -167,6 +169,12 @@ export class ProcessGroup {
     this.#isTerminating = true;
     const all = processes();
     const programs = this.#programs(all);
+
+    if (this.#stopSignal !== undefined) {
+      const first = all.filter(({ pid, parent }) => programs.includes(pid) && !programs.includes(parent));
+      for (const { pid } of first) signal(pid, this.#stopSignal);
+      return;
+    }
 
     // The jail would exit with its first program, such as a shell, and kill the others.
     if (this.#isJailed && programs.length > 0 && !this.hasEnded) signal(this.id, 'SIGSTOP');

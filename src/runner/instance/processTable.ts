@@ -87,6 +87,6 @@ export function isAlive(group: number): boolean {
 }
 
 /** Returns false if there is no such process any more. A negative `pid` is a process group. */
-export function signal(pid: number, name: NodeJS.Signals | 0): boolean {
+export function signal(pid: number, name: NodeJS.Signals | number): boolean {
   return attempt(() => process.kill(pid, name)) ?? false;
 }

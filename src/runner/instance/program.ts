@@ -1,17 +1,16 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import { connect } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from 'undici';
 import { type InstanceReport, type InstanceState, startMsDefault } from '../../hosting/index.ts';
+import { cutOffStopMs } from '../containers/limits.ts';
 import { monotonicMs } from '../data/folders/copier/clock.ts';
 import type { FolderClaim } from '../data/folders/folderClaim.ts';
 import type { Backend, Outcome } from '../ingress/backend.ts';
 import { forward, newPool, type ResponseObserver } from '../ingress/forward.ts';
 import { RequestTracker } from '../ingress/requestTracker.ts';
 import { affinityKeyOf } from '../ingress/sessionAffinity.ts';
-import type { Places } from '../isolation/jail.ts';
-import type { MemoryGroup } from '../isolation/memoryGroups.ts';
 import {
   hardMemoryFactor,
   hungMsMax,
@@ -23,16 +22,14 @@ import {
   stableMs,
 } from '../limits.ts';
 import type { Task } from '../messages.ts';
-import { environmentOf } from './environment.ts';
 import { ErrorTail } from './errorTail.ts';
-import { runHealthChecks } from './healthCheck.ts';
 import { Instance } from './instance.ts';
 import type { InstanceLog } from './instanceLog.ts';
 import type { Machine } from './machine.ts';
-import { memoryUseOf } from './memoryUse.ts';
-import { freePort } from './ports.ts';
+import { memoryProblem, memoryUseOf } from './memoryUse.ts';
 import type { ProcessGroup } from './processGroup.ts';
 import type { Process } from './processTable.ts';
+import type { Workload } from './workload.ts';
 
 const safeMethods = ['GET', 'HEAD', 'OPTIONS'];
 
@@ -43,15 +40,13 @@ export class Program extends Instance implements Backend {
   readonly affinityKey: string;
   readonly #folder: string;
   readonly #log: InstanceLog;
-  readonly #errorTail = new ErrorTail();
+  readonly #errorTail = new ErrorTail(this.task.container && []);
   /** The reason for its last exit, which explains the restart. */
   #ending = '';
   #lastRunMs: number | undefined;
   #group: ProcessGroup | undefined;
   #pool: Pool | undefined;
-  #memoryGroup: MemoryGroup | undefined;
-  #host = '';
-  #port = 0;
+  #workload: Workload | undefined;
   /** Processor time of earlier starts, and of the running processes. */
   #cpuMsBefore = 0;
   #cpuMs = 0;
@@ -90,7 +85,14 @@ export class Program extends Instance implements Backend {
 
   override get report(): InstanceReport {
     const warning = this.isReady && this.problem !== '' && { checkWarning: this.problem };
-    return { ...super.report, ...warning, lastRunMs: this.#lastRunMs, problem: this.problem || this.#ending };
+    const ports = this.#workload?.ports;
+    return {
+      ...super.report,
+      ...warning,
+      ...(ports && { ports }),
+      lastRunMs: this.#lastRunMs,
+      problem: this.problem || this.#ending,
+    };
   }
 
   serve(
@@ -114,8 +116,30 @@ export class Program extends Instance implements Backend {
     while (this.isReady && this.#claim?.mustDelay(arrivedMs)) await pause(linkPollMs);
   }
 
-  connect(): Promise<Duplex | undefined> {
-    return Promise.resolve(connect({ host: this.#host, port: this.#port, noDelay: true }));
+  async connect(): Promise<Socket> {
+    const socket = await this.#workload?.connect();
+    if (socket === undefined) throw Object.assign(new Error('the connection was refused'), { code: 'ECONNREFUSED' });
+
+    return socket;
+  }
+
+  /** Opens a connection for a client of a TCP service; undefined if the instance refuses it. */
+  async openStream(port: number | undefined): Promise<Duplex | undefined> {
+    const socket = this.isStopping ? undefined : await this.#workload?.connect(port);
+    // A single instance has no successor yet, so it ends its connections itself.
+    if (!this.task.isOnce)
+      socket?.once(
+        'close',
+        this.tracker.stream(() => socket.destroy()),
+      );
+
+    return socket;
+  }
+
+  /** Kills a stopping container before its successor starts on another peer. */
+  hurry(): void {
+    const { container, isOnce } = this.task;
+    if (this.isStopping && isOnce && container !== undefined) void this.#group?.end(cutOffStopMs);
   }
 
   /** An instance that exceeds its memory is restarted after some time, or at once at the hard limit. */
@@ -124,25 +148,18 @@ export class Program extends Instance implements Backend {
     const cpuMs = members.reduce((sum, one) => sum + one.cpuMs, 0);
     this.#cpuMs = Math.max(this.#cpuMs, cpuMs);
 
-    const bytes = memoryUseOf(members, this.task.memoryBytes);
+    // The kernel limits a container.
+    const allowedBytes = this.task.container === undefined ? this.task.memoryBytes : Number.POSITIVE_INFINITY;
+    const bytes = memoryUseOf(members, allowedBytes);
     this.#memoryBytes = bytes;
-    this.#largeMeasures = bytes > this.task.memoryBytes ? this.#largeMeasures + 1 : 0;
+    this.#largeMeasures = bytes > allowedBytes ? this.#largeMeasures + 1 : 0;
 
-    const mustKill = bytes > this.#hardLimitBytes;
+    const mustKill = bytes > hardMemoryFactor * allowedBytes;
     if (this.#largeMeasures < measuresMax && !mustKill) return;
 
     this.#largeMeasures = 0;
-    this.#endedFor = this.#memoryProblem(bytes);
+    this.#endedFor = memoryProblem(bytes, allowedBytes);
     void this.#group?.end(mustKill ? 0 : this.task.stopMs);
-  }
-
-  get #hardLimitBytes(): number {
-    return hardMemoryFactor * this.task.memoryBytes;
-  }
-
-  #memoryProblem(bytes: number): string {
-    const [used, most] = [bytes, this.task.memoryBytes].map((one) => Math.round(one / 1_048_576));
-    return `it used ${used} MB of memory, and may use ${most} MB`;
   }
 
   /** Graceful shutdown: accepts no new clients, drains open requests, then stops the processes. */
@@ -154,6 +171,7 @@ export class Program extends Instance implements Backend {
   async #stop(): Promise<void> {
     this.isStopping = true;
     const hasServed = this.isReady;
+    if (this.state === 'ended') return;
     this.#update('stopping');
 
     // The successor of an instance with a folder waits for its end.
@@ -185,7 +203,7 @@ export class Program extends Instance implements Backend {
       const beganMs = performance.now();
       this.#isEvicted = false;
       const problem = await this.#run().catch((error: Error) => error.message);
-      if (this.isStopping) return;
+      if (this.isStopping || this.state === 'ended') return;
       if (this.#isEvicted) continue;
 
       this.#ending = problem;
@@ -201,31 +219,67 @@ export class Program extends Instance implements Backend {
 
   /** Runs the program once. Returns the reason for its exit. */
   async #run(): Promise<string> {
-    const release = await this.machine.releases.folderOf(this.task);
-    const services = await this.machine.servicesFor(this.task);
-    this.#port = await freePort();
-    if (this.task.isOnce) await this.machine.isAlone;
-    const kept = await this.#claim?.open(release, (problem) => this.isStopping || this.#update('preparing', problem));
-
-    // A process that starts after `stop` would never be stopped.
+    const onWait = (reason: string): void => void (this.isStopping || this.#update('preparing', reason));
+    while (this.#group === undefined && this.task.reasonToWait !== undefined && !this.isStopping) {
+      onWait(this.task.reasonToWait);
+      await pause(linkPollMs);
+    }
     if (this.isStopping) return '';
 
-    const group = this.#start(release, services, kept);
+    const workload = await this.machine.prepare(this.task, this.#folder);
+    try {
+      if (this.task.isOnce) await this.machine.isAlone;
+      const kept = await this.#claim?.open(workload.release, onWait);
+
+      // A process that starts after `stop` would never be stopped.
+      if (this.isStopping) return '';
+
+      const print = (chunk: Buffer): void => {
+        this.#errorTail.append(chunk);
+        this.#log.write(chunk);
+      };
+      return await this.#watch(workload, workload.start({ kept, print }));
+    } finally {
+      await this.#group?.isGone;
+      workload.close();
+    }
+  }
+
+  async #watch(workload: Workload, group: ProcessGroup): Promise<string> {
+    this.#endedFor = '';
+    this.#workload = workload;
     this.#group = group;
-    this.#claim?.attach(group, () => this.#onEvict());
+    this.#pool = newPool('127.0.0.1', {
+      connect: (_options, done) =>
+        void this.connect().then(
+          (socket) => done(null, socket),
+          (error) => done(error, null),
+        ),
+    });
+    this.#claim?.attach(group, () => this.#onEvict(), workload.container);
     this.#update('starting', '');
 
-    const failure = await this.#failureOf(group);
+    const failure = await this.#failureOf(workload, group);
+    const hasSucceeded = group.hasEnded && (await group.ended).code === 0;
     if (this.isStopping) return '';
 
-    const wasKilled = this.#memoryGroup?.wasExceeded ?? false;
-    const problem = this.#endedFor || (wasKilled ? this.#memoryProblem(this.#hardLimitBytes) : failure);
-    if (!this.#isEvicted) this.#update('failing', problem);
+    const problem = this.#endedFor || (workload.fault ?? failure);
+    const isComplete = hasSucceeded && workload.mayComplete && workload.fault === undefined && !this.#isEvicted;
+    if (!this.#isEvicted && !isComplete) this.#update('failing', problem);
+
     await group.end(this.task.stopMs);
     this.#cpuMsBefore += this.#cpuMs;
     this.#cpuMs = 0;
-    void this.#pool?.destroy();
+    void this.#pool.destroy();
+
+    if (isComplete) this.#onComplete();
     return problem;
+  }
+
+  #onComplete(): void {
+    this.#ending = '';
+    this.#log.note('The container has completed.');
+    this.#update('ended', '');
   }
 
   #onEvict(): void {
@@ -233,51 +287,24 @@ export class Program extends Instance implements Backend {
     if (!this.isStopping) this.#update('preparing', 'it waits for its folder');
   }
 
-  #start(release: string, services: ReadonlyMap<string, string>, kept: Places['kept']): ProcessGroup {
-    this.#endedFor = '';
-    const home = this.machine.makeHome(this.task, this.#folder);
-    this.#reachAt('127.0.0.1');
-
-    const env = environmentOf(this.task, { port: this.#port, release, home, services });
-    this.#memoryGroup?.remove();
-
-    const memoryGroup = this.machine.memoryGroups?.create(this.#hardLimitBytes);
-    this.#memoryGroup = memoryGroup;
-
-    const group = this.machine.start(this.task, { release, home, env, memoryGroup, kept }, (chunk) => {
-      this.#errorTail.append(chunk);
-      this.#log.write(chunk);
-    });
-
-    void group.isGone.then(() => this.isStopping && memoryGroup?.remove());
-    return group;
-  }
-
-  #reachAt(host: string): void {
-    void this.#pool?.destroy();
-    this.#host = host;
-    this.#pool = newPool(`${host.includes(':') ? `[${host}]` : host}:${this.#port}`);
-  }
-
   /** Resolves with the reason when the program exits or fails its health checks. */
-  #failureOf(group: ProcessGroup): Promise<string> {
+  #failureOf(workload: Workload, group: ProcessGroup): Promise<string> {
     const { app, check: path, checkRules, startMs = startMsDefault, firstStartMs = startMs } = this.task;
     const startMsMax = this.#wasReady ? startMs : firstStartMs;
 
     // The task dates from the first start, and its release may be live by now.
     const rules = checkRules && this.#wasReady ? { ...checkRules, isStrict: false } : checkRules;
 
-    const onResult = (isReady: boolean, problem: string, host: string): void => {
+    const onResult = (isReady: boolean, problem: string): void => {
       if (this.isStopping || this.#isEvicted) return;
-      if (host !== this.#host) this.#reachAt(host);
       this.#wasReady ||= isReady;
       this.#update(isReady ? 'ready' : 'starting', problem);
     };
     return Promise.race([
       group.ended.then(({ text }) => this.#errorTail.explain(text)),
-      runHealthChecks({ app, path, rules, port: this.#port, group, startMsMax, hungMsMax }, onResult).catch(
-        (error: Error) => error.message,
-      ),
+      workload
+        .runChecks({ app, path, rules, group, startMsMax, hungMsMax }, onResult)
+        .catch((error: Error) => error.message),
     ]);
   }
 }

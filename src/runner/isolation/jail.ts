@@ -1,6 +1,8 @@
 import { lstatSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { attempt } from '../../base/index.ts';
+import { ownersVariable } from '../data/folders/copier/owners.ts';
+import { containerUserNamespace } from './containerUsers.ts';
 import { privateDirectoryMode } from './permissions.ts';
 
 /** The folders that a command may read and write. */
@@ -17,6 +19,8 @@ export interface Places {
   readonly readOnly?: readonly string[];
   /** A folder that outlives it, and its place in the release. */
   readonly kept?: { readonly source: string; readonly target: string } | undefined;
+  /** For `containerJail`: the path of its network namespace; missing: it has no network. */
+  readonly network?: string | undefined;
 }
 
 /** The parts of `/etc` that programs need to find hosts, users, libraries, fonts and trusted certificates. */
@@ -34,6 +38,24 @@ const caches = ['_cacache', '_npx', 'pnpm', 'yarn'];
  * no other process. `etc`: the settings of the machine.
  */
 export function jailArguments(places: Places, etc = '/etc', uid = 1000): readonly string[] {
+  return ['--unshare-user', '--uid', `${uid}`, '--gid', `${uid}`, ...viewArguments(places, etc)];
+}
+
+/**
+ * Returns the start of a command line that runs in a jail as the root of containers. It can read and give away the files
+ * of all their users, and has no rights on the host. `bwrap` maps only one user, so the namespace is entered afterwards.
+ */
+export function containerJail(bwrap: string, places: Places): readonly string[] {
+  const { network } = places;
+  return [
+    ...['/bin/sh', '-c', 'exec "$@" 9< "$0"', containerUserNamespace()],
+    ...(network === undefined ? [bwrap, '--unshare-net'] : ['nsenter', `--net=${network}`, bwrap]),
+    ...['--setenv', ownersVariable, '1', ...viewArguments(places, '/etc')],
+    ...['nsenter', '--user=/proc/self/fd/9'],
+  ];
+}
+
+function viewArguments(places: Places, etc: string): readonly string[] {
   const { release, own, provided, packages, readOnly = [], kept } = places;
   const prefix = dirname(dirname(process.execPath));
   const node = prefix.startsWith('/usr') ? [] : ['bin', 'lib', 'include', 'ssl'].map((name) => join(prefix, name));
@@ -41,7 +63,7 @@ export function jailArguments(places: Places, etc = '/etc', uid = 1000): readonl
   // They may contain the token of a registry.
   const npmSettings = [join(etc, 'npmrc'), join(prefix, 'etc/npmrc')];
   return [
-    ...['--unshare-user', '--uid', `${uid}`, '--gid', `${uid}`, '--unshare-pid', '--unshare-ipc', '--unshare-uts'],
+    ...['--unshare-pid', '--unshare-ipc', '--unshare-uts'],
     ...['--die-with-parent', '--proc', '/proc', '--dev', '/dev', '--tmpfs', '/tmp', '--ro-bind', '/usr', '/usr'],
     ...['bin', 'sbin', 'lib', 'lib64'].flatMap((name) => ['--symlink', `usr/${name}`, `/${name}`]),
     ...settings.flatMap((name) => bindPublic(join(etc, name))),

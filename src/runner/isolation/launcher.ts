@@ -6,7 +6,8 @@ import type { Isolation } from '../../hosting/index.ts';
 import { type Mark, markVariable } from '../instance/processTable.ts';
 import { buildNiceness, probeMsMax } from '../limits.ts';
 import { AppUsers } from './appUsers.ts';
-import { jailAdvice, jailArguments, type Places } from './jail.ts';
+import { containerRoot } from './containerUsers.ts';
+import { containerJail, jailAdvice, jailArguments, type Places } from './jail.ts';
 import type { MemoryGroup } from './memoryGroups.ts';
 import { closeToOthers, storesName } from './permissions.ts';
 
@@ -18,6 +19,8 @@ export interface Launch {
   /** Finds processes that have left the process group. A jail needs none. */
   readonly mark?: Mark;
   readonly isJailed?: boolean;
+  /** For a container: only its first process gets this signal. Otherwise all processes get SIGTERM. */
+  readonly stopSignal?: number;
 }
 
 /** A command of an application. */
@@ -75,6 +78,7 @@ export class Launcher {
 
   /** Returns the user of an application; undefined if it runs as the user of the peer. */
   uidOf(app: string, isolation: Isolation): number | undefined {
+    if (isolation === 'container') return containerRoot;
     return isolation === 'user' ? this.#users.uidOf(app) : undefined;
   }
 
@@ -105,6 +109,12 @@ export class Launcher {
   }
 
   #isolate({ app, isolation, places, isNobody, ignoresModes }: LaunchRequest): Launch {
+    if (isolation === 'container') {
+      const bwrap = findProgram('bwrap');
+      if (bwrap === undefined) throw new Error('the files of containers need: apt install bubblewrap');
+      return { words: containerJail(bwrap, places), uid: undefined, isJailed: true };
+    }
+
     if (isolation === 'jail') {
       // A setuid bwrap grants no capabilities.
       const isSetuid = (statSync(this.#bwrap!).mode & 0o4000) !== 0;

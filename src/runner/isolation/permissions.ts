@@ -3,6 +3,7 @@ import { chmod, lchown, lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { attempt } from '../../base/index.ts';
 import { remove } from '../instance/removal.ts';
+import { isContainerId } from './containerUsers.ts';
 
 /** Modes of the peer's private files, and of the parent directories of application files. */
 export const privateFileMode = 0o600;
@@ -65,7 +66,11 @@ export function closeToOthers(path: string): void {
 
 /** Makes the user of an application the owner of a tree. No other user may have write access to it yet. */
 export async function handOver(path: string | Buffer, uid: number): Promise<void> {
-  if ((await lstat(path)).isDirectory()) await forEntries(path, (inner) => handOver(inner, uid));
+  const stats = await lstat(path);
+  // Volumes keep their owners.
+  if (isContainerId(stats.uid)) return;
+
+  if (stats.isDirectory()) await forEntries(path, (inner) => handOver(inner, uid));
   await lchown(path, uid, uid);
 }
 

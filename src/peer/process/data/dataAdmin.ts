@@ -172,6 +172,8 @@ export class DataAdmin {
       const isUp = set.kind === 'folder' ? host?.folders[set.id]?.hasData : host?.databases[set.id]?.role === 'primary';
       if (set.kind === 'database' && isUp) return success({ ...set, preferred: peer });
       if (isUp) return failure('a folder moves only with its instance');
+      if (set.kind === 'folder' && set.pinnedBy !== undefined)
+        return failure(`no copy follows the files of ${set.pinnedBy}. Use selfman restore --folder ${name}`);
 
       const { databases, folders } = hosts.get(peer)!;
       const hasData = set.kind === 'folder' ? folders[set.id]?.hasData : databases[set.id]?.lineage === set.lineage;

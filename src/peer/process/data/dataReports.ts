@@ -177,9 +177,19 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
     bytes: own?.figures.bytes ?? 0,
     copies,
     backupOwners: [id, ...ancestors],
+    ...(own?.engine && !own.hasVolumes && { engine: own.engine }),
+    ...(folder.pinnedBy && pinnedDetails(folder, folder.pinnedBy, hosts.has(primary))),
     ...(discardedOn && { discardedOn }),
     ...(restore && { restore: folderRestoreOf(restore, primary, hosts.has(primary)) }),
   };
+}
+
+function pinnedDetails({ name, primary }: Folder, engine: string, isPresent: boolean): Partial<Details> {
+  const problem = isPresent
+    ? `it has the files of ${engine}, so it does not survive a failure of ${primary}`
+    : `it waits for ${primary}, which alone has the files of ${engine}. If that is lost for good: selfman restore --folder ${name}`;
+
+  return { engine, problem, isPinned: true, copies: [], spareCopies: 0 };
 }
 
 function folderRestoreOf(

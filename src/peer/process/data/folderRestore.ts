@@ -80,7 +80,8 @@ function targetOf(folder: Folder, { bytes }: Snapshot, { hosts }: DataSnapshot):
       ? failure(`another restore of ${name} is about to end`)
       : success(folder);
 
-  if (copies.some((peer) => hosts.get(peer)?.folders[id]?.hasData))
+  // The copies of a pinned folder are old.
+  if (folder.pinnedBy === undefined && copies.some((peer) => hosts.get(peer)?.folders[id]?.hasData))
     return failure(`${primary}, which holds ${name}, does not answer. selfman apps data shows how to go on`);
 
   const [best] = [...hosts.values()]

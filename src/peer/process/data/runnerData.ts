@@ -11,6 +11,7 @@ export class RunnerData {
   #unansweredMs: number | undefined;
   /** This peer's copies of folders, by which instances are placed. */
   folders: RunnerReport['folders'];
+  pinned: RunnerReport['pinned'];
   /** Called after the specs or the state of a copy have changed. */
   onChange: () => void = () => undefined;
 
@@ -36,6 +37,7 @@ export class RunnerData {
       .filter(({ record }) => [record.primary, ...record.current].includes(self))
       .map(({ record }) => [record.name, record.primary === self ? 'primary' : 'current'] as const);
     this.folders = own.length === 0 ? undefined : Object.fromEntries(own);
+    this.pinned = folders.flatMap(({ record }) => (record.primary === self && record.pinnedBy ? record.name : []));
   }
 
   /** `report`: undefined after the runner has ended. */

@@ -17,12 +17,14 @@ import {
   type ReleaseContent,
   releaseBytesMax,
   releaseOf,
+  releaseValuePrefix,
   requestedOf,
   roomFor,
   runOf,
   type Service,
   unusedSecrets,
   withRelease,
+  withUnchanged,
 } from '../../../hosting/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { AppStore } from './appStore.ts';
@@ -33,12 +35,16 @@ export interface CommandRequest {
   readonly command: string;
   /** The service whose kept folder it needs. Missing: it gets the first one, if its peer holds that. */
   readonly service?: string | undefined;
+  /** It serves `selfman files`, so it runs beside the volumes of a container, with the programs of the machine. */
+  readonly files?: boolean;
 }
 
 /** The plan and the archive of a new release. */
 export interface Deployment {
   readonly plan: AppPlan;
   readonly packed: Uint8Array;
+  /** Secrets of this release alone. Their names begin with `releaseValuePrefix`. */
+  readonly values?: Readonly<Record<string, string>>;
 }
 
 /** The outcome of a change. */
@@ -71,7 +77,7 @@ export class AppAdmin {
   }
 
   /** Stores the files before the release, so that its instances find them. Returns its number. */
-  async deploy(name: string, { plan, packed }: Deployment): Promise<Result<number, string>> {
+  async deploy(name: string, { plan, packed, values = {} }: Deployment): Promise<Result<number, string>> {
     if (packed.length > releaseBytesMax)
       return failure(`the files are larger than ${releaseBytesMax / 1_048_576} MB when they are packed`);
 
@@ -80,13 +86,14 @@ export class AppAdmin {
     const checked = await this.checkSecrets(name, plan);
     if (!checked.ok) return checked;
 
+    const sealed = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, this.#seal.seal(value)]));
     const saved = await this.#store.saveFiles(files, packed);
     const released = saved.ok
       ? await this.#release(name, (app) => ({
           ...plan,
           files,
           bytes: packed.length,
-          secrets: app.secrets,
+          secrets: { ...app.secrets, ...sealed },
           hasStrictChecks: true,
         }))
       : saved;
@@ -115,7 +122,9 @@ export class AppAdmin {
     let dropped: readonly string[] = [];
     const done = await this.#store.change(name, (known) => {
       const app = known ?? newApp(name);
-      const next = withRelease(app, make(app), Date.now());
+      const content = make(app);
+      const services = withUnchanged(content, releaseOf(app, app.live), (a, b) => this.#seal.isSame(a, b));
+      const next = withRelease(app, { ...content, services }, Date.now());
       const files = new Set(next.releases.map((release) => release.files));
       dropped = app.releases.map((release) => release.files).filter((one) => !files.has(one));
       return next;
@@ -147,7 +156,7 @@ export class AppAdmin {
       const nowMs = Date.now();
       const phase = target.wasLive || target.prepare === '' ? 'replacing' : 'preparing';
       const rollout = { to: target.number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
-      return { ...app, rollout: { ...rollout, rolledBackBy }, secrets: target.secrets };
+      return { ...app, rollout: { ...rollout, rolledBackBy }, secrets: secretsOf(target, 'application') };
     });
     this.#changed();
     return done.ok ? success({ release: done.value!.rollout!.to }) : done;
@@ -210,7 +219,10 @@ export class AppAdmin {
     if (last === undefined) return success({});
 
     const { number: _number, atMs: _at, wasLive: _was, ...same } = last;
-    const released = await this.#release(name, ({ secrets }) => ({ ...same, secrets }));
+    const released = await this.#release(name, ({ secrets }) => ({
+      ...same,
+      secrets: { ...secrets, ...secretsOf(last, 'release') },
+    }));
     const unused = unusedSecrets(last, Object.keys(values)).filter((secret) => values[secret] !== undefined);
     return released.ok ? success({ release: released.value, ...(unused.length > 0 && { unused }) }) : released;
   }
@@ -240,7 +252,7 @@ export class AppAdmin {
   }
 
   /** A command with the files and settings of the release that serves, or of a first one that fails. */
-  async commandFor(name: string, { command, service }: CommandRequest): Promise<Result<Assignment, string>> {
+  async commandFor(name: string, { command, service, files }: CommandRequest): Promise<Result<Assignment, string>> {
     const apps = await this.#store.apps();
     if (apps === undefined) return failure(unreachable);
 
@@ -249,12 +261,22 @@ export class AppAdmin {
     if (app === undefined || release === undefined)
       return failure(app === undefined ? unknown(name) : `${name} does not run`);
 
-    const keeper = keeperFor(release, service === undefined ? [] : [service])?.name;
-    if (service !== undefined && keeper !== service) return failure(`${name} has no service ${service} with keep`);
+    const keeper = keeperFor(release, service === undefined ? [] : [service], service);
+    const chosen = release.services.find((one) => one.name === service);
+    if (service !== undefined && chosen?.keep === undefined && (files || chosen?.container === undefined))
+      return failure(`${name} has no service ${service} with keep${files ? ' or volumes' : ' or an image'}`);
 
     const id = `run-${randomBytes(idBytes).toString('hex')}`;
-    return success(runOf(app, release, { id, command, ...(keeper && { keeper }) }));
+    const run = runOf(app, release, { id, command, ...(keeper && { keeper }) }, service);
+    return success(
+      files && run.container ? { ...run, container: undefined, environment: {}, secrets: {}, uses: [] } : run,
+    );
   }
+}
+
+function secretsOf({ secrets }: ReleaseContent, owner: 'application' | 'release'): App['secrets'] {
+  const ownerOf = (name: string): string => (name.startsWith(releaseValuePrefix) ? 'release' : 'application');
+  return Object.fromEntries(Object.entries(secrets).filter(([name]) => ownerOf(name) === owner));
 }
 
 function listedSecrets({ services, jobs }: AppPlan): readonly string[] {

@@ -1,13 +1,16 @@
 import {
   type App,
   type AppPlacements,
+  type AppPlan,
   baseOf,
   countOf,
   dataKindOf,
-  type HostReport,
+  type Host,
   isKeyStore,
   isUnprepared,
   jobStatusesOf,
+  keeperOf,
+  modelOf,
   noPlacements,
   releaseOf,
   type ServiceFigures,
@@ -20,7 +23,7 @@ import { storePrefixOf } from '../../../records/index.ts';
 export interface Known {
   readonly apps: readonly App[];
   readonly placements: ReadonlyMap<string, AppPlacements>;
-  readonly hosts: readonly HostReport[];
+  readonly hosts: readonly Host[];
   readonly figures: readonly ServiceFigures[];
   readonly data?: readonly DataReport[];
 }
@@ -49,9 +52,15 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
       releases: releases.map(({ number, atMs, wasLive }) => ({ number, atMs, wasLive })),
       services: (release?.services ?? []).map((service) => {
         const own = data.find(
-          (one) => one.app === name && one.service === service.name && one.kind === dataKindOf(service),
+          (one) => one.app === name && one.service === keeperOf(service) && one.kind === dataKindOf(service),
         );
-        return { ...serviceReport(app, service, figures), ...(own && { data: own }) };
+        const isDone = placed.instances.some((one) => one.service === service.name && one.isDone);
+        return {
+          ...serviceReport(app, service, figures),
+          ...containerReport(release!, service, hosts),
+          ...(isDone && { isDone, wanted: 0 }),
+          ...(own && { data: own }),
+        };
       }),
       jobs: (release?.jobs ?? []).map((job) => {
         const { succeededAtMs, stuck } = statuses.find((one) => one.name === job.name) ?? {};
@@ -77,6 +86,27 @@ function tookMs({ phase, sinceMs, beganMs }: NonNullable<App['rollout']>): numbe
 }
 
 type Service = App['releases'][number]['services'][number];
+
+function containerReport(
+  plan: AppPlan,
+  service: Service,
+  hosts: Known['hosts'],
+): Partial<AppReport['services'][number]> {
+  const { container, publicPorts = [] } = service;
+  // Of the peers on one machine only the first can listen.
+  const isBlockedAt = ({ machine, peer }: Known['hosts'][number], port: number): boolean =>
+    hosts.every((one) => (one.machine || one.peer) !== (machine || peer) || one.blockedPorts?.includes(port));
+  const ports = publicPorts.map(({ published: port }) => ({
+    port,
+    blockedOn: hosts.filter((host) => isBlockedAt(host, port)).map(({ peer }) => peer),
+  }));
+
+  return {
+    ...(container?.image && { image: container.image.digest }),
+    ...(container && modelOf(plan) === service && { isDefaultForRuns: true }),
+    ...(ports.length > 0 && { publicPorts: ports }),
+  };
+}
 
 function serviceReport(app: App, service: Service, figures: readonly ServiceFigures[]): AppReport['services'][number] {
   const { name, kind, path, domains, goalMs } = service;

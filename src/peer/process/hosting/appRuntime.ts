@@ -12,6 +12,7 @@ export class AppRuntime {
   /** Missing if this peer runs no applications. */
   readonly runner: HostRunner | undefined;
   readonly folder: string;
+  readonly ingress: CheckedOptions['ingress'];
   readonly seal: SecretSeal;
   readonly isSecured: boolean;
   /** The passwords of stores derive from it. Empty until it was read from the records. */
@@ -25,6 +26,7 @@ export class AppRuntime {
     credential: PeerCredential | undefined,
   ) {
     this.folder = resolve(data, 'apps');
+    this.ingress = ingress;
     this.isSecured = credential !== undefined;
     this.seal = new SecretSeal(credential);
     if (!hosts) return;

@@ -111,8 +111,8 @@ export class HostRunner implements Runner {
 
   get report(): StateReport {
     const { relay, instances, ...report } = this.#process?.report ?? idle;
-    const { folders } = this.data;
-    return { ...report, relay: this.#advertised(relay), instances: [...instances, ...this.#withheld], folders };
+    const { folders, pinned } = this.data;
+    return { ...report, relay: this.#advertised(relay), instances: [...instances, ...this.#withheld], folders, pinned };
   }
 
   /** Undefined while no runner is needed. */
@@ -140,14 +140,14 @@ export class HostRunner implements Runner {
   follow(order: RunnerOrder): void {
     if (this.#isOver) return;
 
-    const { assignments, standby = [], routes } = order;
+    const { assignments, standby = [], routes, endpoints, isCut } = order;
     this.#followed = order;
     this.data.specs = order.data ?? [];
 
     const tasks = { tasks: this.#tasksOf(assignments), standby: this.#tasksOf(standby) };
     this.#tasks = new Map(tasks.tasks.map((task) => [nameOf(task), task]));
     this.#withhold(assignments.filter((one) => !this.#tasks.has(nameOf(one)) && !this.#canOpen(one)));
-    this.#running().follow({ kind: 'order', ...tasks, routes, ...this.#secured, video: this.#video });
+    this.#running().follow({ kind: 'order', ...tasks, routes, endpoints, isCut, ...this.#secured, video: this.#video });
     this.#removeUnused(order);
     for (const { others } of routes) for (const { peer } of others) this.sockets.network?.demand(peer);
   }
@@ -160,7 +160,8 @@ export class HostRunner implements Runner {
       if (archive !== undefined)
         return this.#canOpen(one) ? this.#taskOf(one, archive) : (this.#tasks.get(nameOf(one)) ?? []);
       void this.#fetch(one.files);
-      return [];
+      // A container that passes to the next release keeps running meanwhile.
+      return this.#tasks.get(nameOf(one)) ?? [];
     });
   }
 

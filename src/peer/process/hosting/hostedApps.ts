@@ -19,8 +19,9 @@ import { AppStore } from './appStore.ts';
 import { CertificateController } from './certificates/certificateController.ts';
 import { CertificateRecords } from './certificates/certificateRecords.ts';
 import type { HostRunner } from './hostRunner.ts';
+import { completePlan } from './planCompletion.ts';
 import { buildRelease } from './releaseBuild.ts';
-import type { Client } from './runnerProcess.ts';
+import { type Client, printLine } from './runnerProcess.ts';
 
 /** The applications, as one peer runs them and shows them to operators. */
 export class HostedApps {
@@ -82,12 +83,17 @@ export class HostedApps {
   /** Builds the files, if `build` says how, and deploys them. Returns the number of the release. */
   async deploy(
     name: string,
-    { build, mayLeaveData, ...deployment }: Deployment & { readonly build: string; readonly mayLeaveData: boolean },
+    { build, mayLeaveData, ...sent }: Deployment & { readonly build: string; readonly mayLeaveData: boolean },
     client: Client,
   ): Promise<Result<number, string>> {
-    const unused = await this.admin.checkSecrets(name, deployment.plan);
+    const unused = await this.admin.checkSecrets(name, sent.plan);
     if (!unused.ok) return unused;
 
+    const parts = { root: this.#root, runtime: this.#runtime, store: this.#store, data: this.#data.admin };
+    const plan = await completePlan({ ...parts, app: name, deployment: sent, mayLeaveData, client });
+    if (!plan.ok) return plan;
+
+    const deployment = { ...sent, plan: plan.value };
     const left = await this.#data.admin.checkLeft(name, deployment.plan, mayLeaveData);
     if (!left.ok) return left;
 
@@ -97,7 +103,7 @@ export class HostedApps {
     for (const line of [unused.value.length > 0 ? unusedText(unused.value) : '', warning.value, ...left.value].filter(
       Boolean,
     ))
-      await client.print({ bytes: Buffer.from(`${line}\n`).toString('base64'), isError: false });
+      await printLine(client, line);
     if (build === '') return this.admin.deploy(name, deployment);
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
 

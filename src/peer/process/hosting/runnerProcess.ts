@@ -36,6 +36,10 @@ export interface Client {
   readonly begun?: (id: string) => void;
 }
 
+export function printLine({ print }: Client, line: string): Promise<void> {
+  return print({ bytes: Buffer.from(`${line}\n`).toString('base64'), isError: false });
+}
+
 /** The process that runs the instances of this peer. It is started again if it ends. */
 export class RunnerProcess {
   readonly heartbeats = new RunnerHeartbeats();

@@ -43,6 +43,10 @@ export class SecretSeal {
     return text.startsWith(plain) || openedBy(this.#keys, text) !== undefined;
   }
 
+  isSame(a: string, b: string): boolean {
+    return this.canOpen(a) && this.canOpen(b) && this.open(a) === this.open(b);
+  }
+
   /** A record in JSON, with the values that an earlier key of the system has sealed now sealed by the current one. */
   resealed(json: string): string {
     const [, ...retired] = this.#keys;

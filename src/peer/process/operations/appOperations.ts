@@ -96,9 +96,9 @@ export const appOperations: readonly Operation[] = [
     ...codeChange,
     route: 'POST /apps/:name/run',
     isForwardable: true,
-    input: { command: required('COMMAND'), input: flag, service: optional('NAME') },
+    input: { command: required('COMMAND'), input: flag, service: optional('NAME'), files: flag },
     summary:
-      'Runs a command, with the kept folder of a service if this peer holds it. The response has lines of JSON (type `DeployLine`)',
+      'Runs a command, with the kept folder of a service if this peer holds it. With `files` it runs beside the volumes of a container instead of in it. The response has lines of JSON (type `DeployLine`)',
     run: ({ apps }, { input, ...request }, context) => runCommand(apps, request, input, context),
   }),
   operation({

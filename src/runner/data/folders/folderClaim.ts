@@ -6,6 +6,7 @@ import type { Places } from '../../isolation/jail.ts';
 import { linkPollMs } from '../../limits.ts';
 import type { Task } from '../../messages.ts';
 import { installCopier } from './copierProcess.ts';
+import type { VolumeUser } from './engines/dumps.ts';
 import { runWaitMsMax } from './limits.ts';
 import { makeLink, makeMountPoint, placeIn, seedAt } from './mountPoint.ts';
 
@@ -37,6 +38,8 @@ export class FolderClaim {
   /** The deployed files with which a new folder begins. Missing until the release is installed. */
   seed: { readonly path: string | undefined } | undefined;
   isOpen = false;
+  /** The container of an instance. */
+  container: VolumeUser | undefined;
 
   constructor(task: Task, keep: string, host: FolderClaimHost) {
     this.task = task;
@@ -50,10 +53,14 @@ export class FolderClaim {
     return this.task.kind === 'run';
   }
 
+  get hasVolumes(): boolean {
+    return this.task.isolation === 'container';
+  }
+
   /** Resolves when the task may write (KEEP-1), or after `release`. Returns what its jail must mount. */
   async open(release: string, onWait?: (reason: string) => void): Promise<Places['kept']> {
     const place = placeIn(release, this.#keep);
-    this.seed = { path: seedAt(place) };
+    this.seed = { path: this.hasVolumes ? undefined : seedAt(place) };
 
     for (const beganMs = performance.now(); !this.#isReleased; await pause(linkPollMs)) {
       const answer = this.#host.folder()?.admit(this) ?? { reason: 'it waits for its folder' };
@@ -68,16 +75,17 @@ export class FolderClaim {
   }
 
   /** Returns the variables with which a run serves `selfman files`. */
-  variablesIn(release: string): Record<string, string> {
+  variablesIn(release: string, kept: Places['kept']): Record<string, string> {
     return {
-      SELFMAN_FOLDER: join(release, this.#keep),
+      SELFMAN_FOLDER: kept?.target ?? join(release, this.#keep),
       SELFMAN_NODE: process.execPath,
       SELFMAN_FILES: join(installCopier(this.#host.machine.provided), 'filesMain.js'),
     };
   }
 
   /** Registers the processes that use the folder. They must start in the turn in which `open` resolves. */
-  attach(group: ProcessGroup, onEvict: () => void): void {
+  attach(group: ProcessGroup, onEvict: () => void, container?: VolumeUser): void {
+    this.container = container;
     this.#user = { group, onEvict };
   }
 
@@ -109,6 +117,8 @@ export class FolderClaim {
   }
 
   #mount(files: string, place: string): Places['kept'] {
+    if (this.hasVolumes) return { source: files, target: files };
+
     if (this.#host.machine.shownIsolation(this.task) !== 'jail') {
       makeLink(place, files, this.#host.name);
       return undefined;

@@ -14,6 +14,7 @@ import {
 import type { Owner } from '../../instance/machine.ts';
 import type { ProcessGroup } from '../../instance/processGroup.ts';
 import { remove } from '../../instance/removal.ts';
+import { belongsToContainers } from '../../isolation/containerUsers.ts';
 import { handOver, privateDirectoryMode } from '../../isolation/permissions.ts';
 import { dataRetryMs, linkPollMs, serverPollMs } from '../../limits.ts';
 import { Alarm, type DataContext } from '../dataContext.ts';
@@ -24,6 +25,7 @@ import { FolderRestorer } from './backup/folderRestorer.ts';
 import type { Coverage, Status } from './copier/messages.ts';
 import { filesName } from './copier/receiving/storedUpdate.ts';
 import { runCopier, startCopier } from './copierProcess.ts';
+import { EngineWatch } from './engines/engineWatch.ts';
 import type { ClaimedFolder, FolderClaim } from './folderClaim.ts';
 import type { FolderClaims } from './folderClaims.ts';
 import { FolderSenders } from './folderSenders.ts';
@@ -44,6 +46,7 @@ export class KeptFolder implements ClaimedFolder {
   readonly #replaced: ReplacedFiles;
   readonly #backups: FolderBackups;
   readonly #restorer: FolderRestorer;
+  readonly #engines: EngineWatch;
   readonly #ended: Promise<void>;
   readonly #self: string;
   #order: FolderOrder;
@@ -71,12 +74,17 @@ export class KeptFolder implements ClaimedFolder {
     this.#folder = new StoreFolder(context.stores, record);
     this.#files = join(this.#folder.own, filesName);
 
-    this.#senders = new FolderSenders(context, (link, onStatus) => this.#startSender(link, onStatus, this.#markFile));
+    this.#senders = new FolderSenders(context, (link, onStatus) =>
+      this.#startSender(link, onStatus, 'send', [this.#markFile]),
+    );
+    this.#engines = new EngineWatch(this.#files, context.changed);
     this.#replaced = new ReplacedFiles(context.stores, record);
     this.#restorer = new FolderRestorer(context, record);
     this.#backups = new FolderBackups(context, record, {
       isolation: () => this.#owner.isolation,
-      startSender: (link, onStatus) => this.#startSender(link, onStatus),
+      startSender: (link, onStatus, skipped) => this.#startSender(link, onStatus, 'send-once', skipped),
+      engines: () => this.#engines.search(),
+      containers: () => this.#claims.flatMap(({ container }) => container ?? []),
     });
 
     this.#ended = context.machine.isAlone.then(() => this.#supervise());
@@ -87,6 +95,8 @@ export class KeptFolder implements ClaimedFolder {
     return {
       term: this.#term,
       hasData: existsSync(this.#files),
+      ...(belongsToContainers(this.#files) && { hasVolumes: true }),
+      ...(this.#isPrimary && { engine: this.#engines.found[0]?.engine }),
       linked,
       late,
       settled: this.#isInUse ? [] : this.#senders.settled,
@@ -121,11 +131,15 @@ export class KeptFolder implements ClaimedFolder {
     const { primary, openFor } = this.#order.record;
     if (!this.#isPrimary) return { reason: `it waits for its folder, which is on ${primary}` };
 
-    const isNext = claim.isRun || claim === this.#claims.find(({ isRun }) => !isRun);
+    if (existsSync(this.#files) && claim.hasVolumes !== belongsToContainers(this.#files))
+      return { reason: 'its folder cannot pass between a process and a container. Rename the service' };
+
+    const isNext = claim.isRun || claim === this.#claims.find(({ task }) => task.service === claim.task.service);
     if (!isNext || openFor !== claim.token || this.#prepared !== this.#wanted || this.#isOver)
       return { reason: this.#problem || 'it waits for its folder' };
 
     claim.isOpen = true;
+    this.#engines.onStart();
     return { files: this.#files };
   }
 
@@ -171,8 +185,13 @@ export class KeptFolder implements ClaimedFolder {
 
   get #owner(): Owner {
     const wanted = (this.#claims[0]?.task ?? this.#order.spec)?.isolation;
-    this.#isolation = wanted ?? this.#isolation;
-    return { app: partsOfDataName(this.name).app, isolation: this.#isolation };
+    const hasVolumes =
+      existsSync(this.#files) && this.#isPrimary
+        ? belongsToContainers(this.#files)
+        : this.#order.record.hasVolumes || wanted === 'container';
+    if (wanted !== undefined && wanted !== 'container') this.#isolation = wanted;
+
+    return { app: partsOfDataName(this.name).app, isolation: hasVolumes ? 'container' : this.#isolation };
   }
 
   get #wanted(): string {
@@ -214,11 +233,16 @@ export class KeptFolder implements ClaimedFolder {
     });
   }
 
-  #startSender(link: Duplex, onStatus: (status: Status) => void, markFile?: string): ProcessGroup {
+  #startSender(
+    link: Duplex,
+    onStatus: (status: Status) => void,
+    role: 'send' | 'send-once',
+    paths: readonly string[],
+  ): ProcessGroup {
     const group = startCopier(this.#context.machine, {
       owner: this.#owner,
       folder: this.#folder,
-      words: ['send', this.#folder.own, ...(markFile === undefined ? [] : [markFile])],
+      words: [role, this.#folder.own, ...paths],
       link,
       onStatus: (status) =>
         status.mustSuspend === undefined ? onStatus(status) : this.#writers.request(link, status.mustSuspend),
@@ -264,7 +288,11 @@ export class KeptFolder implements ClaimedFolder {
     this.#writtenMark = mark;
     if (!existsSync(this.#files) || this.#prepared !== this.#wanted) return;
 
-    await this.#senders.follow(record, spec === undefined && this.#claims.length === 0);
+    await this.#engines.searchIfDue();
+
+    const staysHere = record.pinnedBy !== undefined && (this.#isInUse || !this.#order.isLeaving);
+    if (staysHere) await this.#senders.stop();
+    else await this.#senders.follow(record, spec === undefined && this.#claims.length === 0);
     await this.#followRepository();
   }
 
@@ -307,6 +335,8 @@ export class KeptFolder implements ClaimedFolder {
     if (isPrimary) await this.#restorer.install(record, this.#replaced);
     else this.#backups.removeFiles();
     this.#restorer.removeLeftovers(isPrimary && isRestoring(record) ? record.restore : undefined);
+
+    if (isPrimary) await this.#engines.search();
 
     this.#prepared = wanted;
     this.#term = record.term;

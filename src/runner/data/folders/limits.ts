@@ -19,3 +19,9 @@ export const backupRetryMsMax = 3_600_000;
 export const problemLengthMax = 500;
 /** The mirror for backups is removed after this time without a repository. A peer that starts knows none at first. */
 export const repositoryGoneMs = 60_000;
+/** The search for databases: its levels of folders, its folders, the entries of each, and the pauses between searches. */
+export const engineSearchDepth = 4;
+export const engineSearchFoldersMax = 1_000;
+export const engineSearchEntriesMax = 200;
+export const engineSearchMs = 1_000;
+export const engineSearchMsMax = 60_000;

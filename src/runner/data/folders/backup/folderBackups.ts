@@ -8,13 +8,17 @@ import type { DataContext } from '../../dataContext.ts';
 import type { Status } from '../copier/messages.ts';
 import { filesName } from '../copier/receiving/storedUpdate.ts';
 import { runCopier, SilentEndError } from '../copierProcess.ts';
+import { planDumps, takeDump, type VolumeUser } from '../engines/dumps.ts';
+import type { EngineFolder } from '../engines/engineSearch.ts';
 import { backupRetryMs, backupRetryMsMax } from '../limits.ts';
 import { Workspace } from './workspace.ts';
 
 export interface FolderBackupsHost {
   isolation(): Owner['isolation'];
   /** Starts a sender that ends when its copy is complete. */
-  startSender(link: Duplex, onStatus: (status: Status) => void): ProcessGroup;
+  startSender(link: Duplex, onStatus: (status: Status) => void, skipped: readonly string[]): ProcessGroup;
+  engines(): Promise<readonly EngineFolder[]>;
+  containers(): readonly VolumeUser[];
 }
 
 export type BackupOrder = RepositoryOrder & { readonly dueMs: number };
@@ -108,8 +112,7 @@ export class FolderBackups {
   async #save(repository: Repository, { system, dueMs }: BackupOrder, signal: AbortSignal): Promise<Snapshot> {
     // The clock of the peer that has set the due time may be ahead.
     const atMs = Math.max(Date.now(), dueMs);
-    const { bytes = 0, isAligned } = await this.#updateMirror(signal);
-    this.#report({ isSpread: !isAligned }, signal);
+    const bytes = await this.#fillMirror(signal);
 
     const { name, id: data } = this.#record;
     const label = {
@@ -125,10 +128,32 @@ export class FolderBackups {
     return repository.save(label, this.#mirror.folder.own, [filesName]);
   }
 
+  /** Returns the size of the mirror. */
+  async #fillMirror(signal: AbortSignal): Promise<number> {
+    const engines = await this.#host.engines();
+    const dumps = await planDumps(engines, this.#host.containers(), signal);
+    const dumped = dumps.map(({ path }) => path);
+
+    const { bytes = 0, isAligned } = await this.#updateMirror(dumped, signal);
+    const torn = isAligned ? undefined : engines.find(({ path }) => !dumped.includes(path));
+    if (torn !== undefined && this.#host.isolation() === 'container')
+      throw new Error(`${torn.engine} cannot be dumped, and its files change too much to be saved at one moment`);
+    this.#report({ isSpread: !isAligned }, signal);
+
+    try {
+      let total = bytes;
+      for (const dump of dumps) total += await takeDump(dump, (stream) => this.#mirror.store(dump, stream), signal);
+      return total;
+    } catch (error) {
+      await this.#mirror.remove();
+      throw error;
+    }
+  }
+
   /** Returns the last status of the sender. */
-  async #updateMirror(signal: AbortSignal): Promise<Status> {
+  async #updateMirror(skipped: readonly string[], signal: AbortSignal): Promise<Status> {
     const [near, far] = linkPair();
-    const sending = runCopier((onStatus) => this.#host.startSender(near, onStatus), signal).finally(() =>
+    const sending = runCopier((onStatus) => this.#host.startSender(near, onStatus, skipped), signal).finally(() =>
       far.destroy(),
     );
     const receiving = this.#mirror.run('receive', this.#host.isolation(), signal, far).finally(() => near.destroy());

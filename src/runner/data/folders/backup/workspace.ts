@@ -1,16 +1,20 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Readable } from 'node:stream';
 import type { Snapshot } from '../../../../backup/index.ts';
 import type { Repository } from '../../../../backup/repository/index.ts';
-import type { Folder } from '../../../../hosting/index.ts';
+import { type Folder, shellWord } from '../../../../hosting/index.ts';
+import { ErrorTail } from '../../../instance/errorTail.ts';
 import type { Owner } from '../../../instance/machine.ts';
 import { remove } from '../../../instance/removal.ts';
+import { belongsToContainers } from '../../../isolation/containerUsers.ts';
 import { handOver } from '../../../isolation/permissions.ts';
 import { diskReserveBytes } from '../../../limits.ts';
 import type { DataContext } from '../../dataContext.ts';
 import { StoreFolder, spaceOf } from '../../storeFolder.ts';
 import { filesName } from '../copier/receiving/storedUpdate.ts';
 import { type CopierRequest, runCopier, startCopier } from '../copierProcess.ts';
+import { type Dump, storeSql } from '../engines/dumps.ts';
 
 /**
  * A further copy of a folder on this machine, which restic reads or writes with the rights of the peer. It has a user
@@ -59,7 +63,7 @@ export class Workspace {
   ): Promise<void> {
     const { machine } = this.#context;
     const { folder } = this;
-    const owner = { app: this.#user, isolation };
+    const owner: Owner = { app: this.#user, isolation: belongsToContainers(this.files) ? 'container' : isolation };
     await folder.prepare(machine.uidOf(owner));
 
     await runCopier((onStatus) => {
@@ -67,6 +71,22 @@ export class Workspace {
       group.lowerPriority();
       return group;
     }, signal);
+  }
+
+  /** Adds the dump of a database whose folder is empty here. */
+  async store(dump: Dump, input: Readable): Promise<void> {
+    if (dump.method.format === 'sql') return storeSql(this.files, dump, input);
+
+    const command = `tar -xpif - --numeric-owner -C ${shellWord(join(this.files, dump.path))}`;
+    const request = { release: this.folder.base, home: this.folder.own, env: {}, input, isForData: true };
+    const tail = new ErrorTail([]);
+    const group = this.#context.machine.start({ app: this.#user, isolation: 'container', command }, request, (chunk) =>
+      tail.append(chunk),
+    );
+
+    const { code, text } = await group.ended;
+    await group.kill();
+    if (code !== 0) throw new Error(`the copy of ${dump.engine} cannot be stored: ${tail.explain(text)}`);
   }
 
   remove(): Promise<void> {

@@ -16,6 +16,7 @@ import { basename, dirname } from 'node:path';
 import { newBuffer } from './buffers.ts';
 import { nameBytesMax, partBytes, reserveBytes } from './limits.ts';
 import type { Entry, FileEntry } from './messages.ts';
+import { modeBits, ownerOf } from './owners.ts';
 
 /** An entry, and a text that changes whenever it does. */
 export interface Found<Type extends Entry = Entry> {
@@ -39,14 +40,16 @@ export type Steps<Result = void> = Generator<void, Result>;
 
 /** The errors for an entry that the application has removed or replaced meanwhile. */
 const goneCodes = ['ENOENT', 'ENOTDIR', 'ELOOP', 'EINVAL', 'ENXIO'];
-const permissionBits = 0o777;
 const shownPathLength = 200;
 
 /** The files below a folder. Paths are relative, and bytes in `latin1`, since names need not be UTF-8. */
 export class FileTree {
   readonly #root: Buffer;
+  readonly #skipped: readonly string[];
 
-  constructor(root: string) {
+  /** The `skipped` folders count as empty. */
+  constructor(root: string, skipped: readonly string[] = []) {
+    this.#skipped = skipped.map((path) => Buffer.from(path).toString('latin1'));
     this.#root = Buffer.from(`${root}/`);
   }
 
@@ -58,6 +61,7 @@ export class FileTree {
   /** Returns the paths in a folder, sorted, so that a database comes before its companions. The root is `.`. */
   list(folder: string): string[] {
     if (folder === '.') return readdirSync(this.#root, 'latin1').sort();
+    if (this.#skipped.includes(folder)) return [];
 
     const names = this.#unlessGone(folder, (path) => readdirSync(path, 'latin1')) ?? [];
     return names.sort().map((name) => `${folder}/${name}`);
@@ -82,11 +86,14 @@ export class FileTree {
     if (stats.isFile()) return fileOf(stats);
 
     const identity = { inode: stats.ino, changedMs: stats.ctimeMs, seemsRenamed: stats.ctimeMs !== stats.mtimeMs };
-    const mode = stats.mode & permissionBits;
-    if (stats.isDirectory()) return { ...identity, entry: { type: 'folder', mode }, stamp: `folder ${mode}` };
+    const mode = stats.mode & modeBits;
+    if (stats.isDirectory())
+      return { ...identity, entry: { type: 'folder', mode, ...ownerOf(stats) }, stamp: `folder ${mode}` };
 
     const target = stats.isSymbolicLink() && this.#unlessGone(path, (full) => readlinkSync(full, 'latin1'));
-    return target ? { ...identity, entry: { type: 'link', target }, stamp: `link ${target}` } : undefined;
+    return target
+      ? { ...identity, entry: { type: 'link', target, ...ownerOf(stats) }, stamp: `link ${target}` }
+      : undefined;
   }
 
   /** Calls `use` with a file that is open for reading. Returns undefined if it is gone or no plain file. */
@@ -140,8 +147,9 @@ export class FileTree {
   }
 }
 
-export function fileOf({ ino, size, mode, mtimeMs, ctimeMs }: Stats): Found<FileEntry> {
-  const entry = { type: 'file', size, mode: mode & permissionBits, mtimeMs: Math.round(mtimeMs) } as const;
+export function fileOf(stats: Stats): Found<FileEntry> {
+  const { ino, size, mode, mtimeMs, ctimeMs } = stats;
+  const entry = { type: 'file', size, mode: mode & modeBits, mtimeMs: Math.round(mtimeMs), ...ownerOf(stats) } as const;
   return { entry, stamp: `${ino} ${size} ${mode} ${mtimeMs} ${ctimeMs}`, inode: ino, changedMs: ctimeMs };
 }
 

@@ -3,6 +3,7 @@ import { chmodSync, copyFileSync, mkdirSync, renameSync, rmSync, symlinkSync, ut
 import { dirname, join } from 'node:path';
 import { type FileTree, hasRoom, parentsOf, syncPath, textOf } from './fileTree.ts';
 import type { Entry } from './messages.ts';
+import { setOwner } from './owners.ts';
 import { companionsOf, databaseOf, isDatabase } from './sqlite/sqliteFormat.ts';
 
 /** A new folder must take its files. */
@@ -28,7 +29,7 @@ export function importFiles(request: ImportRequest): void {
   const bytes = entries.reduce((sum, [, entry]) => sum + (entry.type === 'file' ? entry.size : 0), 0);
   if (!hasRoom(target.pathOf('.'), bytes)) throw new Error('the disk has no room for the files');
 
-  mkdirSync(target.pathOf(into), { recursive: true });
+  for (const path of [...parentsOf(into), into]) makeFolder(target, path, target.find(dirname(path))!.entry);
   for (const [path, entry] of entries) place(source.pathOf(path), entry, target, join(into, path));
 
   const folders = new Set(['.', ...entries.flatMap(([path]) => parentsOf(join(into, path)))]);
@@ -44,12 +45,16 @@ function checkPlace({ target, mayReplaceDatabases }: ImportRequest, path: string
     throw new Error(`${textOf(databaseOf(path))} is an SQLite database that may be open. Stop the application first`);
 }
 
+/** In a volume, new entries get the owner of their folder. */
+function makeFolder(target: FileTree, path: string, model: Entry): void {
+  if (mkdirSync(target.pathOf(path), { recursive: true }) === undefined) return;
+
+  setOwner(target.pathOf(path), target.find(dirname(path))?.entry.owner);
+  chmodSync(target.pathOf(path), (model.type === 'folder' ? (model.mode ?? 0) : 0) | ownerBits);
+}
+
 function place(source: Buffer, entry: Entry, target: FileTree, path: string): void {
-  if (entry.type === 'folder') {
-    const isNew = mkdirSync(target.pathOf(path), { recursive: true }) !== undefined;
-    if (isNew) chmodSync(target.pathOf(path), (entry.mode ?? 0) | ownerBits);
-    return;
-  }
+  if (entry.type === 'folder') return makeFolder(target, path, entry);
 
   const draft = target.pathOf(join(dirname(path), `.import-${randomUUID()}`));
   if (entry.type === 'link') {
@@ -64,5 +69,6 @@ function place(source: Buffer, entry: Entry, target: FileTree, path: string): vo
   for (const companion of isDatabase(target, path) ? companionsOf(path) : [])
     if (target.find(companion)?.entry.type === 'file') rmSync(target.pathOf(companion));
 
+  setOwner(draft, (target.find(path) ?? target.find(dirname(path)))?.entry.owner);
   renameSync(draft, target.pathOf(path));
 }

@@ -1,8 +1,8 @@
 /**
  * The program that reads and writes kept folders. It runs in the isolation of the application.
  *
- * - `send OWN [MARK]` and `receive OWN [PRESERVED]` speak to each other over standard input and output. Without a
- *   mark file the sender ends when the copy is complete.
+ * - `send OWN MARK` and `receive OWN [PRESERVED]` speak to each other over standard input and output.
+ * - `send-once OWN [FOLDER...]` ends when the copy is complete. It sends those folders as empty ones.
  * - `recover OWN [PRESERVED]` finishes an interrupted update.
  * - `check OWN` checks the SQLite databases in restored files.
  */
@@ -17,9 +17,14 @@ import { filesName } from './receiving/storedUpdate.ts';
 import { Sender } from './sending/sender.ts';
 import { checkDatabases } from './sqlite/integrityCheck.ts';
 
-function newSender(heldBytes: number): Sender {
+function newSender(heldBytes: number, skipped: readonly string[] = []): Sender {
   const onSuspend = (mustSuspend: boolean): void => printStatus({ mustSuspend });
-  return new Sender({ tree: new FileTree(filesName), link: new StandardLink(heldBytes), scratch: '.', onSuspend });
+  return new Sender({
+    tree: new FileTree(filesName, skipped),
+    link: new StandardLink(heldBytes),
+    scratch: '.',
+    onSuspend,
+  });
 }
 
 function newReceiver(preserved: string | undefined): Receiver {
@@ -27,8 +32,8 @@ function newReceiver(preserved: string | undefined): Receiver {
   return new Receiver('.', preserved === undefined ? undefined : new PreservedFiles(preserved, onNoRoom));
 }
 
-function sendOnce(): void {
-  const sender = newSender(heldBytesMax.toMirror);
+function sendOnce(skipped: readonly string[]): void {
+  const sender = newSender(heldBytesMax.toMirror, skipped);
   const bytes = sender.complete();
   printStatus({ bytes, isAligned: sender.align() });
 }
@@ -69,13 +74,17 @@ function receive(receiver: Receiver): void {
   }
 }
 
-function run([role, own = '', path]: readonly string[]): void {
+function run([role, own = '', ...paths]: readonly string[]): void {
+  const [path] = paths;
+
   // Relative paths have the same length on all peers.
   process.chdir(own);
 
   switch (role) {
     case 'send':
-      return path === undefined ? sendOnce() : follow(path);
+      return follow(path!);
+    case 'send-once':
+      return sendOnce(paths);
     case 'receive':
       return receive(newReceiver(path));
     case 'recover':

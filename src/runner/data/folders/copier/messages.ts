@@ -1,12 +1,14 @@
 import { readSync, writeSync } from 'node:fs';
 import { newBuffer } from './buffers.ts';
 import { messageBytesMax } from './limits.ts';
+import type { FileOwner } from './owners.ts';
 
 /** A file, a folder or a link. Paths and targets are bytes in `latin1`. */
-export type Entry =
+export type Entry = { readonly owner?: FileOwner } & (
   | { readonly type: 'file'; readonly size: number; readonly mode: number; readonly mtimeMs: number }
   | { readonly type: 'folder'; readonly mode?: number }
-  | { readonly type: 'link'; readonly target: string };
+  | { readonly type: 'link'; readonly target: string }
+);
 
 export type FileEntry = Extract<Entry, { readonly type: 'file' }>;
 export type Range = readonly [from: number, to: number];

@@ -20,6 +20,7 @@ import {
 import { dirname, join } from 'node:path';
 import { FileTree, parentsOf, partsOf, syncPath } from '../fileTree.ts';
 import { type Change, type Entry, readMessage, writeAll } from '../messages.ts';
+import { modeBits, setOwner } from '../owners.ts';
 import { OwnerAccess } from './ownerAccess.ts';
 import type { PreservedFiles } from './preservedFiles.ts';
 import type { StagedFiles } from './stagedFiles.ts';
@@ -119,12 +120,14 @@ export class StoredUpdate {
     if (entry.type === 'link') {
       this.#access.remove(path);
       symlinkSync(Buffer.from(entry.target, 'latin1'), this.#tree.pathOf(path));
+      setOwner(this.#tree.pathOf(path), entry.owner);
       return;
     }
 
     if (entry.type === 'folder') {
       this.#makeFolder(path);
-      chmodSync(this.#tree.pathOf(path), (entry.mode ?? 0o700) & 0o777);
+      setOwner(this.#tree.pathOf(path), entry.owner);
+      chmodSync(this.#tree.pathOf(path), (entry.mode ?? 0o700) & modeBits);
       this.#access.release(path);
       this.#access.grant(path);
       return;
@@ -132,7 +135,8 @@ export class StoredUpdate {
 
     this.#withFile(path, (descriptor) => {
       ftruncateSync(descriptor, entry.size);
-      fchmodSync(descriptor, entry.mode & 0o777);
+      setOwner(this.#tree.pathOf(path), entry.owner);
+      fchmodSync(descriptor, entry.mode & modeBits);
       futimesSync(descriptor, new Date(), new Date(entry.mtimeMs));
       fsyncSync(descriptor);
     });

@@ -1,0 +1,36 @@
+import type { AppPlan, Service } from '../app.ts';
+import type { Container } from './container.ts';
+
+/** What a machine has for containers. */
+export interface ContainerSupport {
+  readonly isRoot: boolean;
+  /** As images name it, such as `amd64`. */
+  readonly architecture: string;
+  /** The Debian packages that it lacks, among all that a container can need. */
+  readonly missing: readonly string[];
+}
+
+const packagesToRun = ['runc', 'umoci', 'slirp4netns', 'bubblewrap', 'iproute2', 'util-linux'];
+
+/** Returns why a machine cannot run a container, as a sentence without its subject; undefined if it can. */
+export function obstacleTo({ image, hasInit }: Container, support: ContainerSupport | undefined): string | undefined {
+  if (support === undefined) return 'has not reported yet';
+  if (!support.isRoot) return 'does not run as root, which containers need';
+
+  const needed = [...packagesToRun, ...(hasInit ? ['catatonit'] : [])];
+  const missing = needed.filter((name) => support.missing.includes(name));
+  if (missing.length > 0) return `needs: apt install ${missing.join(' ')}`;
+
+  const isForeign = image !== undefined && image.architecture !== support.architecture;
+  return isForeign ? `has the architecture ${support.architecture}, and the image ${image.architecture}` : undefined;
+}
+
+export function canRunOn(service: Service | undefined, host: { readonly containers?: ContainerSupport }): boolean {
+  return service?.container === undefined || obstacleTo(service.container, host.containers) === undefined;
+}
+
+/** Whether a plan has a field that peers below `containerLevel` would ignore. */
+export function needsContainerLevel({ services, jobs }: AppPlan): boolean {
+  const hasReferences = [...services, ...jobs].some(({ references }) => references !== undefined);
+  return hasReferences || services.some(({ container, protocol, publicPorts }) => container ?? protocol ?? publicPorts);
+}

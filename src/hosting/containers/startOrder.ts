@@ -1,0 +1,39 @@
+import { type App, isSameIn, type Release, type Service } from '../app.ts';
+import type { AppPlacements, Host, InstanceReport } from '../instance.ts';
+import type { StartCondition } from './container.ts';
+
+interface Situation {
+  readonly app: App;
+  readonly placed: AppPlacements;
+  readonly hosts: readonly Host[];
+}
+
+const wordings = { started: 'has started', healthy: 'is healthy', completed: 'has completed' } as const;
+
+/** Returns why the container of a service must not start yet; undefined if it may. */
+export function reasonToWait(situation: Situation, release: Release, { container }: Service): string | undefined {
+  const unmet = container?.waitsFor?.find((condition) => !isMet(condition, release, situation));
+  return unmet && `it waits until ${unmet.service} ${wordings[unmet.until]}`;
+}
+
+function isMet({ service, until }: StartCondition, release: Release, { app, placed, hosts }: Situation): boolean {
+  const awaited = release.services.find(({ name }) => name === service);
+  if (awaited === undefined || awaited.kind === 'store') return true;
+
+  const own = placed.instances.filter(
+    (one) => one.service === service && isSameIn(app, service, one.release, release.number),
+  );
+
+  return own.some(({ id, peer, isDone }) => {
+    if (isDone || until === 'completed') return isDone;
+
+    const reports = hosts.find((host) => host.peer === peer)?.instances;
+    const report = reports?.find((one) => one.app === app.name && one.id === id);
+    return report !== undefined && (report.state === 'ready' || (until === 'started' && hasStarted(awaited, report)));
+  });
+}
+
+/** Many files count on a server that listens a moment after its start, so that is awaited too. */
+function hasStarted({ container }: Service, { state, ports = [], restarts }: InstanceReport): boolean {
+  return restarts > 0 || (state === 'starting' && (ports.length > 0 || container?.image?.ports.length === 0));
+}

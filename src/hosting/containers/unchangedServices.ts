@@ -1,0 +1,36 @@
+import { entryOf, type Release, type Service, secretNamesOf } from '../app.ts';
+import { isOnceIn } from '../placement.ts';
+
+type Content = Pick<Release, 'services' | 'secrets'>;
+
+/**
+ * Returns the services of a new release, and marks the containers that keep running, such as a database beside a new
+ * version of its application. `isSameSecret` compares two sealed values.
+ */
+export function withUnchanged(
+  next: Content,
+  live: Release | undefined,
+  isSameSecret: (a: string, b: string) => boolean,
+): readonly Service[] {
+  return next.services.map(({ unchangedSince: _outdated, ...service }) => {
+    const before = live?.services.find(({ name }) => name === service.name);
+    if (live === undefined || before === undefined || !canKeepRunning(next, service)) return service;
+
+    const { unchangedSince = live.number, ...settings } = before;
+    const hasSameSecrets = secretNamesOf(service).every((name) => {
+      const [a, b] = [next, live].map(({ secrets }) => entryOf(secrets, name));
+      return a === b || (!!a && !!b && isSameSecret(a, b));
+    });
+
+    const isSame = hasSameSecrets && JSON.stringify(settings) === JSON.stringify(service);
+    return isSame ? { ...service, unchangedSince } : service;
+  });
+}
+
+/** Requests are counted by release, and a step such as a migration runs again for each. */
+function canKeepRunning(content: Content, service: Service): boolean {
+  const conditions = content.services.flatMap(({ container }) => container?.waitsFor ?? []);
+  const isStep = conditions.some((one) => one.service === service.name && one.until === 'completed');
+
+  return service.container !== undefined && service.path === '' && !isStep && isOnceIn(content, service);
+}

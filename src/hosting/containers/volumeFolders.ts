@@ -1,0 +1,87 @@
+import { failure, type Result, success } from '../../base/index.ts';
+import { keeperOf, type Service } from '../app.ts';
+import type { Mount } from './container.ts';
+
+/** Returns the name of a volume that is known only by its place in the container of one service. */
+export function anonymousVolumeOf(service: string, target: string): string {
+  return `${service}${target.replaceAll(/[^\w.-]/g, '_')}`.slice(0, 200);
+}
+
+export function volumesOf({ container }: Service): readonly string[] {
+  return container?.mounts.flatMap((mount) => (mount.kind === 'volume' ? mount.name : [])) ?? [];
+}
+
+/** Adds the volumes that the image declares. Several instances cannot share one, so each writes to its own layer. */
+export function withImageVolumes(service: Service): Service {
+  const { name, container, instances } = service;
+  if (container?.image === undefined || instances.max > 1) return service;
+
+  const isCovered = (path: string): boolean =>
+    container.mounts.some(
+      ({ kind, target }) => path === target || (kind === 'volume' && path.startsWith(`${target}/`)),
+    );
+  const added = container.image.volumes
+    .filter((path) => !isCovered(path))
+    .map((target): Mount => ({ kind: 'volume', name: anonymousVolumeOf(name, target), target, isReadOnly: false }));
+
+  return { ...service, container: { ...container, mounts: [...container.mounts, ...added] } };
+}
+
+/**
+ * Gives each group of services that share volumes one kept folder. CONT-4: a volume stays in the folder that it has in
+ * `earlier`, the services of former releases, whichever services use it now. The first of those counts. `folders`: the
+ * keepers whose folders exist.
+ */
+export function withVolumeFolders(
+  services: readonly Service[],
+  earlier: readonly Service[],
+  folders: readonly string[],
+): Result<readonly Service[], string> {
+  const keepers = new Map<Service, string>();
+
+  for (const group of groupsOf(services)) {
+    const crowded = group.find(({ instances }) => instances.max > 1);
+    if (crowded !== undefined) return failure(`${crowded.name} has a volume, so it can have only one instance`);
+
+    const users = group
+      .flatMap(volumesOf)
+      .flatMap((name) => earlier.find((one) => volumesOf(one).includes(name)) ?? []);
+    const [keeper = firstNameIn(group, folders), other] = new Set(users.map(keeperOf));
+    if (other !== undefined)
+      return failure(
+        `the volumes of ${keeper} and ${other} are kept apart, so no service can have both. Share a new volume, and fill it with selfman files`,
+      );
+
+    for (const service of group) keepers.set(service, keeper);
+  }
+
+  const result = services.map((one) => (keepers.has(one) ? { ...one, keep: '.', keeper: keepers.get(one) } : one));
+  const mixed = result.find((one) => [...earlier, ...result].some((other) => hasOtherLayout(one, other)));
+  if (mixed === undefined) return success(result);
+
+  return failure(
+    `the folder of ${keeperOf(mixed)} cannot pass between a process and a container. Rename the service, and move the files with selfman files`,
+  );
+}
+
+function hasOtherLayout(a: Service, b: Service): boolean {
+  const isSameFolder = a.keep !== undefined && b.keep !== undefined && keeperOf(a) === keeperOf(b);
+  return isSameFolder && (a.container === undefined) !== (b.container === undefined);
+}
+
+/** Independent of the order in the file, so that a removed application finds its folders again. */
+function firstNameIn(group: readonly Service[], folders: readonly string[]): string {
+  const names = group.map(({ name }) => name).sort();
+  return names.find((name) => folders.includes(name)) ?? names[0]!;
+}
+
+function groupsOf(services: readonly Service[]): readonly (readonly Service[])[] {
+  let groups: Service[][] = [];
+
+  for (const service of services.filter((one) => volumesOf(one).length > 0)) {
+    const joined = groups.filter((group) => group.flatMap(volumesOf).some((name) => volumesOf(service).includes(name)));
+    groups = [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), service]];
+  }
+
+  return groups;
+}

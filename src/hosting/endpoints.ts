@@ -1,0 +1,55 @@
+import { type App, baseOf, releaseOf, type Service } from './app.ts';
+import type { PublicPort } from './containers/container.ts';
+import type { Host, InstanceReport } from './instance.ts';
+
+/** Where TCP connections to a service go. */
+export interface Endpoint {
+  readonly app: string;
+  readonly service: string;
+  /** `container` and `tcp` are reached at their instances, and the others at a local port of each peer. */
+  readonly kind: 'container' | 'tcp' | 'http' | 'redis' | 'postgres';
+  /** Its host names in containers. */
+  readonly names: readonly string[];
+  readonly publicPorts: readonly PublicPort[];
+  /** The release that serves. */
+  readonly release: number;
+  readonly instances: readonly EndpointInstance[];
+}
+
+export interface EndpointInstance extends Pick<InstanceReport, 'id' | 'release' | 'state' | 'ports'> {
+  /** Missing if it runs on this peer. */
+  readonly runner?: Pick<Host, 'peer' | 'relay'>;
+}
+
+/** Returns none for an application that speaks only HTTP and has no containers. */
+export function endpointsOf(app: App, self: string, hosts: readonly Host[]): readonly Endpoint[] {
+  const release = baseOf(app);
+  const coming = app.rollout?.phase === 'back' ? undefined : app.rollout?.to;
+  const all = [app.live, coming ?? release, release].flatMap((number) => releaseOf(app, number)?.services ?? []);
+  if (all.every(({ container, protocol }) => container === undefined && protocol === undefined)) return [];
+
+  return [...new Map(all.map((service) => [service.name, service])).values()].map((service) => ({
+    app: app.name,
+    service: service.name,
+    kind: kindOf(service),
+    names: [service.name, ...(service.aliases ?? [])],
+    publicPorts: app.isStopped ? [] : (service.publicPorts ?? []),
+    release,
+    instances: hosts.flatMap(({ peer, relay, instances }) =>
+      instances
+        .filter((one) => one.app === app.name && one.service === service.name)
+        .map(({ id, release, state, ports }) => ({
+          id,
+          release,
+          state,
+          ports,
+          ...(peer !== self && { runner: { peer, relay } }),
+        })),
+    ),
+  }));
+}
+
+function kindOf({ kind, engine, container, protocol }: Service): Endpoint['kind'] {
+  if (kind === 'store') return engine ?? 'redis';
+  return container === undefined ? (protocol ?? 'http') : 'container';
+}

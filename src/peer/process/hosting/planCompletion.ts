@@ -1,0 +1,100 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import {
+  type AppPlan,
+  containerLevel,
+  keeperOf,
+  needsContainerLevel,
+  type Service,
+  withImageVolumes,
+  withVolumeFolders,
+} from '../../../hosting/index.ts';
+import type { DataAdmin } from '../data/dataAdmin.ts';
+import { reachesLevel } from '../featureLevel.ts';
+import { unreachable } from '../records/recordStore.ts';
+import type { Root } from '../root.ts';
+import type { Deployment } from './appAdmin.ts';
+import type { AppRuntime } from './appRuntime.ts';
+import type { AppStore } from './appStore.ts';
+import { withFreePorts } from './publicPortCheck.ts';
+import { type Client, printLine } from './runnerProcess.ts';
+
+/** A deployment, and the parts of the peer that gets it. */
+export interface Completion {
+  readonly app: string;
+  readonly deployment: Deployment;
+  readonly mayLeaveData: boolean;
+  readonly client: Client;
+  readonly root: Root;
+  readonly runtime: AppRuntime;
+  readonly store: AppStore;
+  readonly data: DataAdmin;
+}
+
+type Services = Result<readonly Service[], string>;
+type Step = (services: readonly Service[], completion: Completion) => Services | Promise<Services>;
+
+const steps: readonly Step[] = [withHttpPorts, withPublicPorts, withFolders];
+
+/** Adds to a plan what only the system knows. */
+export async function completePlan(completion: Completion): Promise<Result<AppPlan, string>> {
+  const { plan } = completion.deployment;
+  if (!needsContainerLevel(plan)) return success(plan);
+
+  if (!(await reachesLevel(completion.root, containerLevel)))
+    return failure('this application needs the current version on all peers. Upgrade them first');
+
+  let { services } = plan;
+  for (const step of steps) {
+    const next = await step(services, completion);
+    if (!next.ok) return next;
+    services = next.value;
+  }
+
+  return success({ ...plan, services });
+}
+
+/** A container without a `port` is reached at the one that its image declares. */
+function withHttpPorts(services: readonly Service[]): Services {
+  const completed: Service[] = [];
+
+  for (const service of services) {
+    const { name, path, container } = service;
+    const isUsed = path !== '' || services.some(({ uses }) => uses.includes(name));
+    if (container === undefined || container.port !== undefined || !isUsed) {
+      completed.push(service);
+      continue;
+    }
+
+    const { ports } = container.image!;
+    const port = ports.length === 1 ? ports[0] : ports.find((one) => one === 80);
+    if (port === undefined)
+      return failure(
+        `the image of ${name} declares ${ports.length === 0 ? 'no port' : `the ports ${ports.join(', ')}`}. Name the one for requests with port`,
+      );
+
+    completed.push({ ...service, container: { ...container, port } });
+  }
+
+  return success(completed);
+}
+
+async function withPublicPorts(
+  services: readonly Service[],
+  { app, store, runtime, client }: Completion,
+): Promise<Services> {
+  const apps = await store.apps();
+  if (apps === undefined) return failure(unreachable);
+
+  return withFreePorts(services, { app, apps, ingress: runtime.ingress, note: (line) => printLine(client, line) });
+}
+
+async function withFolders(services: readonly Service[], { app, store, data }: Completion): Promise<Services> {
+  const [apps, sets] = await Promise.all([store.apps(), data.list()]);
+  if (apps === undefined || !sets.ok) return failure(unreachable);
+
+  const folders = sets.value.flatMap((one) => (one.app === app && one.kind === 'folder' ? one.service : []));
+  const releases = apps.find(({ name }) => name === app)?.releases.toReversed() ?? [];
+  const earlier = releases.flatMap((release) => release.services).filter((one) => folders.includes(keeperOf(one)));
+
+  return withVolumeFolders(services.map(withImageVolumes), earlier, folders);
+}

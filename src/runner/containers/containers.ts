@@ -1,0 +1,78 @@
+import type { Socket } from 'node:net';
+import { splitAddress } from '../../base/index.ts';
+import type { Endpoint } from '../../hosting/index.ts';
+import { addressesOf } from '../instance/environment.ts';
+import type { Machine } from '../instance/machine.ts';
+import { connectTo } from '../instance/ports.ts';
+import type { WorkloadInit } from '../instance/workload.ts';
+import type { Task } from '../messages.ts';
+import { splice } from '../tcp/splice.ts';
+import type { TcpRouter } from '../tcp/tcpRouter.ts';
+import { type ContainerHost, ContainerWorkload } from './containerWorkload.ts';
+import type { UnpackedImage } from './images/image.ts';
+import { ServiceSwitch } from './network/serviceSwitch.ts';
+import { Runc } from './runc.ts';
+
+export interface ContainersInit {
+  readonly machine: Machine;
+  /** For the state of the runtime. */
+  readonly folder: string;
+  readonly router: TcpRouter;
+  /** Fetches and unpacks an image, unless this machine has it. */
+  openImage(digest: string): Promise<UnpackedImage>;
+}
+
+/** The containers of this machine, and the network between them. Nothing is set up before the first one. */
+export class Containers implements ContainerHost {
+  readonly machine: Machine;
+  readonly runc: Runc;
+  readonly #init: ContainersInit;
+  #switch: ServiceSwitch | undefined;
+  #endpoints: readonly Endpoint[] = [];
+
+  constructor(init: ContainersInit) {
+    this.#init = init;
+    this.machine = init.machine;
+    this.runc = new Runc(init.folder);
+
+    for (const id of this.runc.ids) void this.machine.isAlone.then(() => this.runc.remove(id));
+  }
+
+  get serviceSwitch(): ServiceSwitch {
+    if (this.#switch === undefined) {
+      this.#switch = new ServiceSwitch();
+      this.#switch.follow(this.#endpoints);
+    }
+    return this.#switch;
+  }
+
+  follow(endpoints: readonly Endpoint[]): void {
+    this.#endpoints = endpoints;
+    this.#switch?.follow(endpoints);
+  }
+
+  async prepare(task: Task, init: WorkloadInit): Promise<ContainerWorkload> {
+    const image = await this.#init.openImage(task.container!.image!.digest);
+    await this.machine.isAlone;
+
+    const workload = new ContainerWorkload(task, image, init, this);
+    try {
+      await workload.network.open();
+      await this.serviceSwitch.add(workload);
+      return workload;
+    } catch (error) {
+      workload.close();
+      throw error;
+    }
+  }
+
+  route(socket: Socket, { task, init }: ContainerWorkload, { app, service, kind }: Endpoint, port: number): void {
+    if (kind === 'container') return this.#init.router.pass(socket, { app, service, port, release: task.release });
+
+    // Other services are reached only by those that depend on them.
+    const url = addressesOf(task, init.services).get(service);
+    const local = url === undefined ? undefined : splitAddress(new URL(url).host);
+    if (local === undefined) socket.destroy();
+    else void splice(socket, connectTo(local.host, local.port));
+  }
+}

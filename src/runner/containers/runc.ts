@@ -1,0 +1,55 @@
+import { readdirSync } from 'node:fs';
+import { delimiter } from 'node:path';
+import { attempt } from '../../base/index.ts';
+import { shellWord } from '../../hosting/index.ts';
+import { makePrivate } from '../isolation/permissions.ts';
+import { pathOf, runTool } from './tools.ts';
+
+/** The command lines of the container runtime. */
+export class Runc {
+  readonly #states: string;
+  readonly environment = { PATH: ['/usr/sbin', '/usr/bin', '/sbin', '/bin'].join(delimiter) };
+
+  /** `states`: the folder in which it keeps track of its containers. */
+  constructor(states: string) {
+    this.#states = states;
+  }
+
+  /**
+   * Runs `commands`, and then the bundle in the working directory. CONT-7: `runc` is the first process of a namespace
+   * that dies with the runner, so the kernel ends the container and its mounts.
+   */
+  wordsToRun(id: string, network: string, commands: readonly string[]): readonly string[] {
+    makePrivate(this.#states);
+    const run = [...this.#words, 'run', id].map(shellWord).join(' ');
+
+    return [
+      ...['setpriv', '--pdeathsig', 'KILL', pathOf('nsenter'), `--net=${network}`],
+      ...['unshare', '--mount', '--propagation', 'slave', '--pid', '--kill-child'],
+      ...['/bin/sh', '-ec', [...commands, 'mount -n -t proc proc /proc', `exec ${run}`].join('\n')],
+    ];
+  }
+
+  /** `pid`: that of the first process of `wordsToRun`. */
+  wordsToExecute(id: string, pid: number, words: readonly string[]): readonly string[] {
+    const namespaces = { mount: 'mnt', net: 'net', pid: 'pid_for_children' };
+    const options = Object.entries(namespaces).map(([option, name]) => `--${option}=/proc/${pid}/ns/${name}`);
+
+    return [pathOf('nsenter'), ...options, ...this.#words, 'exec', id, ...words];
+  }
+
+  /** The containers that run, or whose cgroups are left because `runc` was killed. */
+  get ids(): readonly string[] {
+    return attempt(() => readdirSync(this.#states)) ?? [];
+  }
+
+  /** After a failure the next runner tries again. */
+  async remove(id: string): Promise<void> {
+    if (this.ids.includes(id))
+      await runTool('runc', ['--root', this.#states, 'delete', '--force', id]).catch(() => undefined);
+  }
+
+  get #words(): readonly string[] {
+    return [pathOf('runc'), '--root', this.#states];
+  }
+}

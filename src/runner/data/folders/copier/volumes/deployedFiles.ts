@@ -1,0 +1,94 @@
+import { createHash } from 'node:crypto';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { FileTree, parentsOf, partsOf, syncPath, textOf } from '../fileTree.ts';
+import { type FileOwner, setOwner } from '../owners.ts';
+
+interface Following {
+  readonly source: string;
+  readonly target: string;
+  readonly owner: FileOwner;
+  /** The file with the fingerprints of the last deployed files, by their paths. */
+  readonly record: string;
+}
+
+const folderPrint = 'folder';
+
+/** Creates one entry. Any user of the container can read it. */
+export function placeDeployed(source: string | Buffer, target: string | Buffer, owner: FileOwner): void {
+  const stats = lstatSync(source);
+  if (stats.isSymbolicLink()) symlinkSync(readlinkSync(source, 'buffer'), target);
+  else if (stats.isDirectory()) mkdirSync(target);
+  else copyFileSync(source, target);
+
+  setOwner(target, owner);
+  if (!stats.isSymbolicLink()) chmodSync(target, stats.mode & 0o111 ? 0o755 : 0o644);
+}
+
+/** Applies the changes between two releases to a volume. CONT-8: a file that the application has written stays. */
+export function followRelease({ source, target, owner, record }: Following): void {
+  const release = new FileTree(source);
+  const volume = new FileTree(target);
+  const before = new Map<string, string>(existsSync(record) ? JSON.parse(readFileSync(record, 'utf8')) : []);
+  const now = new Map(Array.from(release.walk(), ([path]) => [path, fingerprintOf(release, path)!]));
+  const isReachable = (path: string): boolean =>
+    parentsOf(path).every((one) => volume.find(one)?.entry.type === 'folder');
+  const draft = `${record}.new`;
+
+  for (const [path, print] of [...before].reverse()) {
+    const isGone = !now.has(path) || (print === folderPrint) !== (now.get(path) === folderPrint);
+    if (isGone && isReachable(path) && fingerprintOf(volume, path) === print) removeUnlessFilled(volume.pathOf(path));
+  }
+
+  for (const [path, print] of now) {
+    if (print === before.get(path) || !isReachable(path)) continue;
+
+    const present = fingerprintOf(volume, path);
+    if (present === print) continue;
+    if (present !== undefined && (present !== before.get(path) || present === folderPrint)) {
+      process.stderr.write(
+        `The deployed ${textOf(path)} is not used, because the application has changed that file.\n`,
+      );
+      continue;
+    }
+
+    rmSync(draft, { recursive: true, force: true });
+    placeDeployed(release.pathOf(path), draft, owner);
+    if (lstatSync(draft).isFile()) syncPath(draft);
+    renameSync(draft, volume.pathOf(path));
+  }
+
+  rmSync(draft, { recursive: true, force: true });
+  writeFileSync(draft, JSON.stringify([...now]), { flush: true });
+  renameSync(draft, record);
+}
+
+function removeUnlessFilled(path: Buffer): void {
+  if (!lstatSync(path).isDirectory()) rmSync(path);
+  else if (readdirSync(path).length === 0) rmdirSync(path);
+}
+
+/** Owners and modes do not count, because entry points change them. */
+function fingerprintOf(tree: FileTree, path: string): string | undefined {
+  const entry = tree.find(path)?.entry;
+  if (entry?.type !== 'file') return entry && (entry.type === 'link' ? `link ${entry.target}` : folderPrint);
+
+  return tree.read(path, (descriptor) => {
+    const hash = createHash('sha256');
+    for (const [, bytes] of partsOf(descriptor, 0, entry.size)) hash.update(bytes);
+    return hash.digest('base64');
+  });
+}

@@ -1,0 +1,90 @@
+/** Shell scripts that run in the container of a database. They use the variables of its official image. */
+
+/** `setting NAME...` prints the first variable with a value, or the file that `NAME_FILE` names. */
+const setting = `
+setting() {
+  for name; do
+    eval "value=\\$$name file=\\$$name"_FILE
+    [ -z "$file" ] || value=$(cat "$file")
+    [ -z "$value" ] || break
+  done
+  printf %s "$value"
+}`;
+
+/** With a random root password, the user of the application saves what it can see. */
+const mysqlLogin = `${setting}
+client=$(command -v mariadb || command -v mysql)
+unset MYSQL_HOST MARIADB_HOST
+query() { "$client" --user="$user" --batch --raw --skip-column-names --execute "$1"; }
+user=root
+MYSQL_PWD=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD)
+export MYSQL_PWD
+if ! query 'do 1' 2> /dev/null; then
+  user=$(setting MARIADB_USER MYSQL_USER)
+  MYSQL_PWD=$(setting MARIADB_PASSWORD MYSQL_PASSWORD)
+  query 'do 1'
+fi`;
+
+const systemSchemas = "('mysql', 'sys', 'information_schema', 'performance_schema')";
+/** The entry point creates these again, with new passwords. */
+const systemUsers = '(root|healthcheck|mysql|mariadb\\.sys)';
+
+/** InnoDB is read in one transaction. Other engines have none, so their writers wait. */
+const mysqlDump = `${mysqlLogin}
+program=$(command -v mariadb-dump || command -v mysqldump)
+others=$(query "select count(*) from information_schema.tables where engine not in ('InnoDB', 'MEMORY') and table_schema not in ${systemSchemas}")
+if [ "$others" = 0 ]; then lock=--single-transaction; elif [ "$user" = root ]; then lock=--lock-all-tables; else lock=--lock-tables; fi
+dump() { "$program" --user="$user" --no-tablespaces --hex-blob --max-allowed-packet=1G --default-character-set=utf8mb4 "$@"; }
+
+isMariaDb=$(query "select version() like '%MariaDB%'")
+names=$(query "select schema_name from information_schema.schemata where schema_name not in ${systemSchemas} and schema_name not like '#mysql50#%'")
+IFS='
+'
+set -f
+[ "$isMariaDb" = 1 ] || gtid=--set-gtid-purged=OFF
+
+if [ "$user" = root ] && [ "$isMariaDb" = 0 ]; then
+  dump $lock $gtid --routines --events --flush-privileges --all-databases
+  exit
+fi
+
+[ -z "$names" ] || dump $lock $gtid --routines --events --add-drop-database --databases $names
+if [ "$user" = root ]; then
+  users=$(dump --system=users --insert-ignore)
+  printf '%s\\n' "$users" | grep -Ev '(EXISTS|TO|FOR|USER) .${systemUsers}.@'
+fi`;
+
+const postgresCopy = `${setting}
+user=$(setting POSTGRES_USER)
+PGPASSWORD=$(setting POSTGRES_PASSWORD)
+export PGPASSWORD
+unset PGHOST
+exec pg_basebackup --username="\${user:-postgres}" --no-password --pgdata=- --format=tar --wal-method=fetch --checkpoint=fast`;
+
+export interface DumpMethod {
+  /** The names of the server's process. */
+  readonly servers: readonly string[];
+  /** Succeeds if the container has the programs, and its variables a login. */
+  readonly probe: string;
+  readonly save: string;
+  /** `sql` is loaded into a new server. `tar` has the files of the data directory. */
+  readonly format: 'sql' | 'tar';
+}
+
+export const mysqlMethod: DumpMethod = {
+  servers: ['mariadbd', 'mysqld'],
+  probe: `command -v mariadb-dump || command -v mysqldump\n${mysqlLogin}`,
+  save: mysqlDump,
+  format: 'sql',
+};
+
+export const mysqlLoad = `${mysqlLogin}
+[ "$user" != root ] || query 'set global max_allowed_packet = 1073741824'
+exec "$client" --user="$user" --binary-mode --max-allowed-packet=1G`;
+
+export const postgresMethod: DumpMethod = {
+  servers: ['postgres', 'postmaster'],
+  probe: 'command -v pg_basebackup',
+  save: postgresCopy,
+  format: 'tar',
+};
