@@ -153,6 +153,7 @@ export {
   addressPartsOf,
   asUsed,
   isPassable,
+  ownVariables,
   type UsedService,
   unusedSecrets,
   unusedText,

@@ -1,7 +1,7 @@
 import { type AppPlan, isKeyStore, type Service, secretNamesOf } from './app.ts';
 
 /** The variables that tell an instance where it listens and what it is. */
-const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INSTANCE', 'APP_RELEASE', 'APP_START_ID'];
+export const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INSTANCE', 'APP_RELEASE', 'APP_START_ID'];
 
 export const variablePattern = /^[A-Za-z_][A-Za-z0-9_]*$/;
 

@@ -88,7 +88,7 @@ function planIn(folder: string, places: PlanFiles): { readonly file: AppFile; re
   if (isThere) {
     const source = basename(path);
     const text = textIn(path);
-    const parsed = parseAppFile(text);
+    const parsed = parseAppFile(text, places);
     if (!parsed.ok) throw new Exit(2, problemsIn(source, text, parsed.error));
     return { file: withBuild(parsed.value, places), source };
   }

@@ -19,6 +19,9 @@ export interface Field {
   readonly alsoCalled?: readonly string[];
 }
 
+/** A record while its fields are read. */
+export type Open<T> = { -readonly [K in keyof T]: T[K] };
+
 type Entry = readonly [name: string, value: Value, at: number];
 
 /** A value of an application file, with its place. */

@@ -71,7 +71,7 @@ services:
   web:
     comand: node server.js
     instances: two
-    image: node:20
+    ports: node:20
     goal: fast
     depends_on: [dta]
   data: { store: redis }
@@ -86,7 +86,7 @@ jobs:
     'line 3, column 1: Unknown field servces. Did you mean services?',
     'line 6, column 5: Unknown field comand in service web. Did you mean command?',
     'line 7, column 16: Invalid instances in service web: two. Use a number such as 3 or a range such as 2-10, from 1 to 100.',
-    'line 8, column 5: Unknown field image in service web. Containers are not run. Use command.',
+    'line 8, column 5: Unknown field ports in service web. An instance gets its port in the variable PORT. Remove the line.',
     'line 9, column 11: Invalid goal in service web: fast. Use a time that 99 % of the answers keep, such as p99 < 250 ms.',
     'line 10, column 17: web depends on dta. Did you mean data?',
     'line 13, column 13: Invalid static in service docs: ../secret. Use a folder of the application, such as ./public.',
@@ -102,7 +102,7 @@ test('a service or a job that is not indented is told where it belongs', () => {
   ]);
   expect(read('services:\nweb:\ncommand: npm start\n')).toEqual([
     'line 2, column 1: Unknown field web. Indent it below services.',
-    'line 3, column 1: Unknown field command. Use name, services, jobs, build, release, shell.',
+    'line 3, column 1: Unknown field command. Use name, services, jobs, build, release, shell, references.',
   ]);
 });
 
@@ -110,7 +110,7 @@ test.each([
   ['', /has no services/],
   ['services: nothing', /Invalid services: nothing/],
   ['- web', /Expected a group, not a list/],
-  ['services:\n  web:\n    command: x\n    store: redis', /needs one of command, static and store, and has 2/],
+  ['services:\n  web:\n    command: x\n    store: redis', /needs one of command, image, dockerfile, static and store, and has 2/],
   ['services: { a: { command: x, path: /x }, b: { command: y, path: /x } }', /serve the same path/],
   ['services:\n\tweb: x', /A tab/],
   ['\x89PNG\r\n\x1a\n', /./],

@@ -13,9 +13,11 @@ import {
   stopMsMost,
   variablePattern,
 } from '../index.ts';
-import { AppDocument, type Field, type ReadValue, type Value } from './appDocument.ts';
+import { AppDocument, type Field, type Open, type ReadValue, type Value } from './appDocument.ts';
 import { backlogProblem, readBacklog } from './backlogField.ts';
-import { isKeepable, keepProblem } from './keepField.ts';
+import { containerFields, imageCountIn, withLiteralCommand } from './containers/containerFields.ts';
+import { tcpFields, tcpProblem } from './containers/tcpFields.ts';
+import { hasFolder, isKeepable, keepProblem } from './keepField.ts';
 import {
   commandLengthMax,
   goalMsMax,
@@ -25,7 +27,10 @@ import {
   pathLengthMax,
   valueLengthMax,
 } from './limits.ts';
+import type { PlanFiles } from './packageJson.ts';
+import { isWithin } from './paths.ts';
 import { postgresFields } from './postgresFields.ts';
+import { checkReferences, optionalSecretsOf } from './referencesField.ts';
 
 /** The content of an application file. */
 export interface AppFile extends AppPlan {
@@ -44,7 +49,6 @@ const startTimeout = duration({ min: 1_000, max: startMsMost }, 's');
 
 /** Advice for names from Compose files and other hosting platforms. */
 const hints: Readonly<Record<string, string>> = {
-  image: 'Containers are not run. Use command.',
   ports: 'An instance gets its port in the variable PORT. Remove the line.',
   port: 'An instance gets its port in the variable PORT. Remove the line.',
   volumes: 'Write keep: data for a folder that stays, or add a service with store: postgres.',
@@ -54,19 +58,28 @@ const hints: Readonly<Record<string, string>> = {
   networks: 'Services find each other with depends_on. Remove the line.',
 };
 
+const containerHints = {
+  ...hints,
+  ports: 'Use port for HTTP, and tcp for other public ports.',
+  volumes: 'Write keep: /data for a folder that stays.',
+};
+const noFiles: PlanFiles = { has: () => false, read: () => '' };
+
 /** A file while it is read. */
 interface Reading {
   readonly document: AppDocument;
-  readonly services: Service[];
-  readonly jobs: Job[];
+  readonly files: PlanFiles;
+  readonly services: Open<Service>[];
+  readonly jobs: Open<Job>[];
+  hasReferences: boolean;
   /** Checks that need to know all services. */
   readonly later: (() => void)[];
 }
 
 /** The application in a file, or all its problems. */
-export function parseAppFile(text: string): Result<AppFile, readonly Problem[]> {
+export function parseAppFile(text: string, files = noFiles): Result<AppFile, readonly Problem[]> {
   const document = new AppDocument(text);
-  const reading: Reading = { document, services: [], jobs: [], later: [] };
+  const reading: Reading = { document, files, services: [], jobs: [], hasReferences: false, later: [] };
   const file: Open<Omit<AppFile, 'services' | 'jobs'>> = { name: '', build: '', prepare: '' };
   const fields: Record<string, Field> = {
     name: { read: take((name) => (appNamePattern.test(name) ? void (file.name = name) : namesAdvice)) },
@@ -75,6 +88,7 @@ export function parseAppFile(text: string): Result<AppFile, readonly Problem[]> 
     build: { read: command((build) => (file.build = build)) },
     release: { read: command((prepare) => (file.prepare = prepare)), alsoCalled: ['migrate', 'prepare'] },
     shell: { read: take((text) => (text === 'bash' ? void (file.shell = text) : 'Use bash, or remove the line.')) },
+    references: { read: take((text) => readReferences(text, reading)) },
   };
   document.readFields(document.root, '', fields, hintsBelow(document.root));
   for (const check of reading.later) check();
@@ -83,6 +97,19 @@ export function parseAppFile(text: string): Result<AppFile, readonly Problem[]> 
   if (services.length + jobs.length === 0 && document.problems.length === 0)
     document.root.report('The file has no services. Write services: { web: { command: npm start } }.');
   return document.problems.length === 0 ? success({ ...file, services, jobs }) : failure(document.problems);
+}
+
+function readReferences(text: string, reading: Reading): string | undefined {
+  reading.hasReferences = /^true$/i.test(text);
+  return /^(true|false)$/i.test(text) ? undefined : 'Use true or false.';
+}
+
+function addReferences(part: Part, environment: Value, { services, hasReferences }: Reading): void {
+  if (!hasReferences) return;
+
+  checkReferences(part, services, environment);
+  part.references = optionalSecretsOf(part, services);
+  if (part.container !== undefined) part.container = withLiteralCommand(part.container);
 }
 
 /** Returns advice for names that belong to an empty group above them. */
@@ -132,13 +159,14 @@ function readNamed(group: Value, add: (name: string, value: Value) => void): str
   return undefined;
 }
 
-type Open<T> = { -readonly [K in keyof T]: T[K] };
+type Part = Open<
+  Pick<Service, 'name' | 'uses' | 'environment' | 'secrets' | 'references' | 'memoryBytes' | 'container'>
+>;
 
 /** The fields that services and jobs share. */
-function commonFields(
-  part: Open<Pick<Job, 'name' | 'uses' | 'environment' | 'secrets' | 'memoryBytes'>>,
-  { services, later }: Reading,
-): Record<string, Field> {
+function commonFields(part: Part, reading: Reading): Record<string, Field> {
+  const { services, later } = reading;
+
   return {
     depends_on: {
       alsoCalled: ['uses', 'links', 'needs'],
@@ -158,7 +186,10 @@ function commonFields(
     },
     environment: {
       alsoCalled: ['env', 'variables'],
-      read: (value) => readEnvironment(value, (all) => (part.environment = all)),
+      read: (value) => {
+        later.push(() => addReferences(part, value, reading));
+        return readEnvironment(value, (all) => (part.environment = all));
+      },
     },
     secrets: {
       read: ({ list }) =>
@@ -203,7 +234,7 @@ function known(name: string, others: readonly string[]): string {
 function readService(reading: Reading, name: string, group: Value): void {
   const { document } = reading;
   const service: Open<Service> = { ...newService(name), path: name === 'web' ? '/' : '' };
-  let kinds = 0;
+  let kinds = imageCountIn(group);
   const be = (kind: Service['kind'], use: (text: string) => string | undefined): ReadValue =>
     take((text) => {
       kinds++;
@@ -246,12 +277,17 @@ function readService(reading: Reading, name: string, group: Value): void {
     fallback: { read: take((text) => void (service.fallback = text.replace(/^\//, ''))) },
     ...postgresFields(service),
     ...commonFields(service, reading),
+    ...tcpFields(service),
+    ...containerFields(service, group, reading.files),
   };
-  document.readFields(group, ` in service ${name}`, fields, hints);
+  document.readFields(group, ` in service ${name}`, fields, service.container ? containerHints : hints);
+  if (service.protocol && group.entries?.every(([one]) => one !== 'path')) service.path = '';
   if (service.path === '' && service.domains.length > 0) service.path = '/';
   if (service.kind === 'files' && group.entries?.every(([one]) => one !== 'path')) service.path = '/';
   if (kinds !== 1 && !document.isMisread)
-    group.report(`Service ${name} needs one of command, static and store${kinds === 0 ? '' : `, and has ${kinds}`}.`);
+    group.report(
+      `Service ${name} needs one of command, image, dockerfile, static and store${kinds === 0 ? '' : `, and has ${kinds}`}.`,
+    );
   addService(reading, service, group);
 }
 
@@ -263,14 +299,14 @@ function addService({ services }: Reading, service: Open<Service>, group: Value)
 
   // The default path of web is for requests, which a database cannot answer.
   if (service.engine !== undefined) service.path = '';
-  if (service.keep !== undefined && group.entries?.every(([one]) => one !== 'instances'))
+  if (hasFolder(service) && group.entries?.every(([one]) => one !== 'instances'))
     service.instances = { min: 1, max: 1 };
   if (service.engine !== undefined && group.entries?.some(([one]) => one === 'instances'))
     group.report(`A database has three copies if there are enough peers. Remove instances from ${name}.`);
   if (service.engine === undefined && service.postgres !== undefined)
     group.report(`Only store: postgres has version, extensions and settings. Remove them from ${name}.`);
 
-  const problem = keepProblem(service, others);
+  const problem = keepProblem(service, others) ?? tcpProblem(service, others);
   if (problem !== undefined) group.report(problem);
 
   const other = others.find((one) => routesOf(one).some((route) => routesOf(service).includes(route)));
@@ -324,11 +360,6 @@ export function newService(name: string): Service {
     isolation: 'any',
     fallback: '',
   } as Service;
-}
-
-/** Whether a path stays in the folder of the application. */
-export function isWithin(path: string): boolean {
-  return !path.startsWith('/') && !path.split('/').includes('..');
 }
 
 function readFolder(text: string, service: Open<Service>): string | undefined {

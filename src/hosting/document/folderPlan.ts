@@ -36,7 +36,15 @@ export function planFrom(files: PlanFiles): FoundPlan | undefined {
 
 /** Returns the file with the build that its folder needs, unless it names one. */
 export function withBuild(file: AppFile, files: PlanFiles): AppFile {
+  if (!needsFolder(file)) return file;
+
   return { ...file, build: file.build || buildIn(files, commandsOf(file)) };
+}
+
+/** Whether something runs in the folder of the release. Containers bring their own files. */
+export function needsFolder({ services }: AppFile): boolean {
+  const running = services.filter(({ kind }) => kind !== 'store');
+  return running.length === 0 || running.some(({ container }) => container === undefined);
 }
 
 /** Returns all commands that run in a release. */

@@ -3,5 +3,6 @@
 export { type AppFile, appNamePattern, countAdvice, newService, parseAppFile, parseCount } from './appFile.ts';
 export { adviceIn, commandsOf, type FoundPlan, planFrom, withBuild } from './folderPlan.ts';
 export { hasRedisClient, type PlanFiles, packageProblemIn } from './packageJson.ts';
-export { planSchema } from './planSchema.ts';
+export { planSchema, valuesSchema } from './planSchema.ts';
 export { parseProcfile } from './procfile.ts';
+export { literalValueNotes } from './referencesField.ts';

@@ -17,3 +17,16 @@ export const mergeDepthMax = 20;
 export const backlogKeysMax = 16;
 export const backlogKeyLengthMax = 200;
 export const perInstanceMax = 1_000_000_000;
+/** Maximum length of a Dockerfile, and of a mounted file whose text is in the plan. */
+export const textLengthMax = 128 * 1024;
+/** Maximum length of a path in a container or a release, and of the reference of an image. */
+export const longPathLengthMax = 1_024;
+/** Maximum number of words of a command, of mounts, of public ports, and of the entries of a container's other lists. */
+export const wordsMax = 1_000;
+export const mountsMax = 100;
+export const publicPortsMax = 100;
+export const entriesMax = 200;
+/** The longest time in a health check. */
+export const checkMsMax = 86_400_000;
+export const cpusMax = 4_096;
+export const portMax = 65_535;

@@ -1,26 +1,41 @@
 import { z } from 'zod';
-import { allowedExtensions, instancesMax, partsMax, postgresMajorMin, startMsMost } from '../index.ts';
-import { appNamePattern, isWithin } from './appFile.ts';
+import {
+  allowedExtensions,
+  instancesMax,
+  partsMax,
+  postgresMajorMin,
+  releaseValuePrefix,
+  startMsMost,
+  variablePattern,
+} from '../index.ts';
+import { appNamePattern } from './appFile.ts';
+import { containerSchema, hostNameSchema, portSchema } from './containers/containerSchema.ts';
 import { isKeepable } from './keepField.ts';
 import {
   backlogKeyLengthMax,
   backlogKeysMax,
   commandLengthMax,
+  entriesMax,
   pathLengthMax,
   perInstanceMax,
+  publicPortsMax,
   secretsMax,
+  textLengthMax,
   valueLengthMax,
 } from './limits.ts';
+import { isWithin } from './paths.ts';
 import { settingProblem } from './postgresSettings.ts';
 
 const name = z.string().regex(appNamePattern);
 const command = z.string().max(commandLengthMax);
 const path = z.string().max(pathLengthMax);
 const count = z.number().int().min(1).max(instancesMax);
+const variable = path.regex(variablePattern);
 const surroundings = {
   uses: z.array(name).max(partsMax),
   environment: z.record(z.string(), z.string().max(valueLengthMax)),
   secrets: z.array(z.string().max(pathLengthMax)).max(secretsMax),
+  references: z.array(variable).max(secretsMax).optional(),
   memoryBytes: z.number().int().min(0),
 };
 const postgres = z.object({
@@ -32,38 +47,62 @@ const postgres = z.object({
     .optional(),
 });
 
+const service = z.object({
+  name,
+  kind: z.enum(['program', 'files', 'store']),
+  engine: z.literal('postgres').optional(),
+  postgres: postgres.optional(),
+  keep: path.refine(isKeepable).optional(),
+  container: containerSchema.optional(),
+  aliases: z.array(hostNameSchema).max(entriesMax).optional(),
+  protocol: z.literal('tcp').optional(),
+  publicPorts: z
+    .array(z.object({ published: portSchema, target: portSchema.optional() }))
+    .max(publicPortsMax)
+    .optional(),
+  command,
+  folder: path.refine(isWithin),
+  path,
+  check: path,
+  isCheckExplicit: z.literal(true).optional(),
+  fallback: path.refine(isWithin),
+  domains: z.array(path).max(partsMax),
+  instances: z.object({ min: count, max: count }),
+  goalMs: z.number().min(0),
+  backlog: z
+    .object({
+      keys: z.array(z.string().max(backlogKeyLengthMax)).max(backlogKeysMax),
+      perInstance: z.number().int().min(1).max(perInstanceMax),
+    })
+    .optional(),
+  stopMs: z.number().min(0),
+  startMs: z.number().min(0).max(startMsMost).optional(),
+  isolation: z.enum(['any', 'none']),
+  ...surroundings,
+});
+
+/** The peer derives the kept folder of a container from its mounts. */
+function isConsistent({ kind, container, keep, isolation, publicPorts = [] }: z.infer<typeof service>): boolean {
+  const hasFittingPorts = publicPorts.every(({ target }) => (target === undefined) === (container === undefined));
+  if (container === undefined) return hasFittingPorts && (kind === 'program' || publicPorts.length === 0);
+
+  return hasFittingPorts && kind === 'program' && keep === undefined && isolation === 'any';
+}
+
+/** The secrets of one release, which a client has read from its own files and variables. */
+export const valuesSchema = z
+  .record(
+    variable.startsWith(releaseValuePrefix),
+    z
+      .string()
+      .max(textLengthMax)
+      .refine((text) => !text.includes('\0')),
+  )
+  .refine((values) => Object.keys(values).length <= secretsMax);
+
 /** The plan that a client sends with the files of a release. */
 export const planSchema = z.object({
-  services: z
-    .array(
-      z.object({
-        name,
-        kind: z.enum(['program', 'files', 'store']),
-        engine: z.literal('postgres').optional(),
-        postgres: postgres.optional(),
-        keep: path.refine(isKeepable).optional(),
-        command,
-        folder: path.refine(isWithin),
-        path,
-        check: path,
-        isCheckExplicit: z.literal(true).optional(),
-        fallback: path.refine(isWithin),
-        domains: z.array(path).max(partsMax),
-        instances: z.object({ min: count, max: count }),
-        goalMs: z.number().min(0),
-        backlog: z
-          .object({
-            keys: z.array(z.string().max(backlogKeyLengthMax)).max(backlogKeysMax),
-            perInstance: z.number().int().min(1).max(perInstanceMax),
-          })
-          .optional(),
-        stopMs: z.number().min(0),
-        startMs: z.number().min(0).max(startMsMost).optional(),
-        isolation: z.enum(['any', 'none']),
-        ...surroundings,
-      }),
-    )
-    .max(partsMax),
+  services: z.array(service.refine(isConsistent)).max(partsMax),
   jobs: z.array(z.object({ name, command, schedule: z.string().max(pathLengthMax), ...surroundings })).max(partsMax),
   prepare: command,
   shell: z.literal('bash').optional(),

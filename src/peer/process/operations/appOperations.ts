@@ -1,8 +1,8 @@
 import type { Context } from 'hono';
 import { z } from 'zod';
 import { attempt, failure, type Result, success } from '../../../base/index.ts';
-import { appNamePattern, countAdvice, parseCount, planSchema } from '../../../hosting/document/index.ts';
-import { releaseBytesMax } from '../../../hosting/index.ts';
+import { appNamePattern, countAdvice, parseCount, planSchema, valuesSchema } from '../../../hosting/document/index.ts';
+import { releaseBytesMax, releaseValuePrefix } from '../../../hosting/index.ts';
 import type { Output } from '../../../runner/index.ts';
 import type { AppAdmin, Changed, CommandRequest } from '../hosting/appAdmin.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
@@ -49,7 +49,7 @@ export const appOperations: readonly Operation[] = [
     input: { 'leave-data': flag },
     bodyBytesMax: releaseBytesMax + 1024 * 1024,
     summary:
-      'Deploys a form with the fields `plan` (JSON), `build` and `files` (a packed `tar` archive). The response has lines of JSON (type `DeployLine`)',
+      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release). The response has lines of JSON (type `DeployLine`)',
     run: ({ apps }, input, context) => deploy(apps, input['leave-data'], context),
   }),
   operation({
@@ -152,6 +152,11 @@ async function replyTo(result: Result<Changed, string> | Promise<Result<Changed,
 async function setSecrets(admin: AppAdmin, name: string, body: string): Promise<Result<Changed, string>> {
   const values = secretsSchema.safeParse(valueIn(body));
   if (!values.success) return failure('the body is no JSON object with a text or null for each name');
+
+  const reserved = Object.keys(values.data).find((secret) => secret.startsWith(releaseValuePrefix));
+  if (reserved !== undefined)
+    return failure(`names that begin with ${releaseValuePrefix} are reserved. Rename ${reserved}`);
+
   const binary = Object.keys(values.data).find((secret) => values.data[secret]?.includes('\0'));
   return binary === undefined
     ? admin.setSecrets(name, values.data)
@@ -173,6 +178,10 @@ async function deploy(apps: HostedApps, mayLeaveData: boolean, context: Context)
   const packed = form?.files.get('files');
   if (!parsed.success || packed === undefined) return reply('Invalid form. Use the fields plan, build and files.', 400);
 
+  const values = valuesSchema.safeParse(valueIn(form?.fields.get('values') ?? '{}')).data;
+  if (values === undefined)
+    return reply(`Invalid values. Use texts whose names begin with ${releaseValuePrefix}.`, 400);
+
   const isOpen = parsed.data.services.some(({ isolation }) => isolation === 'none');
   if (isOpen && !isAdmin(context)) return reply('Only an administrator may deploy services with isolation: none.', 403);
 
@@ -181,7 +190,7 @@ async function deploy(apps: HostedApps, mayLeaveData: boolean, context: Context)
     const decoder = new TextDecoder();
     const print = ({ bytes }: Output): Promise<void> =>
       say({ kind: 'text', text: decoder.decode(Buffer.from(bytes, 'base64'), { stream: true }) });
-    const done = await apps.deploy(name, { plan: parsed.data, build, packed, mayLeaveData }, { print, left });
+    const done = await apps.deploy(name, { plan: parsed.data, build, packed, values, mayLeaveData }, { print, left });
     await say(done.ok ? { kind: 'release', release: done.value } : { kind: 'error', error: done.error });
   });
 }

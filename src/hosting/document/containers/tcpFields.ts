@@ -1,0 +1,57 @@
+import type { PublicPort, Service } from '../../index.ts';
+import type { Field, Open, Value } from '../appDocument.ts';
+import { portMax, publicPortsMax } from '../limits.ts';
+import { portSchema } from './containerSchema.ts';
+
+export const portAdvice = `Use a number from 1 to ${portMax}.`;
+
+export function parsePort(text: string): number | undefined {
+  return /^\d+$/.test(text) ? portSchema.safeParse(Number(text)).data : undefined;
+}
+
+/** Reads `1883`, or `2222:22` with the public port first. */
+export function parsePublicPort(text: string): PublicPort | undefined {
+  const ports = text.split(':').map(parsePort);
+  const [published, target = published] = ports;
+
+  return published === undefined || ports.length > 2 || ports.includes(undefined) ? undefined : { published, target };
+}
+
+/** Returns the fields of `selfman.yaml` for other protocols than HTTP. */
+export function tcpFields(service: Open<Service>): Record<string, Field> {
+  return {
+    protocol: { read: (value) => readProtocol(value, service) },
+    tcp: { read: (value) => readPublicPorts(value, service) },
+  };
+}
+
+/** Returns why a service cannot have its protocol or its ports beside the other services; undefined if it can. */
+export function tcpProblem(service: Service, others: readonly Service[]): string | undefined {
+  const { name, kind, protocol, path, publicPorts = [] } = service;
+  if (protocol && kind !== 'program')
+    return `Only a command or an image has protocol and tcp. Remove them from ${name}.`;
+  if (protocol && path !== '') return `${name} does not speak HTTP, so it has no path and no domains. Remove them.`;
+
+  const all = [...others, service].flatMap((one) => one.publicPorts ?? []).map(({ published }) => published);
+  const twice = publicPorts.find(({ published }) => all.indexOf(published) !== all.lastIndexOf(published));
+  return twice && `Port ${twice.published} is published twice. Give ${name} another one.`;
+}
+
+function readProtocol({ text = '' }: Value, service: Open<Service>): string | undefined {
+  if (/^tcp$/i.test(text)) service.protocol = 'tcp';
+  return /^(tcp|http)$/i.test(text) ? undefined : 'Use http or tcp.';
+}
+
+function readPublicPorts({ list = [] }: Value, service: Open<Service>): string | undefined {
+  const ports = list.flatMap((text) => parsePublicPort(text) ?? []);
+  if (ports.length === 0 || ports.length < list.length)
+    return 'Write ports such as [1883], or ["2222:22"] for an image.';
+  if (ports.length > publicPortsMax) return `Use at most ${publicPortsMax} ports.`;
+
+  service.publicPorts = ports;
+  if (service.container !== undefined) return undefined;
+
+  service.protocol = 'tcp';
+  service.publicPorts = ports.map(({ published }) => ({ published }));
+  return list.join().includes(':') ? 'A command listens at the variable PORT. Write only the public port.' : undefined;
+}
