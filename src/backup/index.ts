@@ -11,7 +11,7 @@ export { type ArchivedCell, type BackupRecord, PieceWriter } from './piece.ts';
 export { PieceReader } from './pieceReader.ts';
 export { inheritedSnapshot, lastWriters, otherWriter, roundTimes, snapshotAt } from './recoveryChoice.ts';
 export { addressForms, locationOf, type RepositoryAccess } from './repositoryAddress.ts';
-export { expiredSnapshots } from './retention.ts';
+export { expiredImages, expiredSnapshots } from './retention.ts';
 export {
   type BackupPart,
   currentSnapshots,

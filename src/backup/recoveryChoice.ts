@@ -31,7 +31,9 @@ function writerOf(snapshots: readonly Snapshot[], system: string): Writer {
 
 /** Returns, for each round of a system, the first time that selects its backups of all parts. The newest comes first. */
 export function roundTimes(snapshots: readonly Snapshot[], system: string): readonly number[] {
-  const own = currentSnapshots(snapshots).filter((one) => one.system === system && one.kind !== 'video');
+  const own = currentSnapshots(snapshots).filter(
+    (one) => one.system === system && one.kind !== 'video' && one.kind !== 'image',
+  );
   const newestFirst = own.sort((a, b) => b.fromMs - a.fromMs);
   const beginnings = newestFirst.filter(({ kind }) => kind === 'store').map(({ fromMs }) => fromMs);
 

@@ -29,3 +29,20 @@ export function expiredSnapshots(
     return own.filter((one) => !kept.includes(one) && !continuations.includes(one));
   });
 }
+
+/**
+ * Returns the snapshots of images that no kept backup of the records can name any more. `unusedMs` says for each digest
+ * when it was first found unused, and is passed to the next call.
+ */
+export function expiredImages(
+  own: readonly Snapshot[],
+  parts: readonly BackupPart[],
+  before: Readonly<Record<string, number>>,
+  nowMs: number,
+): { readonly expired: readonly Snapshot[]; readonly unusedMs: Readonly<Record<string, number>> } {
+  const unused = own.filter(({ kind, data }) => kind === 'image' && parts.every((part) => part.data !== data));
+  const unusedMs = Object.fromEntries(unused.map(({ data }) => [data, before[data] ?? nowMs]));
+  const oldestMs = Math.min(nowMs, ...own.filter(({ kind }) => kind === 'system').map(({ fromMs }) => fromMs));
+
+  return { expired: unused.filter(({ data }) => unusedMs[data]! < oldestMs), unusedMs };
+}

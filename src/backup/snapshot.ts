@@ -1,5 +1,5 @@
 /** `system` has the records of the system, with the releases of applications. `store` has the keys of users. */
-const snapshotKinds = ['system', 'store', 'database', 'folder', 'video'] as const;
+const snapshotKinds = ['system', 'store', 'database', 'folder', 'video', 'image'] as const;
 
 /** Describes a snapshot in a repository. No text has a comma or a space. Times are in milliseconds since 1970. */
 export interface SnapshotLabel {

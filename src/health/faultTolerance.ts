@@ -22,7 +22,10 @@ export function toleranceOf({ status, apps, peers }: Observation): FaultToleranc
   if (apps === undefined) return { ...ofCells, failures: null };
 
   const live = apps.filter(({ release, isStopped }) => release > 0 && !isStopped);
-  const failures = Math.min(ofCells.failures, ...dataOf(live).map(toleranceOfData));
+  const ofImages = live.flatMap(({ services }) =>
+    services.flatMap(({ imageOn }) => (imageOn ? Math.max(0, imageOn.length - 1) : [])),
+  );
+  const failures = Math.min(ofCells.failures, ...ofImages, ...dataOf(live).map(toleranceOfData));
   const forwarders = new Set(peers.flatMap(({ report }) => report?.forwarders ?? []));
   return { ...ofCells, failures, forwarders: [...forwarders].sort() };
 }

@@ -274,6 +274,7 @@ class HostingPeer {
       folders,
       pinned = [],
       containers,
+      images = [],
       blockedPorts = [],
     } = this.#init.runner.report;
     if (relay === '' && ingress === '') return;
@@ -289,6 +290,7 @@ class HostingPeer {
       ...(installed.length > 0 && { installed }),
       ...(folders && { folders }),
       ...(pinned.length > 0 && { pinned }),
+      ...(images.length > 0 && { images }),
       ...(containers && { containers }),
       ...(blockedPorts.length > 0 && { blockedPorts }),
       freeBytes,

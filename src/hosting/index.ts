@@ -41,6 +41,7 @@ export {
   type Template,
   volumeNamePattern,
 } from './containers/container.ts';
+export { holdersOfImage, inImageOrder, savedImagesOf, shortDigest, type WantedImage } from './containers/imageOrder.ts';
 export { type ContainerSupport, needsContainerLevel, obstacleTo } from './containers/requirements.ts';
 export { withUnchanged } from './containers/unchangedServices.ts';
 export { anonymousVolumeOf, withImageVolumes, withVolumeFolders } from './containers/volumeFolders.ts';
@@ -125,6 +126,7 @@ export { modelOf } from './jobs/runModel.ts';
 export { parseSchedule } from './jobs/schedule.ts';
 export {
   appsMax,
+  archivePartBytes,
   backlogLevel,
   containerLevel,
   instancesMax,
@@ -154,6 +156,7 @@ export {
   asUsed,
   isPassable,
   ownVariables,
+  registrySecret,
   type UsedService,
   unusedSecrets,
   unusedText,

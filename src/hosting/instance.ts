@@ -136,6 +136,8 @@ export interface HostReport {
   /** The names of its folders that do not follow an instance. */
   readonly pinned?: readonly string[] | undefined;
   readonly containers?: ContainerSupport;
+  /** The images that it has, by `shortDigest`. */
+  readonly images?: readonly string[];
   /** The public ports that it cannot open. */
   readonly blockedPorts?: readonly number[];
 }

@@ -143,3 +143,5 @@ export const containerLevel = 7;
 /** A container of a new release may be restarted this often, unless an attempt takes longer than that time. */
 export const containerRetriesMax = 2;
 export const containerRetryMsMax = 20_000;
+/** The parts in which the archive of an image is uploaded. */
+export const archivePartBytes = 4 * 1024 * 1024;

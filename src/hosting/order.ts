@@ -13,6 +13,7 @@ import {
   type WantedIsolation,
 } from './app.ts';
 import type { Container } from './containers/container.ts';
+import { type WantedImage, wantedImagesOf } from './containers/imageOrder.ts';
 import { reasonToWait } from './containers/startOrder.ts';
 import { type DataSpec, dataSpecsOf } from './data/dataOrder.ts';
 import { type Endpoint, endpointsOf } from './endpoints.ts';
@@ -95,6 +96,7 @@ export interface RunnerOrder {
   readonly standby?: readonly Assignment[];
   readonly routes: readonly Route[];
   readonly endpoints?: readonly Endpoint[];
+  readonly images?: readonly WantedImage[];
   /** This peer has lost the store, so others will soon replace the instances that it stops. */
   readonly isCut?: boolean;
   /** The databases and folders of all applications. */
@@ -102,7 +104,7 @@ export interface RunnerOrder {
 }
 
 /** The actual state that a runner sends to its peer after each change. */
-export interface RunnerReport extends Pick<HostReport, 'pinned' | 'containers' | 'blockedPorts'> {
+export interface RunnerReport extends Pick<HostReport, 'pinned' | 'containers' | 'images' | 'blockedPorts'> {
   /** Where it serves applications; empty if it cannot, for the reason in `problem`. */
   readonly ingress: string;
   readonly relay: string;
@@ -168,7 +170,12 @@ export function orderFor(
   const others = hostsByApp(hosts.filter((host) => host.peer !== peer && host.relay !== ''));
   const routes = apps.flatMap(({ app }) => routesOf(app, others.get(app.name) ?? []));
   const endpoints = apps.flatMap(({ app }) => endpointsOf(app, peer, hosts));
-  return { assignments, standby, data, routes, endpoints };
+  const images = wantedImagesOf(
+    apps.map(({ app }) => app),
+    peer,
+    hosts,
+  );
+  return { assignments, standby, data, routes, endpoints, images };
 }
 
 /** Returns the hosts that have instances of each application. */

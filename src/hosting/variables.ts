@@ -3,6 +3,9 @@ import { type AppPlan, isKeyStore, type Service, secretNamesOf } from './app.ts'
 /** The variables that tell an instance where it listens and what it is. */
 export const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INSTANCE', 'APP_RELEASE', 'APP_START_ID'];
 
+/** The secret with the passwords of registries, as lines of `USER:PASSWORD@REGISTRY`. */
+export const registrySecret = 'SELFMAN_REGISTRIES';
+
 export const variablePattern = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
 /** Returns the variables that have the address of a service. */
@@ -57,7 +60,7 @@ export function asUsed(service: Service): UsedService {
 export function isPassable(name: string, { services }: Pick<AppPlan, 'services'>): boolean {
   const used = services.filter((service) => services.some(({ uses }) => uses.includes(service.name)));
   const urls = used.map(asUsed).flatMap(urlVariablesOf);
-  return variablePattern.test(name) && !ownVariables.includes(name) && !urls.includes(name);
+  return variablePattern.test(name) && ![...ownVariables, ...urls, registrySecret].includes(name);
 }
 
 /** Returns the plan with the secrets of these names listed for each program, if it takes all of them. */
@@ -71,7 +74,7 @@ export function withAllSecrets<T extends AppPlan>(plan: T, names: readonly strin
 export function unusedSecrets(plan: AppPlan, names: readonly string[]): readonly string[] {
   const { services, jobs } = withAllSecrets(plan, names);
   const used = new Set([...services, ...jobs].flatMap(secretNamesOf));
-  return names.filter((name) => !used.has(name));
+  return names.filter((name) => !used.has(name) && name !== registrySecret);
 }
 
 /** Returns the sentences that name secrets which reach no instance. */

@@ -33,8 +33,9 @@ export interface AppReport {
     readonly keyPrefix?: string;
     /** Its database or kept folder; missing without one, and until that exists. */
     readonly data?: DataReport;
-    /** The digest of the image that it runs. */
+    /** The digest of the image that it runs, and the peers that have it. */
     readonly image?: string;
+    readonly imageOn?: readonly string[];
     /** Commands run in its image unless they name another service. */
     readonly isDefaultForRuns?: boolean;
     /** Its container has completed. */

@@ -16,7 +16,7 @@ export interface RepositoryReport {
 
 /** A part of the system that has backups of its own. */
 export interface BackupPartReport {
-  readonly kind: 'system' | 'store' | 'database' | 'folder' | 'video';
+  readonly kind: 'system' | 'store' | 'database' | 'folder' | 'video' | 'image';
   readonly name: string;
   /** When the last full backup began; missing without one. */
   readonly fullMs?: number | undefined;
@@ -30,9 +30,14 @@ export interface BackupPartReport {
   readonly isSpread?: boolean;
 }
 
-/** Whether a part has a backup of the round that began at `dueMs`, and has tried to restore it. A video never changes. */
+/** Such a part is saved once. */
+export function neverChanges(kind: BackupPartReport['kind']): boolean {
+  return kind === 'video' || kind === 'image';
+}
+
+/** Whether a part has a backup of the round that began at `dueMs`, and has tried to restore it. */
 export function hasFinishedRound({ kind, fullMs, check }: BackupPartReport, dueMs: number): boolean {
-  return fullMs !== undefined && (kind === 'video' || fullMs >= dueMs) && check !== undefined && check.atMs >= fullMs;
+  return fullMs !== undefined && (neverChanges(kind) || fullMs >= dueMs) && check !== undefined && check.atMs >= fullMs;
 }
 
 /** How far a recovery was before a request. `serving`: all data is restored, and applications may have changed it. */

@@ -8,6 +8,7 @@ export type { AuditReport, RotationReport } from './audit.ts';
 export {
   type BackupPartReport,
   hasFinishedRound,
+  neverChanges,
   partText,
   type RecoveryPhase,
   type RepositoryReport,

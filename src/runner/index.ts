@@ -1,5 +1,8 @@
 /** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
+export type { ImageJob } from './containers/images/imageJobs.ts';
+export { blobFolderOf, checkBlobFolder } from './containers/images/imageStore.ts';
+export { containerSupport } from './containers/tools.ts';
 export { writeLocalCopy } from './data/postgres/restore/localCopy.ts';
 export { isNetwork } from './ingress/trustedProxies.ts';
 export {
@@ -15,13 +18,21 @@ export { signal } from './instance/processTable.ts';
 export { remove, removedName } from './instance/removal.ts';
 export { closeInheritedFiles } from './isolation/inheritedFiles.ts';
 export { findProgram, Launcher } from './isolation/launcher.ts';
-export { makePassage, makePrivate, privateFileMode, restrictAppsFolder, storesName } from './isolation/permissions.ts';
+export {
+  imagesName,
+  makePassage,
+  makePrivate,
+  privateFileMode,
+  restrictAppsFolder,
+  storesName,
+} from './isolation/permissions.ts';
 export type {
   ClientEvent,
   CommandOrder,
   CommandReport,
   DataMessage,
   HostCertificate,
+  ImageReport,
   Output,
   PathOrder,
   RunnerMessage,

@@ -1,10 +1,12 @@
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { UsedService } from '../hosting/index.ts';
+import { shortDigest, type UsedService } from '../hosting/index.ts';
 import { authenticator } from '../network/index.ts';
 import { idOfAuthority, PeerCredential, readKeys } from '../security/index.ts';
 import { Containers } from './containers/containers.ts';
+import { type ImageJob, ImageJobs } from './containers/images/imageJobs.ts';
+import { Images } from './containers/images/images.ts';
 import { containerSupport } from './containers/tools.ts';
 import { DataTier } from './data/dataTier.ts';
 import { Ingress } from './ingress/ingress.ts';
@@ -14,9 +16,17 @@ import { RequestLog } from './ingress/requestLog.ts';
 import { TrustedProxies } from './ingress/trustedProxies.ts';
 import { Machine } from './instance/machine.ts';
 import { closeInheritedFiles } from './isolation/inheritedFiles.ts';
-import { storesName } from './isolation/permissions.ts';
+import { imagesName, storesName } from './isolation/permissions.ts';
 import { faultLogMs, heartbeatMs, orphanMsMax } from './limits.ts';
-import type { PathOrder, PeerMessage, RunnerMessage, RunnerSettings, Task, TaskOrder } from './messages.ts';
+import type {
+  ImageReport,
+  PathOrder,
+  PeerMessage,
+  RunnerMessage,
+  RunnerSettings,
+  Task,
+  TaskOrder,
+} from './messages.ts';
 import { OlderPeerPort } from './peers/olderPeerPort.ts';
 import { RunnerStreams } from './peers/runnerStreams.ts';
 import { TaskList } from './taskList.ts';
@@ -70,6 +80,7 @@ function scheduleReport(): void {
       ...(tunnel && { tunnel: tunnel.address }),
       ...report,
       containers: containerSupport(),
+      images: images.store.digests.map(shortDigest),
       blockedPorts: tcpPorts.blocked,
       traffic: [...report.traffic, ...ingress.outcomes.refused],
     });
@@ -127,11 +138,20 @@ const tcpPorts: TcpPorts = new TcpPorts(
   settings.ingress.map(({ host }) => host),
   scheduleReport,
 );
+const images: Images = new Images({
+  machine,
+  folder: join(settings.folder, imagesName),
+  links: data.links,
+  inUse: () => tasks.images,
+  repository: () => data.order?.repository,
+  onFault: ({ message }) => send({ kind: 'fault', text: message }),
+});
+const imageJobs = new ImageJobs(machine, images);
 const containers = new Containers({
   machine,
   folder: join(settings.folder, 'containers'),
   router: tcpRouter,
-  openImage: () => Promise.reject(new Error('this peer does not have its image')),
+  openImage: (digest) => images.open(digest),
 });
 machine.containers = containers;
 /** The log of an application is removed after a day without requests. */
@@ -192,12 +212,18 @@ function followVideo({ video }: TaskOrder): void {
   );
 }
 
+function makeImage(job: ImageJob): void {
+  const tell = (news: ImageReport['news']): void => send({ kind: 'image', id: job.id, news });
+  void imageJobs.run(job, data.order?.self ?? '', tell).then(tell);
+}
+
 function follow(order: PeerMessage, socket: Socket | undefined): void {
   if (order.kind === 'socket' || order.kind === 'handover') return streams.sockets.onMessage(order, socket);
   if (order.kind === 'paths') return followPaths(order);
   if (order.kind === 'order') {
     if (order.routes !== undefined) ingress.follow(order.routes);
     ingress.certificates.follow(order.certificates, order.challenges);
+    if (order.images !== undefined) images.follow(order.images);
     followPeers(order);
     followVideo(order);
     followed = order.tasks;
@@ -213,6 +239,8 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     return;
   }
 
+  if (order.kind === 'image') return makeImage(order);
+  if (order.kind === 'left') imageJobs.cancel(order.id);
   if (order.kind !== 'command') return tasks.onClientEvent(order);
 
   const { id } = order.task;

@@ -1,15 +1,19 @@
+import type { Result } from '../base/index.ts';
 import type {
   Assignment,
   DataOrder,
   Endpoint,
   MachineData,
+  PinnedImage,
   RequestCounts,
   Route,
   RunnerReport,
+  WantedImage,
 } from '../hosting/index.ts';
 import type { HandoverMessage } from '../network/index.ts';
 import type { Paths } from '../network/protocol/index.ts';
 import type { Admission } from '../security/index.ts';
+import type { ImageJob } from './containers/images/imageJobs.ts';
 
 /** An assignment with data that only the peer has: the path of the archive, and the values of its secrets. */
 export interface Task extends Omit<Assignment, 'secrets'> {
@@ -30,6 +34,7 @@ export interface TaskOrder {
   /** Missing until the peer has read them. */
   readonly routes?: readonly Route[];
   readonly endpoints?: readonly Endpoint[] | undefined;
+  readonly images?: readonly WantedImage[];
   /** The peer has lost the store. */
   readonly isCut?: boolean | undefined;
   readonly certificates: readonly HostCertificate[];
@@ -115,6 +120,7 @@ export type SocketNote =
 export type PeerMessage =
   | TaskOrder
   | CommandOrder
+  | ImageJob
   | ClientEvent
   | CommandInput
   | DataMessage
@@ -141,6 +147,13 @@ export interface CommandReport {
   readonly code?: number;
 }
 
+/** A line of progress of an `ImageJob`, or its outcome. */
+export interface ImageReport {
+  readonly kind: 'image';
+  readonly id: string;
+  readonly news: string | Result<PinnedImage, string>;
+}
+
 export interface StateReport extends RunnerReport {
   /** The address through which the video process reaches other peers; missing or empty until it is open. */
   readonly tunnel?: string;
@@ -149,6 +162,7 @@ export interface StateReport extends RunnerReport {
 export type RunnerMessage =
   | ({ readonly kind: 'report' } & StateReport)
   | CommandReport
+  | ImageReport
   | DataReport
   | StreamRequest
   | { readonly kind: 'heartbeat'; readonly requests: readonly RequestCounts[] }

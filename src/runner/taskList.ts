@@ -66,6 +66,12 @@ export class TaskList {
     return [...this.#instances.values()].filter(isBackend);
   }
 
+  /** The digests of the images that instances and commands use. */
+  get images(): readonly string[] {
+    const all = [...this.#instances.values(), ...[...this.#commands.values()].map(({ command }) => command)];
+    return all.flatMap(({ task }) => task.container?.image?.digest ?? []);
+  }
+
   backendsOf(app: string): readonly (Program | Files)[] {
     return this.#backendsByApp.get(app) ?? [];
   }

@@ -242,6 +242,22 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: there are several machines, but only one can hold a database or a folder."
           description: selfman status has the cause. Give other peers enough disk space, and for a database the same version of PostgreSQL.
+      - alert: SelfmanImageCopiesMissing
+        expr: max by (job, subject, app) (selfman_condition{kind="image"} or (ALERTS{alertname="SelfmanImageCopiesMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: there are several machines, but fewer than two have the image of a service."
+          description: selfman status has the cause. Give other peers root, disk space and the programs for containers. Their logs name other causes.
+      - alert: SelfmanUnsafeCopies
+        expr: max by (job, subject, app) (selfman_condition{kind="unsafe-copies"} or (ALERTS{alertname="SelfmanUnsafeCopies", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the kept folder of a process has a database such as MariaDB, whose files cannot be copied while it runs."
+          description: "selfman status has the cause. Run that database from an image, or use store: postgres."
       - alert: SelfmanServiceDown
         expr: max by (job, subject, app) (selfman_condition{kind="service"} or (ALERTS{alertname="SelfmanServiceDown", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s
@@ -290,6 +306,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a running instance answers its explicit check with a 4xx that would fail a new release. It keeps its requests."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}, or correct the path of its check.
+      - alert: SelfmanPortBlocked
+        expr: max by (job, subject, app) (selfman_condition{kind="port"} or (ALERTS{alertname="SelfmanPortBlocked", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 20s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a machine cannot open a public TCP port of a service."
+          description: selfman status has the cause. Stop the program that has this port, or publish another one. Ports below 1024 need root.
       - alert: SelfmanReleaseFailed
         expr: max by (job, subject, app) (selfman_condition{kind="rollback"} or (ALERTS{alertname="SelfmanReleaseFailed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s

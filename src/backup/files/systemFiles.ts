@@ -1,7 +1,7 @@
 /* The records of a system in a repository, and the list of its other parts. */
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type App, type DataRecord, dataSpecsOf, type Stream } from '../../hosting/index.ts';
+import { type App, type DataRecord, dataSpecsOf, type Stream, savedImagesOf } from '../../hosting/index.ts';
 import { isSavedRecord, nameOfRecord, systemRecords } from '../../records/index.ts';
 import { type BackupPart, type SystemRecord, storePart } from '../index.ts';
 import { openRecords, type SystemEntry } from '../writer/index.ts';
@@ -71,6 +71,7 @@ export function partsOf(apps: readonly App[], data: readonly DataRecord[], strea
     storePart,
     ...setsIn(data).filter(({ kind, name }) => used.has(`${kind} ${name}`)),
     ...videos.map(({ name, id }) => ({ kind: 'video', name, data: id }) as const),
+    ...[...savedImagesOf(apps)].map(([data, name]) => ({ kind: 'image', name, data }) as const),
   ];
 }
 

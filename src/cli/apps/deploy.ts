@@ -9,6 +9,7 @@ import type { PeerFlags } from '../httpClient.ts';
 import { deployPollMs, featureLevelMsMax } from '../limits.ts';
 import { appFileIn, appIn } from './appFolder.ts';
 import { type Form, followLines } from './deployLines.ts';
+import { archivesOf, uploadArchive } from './imageArchives.ts';
 import { writeAppFile } from './initialFile.ts';
 import { packed } from './packedFiles.ts';
 import { PatientReader } from './patientReader.ts';
@@ -33,7 +34,11 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (found.file.services.some(dataKindOf)) await checkLevel('postgres or keep', dataLevel, flags);
 
   const hasFile = appFileIn(folder).isThere;
-  const files = await packed(folder, found.files);
+  const archives = archivesOf(found.file);
+  const files = await packed(
+    folder,
+    found.files.filter((path) => !archives.includes(path)),
+  );
   console.log(`${name}: ${found.source}, ${counted(found.files.length, 'file')}, ${size(files.length)}`);
   if (found.uncommitted > 0)
     console.log(`${counted(found.uncommitted, 'file')} ${found.uncommitted === 1 ? 'is' : 'are'} not committed`);
@@ -46,6 +51,8 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   for (const link of found.deadLinks) console.log(`${link} is left out: it is a link that leads nowhere`);
   // The package manager prints nothing until it is done, which takes minutes if its registry is unreachable.
   if (found.file.build !== '') console.log('installing the packages, and building');
+
+  for (const path of archives) await uploadArchive(name, folder, path, flags);
 
   const form = await formOf({ ...found.file, ...(!hasFile && { hasAllSecrets: true }) }, files);
   const done = await followLines(`/apps/${name}${flags.leaveData ? '?leave-data' : ''}`, 'PUT', flags, form);

@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { readRecords, readStoreFiles, type SavedSystem } from '../../backup/files/index.ts';
 import { type SystemRecord, storePart, systemPart } from '../../backup/index.ts';
 import { partsOfDataName } from '../../hosting/index.ts';
-import { type LoginReport, partText, type RecoveryPhase } from '../../httpApi/index.ts';
+import { type AppReport, type LoginReport, partText, type RecoveryPhase } from '../../httpApi/index.ts';
 import { systemRecords } from '../../records/index.ts';
 import { untilRotated } from '../access/authority.ts';
 import { sinceMsOf } from '../apps/appLogs.ts';
@@ -15,9 +16,10 @@ import { Exit, interruptedCode } from '../exit.ts';
 import { restoreFolder } from '../folders/folderRestore.ts';
 import { counted } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployPollMs } from '../limits.ts';
 import { bulkWrite, countKeys, filledWords } from '../transfer/bulkWrite.ts';
 import { sendRecords } from '../transfer/systemRecords.ts';
-import { recordBatchBytes, recordBatchMax } from './limits.ts';
+import { imageBytesPerMsMin, imagesMsMin, recordBatchBytes, recordBatchMax } from './limits.ts';
 import { type RecoveryFile, readRecoveryFile } from './recoveryFile.ts';
 import { RecoveryPlan } from './recoveryPlan.ts';
 import { policyWithout, policyWithRepository } from './restoredPolicy.ts';
@@ -135,6 +137,34 @@ async function restoreData(recovery: Recovery): Promise<void> {
   }
 
   await restoreStreams(recovery);
+  await awaitImages(recovery);
+}
+
+/** The peers fetch the images of the restored applications by themselves. */
+async function awaitImages({ plan, peer }: Recovery): Promise<void> {
+  const images = plan.verified.filter(({ kind }) => kind === 'image');
+  if (images.length === 0) return;
+
+  const bytes = images.reduce((sum, image) => sum + image.bytes, 0);
+  const endMs = performance.now() + imagesMsMin + bytes / imageBytesPerMsMin;
+  const isExpected = (name: string): boolean => plan.missing.every((part) => part.name !== name);
+
+  for (; ; await pause(deployPollMs)) {
+    const apps = await fetchJson<readonly AppReport[]>('/apps', peer);
+    const lacking = apps
+      .filter(({ release }) => release > 0)
+      .flatMap(({ name, services }) =>
+        services.flatMap((one) => (one.imageOn?.length === 0 ? `${name}.${one.name}` : [])),
+      )
+      .filter(isExpected);
+
+    if (lacking.length === 0) return console.log('The images are restored.');
+    if (performance.now() > endMs)
+      throw new Exit(
+        1,
+        `No peer has fetched the image of ${lacking.join(', ')}. That needs root and the programs for containers. The logs of the peers name other causes.`,
+      );
+  }
 }
 
 async function restoreStreams({ plan, saved, isTakeover, peer }: Recovery): Promise<void> {

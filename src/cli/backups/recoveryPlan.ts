@@ -133,8 +133,10 @@ export class RecoveryPlan {
       : repository.verify(id);
   }
 
-  /** A video never changes, so a later snapshot will do. */
+  /** A video never changes, so a later snapshot will do. An image is known by its hash, so any will. */
   #snapshotOf(part: BackupPart): Snapshot | undefined {
+    if (part.kind === 'image') return this.#snapshots.find(({ data }) => data === part.data);
+
     const { system } = this.system;
     const atMs = part.kind === 'video' ? Infinity : this.#request.atMs;
 

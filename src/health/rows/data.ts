@@ -97,12 +97,30 @@ export const dataRows: readonly Row[] = [
     nextStep: 'Give other peers enough disk space, and for a database the same version of PostgreSQL.',
     source: 'apps',
     *find(apps, context) {
-      const holders = context.status.peers.filter((peer) => isExpected(peer) && !peer.isWithoutData);
-      if (new Set(holders.map(({ program }) => program)).size < 2) return;
+      if (!hasSeveralMachines(context)) return;
 
       for (const data of dataOf(apps))
         if (data.state === 'exposed' && !data.isPinned && lackOf(data, context) === undefined)
           yield about(data, `has its only copy on ${data.primary}`);
+    },
+  }),
+  row({
+    id: 'image/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'ImageCopiesMissing', afterMs: 5 * minuteMs },
+    when: 'there are several machines, but fewer than two have the image of a service',
+    nextStep: 'Give other peers root, disk space and the programs for containers. Their logs name other causes.',
+    source: 'apps',
+    *find(apps, context) {
+      if (!hasSeveralMachines(context)) return;
+
+      for (const { name: app, services } of running(apps).filter((one) => !isRollingOut(one)))
+        for (const { name, imageOn } of services) {
+          if (imageOn === undefined || imageOn.length > 1) continue;
+
+          const holder = imageOn.length === 0 ? 'No running peer' : `Only ${imageOn[0]}`;
+          yield { app, name, cause: `${holder} has the image of ${app}.${name}` };
+        }
     },
   }),
   row({
@@ -156,6 +174,11 @@ export function isDegraded(data: DataReport): boolean {
 
 export function about({ app, service, kind }: DataReport, predicate: string): Occurrence {
   return { app, name: service, cause: `The ${kind} ${app}.${service} ${predicate}` };
+}
+
+function hasSeveralMachines({ status }: RowContext): boolean {
+  const holders = status.peers.filter((peer) => isExpected(peer) && !peer.isWithoutData);
+  return new Set(holders.map(({ program }) => program)).size > 1;
 }
 
 function isFirstRollout(app: AppReport): boolean {

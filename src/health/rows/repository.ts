@@ -1,4 +1,4 @@
-import { type BackupPartReport, partText, type RepositoryReport } from '../../httpApi/index.ts';
+import { type BackupPartReport, neverChanges, partText, type RepositoryReport } from '../../httpApi/index.ts';
 import { backupGraceMs, minuteMs, savedLogMsMax, secondMs } from '../limits.ts';
 import { type Occurrence, type Row, row } from '../row.ts';
 import { listed, timeOf } from '../words.ts';
@@ -120,7 +120,7 @@ function isOverdue(
   { everyMs }: RepositoryReport,
   nowMs: number,
 ): boolean {
-  return kind !== 'video' && atMs !== undefined && nowMs - atMs > 2 * everyMs + backupGraceMs;
+  return !neverChanges(kind) && atMs !== undefined && nowMs - atMs > 2 * everyMs + backupGraceMs;
 }
 
 function about(part: BackupPartReport, predicate: string): Occurrence {

@@ -18,6 +18,8 @@ export type Template = string;
 export interface PinnedImage {
   /** `sha256:` and the hash of its manifest. */
   readonly digest: string;
+  /** The digest under which its registry has it. */
+  readonly origin?: string | undefined;
   /** Such as `amd64`. */
   readonly architecture: string;
   /** The size of its packed layers. */

@@ -13,11 +13,15 @@ export interface ContainerSupport {
 const packagesToRun = ['runc', 'umoci', 'slirp4netns', 'bubblewrap', 'iproute2', 'util-linux'];
 
 /** Returns why a machine cannot run a container, as a sentence without its subject; undefined if it can. */
-export function obstacleTo({ image, hasInit }: Container, support: ContainerSupport | undefined): string | undefined {
+export function obstacleTo(
+  { image, hasInit }: Container,
+  support: ContainerSupport | undefined,
+  morePackages: readonly string[] = [],
+): string | undefined {
   if (support === undefined) return 'has not reported yet';
   if (!support.isRoot) return 'does not run as root, which containers need';
 
-  const needed = [...packagesToRun, ...(hasInit ? ['catatonit'] : [])];
+  const needed = [...packagesToRun, ...morePackages, ...(hasInit ? ['catatonit'] : [])];
   const missing = needed.filter((name) => support.missing.includes(name));
   if (missing.length > 0) return `needs: apt install ${missing.join(' ')}`;
 

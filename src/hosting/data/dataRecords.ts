@@ -1,4 +1,5 @@
 import type { RepositoryState, Snapshot } from '../../backup/index.ts';
+import type { ContainerSupport } from '../containers/requirements.ts';
 import type { InstalledExtensions } from './postgresOptions.ts';
 
 /** The fields that databases and folders share. */
@@ -180,6 +181,7 @@ export interface MachineData {
   readonly majors: readonly number[];
   readonly extensions?: InstalledExtensions;
   readonly architecture: string;
+  readonly containers?: ContainerSupport;
   /** Whether the backup folder of the policy exists, and answers. */
   readonly hasBackupFolder: boolean;
   /** Whether it has restic; missing while it knows of no repository. */

@@ -110,7 +110,10 @@ test.each([
   ['', /has no services/],
   ['services: nothing', /Invalid services: nothing/],
   ['- web', /Expected a group, not a list/],
-  ['services:\n  web:\n    command: x\n    store: redis', /needs one of command, image, dockerfile, static and store, and has 2/],
+  [
+    'services:\n  web:\n    command: x\n    store: redis',
+    /needs one of command, image, dockerfile, static and store, and has 2/,
+  ],
   ['services: { a: { command: x, path: /x }, b: { command: y, path: /x } }', /serve the same path/],
   ['services:\n\tweb: x', /A tab/],
   ['\x89PNG\r\n\x1a\n', /./],

@@ -177,3 +177,5 @@ export const linksMsMax = 2_000;
 export const peerHttpIdleMs = 3_000;
 /** How long the first deploy of a database waits for a peer that has PostgreSQL. */
 export const surveyMsMax = 300_000;
+/** Uploaded archives wait this long for their deployments. */
+export const imageUploadKeptMs = 3 * 3_600_000;

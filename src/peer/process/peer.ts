@@ -102,6 +102,7 @@ export class Peer {
       policy: this.#policy,
       entry: { ...own, onWait: () => undefined },
       authority: () => security && textOfAuthorities({ authority: security.credential.keys.authority }),
+      savedImages: () => this.#apps.runner?.savedImages ?? [],
       storedVideos: () => this.#streams.stored,
     });
     security?.open({

@@ -4,7 +4,7 @@ import type { Container, ContainerCheck } from '../../hosting/index.ts';
 import type { CheckRequest, OnCheck } from '../instance/healthCheck.ts';
 import { HealthProbe, noResponse } from '../instance/healthProbe.ts';
 import { failuresMax, healthCheckMs, startupCheckMs, workerMs } from '../limits.ts';
-import type { ImageConfig } from './images/image.ts';
+import type { ImageConfig } from './images/manifest.ts';
 import { checkDefaults, firstCheckMsMin, listenMsMax, portPollMs, startingCheckMs, unhealthyMsMax } from './limits.ts';
 
 /** A running container, as its health checks see it. */

@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import type { Container, UsedService } from '../../hosting/index.ts';
 import { addressesOf, systemVariables, type Variables, variablesOf } from '../instance/environment.ts';
 import type { Task } from '../messages.ts';
-import type { ImageConfig } from './images/image.ts';
+import type { ImageConfig } from './images/manifest.ts';
 import { fixedPorts } from './network/serviceSwitch.ts';
 
 const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

@@ -23,7 +23,7 @@ import { Bundle, stagedRoot } from './bundle.ts';
 import { runContainerChecks } from './containerChecks.ts';
 import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './containerProcess.ts';
 import { userIn } from './imageFiles.ts';
-import type { UnpackedImage } from './images/image.ts';
+import type { UnpackedImage } from './images/imageUnpacking.ts';
 import { portsMax, startingCheckMs } from './limits.ts';
 import { PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
 import type { Member, ServiceSwitch } from './network/serviceSwitch.ts';

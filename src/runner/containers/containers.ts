@@ -9,7 +9,7 @@ import type { Task } from '../messages.ts';
 import { splice } from '../tcp/splice.ts';
 import type { TcpRouter } from '../tcp/tcpRouter.ts';
 import { type ContainerHost, ContainerWorkload } from './containerWorkload.ts';
-import type { UnpackedImage } from './images/image.ts';
+import type { UnpackedImage } from './images/imageUnpacking.ts';
 import { ServiceSwitch } from './network/serviceSwitch.ts';
 import { Runc } from './runc.ts';
 

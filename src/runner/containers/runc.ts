@@ -3,6 +3,7 @@ import { delimiter } from 'node:path';
 import { attempt } from '../../base/index.ts';
 import { shellWord } from '../../hosting/index.ts';
 import { makePrivate } from '../isolation/permissions.ts';
+import { cgroupMounts } from './cgroupMounts.ts';
 import { pathOf, runTool } from './tools.ts';
 
 /** The command lines of the container runtime. */
@@ -26,7 +27,7 @@ export class Runc {
     return [
       ...['setpriv', '--pdeathsig', 'KILL', pathOf('nsenter'), `--net=${network}`],
       ...['unshare', '--mount', '--propagation', 'slave', '--pid', '--kill-child'],
-      ...['/bin/sh', '-ec', [...commands, 'mount -n -t proc proc /proc', `exec ${run}`].join('\n')],
+      ...['/bin/sh', '-ec', [...commands, ...cgroupMounts(), 'mount -n -t proc proc /proc', `exec ${run}`].join('\n')],
     ];
   }
 
@@ -45,8 +46,11 @@ export class Runc {
 
   /** After a failure the next runner tries again. */
   async remove(id: string): Promise<void> {
-    if (this.ids.includes(id))
-      await runTool('runc', ['--root', this.#states, 'delete', '--force', id]).catch(() => undefined);
+    if (!this.ids.includes(id)) return;
+
+    const script = [...cgroupMounts(), 'exec "$@"'].join('\n');
+    const words = ['--mount', '/bin/sh', '-ec', script, 'sh', ...this.#words, 'delete', '--force', id];
+    await runTool('unshare', words).catch(() => undefined);
   }
 
   get #words(): readonly string[] {

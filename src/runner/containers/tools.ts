@@ -12,6 +12,7 @@ const packages = {
   slirp4netns: 'slirp4netns',
   bwrap: 'bubblewrap',
   ip: 'iproute2',
+  unshare: 'util-linux',
   nsenter: 'util-linux',
   catatonit: 'catatonit',
 } as const;

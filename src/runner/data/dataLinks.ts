@@ -28,7 +28,7 @@ export type Acceptor = (request: LinkRequest) => ((link: Duplex) => void) | unde
 /** The same for another purpose, by the rest of its path. The link may be closed by the time it is taken. */
 export type LinkServer = (path: readonly string[]) => Promise<ReturnType<Acceptor>>;
 
-const pathPattern = /^\/\.data(\/[\w.:-]+)+$/;
+const pathPattern = /^\/\.data(\/[^/]+)+$/;
 const tokenHeader = 'x-selfman-data';
 const accepted = 'HTTP/1.1 101 Switching Protocols\r\n\r\n';
 
@@ -74,7 +74,7 @@ export class DataLinks {
     const link = await this.#dialer.connect(runner, options).catch(() => undefined);
     if (link === undefined) return undefined;
 
-    const path = `/.data/${parts.join('/')}`;
+    const path = `/.data/${parts.map(encodeURIComponent).join('/')}`;
     const headers = `host: peer\r\nconnection: upgrade\r\nupgrade: data\r\n${tokenHeader}: ${this.secretFor(path)}`;
     link.on('error', () => link.destroy()).write(`GET ${path} HTTP/1.1\r\n${headers}\r\n\r\n`);
     return new Promise((resolve) => {
@@ -111,7 +111,7 @@ export class DataLinks {
   async #serve({ url = '', headers }: IncomingMessage, link: Duplex, accept: Acceptor): Promise<void> {
     if (!this.isSecretFor(url, String(headers[tokenHeader]))) return refuseUpgrade(link, '403 Forbidden');
 
-    const [, , purpose = '', ...path] = url.split('/');
+    const [, , purpose = '', ...path] = url.split('/').map(decodeURIComponent);
     const server = this.#servers.get(purpose);
     if (server !== undefined) return answer(link, await server(path).catch(() => undefined));
 

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { dataNameOf, isReadyWith, type MachineData } from '../../hosting/index.ts';
+import { containerSupport } from '../containers/tools.ts';
 import type { Handlers } from '../ingress/port.ts';
 import type { Machine } from '../instance/machine.ts';
 import { lastUpdateMsMax, newDatabaseMsMax, readyPollMs } from '../limits.ts';
@@ -64,6 +65,11 @@ export class DataTier {
     );
 
     setInterval(() => void removeReplaced(folder, []), replacedPollMs).unref();
+  }
+
+  /** The last order; undefined before the first one. */
+  get order(): DataMessage | undefined {
+    return this.#order;
   }
 
   get links(): DataLinks {
@@ -202,6 +208,7 @@ export class DataTier {
         extensions: this.#installations.extensions,
         architecture: `${process.platform} ${process.arch}`,
         ...this.#databaseBackups.report,
+        containers: containerSupport(),
         databases,
         claims: this.#claims.tokens,
         folders: Object.fromEntries([...this.#folders].map(([id, { state }]) => [id, state])),

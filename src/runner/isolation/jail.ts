@@ -50,9 +50,19 @@ export function containerJail(bwrap: string, places: Places): readonly string[] 
   return [
     ...['/bin/sh', '-c', 'exec "$@" 9< "$0"', containerUserNamespace()],
     ...(network === undefined ? [bwrap, '--unshare-net'] : ['nsenter', `--net=${network}`, bwrap]),
-    ...['--setenv', ownersVariable, '1', ...viewArguments(places, '/etc')],
+    ...['--setenv', ownersVariable, '1', ...openToAllUsers(viewArguments(places, '/etc'))],
     ...['nsenter', '--user=/proc/self/fd/9'],
   ];
+}
+
+/** `bwrap` makes `/tmp`, and the folders on the way to a mount, for its own user alone. */
+function openToAllUsers(words: readonly string[]): readonly string[] {
+  return words.flatMap((word, i) => {
+    if (word === '--tmpfs') return ['--perms', '1777', word];
+
+    const target = /^--(ro-)?bind/.test(word) ? words[i + 2]! : undefined;
+    return target === undefined || dirname(target) === '/' ? word : ['--dir', dirname(target), word];
+  });
 }
 
 function viewArguments(places: Places, etc: string): readonly string[] {

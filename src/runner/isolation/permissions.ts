@@ -13,6 +13,9 @@ const passageMode = 0o711;
 /** The folder for databases and kept folders, in that of the peer. */
 export const storesName = 'stores';
 
+/** The folder for images, in the one for applications. */
+export const imagesName = 'images';
+
 const ownUid = process.getuid?.() ?? 0;
 const ownGid = process.getgid?.() ?? 0;
 

@@ -6,6 +6,7 @@ import {
   countOf,
   dataKindOf,
   type Host,
+  holdersOfImage,
   isKeyStore,
   isUnprepared,
   jobStatusesOf,
@@ -102,7 +103,10 @@ function containerReport(
   }));
 
   return {
-    ...(container?.image && { image: container.image.digest }),
+    ...(container?.image && {
+      image: container.image.origin ?? container.image.digest,
+      imageOn: holdersOfImage(container.image.digest, hosts).map(({ peer }) => peer),
+    }),
     ...(container && modelOf(plan) === service && { isDefaultForRuns: true }),
     ...(ports.length > 0 && { publicPorts: ports }),
   };

@@ -5,6 +5,7 @@ import { idOfAuthority, type PeerCredential } from '../../../security/index.ts';
 import { signatureDigits } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
 import { HostRunner } from './hostRunner.ts';
+import { ImageUploads } from './imageUploads.ts';
 import { SecretSeal } from './secretSeal.ts';
 
 /** The parts of hosting that the components of a peer need at their start: the runner and the users of stores. */
@@ -13,6 +14,7 @@ export class AppRuntime {
   readonly runner: HostRunner | undefined;
   readonly folder: string;
   readonly ingress: CheckedOptions['ingress'];
+  readonly uploads: ImageUploads;
   readonly seal: SecretSeal;
   readonly isSecured: boolean;
   /** The passwords of stores derive from it. Empty until it was read from the records. */
@@ -26,6 +28,7 @@ export class AppRuntime {
     credential: PeerCredential | undefined,
   ) {
     this.folder = resolve(data, 'apps');
+    this.uploads = new ImageUploads(this.folder);
     this.ingress = ingress;
     this.isSecured = credential !== undefined;
     this.seal = new SecretSeal(credential);

@@ -9,7 +9,9 @@ import {
   type RunnerOrder,
 } from '../../../hosting/index.ts';
 import {
+  blobFolderOf,
   type DataMessage,
+  imagesName,
   type RunnerSettings,
   remove,
   removedName,
@@ -41,6 +43,12 @@ const idle: StateReport = {
   instances: [],
   traffic: [],
 };
+
+export interface SavedImage {
+  readonly digest: string;
+  readonly name: string;
+  readonly folder: string;
+}
 
 /** The TLS fields of each order. */
 type Secured = Pick<TaskOrder, 'certificates' | 'challenges' | 'admission' | 'authority'>;
@@ -140,14 +148,23 @@ export class HostRunner implements Runner {
   follow(order: RunnerOrder): void {
     if (this.#isOver) return;
 
-    const { assignments, standby = [], routes, endpoints, isCut } = order;
+    const { assignments, standby = [], routes, endpoints, isCut, images = [] } = order;
     this.#followed = order;
     this.data.specs = order.data ?? [];
 
     const tasks = { tasks: this.#tasksOf(assignments), standby: this.#tasksOf(standby) };
     this.#tasks = new Map(tasks.tasks.map((task) => [nameOf(task), task]));
     this.#withhold(assignments.filter((one) => !this.#tasks.has(nameOf(one)) && !this.#canOpen(one)));
-    this.#running().follow({ kind: 'order', ...tasks, routes, endpoints, isCut, ...this.#secured, video: this.#video });
+    this.#running().follow({
+      kind: 'order',
+      ...tasks,
+      routes,
+      endpoints,
+      isCut,
+      images,
+      ...this.#secured,
+      video: this.#video,
+    });
     this.#removeUnused(order);
     for (const { others } of routes) for (const { peer } of others) this.sockets.network?.demand(peer);
   }
@@ -222,6 +239,19 @@ export class HostRunner implements Runner {
     } finally {
       this.#commands.delete(assignment);
     }
+  }
+
+  makeImage(...request: Parameters<RunnerProcess['makeImage']>): ReturnType<RunnerProcess['makeImage']> {
+    return this.#running().makeImage(...request);
+  }
+
+  /** The images that this peer backs up. */
+  get savedImages(): readonly SavedImage[] {
+    const store = join(this.#init.settings.folder, imagesName);
+    const own = this.#followed?.images?.filter(({ isSavedHere }) => isSavedHere) ?? [];
+    const names = new Map(own.map(({ digest, name }) => [digest, name]));
+
+    return [...names].map(([digest, name]) => ({ digest, name, folder: blobFolderOf(store, digest) }));
   }
 
   /** Sends input to a command of an operator. See `RunnerProcess.read`. */

@@ -59,6 +59,10 @@ export class HostedApps {
     });
   }
 
+  get uploads(): AppRuntime['uploads'] {
+    return this.#runtime.uploads;
+  }
+
   /** Returns the state of the loops that decide about applications. */
   async loops(): Promise<readonly LoopReport[]> {
     return this.runner === undefined ? [] : this.#root.request(this.#root.apps.loops, {});

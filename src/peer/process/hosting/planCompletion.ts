@@ -15,6 +15,7 @@ import type { Root } from '../root.ts';
 import type { Deployment } from './appAdmin.ts';
 import type { AppRuntime } from './appRuntime.ts';
 import type { AppStore } from './appStore.ts';
+import { withImages } from './imagePinning.ts';
 import { withFreePorts } from './publicPortCheck.ts';
 import { type Client, printLine } from './runnerProcess.ts';
 
@@ -33,7 +34,7 @@ export interface Completion {
 type Services = Result<readonly Service[], string>;
 type Step = (services: readonly Service[], completion: Completion) => Services | Promise<Services>;
 
-const steps: readonly Step[] = [withHttpPorts, withPublicPorts, withFolders];
+const steps: readonly Step[] = [withImages, withHttpPorts, withPublicPorts, withFolders];
 
 /** Adds to a plan what only the system knows. */
 export async function completePlan(completion: Completion): Promise<Result<AppPlan, string>> {

@@ -1,10 +1,13 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { InstanceReport, MachineData } from '../../../hosting/index.ts';
+import { failure, type Result } from '../../../base/index.ts';
+import type { InstanceReport, MachineData, PinnedImage } from '../../../hosting/index.ts';
 import type {
   ClientEvent,
   CommandReport,
   DataMessage,
+  ImageJob,
+  ImageReport,
   Output,
   RunnerMessage,
   RunnerSettings,
@@ -48,6 +51,7 @@ export class RunnerProcess {
   readonly #changed: () => void;
   readonly #warn: (problem: string) => void;
   readonly #commands = new Map<string, (report: CommandReport) => void>();
+  readonly #imageJobs = new Map<string, (news: ImageReport['news']) => void>();
   /** Callbacks for when a command has read its input, by the ID of the command. */
   readonly #readers = new Map<string, () => void>();
   /** Runs that ended with the process before: they must not begin again. */
@@ -116,6 +120,26 @@ export class RunnerProcess {
     });
   }
 
+  /** `say` gets the progress. */
+  makeImage(job: ImageJob, say: (line: string) => void, left: AbortSignal): Promise<Result<PinnedImage, string>> {
+    if (left.aborted) return Promise.resolve(failure('the client has left'));
+    if (!this.#process.connected) return Promise.resolve(failure('the runner of this peer starts again: try again'));
+
+    const cancel = (): void => void this.#process.send({ kind: 'left', id: job.id }, () => undefined);
+    left.addEventListener('abort', cancel);
+
+    return new Promise((resolve) => {
+      this.#imageJobs.set(job.id, (news) => {
+        if (typeof news === 'string') return say(news);
+
+        this.#imageJobs.delete(job.id);
+        left.removeEventListener('abort', cancel);
+        resolve(news);
+      });
+      this.#process.send(job);
+    });
+  }
+
   /**
    * Sends input to a command; no bytes mean the end of the input. Resolves with true when it was read, with false if the
    * command has ended.
@@ -140,6 +164,7 @@ export class RunnerProcess {
     const child = fork(program, words, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] });
     child.on('message', (message: RunnerMessage) => {
       if (message.kind === 'command') return this.#commands.get(message.id)?.(message);
+      if (message.kind === 'image') return this.#imageJobs.get(message.id)?.(message.news);
       if (message.kind === 'connect' || message.kind === 'use') return this.#sockets.onRequest(message);
       if (message.kind === 'heartbeat') return this.heartbeats.add(message.requests);
       if (message.kind === 'fault') return this.onFault(message.text);
@@ -161,6 +186,7 @@ export class RunnerProcess {
   #ended(how: string): void {
     const output = { bytes: Buffer.from('The runner ended.\n').toString('base64'), isError: true };
     for (const [id, told] of this.#commands) told({ kind: 'command', id, output, code: 1 });
+    for (const tell of this.#imageJobs.values()) tell(failure('the runner of this peer has ended'));
     if (this.#isOver) return;
 
     // A runner that keeps failing at its start is reported once.

@@ -2,7 +2,7 @@ import type { Context } from 'hono';
 import { z } from 'zod';
 import { attempt, failure, type Result, success } from '../../../base/index.ts';
 import { appNamePattern, countAdvice, parseCount, planSchema, valuesSchema } from '../../../hosting/document/index.ts';
-import { releaseBytesMax, releaseValuePrefix } from '../../../hosting/index.ts';
+import { archivePartBytes, releaseBytesMax, releaseValuePrefix } from '../../../hosting/index.ts';
 import type { Output } from '../../../runner/index.ts';
 import type { AppAdmin, Changed, CommandRequest } from '../hosting/appAdmin.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
@@ -51,6 +51,23 @@ export const appOperations: readonly Operation[] = [
     summary:
       'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release). The response has lines of JSON (type `DeployLine`)',
     run: ({ apps }, input, context) => deploy(apps, input['leave-data'], context),
+  }),
+  operation({
+    ...codeChange,
+    route: 'PUT /apps/:name/archive',
+    // The audit trail has the deployment.
+    isUnaudited: true,
+    input: { path: required('PATH'), offset: required('BYTES') },
+    bodyBytesMax: archivePartBytes,
+    summary: 'Stores the next part of an image archive, up to 4 MiB, for a deployment through this peer',
+    async run({ apps }, { path, offset }, context) {
+      const part = new Uint8Array(await context.req.arrayBuffer());
+      return jsonOr(
+        'The archive was not stored',
+        await apps.uploads.add(nameOf(context), path, Number(offset), part),
+        409,
+      );
+    },
   }),
   operation({
     ...codeChange,

@@ -1,5 +1,5 @@
 import type { BackupPolicy, PolicyRecord } from '../../../autopilot/index.ts';
-import { type BackupPart, expiredSnapshots, otherWriter } from '../../../backup/index.ts';
+import { type BackupPart, expiredImages, expiredSnapshots, otherWriter } from '../../../backup/index.ts';
 import { Repository, RepositoryError } from '../../../backup/repository/index.ts';
 import type { SystemEntry } from '../../../backup/writer/index.ts';
 import type { RepositoryOrder } from '../../../hosting/index.ts';
@@ -127,10 +127,16 @@ export class BackupRounds {
 
       await repository.update(() => ({ otherWriter: otherWriter(snapshots, order.system, atMs) }));
 
-      const expired = expiredSnapshots(snapshots, parts, { ...settings, system: order.system });
+      const own = snapshots.filter(({ system }) => system === order.system);
+      const images = expiredImages(own, parts, repository.record?.unusedImages ?? {}, Date.now());
+      const expired = [...expiredSnapshots(snapshots, parts, { ...settings, system: order.system }), ...images.expired];
       if (expired.length > 0 && !(await restic.remove(expired.map(({ id }) => id)))) return;
 
-      await repository.update((record) => ({ pruned: { atMs: Date.now() }, parts: presentStates(record, parts) }));
+      await repository.update((record) => ({
+        pruned: { atMs: Date.now() },
+        parts: presentStates(record, parts),
+        unusedImages: images.unusedMs,
+      }));
     };
     const onFailure = (reason: string) => repository.update(() => ({ pruned: { atMs, problem: reason } }));
     this.#pruning.start(String(order.dueMs), prune, onFailure);

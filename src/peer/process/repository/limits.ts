@@ -7,8 +7,8 @@ export const retryMs = 15_000;
 export const retryMsMax = 15 * 60_000;
 /** How often the manager looks whether the records have changed enough for a backup of their own. */
 export const recordsCheckMs = 20_000;
-/** The least time between two trial restores of a video. Its files never change, and are large. */
-export const videoCheckMs = 7 * 24 * 3_600_000;
+/** The least time between two trial restores of a video or an image. Its files never change, and are large. */
+export const unchangedCheckMs = 7 * 24 * 3_600_000;
 /** The longest time between two prunings. Databases add a snapshot every minute. */
 export const pruneMsMax = 6 * 3_600_000;
 /** After this time a pruning no longer waits for a round, which may take longer than its interval. */

@@ -1,3 +1,5 @@
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   type BeforeWrite,
   checkStoreFiles,
@@ -8,10 +10,12 @@ import {
 } from '../../../backup/files/index.ts';
 import { storePart, systemPart } from '../../../backup/index.ts';
 import type { SystemEntry } from '../../../backup/writer/index.ts';
+import { checkBlobFolder } from '../../../runner/index.ts';
 import { checkVideoFolder } from '../../../video/server/index.ts';
 import { backupPace } from '../backups/backupPace.ts';
+import type { SavedImage } from '../hosting/hostRunner.ts';
 import type { StoredVideo } from '../video/hostedStreams.ts';
-import { videoCheckMs } from './limits.ts';
+import { unchangedCheckMs } from './limits.ts';
 import type { LocalPart } from './partBackups.ts';
 import type { Scratch } from './scratch.ts';
 
@@ -37,9 +41,23 @@ export function localVideo({ id, name, index, folder, bytes }: StoredVideo): Loc
     name,
     data: id,
     version: index,
-    checkMs: videoCheckMs,
+    checkMs: unchangedCheckMs,
     provide: (save) => save(folder, bytes),
     check: (directory) => checkVideoFolder(directory, index),
+  };
+}
+
+export function localImage({ digest, name, folder }: SavedImage): LocalPart {
+  const bytes = (): number => readdirSync(folder).reduce((sum, blob) => sum + statSync(join(folder, blob)).size, 0);
+
+  return {
+    kind: 'image',
+    name,
+    data: digest,
+    version: digest,
+    checkMs: unchangedCheckMs,
+    provide: (save) => save(folder, bytes()),
+    check: (directory) => checkBlobFolder(directory, digest),
   };
 }
 

@@ -26,6 +26,8 @@ export interface RepositoryRecord {
   readonly parts?: Readonly<Record<string, PartState>> | undefined;
   /** A recovery that has not ended. The id names its snapshots. `hasData`: it has restored them all. */
   readonly recovery?: { readonly id: string; readonly hasData: boolean } | undefined;
+  /** By digest: when a pruning first found that no release has an image. */
+  readonly unusedImages?: Readonly<Record<string, number>>;
   /** Another system that has written there before the last pruning, and after the one before. */
   readonly otherWriter?: string | undefined;
   /** The last attempt to remove old backups. */

@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { locationOf, type RepositoryAccess } from '../../../backup/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import type { RepositoryReport } from '../../../httpApi/index.ts';
+import type { SavedImage } from '../hosting/hostRunner.ts';
 import { policyMsMax } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
@@ -10,7 +11,7 @@ import type { StoredVideo } from '../video/hostedStreams.ts';
 import { BackupRounds, type BackupRoundsInit } from './backupRounds.ts';
 import { partStates, readInventory } from './inventory.ts';
 import { repositoryTickMs } from './limits.ts';
-import { localVideo } from './localParts.ts';
+import { localImage, localVideo } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
 import { Recovery } from './recovery.ts';
 import { hashOfAddress } from './repositoryRecord.ts';
@@ -23,6 +24,7 @@ export interface RepositoryServiceInit
   readonly manager: MaintenanceTerm;
   readonly policy: SystemPolicy;
   storedVideos(): readonly StoredVideo[];
+  savedImages(): readonly SavedImage[];
 }
 
 /** The backups to the repository, as one peer takes part in them and shows them to operators. */
@@ -32,7 +34,7 @@ export class RepositoryService {
   readonly #init: RepositoryServiceInit;
   readonly #stopping = new AbortController();
   readonly #rounds: BackupRounds;
-  readonly #videos: PartBackups;
+  readonly #storedParts: PartBackups;
 
   constructor(init: RepositoryServiceInit) {
     this.#init = init;
@@ -42,7 +44,7 @@ export class RepositoryService {
     const parts = { ...init, repository: this.repository, scratch, signal: this.#stopping.signal };
     this.recovery = new Recovery(parts);
     this.#rounds = new BackupRounds(parts);
-    this.#videos = new PartBackups(parts);
+    this.#storedParts = new PartBackups(parts);
     void this.#run();
   }
 
@@ -101,9 +103,10 @@ export class RepositoryService {
   }
 
   async #reconcile(): Promise<void> {
-    const { manager, policy, storedVideos } = this.#init;
+    const { manager, policy, storedVideos, savedImages } = this.#init;
     const { order } = this.repository;
-    if (order?.dueMs !== undefined) this.#videos.follow(storedVideos().map(localVideo), order);
+    if (order?.dueMs !== undefined)
+      this.#storedParts.follow([...storedVideos().map(localVideo), ...savedImages().map(localImage)], order);
 
     const isUnused = order?.dueMs === undefined && policy.lastValues?.backup?.repository === undefined;
     if (isUnused || (await manager.acquire()) === undefined) return;

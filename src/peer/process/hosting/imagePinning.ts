@@ -1,0 +1,147 @@
+import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { size } from '../../../autopilot/index.ts';
+import { failure, type Result, success } from '../../../base/index.ts';
+import {
+  type Container,
+  entryOf,
+  expand,
+  type ImageSource,
+  inImageOrder,
+  type LookUp,
+  obstacleTo,
+  type PinnedImage,
+  registrySecret,
+  type Service,
+} from '../../../hosting/index.ts';
+import { containerSupport, type ImageJob } from '../../../runner/index.ts';
+import { unreachable } from '../records/recordStore.ts';
+import type { Completion } from './planCompletion.ts';
+import { printLine } from './runnerProcess.ts';
+
+interface Pinning extends Completion {
+  readonly peers: ImageJob['peers'];
+  readonly secretOf: (name: string) => string | undefined;
+}
+
+/** Pulls or builds each image once, and returns the services with their digests. */
+export async function withImages(
+  services: readonly Service[],
+  completion: Completion,
+): Promise<Result<readonly Service[], string>> {
+  const { app, store, runtime, deployment } = completion;
+  const containers = services.flatMap(({ container }) => container ?? []);
+  if (containers.length === 0) return success(services);
+
+  const peers = await ablePeers(containers, completion);
+  if (!peers.ok) return peers;
+
+  const apps = await store.apps();
+  if (apps === undefined) return failure(unreachable);
+
+  const { secrets = {} } = apps.find(({ name }) => name === app) ?? {};
+  const secretOf = (name: string): string | undefined => {
+    const sealed = entryOf(secrets, name);
+    return sealed && runtime.seal.canOpen(sealed) ? runtime.seal.open(sealed) : entryOf(deployment.values ?? {}, name);
+  };
+
+  return pinAll(services, { ...completion, peers: peers.value, secretOf });
+}
+
+async function pinAll(services: readonly Service[], pinning: Pinning): Promise<Result<readonly Service[], string>> {
+  const images = new Map<string, PinnedImage>();
+  const pinned: Service[] = [];
+
+  for (const service of services) {
+    const { name, container, references } = service;
+    if (container === undefined) {
+      pinned.push(service);
+      continue;
+    }
+
+    const source =
+      references === undefined ? success(container.source) : withArguments(container.source, pinning.secretOf);
+    if (!source.ok) return source;
+
+    const key = JSON.stringify([source.value, container.platform]);
+    const image = images.has(key)
+      ? success(images.get(key)!)
+      : await pin(name, { ...container, source: source.value }, pinning);
+    if (!image.ok) return failure(`${name} has no image: ${image.error.replace(/\.$/, '')}`);
+
+    images.set(key, image.value);
+    pinned.push({ ...service, container: { ...container, image: image.value } });
+  }
+
+  return success(pinned);
+}
+
+async function pin(
+  service: string,
+  { source, platform }: Container,
+  pinning: Pinning,
+): Promise<Result<PinnedImage, string>> {
+  const { app, peers, runtime, client, secretOf } = pinning;
+  const id = randomUUID();
+  const file = await fileFor(source, id, pinning);
+  if (!file.ok) return file;
+
+  const logins = secretOf(registrySecret) ?? '';
+  const job = { kind: 'image', id, app, source, platform, logins, peers, file: file.value } as const;
+  const say = (line: string): Promise<void> => printLine(client, `${service}: ${line}`);
+
+  const image = await runtime.runner!.makeImage(job, say, client.left);
+  if (image.ok) await say(`${image.value.origin ?? image.value.digest}, ${size(image.value.bytes)}`);
+
+  return image;
+}
+
+async function fileFor(
+  source: ImageSource,
+  id: string,
+  { app, deployment, runtime: { uploads } }: Pinning,
+): Promise<Result<string | undefined, string>> {
+  if (source.kind === 'registry') return success(undefined);
+
+  if (source.kind === 'archive') {
+    const path = uploads.pathOf(app, source.path);
+    return existsSync(path) ? success(path) : failure(`${source.path} was not uploaded to this peer. Deploy again`);
+  }
+
+  const stored = await uploads.add(app, id, 0, deployment.packed);
+  return stored.ok ? success(uploads.pathOf(app, id)) : stored;
+}
+
+function withArguments(source: ImageSource, lookUp: LookUp): Result<ImageSource, string> {
+  if (source.kind !== 'build') return success(source);
+
+  const args = new Map<string, string>();
+  for (const [name, template] of Object.entries(source.args)) {
+    const value = expand(template, lookUp);
+    if (!value.ok) return value;
+    args.set(name, value.value);
+  }
+
+  return success({ ...source, args: Object.fromEntries(args) });
+}
+
+/** Names the peers that cannot run the containers. Fails if this peer cannot make their images. */
+async function ablePeers(
+  containers: readonly Container[],
+  { app, data, client, runtime }: Completion,
+): Promise<Result<ImageJob['peers'], string>> {
+  if (runtime.runner === undefined) return failure('this peer runs no applications: deploy through another one');
+
+  const able = [];
+  for (const { peer, relay, containers: support } of inImageOrder(app, await data.survey())) {
+    const obstacle = containers.map((one) => obstacleTo(one, support)).find(Boolean);
+    if (obstacle === undefined) able.push({ peer, relay, architecture: support!.architecture });
+    else await printLine(client, `Peer ${peer} gets no container, because it ${obstacle}`);
+  }
+
+  const makers = ['skopeo', ...(containers.some(({ source }) => source.kind === 'build') ? ['buildah'] : [])];
+  const own = obstacleTo(containers[0]!, containerSupport(), makers);
+  if (own !== undefined) return failure(`the peer that gets the deployment ${own}`);
+
+  return able.length > 0 ? success(able) : failure('no peer can run its containers');
+}
