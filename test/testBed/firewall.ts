@@ -22,6 +22,11 @@ export function installFirewall(namespace: string, clientAddress: string): void 
   configure(namespace, [`nft '${rules}'`]);
 }
 
+/** Admits a public TCP port of an application. */
+export function admitPort(namespace: string, port: number): void {
+  configure(namespace, [`nft add rule inet firewall input tcp dport ${port} accept`]);
+}
+
 export function closeFirewall(namespace: string): void {
   configure(namespace, ["nft 'add chain inet firewall input { policy drop; }'"]);
 }
