@@ -35,6 +35,20 @@ test('a collection that is created and emptied between two checkpoints never rea
   for (const read of reads) expect(read).not.toHaveBeenCalled();
 });
 
+test.each(['new', 'loaded'])('a %s resident collection keeps no slab in memory after a checkpoint', (origin) => {
+  const { table, commit } = setUp();
+  const node = new Uint8Array(8_192).fill(7).subarray(0, 100);
+
+  if (origin === 'new') table.admitEmpty('scores');
+  table.set('scores', 'node', node);
+  table.load('scores');
+  commit();
+
+  const kept = table.get('scores', 'node')!;
+  expect(kept).toEqual(node);
+  expect(kept.buffer.byteLength).toBe(node.length);
+});
+
 test.each([1, 2_000, 30_000])('COL-6: residence changes no result, with the memory of one of %i cells', (cells) => {
   const { table, freeze, commit } = setUp(cells);
   const random = new Random(cells);

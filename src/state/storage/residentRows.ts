@@ -1,11 +1,11 @@
-import type { Bytes, Key, Range } from '../../base/index.ts';
+import { type Bytes, type Key, type Range, retainBytes } from '../../base/index.ts';
 import { residentOverheadBytes, rowOverheadBytes } from '../limits.ts';
 
 /** Undefined stands for a row that does not exist. The row is changed if the two differ. */
 export interface ResidentRow {
   readonly name: Key;
   value: Bytes | undefined;
-  /** What the table has. */
+  /** What the table has. It is never a view of a slab, which would stay in memory without being counted. */
   stored: Bytes | undefined;
 }
 
@@ -24,7 +24,8 @@ export class ResidentRows {
     this.#homeLength = home.length;
     this.bytes = home.length + residentOverheadBytes;
 
-    for (const [name, value] of stored) {
+    for (const [name, bytes] of stored) {
+      const value = retainBytes(bytes);
       const row = { name, value, stored: value };
       this.#rows.push(row);
       this.#count(row, 1);
@@ -72,6 +73,7 @@ export class ResidentRows {
     for (const row of this.#rows) {
       if (row.value === row.stored) continue;
 
+      row.value &&= retainBytes(row.value);
       store(row);
       this.#count(row, -1);
       row.stored = row.value;
