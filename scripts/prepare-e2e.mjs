@@ -31,6 +31,8 @@ const needed = [
   { program: 'slirp4netns', debian: 'slirp4netns' },
   { program: 'catatonit', debian: 'catatonit' },
   { program: 'docker-registry', debian: 'docker-registry' },
+  { program: 'mosquitto_sub', debian: 'mosquitto-clients' },
+  { program: 'ssh', debian: 'openssh-client' },
   { program: 'htpasswd', debian: 'apache2-utils' },
   { program: 'mmdebstrap', debian: 'mmdebstrap' },
   { file: '/var/lib/dpkg/info/busybox-static.list', debian: 'busybox-static' },

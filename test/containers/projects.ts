@@ -43,3 +43,8 @@ export async function instanceOf(
 
   return found;
 }
+
+/** Runs a line in the instance of the busybox image that gets the requests, and returns its output. */
+export async function shellOf(machine: Machine, app: string, line: string): Promise<string> {
+  return (await machine.request(app, '/cgi-bin/sh', line.replaceAll("'", "'\\''"))).trim();
+}

@@ -68,6 +68,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'POST /apps/:name/rollback': ['operate', 'all', '', 400],
   'POST /apps/:name/secrets': ['operate', 'all', '', 400],
   'POST /apps/:name/run': ['operate', 'all', '', 400],
+  'PUT /apps/:name/archive': ['operate', 'all', '', 400],
   'POST /apps/:name/input': ['operate', 'all', '', 404],
   'POST /app-data/:name/:service/lead': ['operate', 'all', 'peer=a', 400],
   'POST /app-data/:name/:service/restore': ['operate', 'all', 'at=2026-12-22T13:00Z', 400],
