@@ -1,4 +1,4 @@
-import type { Command, Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { wholeNumber } from './wholeNumber.ts';
 
 /** The options that select a peer. */
@@ -11,12 +11,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     return command;
   };
 
-  add(program, 'deploy', 'Run what is in a folder on the peers, or replace it by a new release.')
-    .argument('[folder]', 'folder of the application', '.')
-    .option('--name <name>', 'name of the application (default: that of its file or folder)')
-    .option('--init', 'write what was found as selfman.yaml, and deploy nothing')
-    .option('--leave-data', 'go on although a renamed service gets an empty database or folder')
-    .action(async (folder, options) => (await import('./apps/deploy.ts')).deploy(folder, options));
+  addDeployCommand(program, add);
   add(program, 'rollback <name>', 'Go back to an earlier release of an application.')
     .option('--to <release>', 'number of the release (default: the one before)')
     .action(async (name, options) => (await import('./apps/apps.ts')).rollback(name, options));
@@ -43,6 +38,33 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
 }
 
 type Add = (parent: Command, line: string, about: string) => Command;
+
+function addDeployCommand(program: Command, add: Add): void {
+  const repeated = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
+  const ofCompose = ['compose', 'file', 'profile', 'envFile'];
+
+  add(program, 'deploy', 'Run what is in a folder on the peers, or replace it by a new release.')
+    .argument('[folder]', 'folder of the application', '.')
+    .option('--name <name>', 'name of the application (default: that of its file or folder)')
+    .addOption(
+      new Option('--init', 'write what was found as selfman.yaml, and deploy nothing').conflicts([
+        ...ofCompose,
+        'dockerfile',
+        'check',
+      ]),
+    )
+    .option('--check', 'say what would run, and deploy nothing')
+    .option('--json', 'with --check: print the plan or the problems as JSON')
+    .option('--compose', 'use the Compose file, although the folder runs without it')
+    .addOption(
+      new Option('--dockerfile', 'use the Dockerfile, although the folder runs without it').conflicts(ofCompose),
+    )
+    .option('-f, --file <path>', 'a Compose file; repeat it to merge several', repeated)
+    .option('--profile <name>', 'also run the Compose services of this profile; can be repeated', repeated)
+    .option('--env-file <path>', 'variables for the Compose file, instead of .env; can be repeated', repeated)
+    .option('--leave-data', 'go on although a renamed service gets an empty database or folder')
+    .action(async (folder, options) => (await import('./apps/deploy.ts')).deploy(folder, options));
+}
 
 function addAppsCommand(program: Command, add: Add): void {
   const apps = add(program, 'apps', 'Show the applications, or change one.')

@@ -104,3 +104,5 @@ export const silenceMsMax = 300_000;
 export const slowResponseMsMax = 30_000;
 /** How long a restore waits for a database that is being created. */
 export const newDatabaseMsMax = 180_000;
+/** The largest Compose file, Dockerfile, or file with variables or a secret. */
+export const projectTextBytesMax = 1024 * 1024;

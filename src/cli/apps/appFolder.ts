@@ -4,6 +4,7 @@ import {
   type AppFile,
   adviceIn,
   appNamePattern,
+  type ComposeProblem,
   hasRedisClient,
   type PlanFiles,
   packageProblemIn,
@@ -15,6 +16,8 @@ import {
 import { Exit } from '../exit.ts';
 import { textOf } from '../transfer/utf8.ts';
 import { filesIn, uncommittedIn } from './deployedFiles.ts';
+import { InvalidFiles } from './project/invalidFiles.ts';
+import { LocalProject } from './project/localProject.ts';
 
 /** Names of an application file. The first one is written for new applications. */
 const appFileNames = ['selfman.yaml', 'selfman.yml'] as const;
@@ -35,6 +38,15 @@ export interface AppFolder {
   readonly usesRedis: boolean;
 }
 
+/** An application in any format, ready to be sent. */
+export interface DeployedApp extends Pick<AppFolder, 'name' | 'file' | 'source' | 'files'> {
+  /** The start of all its paths. */
+  readonly folder: string;
+  /** The secrets of this release alone. */
+  readonly values: Readonly<Record<string, string>>;
+  readonly notes: readonly string[];
+}
+
 /** Finds out what is in a folder, and how to run it. `givenName` replaces the name of its file or folder. */
 export function appIn(folder: string, givenName?: string): AppFolder {
   if (!existsSync(folder)) throw new Exit(2, `There is no folder ${folder}.`);
@@ -42,28 +54,38 @@ export function appIn(folder: string, givenName?: string): AppFolder {
   const { files, deadLinks } = filesIn(folder);
   if (files.length === 0) throw new Exit(2, `${resolve(folder)} has no files.`);
 
-  const places = {
-    has: (path: string) => existsSync(join(folder, path)),
-    read: (path: string) => textIn(join(folder, path)),
-  };
+  const places = placesIn(folder);
   const { file, source } = planIn(folder, places);
   const name = givenName ?? (file.name || nameFrom(folder));
-  const secretFiles = readdirSync(folder, { withFileTypes: true }).flatMap((one) =>
-    /^\.env(\.|$)/.test(one.name) && !/example|sample/.test(one.name) && !one.isDirectory() ? [one.name] : [],
-  );
   return {
     name,
     file,
     source,
     files,
     uncommitted: uncommittedIn(folder),
-    secretFiles,
+    secretFiles: secretFilesIn(folder),
     deadLinks,
     usesRedis: hasRedisClient(places),
   };
 }
 
-function nameFrom(folder: string): string {
+function placesIn(folder: string): PlanFiles {
+  return { has: (path) => existsSync(join(folder, path)), read: (path) => textIn(join(folder, path)) };
+}
+
+/** Whether a folder runs without its Compose file or its Dockerfile, unless an option chooses one of them. */
+export function hasOwnPlan(folder: string): boolean {
+  const places = placesIn(folder);
+  return appFileIn(folder).isThere || (packageProblemIn(places) === undefined && planFrom(places) !== undefined);
+}
+
+export function secretFilesIn(folder: string): readonly string[] {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((one) =>
+    /^\.env(\.|$)/.test(one.name) && !/example|sample/.test(one.name) && !one.isDirectory() ? [one.name] : [],
+  );
+}
+
+export function nameFrom(folder: string): string {
   const name = basename(resolve(folder))
     .toLowerCase()
     .replaceAll(/[^a-z0-9-]+/g, '-')
@@ -88,8 +110,8 @@ function planIn(folder: string, places: PlanFiles): { readonly file: AppFile; re
   if (isThere) {
     const source = basename(path);
     const text = textIn(path);
-    const parsed = parseAppFile(text, places);
-    if (!parsed.ok) throw new Exit(2, problemsIn(source, text, parsed.error));
+    const parsed = parseAppFile(text, { ...places, read: (named) => new LocalProject(folder).textAt(named) });
+    if (!parsed.ok) throw invalidFile(source, text, parsed.error);
     return { file: withBuild(parsed.value, places), source };
   }
 
@@ -97,7 +119,7 @@ function planIn(folder: string, places: PlanFiles): { readonly file: AppFile; re
   if (found !== undefined) return found;
 
   const procfile = places.has('Procfile') ? parseProcfile(places.read('Procfile')) : undefined;
-  if (procfile?.ok === false) throw new Exit(2, problemsIn('Procfile', places.read('Procfile'), procfile.error));
+  if (procfile?.ok === false) throw invalidFile('Procfile', places.read('Procfile'), procfile.error);
   throw new Exit(2, `Nothing says how to run ${resolve(folder)}. ${adviceIn(places)}`);
 }
 
@@ -111,16 +133,9 @@ export function textIn(path: string): string {
   }
 }
 
-/** All problems, each with its place and its line. */
-function problemsIn(
-  source: string,
-  text: string,
-  problems: readonly { readonly line: number; readonly column: number; readonly text: string }[],
-): string {
-  const lines = text.split(/\r?\n/);
-  const said = problems.map(({ line, column, text: problem }) => {
-    const shown = lines[line - 1]?.trimEnd() ?? '';
-    return `${source}:${line}:${column}: ${problem}${shown.trim() === '' ? '' : `\n${String(line).padStart(6)} | ${shown}`}`;
-  });
-  return `${said.join('\n')}\n${problems.length === 1 ? '1 problem' : `${problems.length} problems`}. Nothing was deployed.`;
+function invalidFile(file: string, text: string, problems: readonly Omit<ComposeProblem, 'file'>[]): Exit {
+  return new InvalidFiles(
+    problems.map((problem) => ({ file, ...problem })),
+    () => text,
+  );
 }

@@ -24,7 +24,7 @@ function linkStatsOf(path: string): ReturnType<typeof lstatSync> {
 }
 
 /** Git lists a submodule or a nested repository as one entry. Undefined outside of a repository. */
-function listedByGit(folder: string): readonly string[] | undefined {
+export function listedByGit(folder: string): readonly string[] | undefined {
   return gitIn(folder, 'ls-files', '-co', '--exclude-standard', '-z')?.flatMap((name) => {
     const path = join(folder, name);
     // A folder without a repository has taken the place of a file, and its own files are listed.

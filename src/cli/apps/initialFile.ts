@@ -41,8 +41,8 @@ export async function writeAppFile(folder: string, found: AppFolder, flags: Peer
     );
 }
 
-/** Returns the names of the secrets that are set; none if no peer answers, since the file needs no system. */
-async function secretsOf(name: string, { http, data }: PeerFlags): Promise<readonly string[]> {
+/** Returns the names of the secrets that are set; none if no peer answers. */
+export async function secretsOf(name: string, { http, data }: PeerFlags): Promise<readonly string[]> {
   const response = await fetchFirst(candidates(http, data), '/apps');
   const apps = response?.ok ? ((await response.json()) as readonly AppReport[]) : [];
   return apps.find((app) => app.name === name)?.secrets ?? [];

@@ -3,7 +3,23 @@ import { join } from 'node:path';
 import { create } from 'tar';
 import { releaseBytesMax } from '../../hosting/index.ts';
 import { Exit } from '../exit.ts';
+import { counted, size } from '../format.ts';
 import { largestShownMax } from '../limits.ts';
+import type { DeployedApp } from './appFolder.ts';
+import { archivesOf } from './imageArchives.ts';
+
+/** Archives of images are sent apart from the release. */
+export function packedRelease({ folder, file, files }: DeployedApp): Promise<Buffer> {
+  const archives = archivesOf(file);
+  return packed(
+    folder,
+    files.filter((path) => !archives.includes(path)),
+  );
+}
+
+export function releaseLine({ name, source, files }: DeployedApp, { length }: Buffer): string {
+  return `${name}: ${source}, ${counted(files.length, 'file')}, ${size(length)}`;
+}
 
 /** The files as a packed archive: the same files give the same bytes. Throws if they are too large for a release. */
 export async function packed(folder: string, files: readonly string[]): Promise<Buffer> {

@@ -41,7 +41,7 @@ export interface AppFile extends AppPlan {
 }
 
 export const appNamePattern = /^[a-z][a-z0-9-]{0,40}$/;
-const domainPattern = /^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)*[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
+export const domainPattern = /^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)*[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
 const memory = size({ min: memoryBytesMin, max: memoryBytesMax });
 const goal = duration({ min: goalMsMin, max: goalMsMax }, 's');
 const grace = duration({ min: 0, max: stopMsMost }, 's');
@@ -336,7 +336,7 @@ function addBacklog({ document, services, later }: Reading, service: Open<Servic
 }
 
 /** Where a service is found: its domains, or that of the application, each with its path. */
-function routesOf({ path, domains }: Service): readonly string[] {
+export function routesOf({ path, domains }: Service): readonly string[] {
   return path === '' ? [] : (domains.length === 0 ? [''] : domains).map((domain) => domain + path);
 }
 

@@ -30,3 +30,13 @@ export const entriesMax = 200;
 export const checkMsMax = 86_400_000;
 export const cpusMax = 4_096;
 export const portMax = 65_535;
+/** Maximum number of files of a Compose project, of the values in one after its aliases are replaced, and their nesting. */
+export const composeFilesMax = 100;
+export const composeValuesMax = 100_000;
+export const composeDepthMax = 50;
+/** Maximum size of a plan as JSON, together with its values. The record of an application holds several. */
+export const planBytesMax = 512 * 1024;
+/** The memory that placement assumes for a container without a limit. */
+export const unlimitedMemoryBytes = 128 * 1024 * 1024;
+/** Maximum length of the name of an application or a service. */
+export const nameLengthMax = 41;

@@ -1,0 +1,102 @@
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  composeFileNames,
+  literalValueNotes,
+  planOfDockerfile,
+  textLengthMax,
+} from '../../../hosting/document/index.ts';
+import { Exit } from '../../exit.ts';
+import { counted, shellWord } from '../../format.ts';
+import {
+  type AppFolder,
+  appFileIn,
+  appIn,
+  type DeployedApp,
+  hasOwnPlan,
+  nameFrom,
+  secretFilesIn,
+} from '../appFolder.ts';
+import { type ComposeFlags, type ComposeHost, composeAppIn } from './composeApp.ts';
+import { LocalProject } from './localProject.ts';
+
+export interface FormatFlags extends ComposeFlags {
+  readonly compose?: boolean;
+  readonly dockerfile?: boolean;
+}
+
+/** Reads the application in a folder, in the format that the options or its files choose. */
+export async function chosenAppIn(folder: string, flags: FormatFlags, host: ComposeHost): Promise<DeployedApp> {
+  if (!existsSync(folder)) throw new Exit(2, `There is no folder ${folder}.`);
+  if (!statSync(folder).isDirectory()) throw new Exit(2, `${folder} is no folder. Name a Compose file with --file.`);
+
+  if (flags.compose || flags.file || flags.profile || flags.envFile) return composeAppIn(folder, flags, host);
+  if (flags.dockerfile) return dockerfileAppIn(folder, flags.name);
+
+  const composeFile = composeFileNames.find((name) => existsSync(join(folder, name)));
+  const hasDockerfile = existsSync(join(folder, 'Dockerfile'));
+  if (composeFile && !hasOwnPlan(folder)) return composeAppIn(folder, flags, host);
+  if (hasDockerfile && !hasOwnPlan(folder)) return dockerfileAppIn(folder, flags.name);
+
+  const app = ownAppIn(folder, flags.name);
+  const unused = [
+    ...(composeFile ? [`${composeFile} is not used. To deploy it instead, add --compose`] : []),
+    ...(hasDockerfile && !hasBuild(app) ? ['Dockerfile is not used. To deploy it instead, add --dockerfile'] : []),
+  ];
+  return { ...app, notes: [...app.notes, ...unused] };
+}
+
+function hasBuild({ file }: Pick<AppFolder, 'file'>): boolean {
+  return file.services.some(({ container }) => container?.source.kind === 'build');
+}
+
+function contextOf(folder: string): LocalProject {
+  const project = new LocalProject(folder);
+  project.addContext('.', 'Dockerfile');
+
+  return project;
+}
+
+function dockerfileAppIn(folder: string, name = nameFrom(folder)): DeployedApp {
+  const project = contextOf(folder);
+  const dockerfile = project.textAt('Dockerfile');
+  if (dockerfile.length > textLengthMax)
+    throw new Exit(2, `Dockerfile has more than ${textLengthMax} characters. Shorten it.`);
+
+  const notes = [...secretFileNotes(folder, name, ''), ...project.notes];
+  return {
+    folder,
+    name,
+    file: planOfDockerfile(dockerfile),
+    source: 'Dockerfile',
+    files: project.files,
+    values: {},
+    notes,
+  };
+}
+
+function ownAppIn(folder: string, givenName: string | undefined): DeployedApp {
+  const found = appIn(folder, givenName);
+  const { name, source, file, uncommitted } = found;
+  const hasFile = appFileIn(folder).isThere;
+  const context = hasBuild(found) ? contextOf(folder) : { files: [], notes: [] };
+
+  const literalParts = [...file.services, ...file.jobs].filter(({ references }) => references === undefined);
+  const notes = [
+    ...(uncommitted > 0 ? [`${counted(uncommitted, 'file')} ${uncommitted === 1 ? 'is' : 'are'} not committed`] : []),
+    ...secretFileNotes(folder, name, hasFile ? `, and list their names under secrets in ${source}` : ''),
+    ...found.deadLinks.map((link) => `${link} is left out: it is a link that leads nowhere`),
+    ...literalParts.flatMap((part) => literalValueNotes(part, file.services)),
+    ...context.notes,
+  ];
+
+  const files = [...new Set([...found.files, ...context.files])];
+  return { folder, name, source, file: hasFile ? file : { ...file, hasAllSecrets: true }, files, values: {}, notes };
+}
+
+function secretFileNotes(folder: string, name: string, furtherAdvice: string): readonly string[] {
+  return secretFilesIn(folder).map(
+    (file) =>
+      `${file} stays here. To pass on its values: selfman secrets set ${name} --file ${shellWord(join(folder, file))}${furtherAdvice}`,
+  );
+}

@@ -1,0 +1,46 @@
+import { Exit } from '../../exit.ts';
+import type { PeerFlags } from '../../httpClient.ts';
+import type { DeployedApp } from '../appFolder.ts';
+import { secretsOf } from '../initialFile.ts';
+import { packedRelease, releaseLine } from '../packedFiles.ts';
+import { chosenAppIn, type FormatFlags } from './chosenApp.ts';
+import { InvalidFiles } from './invalidFiles.ts';
+import { planLines } from './planLines.ts';
+
+export interface CheckFlags extends FormatFlags, PeerFlags {
+  readonly json?: boolean;
+}
+
+/** Says what a deployment would run. It changes nothing, and needs no running system. */
+export async function checkDeployment(folder: string, flags: CheckFlags): Promise<void> {
+  try {
+    const app = await chosenAppIn(folder, flags, { shell: process.env, secretsOf: (name) => secretsOf(name, flags) });
+    const packed = await packedRelease(app);
+
+    console.log(flags.json ? jsonOf(app) : textOf(app, packed));
+  } catch (error) {
+    if (!flags.json || !(error instanceof Exit)) throw error;
+
+    console.log(
+      JSON.stringify({ problems: error instanceof InvalidFiles ? error.problems : [{ text: error.message }] }),
+    );
+    throw new Exit(error.code, '');
+  }
+}
+
+function jsonOf({ name, source, file, files, notes }: DeployedApp): string {
+  return JSON.stringify({ ...file, name, source, files, notes, problems: [] });
+}
+
+function textOf(app: DeployedApp, packed: Buffer): string {
+  const hasContainers = app.file.services.some(({ container }) => container !== undefined);
+  const needs = hasContainers ? ['Containers need peers that run as root. The peers check images and free ports.'] : [];
+
+  return [
+    releaseLine(app, packed),
+    ...planLines(app.file),
+    ...app.notes,
+    ...needs,
+    'No problems. Nothing was deployed.',
+  ].join('\n');
+}

@@ -1,0 +1,84 @@
+import {
+  type AppPlan,
+  type Container,
+  expand,
+  type ImageSource,
+  type Mount,
+  releaseValuePrefix,
+  type Service,
+  type Template,
+} from '../../../hosting/index.ts';
+import { counted, shellWord } from '../../format.ts';
+
+/** A label and its text. Rows without a text are left out. */
+type Row = readonly [label: string, text: string | undefined];
+
+const labelWidth = 12;
+
+/** Returns the lines that say what a plan would run. They contain no secret and no local value. */
+export function planLines({ services, jobs, prepare }: AppPlan): readonly string[] {
+  return [
+    ...services.flatMap(serviceLines),
+    ...jobs.map(({ name, schedule, command }) => `${name}: a job at ${schedule}: ${command}`),
+    ...(prepare === '' ? [] : [`before each release: ${prepare}`]),
+  ];
+}
+
+function serviceLines(service: Service): readonly string[] {
+  const { name, kind, engine = 'redis', instances, container, path, domains, publicPorts = [] } = service;
+  if (kind === 'store') return [`${name}: managed ${engine}`];
+
+  const toPort = (port: number | undefined): string => (port === undefined ? '' : ` to port ${port}`);
+  const rows: readonly Row[] = [
+    ...(container ? containerRows(container, service.references !== undefined) : []),
+    ['command', service.command],
+    ['files', service.folder],
+    ['keeps', service.keep],
+    ['HTTP', path && `${domains.map((domain) => domain + path).join(', ') || path}${toPort(container?.port)}`],
+    ...publicPorts.map(({ published, target }): Row => ['TCP', `${published}${toPort(target)}`]),
+    ['variables', [...Object.keys(service.environment), ...service.secrets].join(', ')],
+    ['also named', service.aliases?.join(', ')],
+  ];
+
+  return [
+    `${name}: ${instances.min < instances.max ? `${instances.min} to ` : ''}${counted(instances.max, 'instance')}`,
+    ...rows.flatMap(([label, text]) => (text ? `  ${label.padEnd(labelWidth)}${text}` : [])),
+  ];
+}
+
+function containerRows(
+  { source, entrypoint, command, mounts, waitsFor }: Container,
+  hasTemplates: boolean,
+): readonly Row[] {
+  const lineOf = (words: readonly Template[] = []): string =>
+    words.map((word) => shellWord(hasTemplates ? masked(word) : word)).join(' ');
+
+  return [
+    ['image', sourceText(source)],
+    ['entrypoint', lineOf(entrypoint)],
+    ['command', lineOf(command)],
+    ...mounts.map(
+      (mount): Row => [
+        'mount',
+        `${mountText(mount)} at ${mount.target}${'isReadOnly' in mount && mount.isReadOnly ? ', read-only' : ''}`,
+      ],
+    ),
+    ['waits for', waitsFor?.map(({ service, until }) => `${service} (${until})`).join(', ')],
+  ];
+}
+
+function masked(template: Template): string {
+  const text = expand(template, (name) => (name.startsWith(releaseValuePrefix) ? '<local value>' : `<${name}>`));
+  return text.ok ? text.value : template;
+}
+
+function sourceText(source: ImageSource): string {
+  if (source.kind === 'build') return `built from ${source.context}`;
+  return source.kind === 'archive' ? `${source.format}:${source.path}` : source.reference;
+}
+
+function mountText(mount: Mount): string {
+  if (mount.kind === 'volume')
+    return `volume ${mount.name}${mount.deployed ? ` with the files of ${mount.deployed.path}` : ''}`;
+  return mount.kind === 'deployed' ? mount.deployed.path : mount.kind;
+}

@@ -1,0 +1,139 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import { partsMax, type Service } from '../../index.ts';
+import type { AppFile } from '../appFile.ts';
+import { mountsMax, planBytesMax, secretsMax } from '../limits.ts';
+import { mountBinds } from './binds.ts';
+import { type ComposeModel, type ComposeRequest, loadModel } from './composeModel.ts';
+import { Dependencies, hasNoReplicas } from './dependencies.ts';
+import { routeRequests } from './httpService.ts';
+import { type ComposeProblem, Findings, refuse } from './model/findings.ts';
+import { checkKeys } from './model/keys.ts';
+import { at, membersOf, type Place, type Setting } from './model/setting.ts';
+import { itemsOf, textOf } from './model/values.ts';
+import { normalisedName } from './names.ts';
+import type { ProjectFolder } from './projectFolder.ts';
+import { publishPorts } from './publicPorts.ts';
+import type { Draft } from './service/draft.ts';
+import { readService } from './service/serviceReader.ts';
+
+export interface ComposePlan {
+  readonly file: AppFile;
+  /** The private texts to which its templates refer. */
+  readonly values: Readonly<Record<string, string>>;
+  /** The Compose files that were merged. */
+  readonly sources: readonly string[];
+}
+
+export interface ComposeOutcome {
+  /** The name of the application. */
+  readonly name: string;
+  /** The variables without a value. Secrets with these names would change the plan. */
+  readonly unset: readonly string[];
+  readonly notes: readonly string[];
+  /** One for each variable that has neither a value nor a default. */
+  readonly warnings: readonly string[];
+  readonly plan: Result<ComposePlan, readonly ComposeProblem[]>;
+}
+
+const topKeys = { honoured: 'name include services volumes networks secrets configs models', ignored: 'version' };
+
+/** Turns a Compose project into a plan, or finds all of its problems. */
+export function readCompose(request: ComposeRequest): ComposeOutcome {
+  const findings = new Findings();
+  const unset = new Map<string, Place | undefined>();
+
+  const loaded = findings.attempt(() => loadModel(request, { findings, unset, secrets: request.secrets }));
+  const name = request.givenName ?? normalisedName(loaded?.name ?? request.folderName, 'app');
+  const plan = loaded && findings.attempt(() => planOf(loaded, name, request.project, findings));
+
+  const warnings = [...unset].flatMap(([variable, place]) => (place ? unsetWarning(variable, place, name) : []));
+  const { problems, notes } = findings;
+  return {
+    name,
+    unset: [...unset.keys()],
+    notes: [...notes],
+    warnings,
+    plan: problems.length === 0 ? success(plan!) : failure(problems),
+  };
+}
+
+function unsetWarning(variable: string, { file, line }: Place, app: string): string {
+  const advice = `Put it in .env, or run selfman secrets set ${app} ${variable}, and deploy after that`;
+  return `${file}:${line}: warning: ${variable} is not set, so it is empty. ${advice}`;
+}
+
+function planOf(loaded: ComposeModel, name: string, project: ProjectFolder, findings: Findings): ComposePlan {
+  const { model, variablesOf } = loaded;
+  checkTopLevel(model, findings);
+
+  const drafts = enabledServices(loaded, findings).map((one) =>
+    readService(one, { model, project, findings, variables: variablesOf(one.key) }),
+  );
+  const dependencies = new Dependencies(drafts);
+  for (const draft of drafts) dependencies.read(draft);
+
+  mountBinds(drafts, name);
+  publishPorts(drafts);
+  routeRequests(drafts, findings);
+
+  const services = findings.each(drafts, (draft) => serviceOf(draft, drafts));
+  const values = drafts.flatMap(({ templates }) => [...templates.values]);
+  if (values.length > secretsMax || Buffer.byteLength(JSON.stringify([services, values])) > planBytesMax)
+    refuse(
+      model,
+      `The services have more than ${secretsMax} local values, or ${planBytesMax / 1024} KB of settings. Move large texts into mounted files.`,
+    );
+
+  return {
+    file: { name, build: '', prepare: '', services, jobs: [] },
+    values: Object.fromEntries(values),
+    sources: loaded.files,
+  };
+}
+
+function checkTopLevel(model: Setting, findings: Findings): void {
+  checkKeys(model, topKeys, findings);
+
+  const own = at(model, 'x-selfman');
+  if (own !== undefined) findings.report(own, 'x-selfman belongs to a service. Indent it below one.');
+
+  const networks = at(model, 'networks');
+  if (membersOf(networks).length > 0) findings.note(networks!, 'all services of the application share one network');
+}
+
+function enabledServices({ model, profiles }: ComposeModel, findings: Findings): readonly Setting[] {
+  const group = at(model, 'services');
+  const enabled = findings.each(membersOf(group), (service) => {
+    const own = itemsOf(at(service, 'profiles')).map(textOf);
+    const isChosen = own.length === 0 || ['*', ...own].some((profile) => profiles.includes(profile));
+    if (isChosen && !hasNoReplicas(service)) return service;
+
+    findings.note(
+      service,
+      `${service.key} is left out: ${isChosen ? 'it has no replicas' : `it needs --profile ${own[0]}`}`,
+    );
+    return undefined;
+  });
+
+  if (enabled.length === 0 && findings.problems.length === 0)
+    refuse(group ?? model, 'No service would run. Add one, or name a profile with --profile.');
+  return enabled.length <= partsMax ? enabled : refuse(group!, `Too many services. Use at most ${partsMax}.`);
+}
+
+function serviceOf(draft: Draft, drafts: readonly Draft[]): Service {
+  const { definition, service, container, templates } = draft;
+  const first = drafts.find((one) => one.service.name === service.name)!;
+  if (first !== draft)
+    refuse(definition, `${first.definition.key} and ${definition.key} both get the name ${service.name}. Rename one.`);
+
+  if (container.mounts.length > mountsMax) refuse(definition, `Too many mounts. Use at most ${mountsMax}.`);
+  if (service.instances.max > 1 && container.mounts.some(({ kind }) => kind === 'volume'))
+    refuse(
+      at(definition, 'deploy', 'replicas') ?? at(definition, 'scale')!,
+      'A service with a volume has one instance. Remove the replicas, or the volume.',
+    );
+
+  // The name of a service always leads to that service.
+  const aliases = service.aliases?.filter((alias) => drafts.every((one) => one.service.name !== alias));
+  return { ...service, aliases, container, references: [...templates.references].sort() };
+}

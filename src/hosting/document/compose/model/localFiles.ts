@@ -1,0 +1,39 @@
+import { posix } from 'node:path';
+import { quoted } from '../../../../autopilot/document/index.ts';
+import type { Location, ProjectFolder } from '../projectFolder.ts';
+import { refuse } from './findings.ts';
+import type { Setting } from './setting.ts';
+import { textOf } from './values.ts';
+
+/** Finds the path that a setting names, and refuses one outside of the project. */
+export function locationOf(setting: Setting, project: ProjectFolder): Location {
+  const path = textOf(setting);
+  if (/^(\w+:\/\/|git@)/.test(path)) refuse(setting, `${quoted(path)} is not local. Copy its files into the project.`);
+
+  const found = path.startsWith('~')
+    ? undefined
+    : project.locate(posix.isAbsolute(path) ? path : posix.join(setting.folder, path));
+  return (
+    found ??
+    refuse(
+      setting,
+      `${quoted(path)} is a path of the host, outside of the project. Use a path within its folder${setting.key === 'volumes' ? ', or a named volume' : ''}.`,
+    )
+  );
+}
+
+export function fileOf(setting: Setting, project: ProjectFolder): { readonly path: string; readonly text: string } {
+  const { path, kind } = locationOf(setting, project);
+  if (kind !== 'file') refuse(setting, `There is no file ${quoted(path)}. Create it, or fix the path.`);
+
+  const text = project.read(path);
+  return text.ok ? { path, text: text.value } : refuse(setting, text.error);
+}
+
+/** Reads a file with secrets, and keeps it out of the release. */
+export function privateFileOf(setting: Setting, project: ProjectFolder): ReturnType<typeof fileOf> {
+  const file = fileOf(setting, project);
+  project.hide(file.path);
+
+  return file;
+}

@@ -1,0 +1,46 @@
+export interface Place {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+/** A value of a Compose file, after interpolation. It has one of `text`, `items` and `entries`, or none if it is null. */
+export interface Setting {
+  /** Its key, or that of its list. */
+  readonly key: string;
+  readonly place: Place;
+  /** The folder from which its relative paths start. */
+  readonly folder: string;
+  readonly text?: string | undefined;
+  readonly items?: readonly Setting[] | undefined;
+  readonly entries?: ReadonlyMap<string, Setting> | undefined;
+  /** The text before interpolation. */
+  readonly written?: string | undefined;
+  /** The text comes at least in part from the shell or from a file of variables. */
+  readonly isPrivate?: boolean | undefined;
+  readonly isNumber?: boolean;
+  /** Such as `!reset`. */
+  readonly tag?: string | undefined;
+}
+
+/** Stands before and after the name of an application's secret in a text. Only the peers know its value. */
+export const secretMark = '\0';
+
+export function isNull({ text, items, entries }: Setting): boolean {
+  return (text ?? items ?? entries) === undefined;
+}
+
+/** Follows keys. Returns undefined if one is missing, or if the value is null. */
+export function at(setting: Setting | undefined, ...keys: readonly string[]): Setting | undefined {
+  const found = keys.reduce((group, key) => group?.entries?.get(key), setting);
+  return found === undefined || isNull(found) ? undefined : found;
+}
+
+/** Returns a group in the place of a setting. Of several members with one key the last one counts. */
+export function groupAt(setting: Setting, members: readonly Setting[]): Setting {
+  return { ...setting, text: undefined, items: undefined, entries: new Map(members.map((one) => [one.key, one])) };
+}
+
+export function membersOf(setting: Setting | undefined): readonly Setting[] {
+  return [...(setting?.entries?.values() ?? [])];
+}

@@ -1,0 +1,56 @@
+import { expand } from '../../../index.ts';
+import { textLengthMax } from '../../limits.ts';
+import type { Findings } from './findings.ts';
+import { type Place, type Setting, secretMark } from './setting.ts';
+
+export interface VariablesHost {
+  readonly findings: Findings;
+  /** The names of the application's secrets. */
+  readonly secrets: readonly string[];
+  /** Collects the variables without a value, each with the first place that has no default for it. */
+  readonly unset: Map<string, Place | undefined>;
+}
+
+/** The values for interpolation. An earlier source wins, and the secrets of the application come last. */
+export class Variables {
+  readonly #sources: readonly ReadonlyMap<string, string>[];
+  readonly #host: VariablesHost;
+
+  constructor(sources: readonly ReadonlyMap<string, string>[], host: VariablesHost) {
+    this.#sources = sources;
+    this.#host = host;
+  }
+
+  with(source: ReadonlyMap<string, string>): Variables {
+    return new Variables([...this.#sources, source], this.#host);
+  }
+
+  local(name: string): string | undefined {
+    return this.#sources.find((source) => source.has(name))?.get(name);
+  }
+
+  /** `neededAt`: the place for a warning if it has no value. */
+  get(name: string, neededAt?: Place): string | undefined {
+    const { secrets, unset } = this.#host;
+    const value = this.local(name) ?? (secrets.includes(name) ? secretMark + name + secretMark : undefined);
+    if (value === undefined) unset.set(name, unset.get(name) ?? neededAt);
+
+    return value;
+  }
+
+  interpolate(written: string, place: Place): Pick<Setting, 'text' | 'isPrivate'> {
+    let isPrivate = false;
+    let length = 0;
+    const result = expand(written, (name, isOptional) => {
+      const value = this.get(name, isOptional ? undefined : place);
+      isPrivate ||= Boolean(this.local(name));
+      length += value?.length ?? 0;
+      return length > textLengthMax ? '' : value;
+    });
+
+    const { findings } = this.#host;
+    if (length > textLengthMax) findings.report({ place }, `The variables have more than ${textLengthMax} characters.`);
+    if (!result.ok) findings.report({ place }, `Cannot replace the variables: ${result.error.replace(/\.$/, '')}.`);
+    return { text: result.ok ? result.value : '', isPrivate };
+  }
+}

@@ -1,0 +1,44 @@
+import type { PublicPort } from '../../index.ts';
+import { isDatabaseImage, isDatabasePort } from '../containers/wellKnown.ts';
+import { publicPortsMax } from '../limits.ts';
+import { at } from './model/setting.ts';
+import type { Draft, PortMapping } from './service/draft.ts';
+
+/** Publishes the `ports` of the services that list none under `x-selfman`. */
+export function publishPorts(drafts: readonly Draft[]): void {
+  const taken = new Set<number>();
+
+  for (const draft of drafts) {
+    const { service, definition, findings } = draft;
+    const setting = at(definition, 'x-selfman', 'tcp') ?? at(definition, 'ports') ?? definition;
+    const all = service.publicPorts ?? draft.ports.flatMap((mapping) => publicPortOf(mapping, draft) ?? []);
+    const ports = [...new Map(all.map((port) => [`${port.published}:${port.target}`, port])).values()];
+
+    for (const { published } of ports) {
+      if (taken.has(published)) findings.report(setting, `Port ${published} is published twice. Use another one.`);
+      taken.add(published);
+    }
+
+    if (ports.length > publicPortsMax) findings.report(setting, `Too many ports. Publish at most ${publicPortsMax}.`);
+    service.publicPorts = ports.length > 0 ? ports : undefined;
+  }
+}
+
+function publicPortOf(mapping: PortMapping, draft: Draft): PublicPort | undefined {
+  const { setting, target, published = target } = mapping;
+  const reason = reasonToHide(mapping, draft);
+  if (reason === undefined) return { published, target };
+
+  draft.findings.note(
+    setting,
+    `port ${published} is not published, because ${reason}. To publish it: x-selfman: { tcp: ["${published}:${target}"] }`,
+  );
+  return undefined;
+}
+
+function reasonToHide({ target, published, isRestricted }: PortMapping, { container }: Draft): string | undefined {
+  if (isDatabaseImage(container.source) || isDatabasePort(target)) return 'it leads to a database';
+  if (isRestricted) return 'it is bound to one address';
+
+  return published === undefined ? 'it has no fixed public number' : undefined;
+}

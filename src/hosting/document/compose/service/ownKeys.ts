@@ -1,0 +1,51 @@
+import { partsMax, startMsMost } from '../../../index.ts';
+import { domainPattern } from '../../appFile.ts';
+import { parsePort, parsePublicPort, portAdvice } from '../../containers/tcpFields.ts';
+import { pathLengthMax } from '../../limits.ts';
+import { checkKeys } from '../model/keys.ts';
+import { at, type Setting } from '../model/setting.ts';
+import { flagOf, invalid, itemsOf, millisecondsOf, textOf } from '../model/values.ts';
+import type { Draft, ReadKey } from './draft.ts';
+import { readKeys } from './resourceKeys.ts';
+
+const readers: Readonly<Record<string, ReadKey>> = {
+  port: (setting, { container }) => (container.port = parsePort(textOf(setting)) ?? invalid(setting, portAdvice)),
+  domains: readDomains,
+  path: (setting, { service }) => (service.path = pathOf(setting)),
+  check: readCheck,
+  tcp: readPublicPorts,
+  start_timeout: (setting, { service }) => (service.startMs = millisecondsOf(setting, startMsMost)),
+  store: (setting) => flagOf(setting),
+};
+
+/** Reads `x-selfman`. */
+export function readOwnKeys(group: Setting, draft: Draft): void {
+  checkKeys(group, { honoured: Object.keys(readers).join(' ') }, draft.findings);
+
+  if (['port', 'domains', 'check'].some((key) => at(group, key))) draft.service.path = '/';
+  readKeys(group, readers, draft);
+}
+
+function pathOf(setting: Setting): string {
+  const path = textOf(setting);
+  return /^\/\S*$/.test(path) && path.length <= pathLengthMax ? path : invalid(setting, 'Use a path such as /api.');
+}
+
+function readDomains(list: Setting, { service }: Draft): void {
+  const domains = itemsOf(list).map((one) => textOf(one).toLowerCase());
+  if (domains.length > partsMax || domains.some((one) => one.length > pathLengthMax || !domainPattern.test(one)))
+    invalid(list, `Use up to ${partsMax} host names such as shop.example.org, without http:// and ports.`);
+
+  service.domains = domains;
+}
+
+function readCheck(setting: Setting, { service }: Draft): void {
+  service.check = pathOf(setting);
+  service.isCheckExplicit = true;
+}
+
+function readPublicPorts(list: Setting, { service }: Draft): void {
+  service.publicPorts = itemsOf(list).map(
+    (one) => parsePublicPort(textOf(one)) ?? invalid(one, 'Write ports such as [1883] or ["2222:22"].'),
+  );
+}

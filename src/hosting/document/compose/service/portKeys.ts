@@ -1,0 +1,58 @@
+import { isIP } from 'node:net';
+import { parsePort } from '../../containers/tcpFields.ts';
+import { publicPortsMax } from '../../limits.ts';
+import { refuse } from '../model/findings.ts';
+import { checkKeys } from '../model/keys.ts';
+import { at, type Setting } from '../model/setting.ts';
+import { invalid, itemsOf, textOf } from '../model/values.ts';
+import type { Draft, PortMapping, ReadKey } from './draft.ts';
+
+const advice = 'Write PUBLIC:INNER, such as "8080:80".';
+const shortPattern = /^(?:(?:(.*):)?([\d-]*):)?([\d-]+)(?:\/(\w+))?$/;
+
+export const portKeys: Readonly<Record<string, ReadKey>> = {
+  ports: (list, draft) => draft.ports.push(...draft.findings.each(itemsOf(list), (one) => mappingsOf(one, draft))),
+  // Services reach all TCP ports of each other anyway.
+  expose: (list, { findings }) => findings.each(itemsOf(list), (one) => checkProtocol(one, textOf(one).split('/')[1])),
+};
+
+function checkProtocol(setting: Setting, protocol = ''): void {
+  if (!/^(tcp)?$/i.test(protocol))
+    refuse(setting, `${protocol.toUpperCase()} is not supported: peers pass on only TCP. Remove this port.`);
+}
+
+/** Returns the address, the public ports, the inner ports and the protocol. */
+function partsOf(setting: Setting, { findings }: Draft): readonly (string | undefined)[] {
+  if (setting.entries === undefined) return shortPattern.exec(textOf(setting))?.slice(1) ?? invalid(setting, advice);
+
+  checkKeys(setting, { honoured: 'host_ip published target protocol name app_protocol mode' }, findings);
+  return ['host_ip', 'published', 'target', 'protocol'].map((key) => at(setting, key)).map((one) => one && textOf(one));
+}
+
+function mappingsOf(setting: Setting, draft: Draft): readonly PortMapping[] {
+  const [host = '', outer = '', inner = '', protocol] = partsOf(setting, draft);
+  checkProtocol(setting, protocol);
+
+  const address = host.replace(/^\[(.*)\]$/, '$1');
+  if (address !== '' && isIP(address) === 0) invalid(setting, advice);
+
+  const targets = rangeOf(setting, inner);
+  const published = outer === '' || outer === '0' ? undefined : rangeOf(setting, outer);
+  if (targets.count > publicPortsMax) invalid(setting, `Use at most ${publicPortsMax} ports.`);
+  if (published && targets.count > 1 && published.count !== targets.count)
+    invalid(setting, 'Use ranges of the same length.');
+
+  return Array.from({ length: targets.count }, (_, index) => ({
+    setting,
+    target: targets.first + index,
+    published: published && published.first + index,
+    isRestricted: !['', '0.0.0.0', '::'].includes(address),
+  }));
+}
+
+function rangeOf(setting: Setting, text: string): { readonly first: number; readonly count: number } {
+  const ends = text.split('-').map((one) => parsePort(one) ?? invalid(setting, advice));
+  const [first = 0, last = first] = ends;
+
+  return ends.length <= 2 && first <= last ? { first, count: last - first + 1 } : invalid(setting, advice);
+}

@@ -1,0 +1,84 @@
+import { newService } from '../../appFile.ts';
+import { unlimitedMemoryBytes } from '../../limits.ts';
+import { checkKeys, type Keys } from '../model/keys.ts';
+import { at, type Setting } from '../model/setting.ts';
+import { normalisedName } from '../names.ts';
+import type { Draft, Surroundings } from './draft.ts';
+import { fileKeys } from './fileKeys.ts';
+import { readImageSource } from './imageKeys.ts';
+import { addAlias, checkNetwork, networkKeys } from './networkKeys.ts';
+import { readOwnKeys } from './ownKeys.ts';
+import { portKeys } from './portKeys.ts';
+import { processKeys } from './processKeys.ts';
+import { readKeys, resourceKeys } from './resourceKeys.ts';
+import { runtimeKeys } from './runtimeKeys.ts';
+import { Templates } from './templates.ts';
+import { volumeKeys } from './volumeKeys.ts';
+
+const readers = {
+  ...processKeys,
+  ...runtimeKeys,
+  ...resourceKeys,
+  ...portKeys,
+  ...volumeKeys,
+  ...fileKeys,
+  ...networkKeys,
+  'x-selfman': readOwnKeys,
+};
+
+const serviceKeys: Keys = {
+  honoured: `${Object.keys(readers).join(' ')} image build depends_on links volumes_from profiles extends`,
+  ignored: `annotations attach blkio_config cpu_count cpu_percent cpu_shares develop domainname exclude_from_hc label_file
+    labels logging mem_swappiness memswap_limit oom_kill_disable oom_score_adj pull_policy pull_refresh_after`,
+  refused: {
+    'it would give control of the host': 'privileged use_api_socket',
+    'a container gets no devices of its host': 'devices device_cgroup_rules gpus',
+    'each container has its own namespaces': 'network_mode pid ipc uts userns_mode cgroup cgroup_parent',
+    'all containers have the same runtime and kernel settings':
+      'runtime isolation sysctls storage_opt credential_spec volume_driver',
+    'the peers set up the network and its names': 'dns dns_opt dns_search mac_address external_links',
+    'only cpus limits the processor time': 'cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpuset',
+    'a container runs only its command and its health check': 'pre_start post_start pre_stop',
+    'it needs a plugin of Docker': 'provider models',
+  },
+};
+
+/** Reads the keys of a service that do not depend on other services. */
+export function readService(definition: Setting, surroundings: Surroundings): Draft {
+  const draft = newDraft(definition, surroundings);
+  const { findings, service, container, templates } = draft;
+
+  checkKeys(definition, serviceKeys, findings);
+  findings.attempt(() => readImageSource(draft));
+  readKeys(definition, readers, draft);
+  findings.each([definition.key, container.hostname ?? ''], (alias) => addAlias(draft, definition, alias));
+  if (at(definition, 'networks') === undefined) checkNetwork('default', draft);
+
+  const names = [...draft.environment.keys()].sort();
+  const templateOf = (name: string): string =>
+    findings.attempt(() => templates.of(draft.environment.get(name)!, `environment ${name}`)) ?? '';
+  service.environment = Object.fromEntries(names.map((name) => [name, templateOf(name)]));
+
+  return draft;
+}
+
+function newDraft(definition: Setting, surroundings: Surroundings): Draft {
+  const name = normalisedName(definition.key, 'service');
+
+  return {
+    ...surroundings,
+    definition,
+    service: { ...newService(name), instances: { min: 1, max: 1 }, memoryBytes: unlimitedMemoryBytes },
+    container: {
+      source: { kind: 'registry', reference: '' },
+      mounts: [],
+      mayComplete: true,
+      hasOnlyOwnVariables: true,
+      hasNoMemoryLimit: true,
+    },
+    templates: new Templates(name),
+    environment: new Map(),
+    ports: [],
+    binds: [],
+  };
+}
