@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { database, snapshot } from '../../test/rigs/snapshots.ts';
-import { expiredSnapshots } from './retention.ts';
+import { expiredImages, expiredSnapshots } from './retention.ts';
 import type { Snapshot } from './snapshot.ts';
 
 function expired(snapshots: Snapshot[], verifiedMs: number, keep: number, problem?: string): number[] {
@@ -40,4 +40,14 @@ test('backups of another system, and of other data of that name, stay (BACKUP-3)
 test('a continuation stays as long as its series, and does not count as a backup', () => {
   const continuations = [snapshot(250, { continues: '203' }), snapshot(350, { continues: '301' })];
   expect(expired([...regular, ...continuations], 400, 2)).toEqual([100, 203, 250]);
+});
+
+test('an unused image stays while a backup of the records may name it', () => {
+  const [used, unused] = ['used', 'unused'].map((data) => ({ kind: 'image', data, fromMs: 1 }));
+  const withRecords = (...times) => [used, unused, ...times.map((fromMs) => ({ kind: 'system', fromMs }))];
+
+  expect(expiredImages(withRecords(5), [used], {}, 10)).toEqual({ expired: [], unusedMs: { unused: 10 } });
+  expect(expiredImages(withRecords(5, 15), [used], { unused: 10 }, 20).expired).toEqual([]);
+  expect(expiredImages(withRecords(15), [used], { unused: 10 }, 20).expired).toEqual([unused]);
+  expect(expiredImages(withRecords(15), [used, unused], { unused: 10 }, 20)).toEqual({ expired: [], unusedMs: {} });
 });

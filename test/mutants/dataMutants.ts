@@ -49,6 +49,22 @@ export const folderMutants: readonly StoryMutant[] = [
     story: 'hosting/data/folderRules.test.ts',
   },
   {
+    name: 'a copy of a pinned folder stays current',
+    about: 'The torn files of MariaDB continue after a crash (CONT-6).',
+    file: 'hosting/data/folderRules.ts',
+    find: 'pinnedBy === undefined ? folder.current : []',
+    replace: 'folder.current',
+    story: 'hosting/data/folderRules.test.ts',
+  },
+  {
+    name: 'services with one volume are placed apart',
+    about: 'One of them waits for the folder for ever (CONT-5).',
+    file: 'hosting/placement.ts',
+    find: 'this.pinOf(part) ?? this.#peerOfPartner(part)',
+    replace: 'this.pinOf(part)',
+    story: 'hosting/containers/container.test.ts',
+  },
+  {
     name: 'send a database unchecked',
     about: 'A database that changed while it was read reaches the copy (KEEP-5).',
     file: 'runner/data/folders/copier/sending/sqliteFile.ts',

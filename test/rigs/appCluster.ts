@@ -9,7 +9,7 @@ import {
   withRelease,
 } from '../../src/hosting/index.ts';
 import type { Host, Traffic } from '../../src/hosting/instance.ts';
-import { orderFor, type PlacedApp } from '../../src/hosting/order.ts';
+import { orderFor, type PlacedApp, type RunnerReport } from '../../src/hosting/order.ts';
 import { TrafficHistory } from '../../src/hosting/scaling/trafficHistory.ts';
 import { type Behaviour, SimulatedRunner } from '../../src/simulator/apps/simulatedRunner.ts';
 import { Stage } from '../../src/simulator/apps/stage.ts';
@@ -44,6 +44,8 @@ export class AppCluster {
   placed = noPlacements;
   traffic: readonly Traffic[] = [];
   busyMs = 0;
+  /** Changes what the peers report. */
+  amend = (_peer: string, report: RunnerReport): RunnerReport => report;
   readonly changes: Change[] = [];
   readonly #runners = new Map<string, SimulatedRunner>();
   readonly #leaving = new Set<string>();
@@ -126,7 +128,7 @@ export class AppCluster {
       zone: '',
       machine: '',
       isLeaving: this.#leaving.has(peer),
-      ...runner.report,
+      ...this.amend(peer, runner.report),
       traffic: peer === 'a' ? this.traffic : [],
     }));
   }

@@ -96,3 +96,17 @@ test('only verified files are installed, and no copy may take over meanwhile (KE
   expect(after({ id: 'r', problem: 'damaged' })).toMatchObject({ term: 1, restore: { phase: 'failed' } });
   expect(after({ id: 'r' })).toMatchObject({ term: 2, current: [], restore: { phase: 'installing' } });
 });
+
+test('no copy takes over volumes with a database, and they move only when their peer stops (CONT-6)', () => {
+  const found = { hasVolumes: true, engine: 'MongoDB' };
+  const pinned = decide('a', { openFor: 't' }, { a: { ...found, claim: 't', linked: ['b'] }, b: {}, c: {} });
+  expect(pinned).toMatchObject({ pinnedBy: 'MongoDB', current: [] });
+
+  expect(decide('a', pinned, { a: { ...found, claim: 't', linked: ['b'] }, b: {}, c: {} })).toBeUndefined();
+  expect(decide('b', pinned, { b: { claim: 'u' }, c: {} }, 3_600_000)).toBeUndefined();
+
+  const closed = { ...pinned, openFor: '' };
+  const a = { ...found, settled: ['b'] };
+  expect(decide('a', closed, { a, b: { claim: 'u' } })).toBeUndefined();
+  expect(decide('a', closed, { a: { ...a, isLeaving: true }, b: { claim: 'u' } })).toMatchObject({ primary: 'b' });
+});

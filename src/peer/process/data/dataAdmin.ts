@@ -102,7 +102,7 @@ export class DataAdmin {
   }
 
   async #checkNewDatabases(services: readonly Service[]): Promise<Result<string, string>> {
-    const hosts = await this.#surveyForPostgres();
+    const hosts = await this.survey((some) => some.some(({ majors }) => majors.length > 0));
     if (hosts.length === 0)
       return failure(
         `no peer has reported within ${surveyMsMax / 60_000} minutes whether it has PostgreSQL. Check selfman status and the logs of the peers`,
@@ -135,17 +135,17 @@ export class DataAdmin {
   }
 
   /** Waits for all peers, or for a while if one with PostgreSQL has reported. On a busy machine a runner starts slowly. */
-  async #surveyForPostgres(): Promise<readonly DataPeerReport[]> {
+  async survey(isEnough: (hosts: readonly DataPeerReport[]) => boolean): Promise<readonly DataPeerReport[]> {
     const endMs = performance.now() + surveyMsMax;
     for (;;) {
-      const hosts = await this.survey();
+      const hosts = await this.#surveyOnce();
       const isComplete = hosts.length >= (await this.#host.members()).length;
-      if (isComplete || hosts.some(({ majors }) => majors.length > 0) || performance.now() > endMs) return hosts;
+      if (isComplete || isEnough(hosts) || performance.now() > endMs) return hosts;
     }
   }
 
   /** Peers report only while there is data, or a survey. */
-  async survey(): Promise<readonly DataPeerReport[]> {
+  async #surveyOnce(): Promise<readonly DataPeerReport[]> {
     const survey = { kind: 'survey' } as const;
     await this.#host.root.records.put(systemRecords.data.at(idOfRecord(survey)), survey, { expiresAfterMs: surveyMs });
     this.#host.changed();
@@ -215,7 +215,7 @@ export class DataAdmin {
 
   /** Begins to restore a folder. It serves until the restored files are verified. */
   async restoreFolder(name: string, request: FolderRestoreRequest): Promise<Result<Folder, string>> {
-    const host = { ...this.#host, read: () => this.#read(), survey: () => this.survey(), newId: newDataId };
+    const host = { ...this.#host, read: () => this.#read(), survey: () => this.#surveyOnce(), newId: newDataId };
     const begun = await beginFolderRestore(host, name, request);
     this.#host.changed();
 

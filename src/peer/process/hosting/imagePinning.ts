@@ -4,6 +4,7 @@ import { size } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type Container,
+  copiesWanted,
   entryOf,
   expand,
   type ImageSource,
@@ -132,8 +133,11 @@ async function ablePeers(
 ): Promise<Result<ImageJob['peers'], string>> {
   if (runtime.runner === undefined) return failure('this peer runs no applications: deploy through another one');
 
+  const { runner } = runtime;
+  const hosts = await data.survey(({ length }) => length >= copiesWanted && runner.data.report !== undefined);
+
   const able = [];
-  for (const { peer, relay, containers: support } of inImageOrder(app, await data.survey())) {
+  for (const { peer, relay, containers: support } of inImageOrder(app, hosts)) {
     const obstacle = containers.map((one) => obstacleTo(one, support)).find(Boolean);
     if (obstacle === undefined) able.push({ peer, relay, architecture: support!.architecture });
     else await printLine(client, `Peer ${peer} gets no container, because it ${obstacle}`);

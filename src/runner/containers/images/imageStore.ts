@@ -134,7 +134,7 @@ export class ImageStore {
     if (existsSync(this.pathOfBlob(digest))) return;
 
     await checkBlob(path, digest);
-    await lchown(path, 0, 0);
+    await lchown(path, process.getuid!(), process.getgid!());
     await syncPath(path);
     if (!existsSync(this.pathOfBlob(digest))) await rename(path, this.pathOfBlob(digest));
   }
