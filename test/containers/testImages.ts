@@ -11,6 +11,7 @@ const buildMsMax = 1_800_000;
 /** The Debian packages in the first layer of each image. The other layers come from its folder in `images`. */
 const packages = {
   busybox: [],
+  debian: ['apt'],
   gitea: ['git', 'openssh-server', 'gosu'],
   mariadb: ['mariadb-server', 'gosu'],
   mosquitto: ['mosquitto', 'mosquitto-clients'],

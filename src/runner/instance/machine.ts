@@ -32,7 +32,7 @@ export type Owner = Pick<Task, 'app' | 'isolation'>;
 
 export interface StartRequest
   extends Pick<StartOptions, 'env' | 'input'>,
-    Pick<Places, 'readOnly' | 'kept' | 'network'> {
+    Pick<Places, 'readOnly' | 'kept' | 'mounts' | 'network'> {
   readonly release: string;
   /** From `makeHome`. */
   readonly home: string;
@@ -185,7 +185,19 @@ export class Machine implements ReleaseFoldersHost {
 
   /** Throws if a system with TLS cannot isolate the task, unless its application file allows that. */
   start(task: Owner & Pick<Task, 'command' | 'shell'>, request: StartRequest, print: Print): ProcessGroup {
-    const { release, home, env, input, isBuilding, memoryGroup, isNobody, readOnly = [], kept, network } = request;
+    const {
+      release,
+      home,
+      env,
+      input,
+      isBuilding,
+      memoryGroup,
+      isNobody,
+      readOnly = [],
+      kept,
+      mounts,
+      network,
+    } = request;
     const { app, command, shell } = task;
     const isolation = this.shownIsolation(task);
     if (isolation === 'none' && task.isolation !== 'none' && this.#isSecured)
@@ -203,7 +215,16 @@ export class Machine implements ReleaseFoldersHost {
       memoryGroup,
       isNobody,
       ignoresModes: request.ignoresModes,
-      places: { release, own: home, provided: this.provided, readOnly, kept, network, ...(packages && { packages }) },
+      places: {
+        release,
+        own: home,
+        provided: this.provided,
+        readOnly,
+        kept,
+        mounts,
+        network,
+        ...(packages && { packages }),
+      },
       env: {
         ...(isolation === 'user' && { USER: app }),
         ...env,

@@ -19,6 +19,8 @@ export interface Places {
   readonly readOnly?: readonly string[];
   /** A folder that outlives it, and its place in the release. */
   readonly kept?: { readonly source: string; readonly target: string } | undefined;
+  /** Further files and folders, with their paths in the jail. */
+  readonly mounts?: readonly { readonly source: string; readonly target: string }[] | undefined;
   /** For `containerJail`: the path of its network namespace; missing: it has no network. */
   readonly network?: string | undefined;
 }
@@ -66,7 +68,7 @@ function openToAllUsers(words: readonly string[]): readonly string[] {
 }
 
 function viewArguments(places: Places, etc: string): readonly string[] {
-  const { release, own, provided, packages, readOnly = [], kept } = places;
+  const { release, own, provided, packages, readOnly = [], kept, mounts = [] } = places;
   const prefix = dirname(dirname(process.execPath));
   const node = prefix.startsWith('/usr') ? [] : ['bin', 'lib', 'include', 'ssl'].map((name) => join(prefix, name));
 
@@ -84,6 +86,7 @@ function viewArguments(places: Places, etc: string): readonly string[] {
       : [...npmSettings.filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly), ...bindCaches(packages)]),
     ...[packages === undefined ? '--ro-bind' : '--bind', release, release, '--bind', own, own],
     ...(kept === undefined ? [] : ['--bind', kept.source, kept.target]),
+    ...mounts.flatMap(({ source, target }) => ['--bind', source, target]),
     ...['--chdir', release, '--'],
   ];
 }

@@ -4,6 +4,8 @@ import { failure, type Result, success } from '../../../base/index.ts';
 import { copiesWanted, type ImageSource, type PinnedImage } from '../../../hosting/index.ts';
 import type { Machine } from '../../instance/machine.ts';
 import type { RemoteRunner } from '../../peers/peerDialer.ts';
+import type { BuildCaches } from '../build/buildCaches.ts';
+import { buildImage } from '../build/imageBuild.ts';
 import { importArchive, type PullRequest, pullImage } from './imagePull.ts';
 import type { Images } from './images.ts';
 import type { ImageWork } from './imageWork.ts';
@@ -33,13 +35,17 @@ export class ImageJobs {
 
   /** `self`: the name of this peer. */
   async run(job: ImageJob, self: string, say: ImageWork['say']): Promise<Result<PinnedImage, string>> {
-    const { store } = this.#images;
+    const { store, buildCaches } = this.#images;
     const abort = new AbortController();
     this.#running.set(job.id, abort);
 
     try {
       const image = await store.withScratch(async (scratch) => {
-        const made = await make({ machine: this.#machine, store, scratch, signal: abort.signal, say }, job);
+        const made = await make(
+          { machine: this.#machine, store, scratch, signal: abort.signal, say },
+          job,
+          buildCaches,
+        );
         this.#images.onArrival(made.digest);
         return { ...(await store.describe(made.digest)), ...made };
       });
@@ -82,7 +88,11 @@ export class ImageJobs {
   }
 }
 
-async function make(work: ImageWork, job: ImageJob): Promise<Pick<PinnedImage, 'digest' | 'origin'>> {
+async function make(
+  work: ImageWork,
+  job: ImageJob,
+  caches: BuildCaches,
+): Promise<Pick<PinnedImage, 'digest' | 'origin'>> {
   const { source, file, platform } = job;
 
   switch (source.kind) {
@@ -95,6 +105,6 @@ async function make(work: ImageWork, job: ImageJob): Promise<Pick<PinnedImage, '
       chmodSync(join(work.scratch, 'archive'), 0o644);
       return { digest: await importArchive(work, source.format, platform) };
     case 'build':
-      throw new Error('this version builds no Dockerfile');
+      return { digest: await caches.use(job.app, (cache) => buildImage(work, { ...job, source, file: file! }, cache)) };
   }
 }

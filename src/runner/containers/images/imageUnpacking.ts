@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { chmodSync, lstatSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { renameDurably } from '../../data/storeFolder.ts';
 import { makePassage, makePrivate } from '../../isolation/permissions.ts';
@@ -27,8 +27,8 @@ export async function unpackImage(work: ImageWork, digest: string, rootfs: strin
 }
 
 /** Writes an OCI layout that links to the blobs of an image. Returns `PATH:TAG`, relative to the scratch folder. */
-function writeLayout({ store, scratch }: ImageWork, digest: string): string {
-  const layout = join(scratch, hexOf(digest));
+export function writeLayout({ store, scratch }: ImageWork, digest: string): string {
+  const layout = join(scratch, `image-${hexOf(digest)}`);
   const { size } = statSync(store.pathOfBlob(digest));
   const annotations = { 'org.opencontainers.image.ref.name': 'image' };
   const files = {
@@ -44,5 +44,5 @@ function writeLayout({ store, scratch }: ImageWork, digest: string): string {
     chmodSync(join(layout, name), 0o644);
   }
 
-  return `${hexOf(digest)}:image`;
+  return `${basename(layout)}:image`;
 }

@@ -37,12 +37,18 @@ export function runInJail(
   words: readonly string[],
   readOnly: StartRequest['readOnly'] = [],
 ): Promise<void> {
-  const home = jailHomeOf(work);
   const program = pathOf(tool);
-  const command = `umask 022; exec ${[program, ...words].map(shellWord).join(' ')}`;
-  const request = { release: work.scratch, home, readOnly: [program, ...readOnly], env: { HOME: home, TMPDIR: home } };
+  const command = `exec ${[program, ...words].map(shellWord).join(' ')}`;
 
-  return supervise(work, (print) => work.machine.start({ app: tool, isolation: 'container', command }, request, print));
+  return supervise(work, (print) => startInJail(work, command, { readOnly: [program, ...readOnly] }, print));
+}
+
+/** Starts a line for a shell in such a jail. `more`: what else it gets. */
+export function startInJail(work: ImageWork, line: string, more: Partial<StartRequest>, print: Print): ProcessGroup {
+  const home = jailHomeOf(work);
+  const request = { ...more, release: work.scratch, home, env: { ...more.env, HOME: home, TMPDIR: home } };
+
+  return work.machine.start({ app: 'image', isolation: 'container', command: `umask 022; ${line}` }, request, print);
 }
 
 /** Runs processes to their end, and rejects with their last error. They are killed before they fill the disk. */

@@ -4,6 +4,7 @@ import { type RepositoryOrder, shortDigest, type WantedImage } from '../../../ho
 import type { DataLinks } from '../../data/dataLinks.ts';
 import type { Machine } from '../../instance/machine.ts';
 import type { RemoteRunner } from '../../peers/peerDialer.ts';
+import { BuildCaches } from '../build/buildCaches.ts';
 import { hexOf, ImageStore, removeUnless } from './imageStore.ts';
 import { ImageTransfer } from './imageTransfer.ts';
 import { type UnpackedImage, unpackImage } from './imageUnpacking.ts';
@@ -23,6 +24,7 @@ export interface ImagesInit {
 export class Images {
   readonly store: ImageStore;
   readonly transfer: ImageTransfer;
+  readonly buildCaches: BuildCaches;
   readonly #init: ImagesInit;
   readonly #unpacked: string;
   /** By digest: work in progress, when a new image arrived, and when a fetch in advance failed. */
@@ -37,6 +39,7 @@ export class Images {
     this.#init = init;
     this.#unpacked = join(init.folder, 'unpacked');
     this.store = new ImageStore(init.folder);
+    this.buildCaches = new BuildCaches(join(init.folder, 'builds'));
     this.transfer = new ImageTransfer(this.store, init.links, (digest, from) => {
       this.onArrival(digest);
       return this.open(digest, [from]);
@@ -115,6 +118,7 @@ export class Images {
     const dutiesFor = (digest: string) => wanted.flatMap((one) => (one.digest === digest ? one.duty : []));
     removeUnless(this.#unpacked, (digest) => active.has(digest) || dutiesFor(digest).includes('unpack'));
     this.store.retain((digest) => active.has(digest) || dutiesFor(digest).length > 0);
+    this.buildCaches.retain(wanted.map(({ name }) => name.split('.')[0]!));
 
     if (!this.#isPreparing) void this.#prepare(wanted);
   }

@@ -1,0 +1,99 @@
+import { execFileSync } from 'node:child_process';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { platformArguments } from './buildArguments.ts';
+import { expandWord, quoteWord } from './expansion.ts';
+import { parseDockerfile, wordsOf } from './instructions.ts';
+import { translate } from './translation.ts';
+
+const awkward = fc.string({ unit: fc.constantFrom(...'ab0c "\'\\$`{}#%<\t', '<<', 'ü') });
+
+async function translated(dockerfile: string, { target = '', given = {}, hash = '' } = {}) {
+  const pulled: string[] = [];
+  const { text, files } = await translate(dockerfile, target, {
+    given: new Map<string, string>(Object.entries(given)),
+    predefined: platformArguments('linux/amd64', 'linux/arm/v7'),
+    hashOf: async () => hash,
+    pull: async (name, platform = '') => {
+      pulled.push(`${name} ${platform}`.trim());
+      return { name, environment: new Map([['BASE', 'base']]), folder: '/srv' };
+    },
+  });
+
+  return { pulled, files, lines: text.split('\n').slice(1, -1) };
+}
+
+test('only the images that the target needs are pulled', async () => {
+  const dockerfile = `ARG V=1 NAME=go:\${V}-$TARGETARCH
+FROM unused
+FROM --platform=$BUILDPLATFORM $NAME as Build
+RUN --mount=from=tools,target=/t true
+FROM scratch AS wanted
+COPY --from=1 a b
+COPY --from=BUILD a b
+COPY --from=files:$V a b
+FROM later`;
+
+  const { pulled } = await translated(dockerfile, { target: 'wanted', given: { V: '2' } });
+  expect(pulled).toEqual(['go:2-arm linux/amd64', 'tools', 'files:2']);
+});
+
+test.each([
+  ['FROM a\nrun a \\ \n # note\n\n b', 'RUN a  b'],
+  ['\ufeff# escape=`\r\nFROM a\r\nRUN a `\r\nb', 'RUN a b'],
+  ['FROM a\nRUN echo "<<A" $((1 <<2)) <<<b', 'RUN echo "<<A" $((1 <<2)) <<<b'],
+  ['FROM a\nARG U=7\nCOPY --link --chown=$U a b', 'COPY --chown=7 a b'],
+  ['ARG A=1\nFROM a AS b\nARG A\nFROM b', 'ARG A="1"'],
+  [
+    'FROM a\nWORKDIR $BASE\nRUN --mount=src=a,dst=b c',
+    'RUN --mount=type=bind,source=a,target=/srv/base/b,nosuid,nodev c',
+  ],
+])('%j ends with %j', async (dockerfile, line) => {
+  expect((await translated(dockerfile)).lines.at(-1)).toBe(line);
+});
+
+test.each([
+  ['', 'no FROM'],
+  ['RUN a', 'line 1 of the Dockerfile: only ARG'],
+  ['FROM a\n\nRUN <<A\nb', 'line 3 of the Dockerfile: the here-document has no end'],
+  ['FROM a AS b\nCOPY --from=b c d', 'depends on itself'],
+  [`FROM a\n${'ENV BASE=$BASE$BASE\n'.repeat(30)}`, 'a value has more than'],
+])('%j is refused', async (dockerfile, message) => {
+  await expect(translated(dockerfile)).rejects.toThrow(message);
+});
+
+test('a copied here-document gets variables unless its name is quoted', async () => {
+  const { files } = await translated(`FROM a\nENV B b c\nCOPY <<-A <<'B' /\n\t'$BASE' \${C:-$B}\n\tA\n$B\nB`);
+  expect([...files.values()]).toEqual(["'base' b c\n", '$B\n']);
+});
+
+test('given arguments stay out of the text, and mounted files change it', async () => {
+  const dockerfile = 'FROM a\nARG TOKEN=none\nRUN --mount=target=/a b';
+  expect((await translated(dockerfile, { given: { TOKEN: 'secret' } })).lines).toContain('ARG TOKEN');
+  expect(await translated(dockerfile, { hash: 'changed' })).not.toEqual(await translated(dockerfile));
+});
+
+test('a quoted text is one word, and expands to itself', () => {
+  const property = fc.property(awkward, (text) => {
+    expect(wordsOf(quoteWord(text)).map((word) => expandWord(word, new Map()))).toEqual([text]);
+  });
+  fc.assert(property, { seed: 1, numRuns: 1_000 });
+});
+
+test('a line can be continued anywhere within a word', () => {
+  const line = 'COPY --from=a --chown="b c" d e';
+  const property = fc.property(fc.integer({ min: 1, max: line.length - 1 }), (at) => {
+    expect(parseDockerfile(`${line.slice(0, at)}\\\n# note\n${line.slice(at)}`)).toEqual(parseDockerfile(line));
+  });
+  fc.assert(property, { seed: 1 });
+});
+
+test('a shell gets each here-document unchanged', async () => {
+  const property = fc.asyncProperty(fc.array(awkward), async (rows) => {
+    const text = rows.map((row) => `${row}\n`).join('');
+    const { lines } = await translated(`FROM a\nRUN cat <<'END'\n${text}END`);
+
+    expect(execFileSync('/bin/sh', ['-c', lines[1]!.slice('RUN '.length)], { encoding: 'utf8' })).toBe(text);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
+});
