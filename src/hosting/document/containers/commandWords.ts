@@ -6,7 +6,8 @@ export interface CommandWords {
   readonly rest: string;
 }
 
-const piecePattern = /([ \t\r\n]+)|'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|(`[^`]*`|\$\([^()]*\)|[^'"\\`();&|<>])/gsy;
+const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
+const piecePattern = /([ \t\r\n]+)|'([^']*)'|"((?:[^"\\]|\\.)*)"|(\\.)|(`[^`]*`|\$\([^()]*\)|[^'"\\`();&|<>])/gsy;
 
 /** Splits a command as Compose does: by spaces, quotes and backslashes. No shell reads it. */
 export function splitCommand(line: string): Result<CommandWords, string> {
@@ -18,7 +19,8 @@ export function splitCommand(line: string): Result<CommandWords, string> {
     end += piece.length;
     if (space !== undefined && word !== undefined) words.push(word);
 
-    const text = single ?? double?.replaceAll(/\\(.)/gs, '$1') ?? escaped ?? plain;
+    const text =
+      single ?? (double ?? escaped)?.replaceAll(/\\(.)/gs, (_, letter) => escapes[letter] ?? letter) ?? plain;
     word = text === undefined ? undefined : (word ?? '') + text;
   }
 

@@ -50,8 +50,13 @@ function valueIn(
   place: Place,
 ): string | undefined {
   const template =
-    double?.replaceAll(/\\(.)/gs, (all, letter) => escapes[letter] ?? all) ?? plain?.replace(/ #.*/, '').trimEnd();
+    double?.replaceAll(/\\(0(?!000)[0-3][0-7]{2}|.)/gs, unescaped) ?? plain?.replace(/ #.*/, '').trimEnd();
   if (template !== undefined) return variables.interpolate(template, place).text;
 
   return raw ?? single?.replaceAll(/\\(.)/gs, (all, letter) => (letter === "'" ? letter : all));
+}
+
+/** `code`: one letter, or an octal number. */
+function unescaped(sequence: string, code: string): string {
+  return code.length > 1 ? String.fromCharCode(Number.parseInt(code, 8)) : (escapes[code] ?? sequence);
 }
