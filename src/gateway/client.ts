@@ -54,6 +54,8 @@ export class Client {
   user = defaultUser;
   /** The key prefix of an application's store. Such a client sees no other keys. */
   space: Key = '';
+  /** Set for a container, which can never leave its store. It logs in with this password, unless that is empty. */
+  boundPassword: string | undefined;
   database = 0;
   /** It stands for a client while a script of that one runs. `scriptRights`: those of that client, if it has a user. */
   isScript = false;
@@ -135,9 +137,17 @@ export class Client {
     this.hasEverLoggedIn = true;
   }
 
+  /** Whether it is bound to a store, and has not given the password yet. */
+  get mustLogIn(): boolean {
+    return !this.isLoggedIn && Boolean(this.boundPassword);
+  }
+
   reset(): void {
-    this.user = defaultUser;
-    this.space = '';
+    if (this.boundPassword === undefined) {
+      this.user = defaultUser;
+      this.space = '';
+    }
+
     this.database = 0;
     this.isLoggedIn = false;
     this.name = '';

@@ -1,4 +1,5 @@
 import type { Container, PublicPort } from './containers/container.ts';
+import type { Replacement, StoreLogin } from './containers/replacement.ts';
 import type { PostgresOptions } from './data/postgresOptions.ts';
 
 /** How many instances a service may have. */
@@ -21,6 +22,10 @@ export interface Service {
   readonly keeper?: string | undefined;
   /** It runs an image instead of `command`. */
   readonly container?: Container | undefined;
+  /** Only in the plan of a client. */
+  readonly replacement?: Replacement | undefined;
+  /** Only for a store that has replaced a container. */
+  readonly login?: StoreLogin | undefined;
   /** The earlier release whose instance keeps running, because nothing of this service has changed since. */
   readonly unchangedSince?: number | undefined;
   /** Further host names under which containers reach it. */

@@ -42,6 +42,8 @@ export {
   volumeNamePattern,
 } from './containers/container.ts';
 export { holdersOfImage, inImageOrder, savedImagesOf, shortDigest, type WantedImage } from './containers/imageOrder.ts';
+export { type Replacement, withReplacements } from './containers/replacement.ts';
+export { chooseStore, renamedStoreProblem, type StoreSituation } from './containers/replacementChoice.ts';
 export { type ContainerSupport, needsContainerLevel, obstacleTo } from './containers/requirements.ts';
 export { withUnchanged } from './containers/unchangedServices.ts';
 export { anonymousVolumeOf, withImageVolumes, withVolumeFolders } from './containers/volumeFolders.ts';
@@ -97,6 +99,7 @@ export {
 } from './data/limits.ts';
 export {
   allowedExtensions,
+  type DatabaseOwner,
   type InstalledExtensions,
   missingExtensions,
   type PostgresOptions,

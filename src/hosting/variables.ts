@@ -38,6 +38,7 @@ export interface UsedService {
   readonly isStore: boolean;
   readonly isDatabase?: true;
   readonly protocol?: Service['protocol'];
+  readonly login?: Service['login'];
   /** The port in its container. */
   readonly port?: number | undefined;
   /** The instance starts when its database has these. */
@@ -52,6 +53,7 @@ export function asUsed(service: Service): UsedService {
     isStore: isKeyStore(service),
     protocol: service.protocol,
     port: service.container?.port,
+    login: service.login,
     ...database,
   };
 }

@@ -12,6 +12,7 @@ const buildMsMax = 1_800_000;
 const packages = {
   busybox: [],
   debian: ['apt'],
+  clients: ['postgresql-client', 'redis-tools'],
   gitea: ['git', 'openssh-server', 'gosu'],
   mariadb: ['mariadb-server', 'gosu'],
   mosquitto: ['mosquitto', 'mosquitto-clients'],

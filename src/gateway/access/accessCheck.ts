@@ -29,6 +29,8 @@ export function refuseCommand(
   client: Client,
   users: UserDirectory | undefined,
 ): Failure | undefined {
+  if (client.mustLogIn && !entry.flags.includes('no_auth')) return noLogin;
+
   const rights = rightsOf(client, users);
   if (rights?.mayRun(entry, part) || entry.flags.includes('no_auth')) return undefined;
   if (rights === undefined) return noLogin;

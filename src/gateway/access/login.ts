@@ -31,11 +31,41 @@ export interface Login {
 /** AUTH [user] password. */
 export function planAuth(request: Request, client: Client, context: CommandContext): Plan {
   const { users } = context;
-  if (request.count > 3) return syntaxError;
+  if (request.count > 3) return planBinding(request, client, context);
+
   const isNamed = request.count === 3;
   const user = isNamed ? request.key(1) : defaultUser;
-  if (!isNamed && (users === undefined || users.rightsOf(user)?.user.isOpen)) return noPasswordSet;
+  const isOpen =
+    client.boundPassword === undefined
+      ? users === undefined || users.rightsOf(user)?.user.isOpen
+      : client.boundPassword === '';
+  if (!isNamed && isOpen) return noPasswordSet;
   return afterLogin({ user, password: request.key(request.count - 1) }, client, context, (reply) => reply.ok());
+}
+
+/** AUTH store password bound-password: a runner binds a connection to a store before it hands it to a container. */
+function planBinding(request: Request, client: Client, { stores }: CommandContext): Plan {
+  const user = request.key(1);
+  const password = request.key(3);
+  if (request.count > 4 || client.boundPassword !== undefined || !stores?.accepts(user, request.key(2)))
+    return syntaxError;
+
+  return replyWith((reply) => {
+    client.logIn(user, storePrefixOf(user));
+    client.boundPassword = password;
+    client.isLoggedIn = false;
+    reply.ok();
+  });
+}
+
+function afterBoundLogin({ user, password }: Login, client: Client, say: (reply: ReplyWriter) => void): Plan {
+  const isKnown = user === defaultUser || user === client.user;
+  if (!isKnown || (client.boundPassword !== '' && client.boundPassword !== password)) return wrongPassword;
+
+  return replyWith((reply) => {
+    client.isLoggedIn = true;
+    say(reply);
+  });
 }
 
 /** Replies once the client is logged in. A system without passwords has one user, which needs no password. */
@@ -45,6 +75,8 @@ export function afterLogin(
   { users, world, stores }: CommandContext,
   say: (reply: ReplyWriter) => void,
 ): Plan {
+  if (client.boundPassword !== undefined) return afterBoundLogin({ user, password }, client, say);
+
   if (stores?.accepts(user, password)) {
     return replyWith((reply) => {
       client.logIn(user, storePrefixOf(user));
@@ -87,5 +119,6 @@ export function afterLogin(
 
 /** The reply to HELLO without AUTH, which needs a client that has logged in. */
 export function afterHello(client: Client, users: UserDirectory | undefined, say: (reply: ReplyWriter) => void): Plan {
+  if (client.mustLogIn) return helloWithoutLogin;
   return users !== undefined && rightsOf(client, users) === undefined ? helloWithoutLogin : replyWith(say);
 }

@@ -31,7 +31,8 @@ const foreignOperation = "the operation is not one of this user. Use the `operat
  */
 export function planCall(request: Request, client: Client, context: CommandContext): Plan {
   const { users } = context;
-  if (users !== undefined && rightsOf(client, users) === undefined) return fail('NOAUTH Authentication required.');
+  if (client.mustLogIn || (users !== undefined && rightsOf(client, users) === undefined))
+    return fail('NOAUTH Authentication required.');
   if (client.transaction !== undefined) return fail('ERR SELFMAN CALL inside MULTI is not allowed');
 
   const parsed = parse(clientRequest, request.copy(2));

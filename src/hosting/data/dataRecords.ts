@@ -1,6 +1,6 @@
 import type { RepositoryState, Snapshot } from '../../backup/index.ts';
 import type { ContainerSupport } from '../containers/requirements.ts';
-import type { InstalledExtensions } from './postgresOptions.ts';
+import type { DatabaseOwner, InstalledExtensions } from './postgresOptions.ts';
 
 /** The fields that databases and folders share. */
 export interface DataSet {
@@ -21,6 +21,8 @@ export interface Database extends DataSet {
   readonly kind: 'database';
   readonly major: number;
   readonly architecture: string;
+  /** Missing: the role and its database have the name of the application. */
+  readonly owner?: DatabaseOwner | undefined;
   /** The named standby, which has all acknowledged commits. Empty: only the primary has them. */
   readonly sync: string;
   /** The standby that is about to be named (PG-3); empty: none. */

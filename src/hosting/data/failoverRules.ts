@@ -19,6 +19,7 @@ export function newDatabase(name: string, situation: Situation, options?: Postgr
     id: situation.newId(),
     major,
     architecture,
+    ...(options?.owner && { owner: options.owner }),
     term: 1,
     primary,
     copies: firstCopies(primary, able, situation),

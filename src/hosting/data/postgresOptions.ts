@@ -1,7 +1,15 @@
+/** The names of a role and its database. */
+export interface DatabaseOwner {
+  readonly role: string;
+  readonly database: string;
+}
+
 /** The options of a database in its application file. */
 export interface PostgresOptions {
   /** The major version of a new database. */
   readonly version?: number | undefined;
+  /** The names in a new database that replaces an image. */
+  readonly owner?: DatabaseOwner | undefined;
   readonly extensions?: readonly string[] | undefined;
   readonly settings?: Readonly<Record<string, string>> | undefined;
 }

@@ -9,7 +9,7 @@ import {
   variablePattern,
 } from '../index.ts';
 import { appNamePattern } from './appFile.ts';
-import { containerSchema, hostNameSchema, portSchema } from './containers/containerSchema.ts';
+import { containerSchema, hostNameSchema, portSchema, replacementSchema } from './containers/containerSchema.ts';
 import { isKeepable } from './keepField.ts';
 import {
   backlogKeyLengthMax,
@@ -54,6 +54,7 @@ const service = z.object({
   postgres: postgres.optional(),
   keep: path.refine(isKeepable).optional(),
   container: containerSchema.optional(),
+  replacement: replacementSchema.optional(),
   aliases: z.array(hostNameSchema).max(entriesMax).optional(),
   protocol: z.literal('tcp').optional(),
   publicPorts: z
@@ -82,7 +83,17 @@ const service = z.object({
 });
 
 /** The peer derives the kept folder of a container from its mounts. */
-function isConsistent({ kind, container, keep, isolation, publicPorts = [] }: z.infer<typeof service>): boolean {
+function isConsistent({
+  kind,
+  container,
+  keep,
+  isolation,
+  replacement,
+  path,
+  publicPorts = [],
+}: z.infer<typeof service>): boolean {
+  if (replacement !== undefined && (container === undefined || path !== '' || publicPorts.length > 0)) return false;
+
   const hasFittingPorts = publicPorts.every(({ target }) => (target === undefined) === (container === undefined));
   if (container === undefined) return hasFittingPorts && (kind === 'program' || publicPorts.length === 0);
 

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
-import { splitAddress } from '../../base/index.ts';
+import { attempt, splitAddress } from '../../base/index.ts';
 import type { Endpoint } from '../../hosting/index.ts';
+import { frontPostgres, frontRedis } from '../data/gate/storeFronts.ts';
 import { addressesOf } from '../instance/environment.ts';
 import type { Machine } from '../instance/machine.ts';
 import { connectTo } from '../instance/ports.ts';
@@ -66,13 +67,28 @@ export class Containers implements ContainerHost {
     }
   }
 
-  route(socket: Socket, { task, init }: ContainerWorkload, { app, service, kind }: Endpoint, port: number): void {
+  route(
+    socket: Socket,
+    { task, init, variables }: ContainerWorkload,
+    { app, service, kind }: Endpoint,
+    port: number,
+  ): void {
     if (kind === 'container') return this.#init.router.pass(socket, { app, service, port, release: task.release });
 
     // Other services are reached only by those that depend on them.
-    const url = addressesOf(task, init.services).get(service);
-    const local = url === undefined ? undefined : splitAddress(new URL(url).host);
-    if (local === undefined) socket.destroy();
+    const address = addressesOf(task, init.services).get(service);
+    const login = task.uses.find((used) => used.service === service)?.login;
+    // The secret for a password may have been removed.
+    const password = login && attempt(() => variables.expand(login.password));
+    if (address === undefined || (login !== undefined && password === undefined)) {
+      socket.destroy();
+      return;
+    }
+
+    const url = new URL(address);
+    const local = splitAddress(url.host);
+    if (url.protocol === 'redis:') void frontRedis(socket, url, password);
+    else if (login?.owner !== undefined) void frontPostgres(socket, url, login.owner, password!);
     else void splice(socket, connectTo(local.host, local.port));
   }
 }

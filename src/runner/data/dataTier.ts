@@ -154,16 +154,16 @@ export class DataTier {
   /** Returns the URL of a database. It waits for a new one and for new extensions, so that a migration finds them. */
   async urlOf(app: string, service: string, extensions: readonly string[] = []): Promise<string> {
     const name = dataNameOf(app, service);
-    const isReady = (): boolean =>
-      this.#order?.databases.some(
+    const findReady = () =>
+      this.#order?.databases.find(
         ({ record, spec }) => record.name === name && spec && isReadyWith(record, extensions),
-      ) ?? false;
-    for (const endMs = performance.now() + newDatabaseMsMax; !isReady(); await pause(readyPollMs))
+      );
+    for (const endMs = performance.now() + newDatabaseMsMax; !findReady(); await pause(readyPollMs))
       if (performance.now() > endMs)
         throw new Error(
           `the database ${service} is not ready. selfman apps and selfman logs ${app} ${service} show why`,
         );
-    return this.#gateOf(name).url();
+    return this.#gateOf(name).url(findReady()!.record.owner);
   }
 
   /** Returns undefined for a task that keeps no folder. */

@@ -4,6 +4,7 @@ import {
   expand,
   type ImageSource,
   type Mount,
+  type Replacement,
   releaseValuePrefix,
   type Service,
   type Template,
@@ -31,6 +32,7 @@ function serviceLines(service: Service): readonly string[] {
   const toPort = (port: number | undefined): string => (port === undefined ? '' : ` to port ${port}`);
   const rows: readonly Row[] = [
     ...(container ? containerRows(container, service.references !== undefined) : []),
+    ['replaced by', service.replacement && replacementText(service.replacement)],
     ['command', service.command],
     ['files', service.folder],
     ['keeps', service.keep],
@@ -65,6 +67,12 @@ function containerRows(
     ),
     ['waits for', waitsFor?.map(({ service, until }) => `${service} (${until})`).join(', ')],
   ];
+}
+
+function replacementText({ engine, version }: Replacement): string {
+  return engine === 'redis'
+    ? 'the managed Redis store'
+    : `managed PostgreSQL, if a peer has ${version ? `version ${version}` : 'it'}`;
 }
 
 function masked(template: Template): string {

@@ -15,6 +15,7 @@ import type { ProjectFolder } from './projectFolder.ts';
 import { publishPorts } from './publicPorts.ts';
 import type { Draft } from './service/draft.ts';
 import { readService } from './service/serviceReader.ts';
+import { markCandidate } from './stores/candidates.ts';
 
 export interface ComposePlan {
   readonly file: AppFile;
@@ -75,6 +76,7 @@ function planOf(loaded: ComposeModel, name: string, project: ProjectFolder, find
   mountBinds(drafts, name);
   publishPorts(drafts);
   routeRequests(drafts, findings);
+  findings.each(drafts, (draft) => markCandidate(draft, drafts));
 
   const services = findings.each(drafts, (draft) => serviceOf(draft, drafts));
   const values = drafts.flatMap(({ templates }) => [...templates.values]);

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { defaultCapabilities, partsMax, volumeNamePattern } from '../../index.ts';
+import { defaultCapabilities, partsMax, postgresMajorMin, volumeNamePattern } from '../../index.ts';
 import {
   checkMsMax,
   cpusMax,
@@ -137,3 +137,17 @@ export const containerSchema = z.strictObject({
   hasInit: flag,
   hasOpenInput: flag,
 });
+
+/** Such a name needs no escaping in SQL or in a URL, and is not that of the superuser. */
+const postgresName = z.string().regex(/^(?!pg_|(public|none|template[01])$)[A-Za-z0-9][\w.-]{0,62}$/);
+export const ownerSchema = z.object({ role: postgresName, database: postgresName });
+
+export const replacementSchema = z.discriminatedUnion('engine', [
+  z.object({ engine: z.literal('redis'), password: word }),
+  z.object({
+    engine: z.literal('postgres'),
+    password: word,
+    owner: ownerSchema,
+    version: z.number().int().min(postgresMajorMin).optional(),
+  }),
+]);

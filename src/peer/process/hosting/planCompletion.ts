@@ -1,6 +1,7 @@
 import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type AppPlan,
+  type Container,
   containerLevel,
   keeperOf,
   needsContainerLevel,
@@ -18,6 +19,7 @@ import type { AppStore } from './appStore.ts';
 import { withImages } from './imagePinning.ts';
 import { withFreePorts } from './publicPortCheck.ts';
 import { type Client, printLine } from './runnerProcess.ts';
+import { withManagedStores } from './storeReplacement.ts';
 
 /** A deployment, and the parts of the peer that gets it. */
 export interface Completion {
@@ -34,7 +36,8 @@ export interface Completion {
 type Services = Result<readonly Service[], string>;
 type Step = (services: readonly Service[], completion: Completion) => Services | Promise<Services>;
 
-const steps: readonly Step[] = [withImages, withHttpPorts, withPublicPorts, withFolders];
+const defaultPort = 8080;
+const steps: readonly Step[] = [withManagedStores, withImages, withHttpPorts, withPublicPorts, withFolders];
 
 /** Adds to a plan what only the system knows. */
 export async function completePlan(completion: Completion): Promise<Result<AppPlan, string>> {
@@ -66,7 +69,7 @@ function withHttpPorts(services: readonly Service[]): Services {
       continue;
     }
 
-    const { ports } = container.image!;
+    const ports = portsOf(container);
     const port = ports.length === 1 ? ports[0] : ports.find((one) => one === 80);
     if (port === undefined)
       return failure(
@@ -77,6 +80,12 @@ function withHttpPorts(services: readonly Service[]): Services {
   }
 
   return success(completed);
+}
+
+/** A program that is built from a Dockerfile without `EXPOSE` is expected to listen at the variable PORT. */
+function portsOf({ image, source, hasOnlyOwnVariables }: Container): readonly number[] {
+  const isFree = image!.ports.length === 0 && source.kind === 'build' && !hasOnlyOwnVariables;
+  return isFree ? [defaultPort] : image!.ports;
 }
 
 async function withPublicPorts(

@@ -8,7 +8,8 @@ import { listen } from '../../ingress/listeners.ts';
 import { tcpOptions } from '../../ingress/port.ts';
 import { gateSessionsMax, gateWaitMs, heldSessionMsMax, linkPollMs, linkRetryMs, loginMsMax } from '../../limits.ts';
 import type { DataLinks, LinkRequest } from '../dataLinks.ts';
-import { backupNameOf, isStandbyName, roleOf, superuser } from '../postgres/settings.ts';
+import { ownerOf } from '../postgres/databaseOwner.ts';
+import { backupNameOf, isStandbyName, superuser } from '../postgres/settings.ts';
 import { type Greeting, readGreeting, refuse } from './gateLogin.ts';
 import { noPrimary, Session, type Upstream } from './session.ts';
 import { int32, message, requestCodes, startupMessage } from './wireMessages.ts';
@@ -34,6 +35,8 @@ export class Gate {
   /** The links of standbys and backups, with their terms. */
   readonly #adminLinks = new Map<Duplex, number>();
   #address: Promise<string> | undefined;
+  /** The names in the URL that the application has got. */
+  #owner: Database['owner'];
   #route: GateRoute | undefined;
 
   constructor(name: string, links: DataLinks) {
@@ -42,9 +45,11 @@ export class Gate {
   }
 
   /** The URL for the application. */
-  async url(): Promise<string> {
-    const role = roleOf(this.#name);
-    return `postgres://${role}:${this.#links.secretFor(this.#purposeOf(role))}@${await this.#listen()}/${role}`;
+  async url(owner: Database['owner']): Promise<string> {
+    this.#owner = owner;
+
+    const { role, database } = ownerOf({ name: this.#name, owner });
+    return `postgres://${role}:${this.#links.secretFor(this.#purposeOf(role))}@${await this.#listen()}/${database}`;
   }
 
   /** The variables with which the programs of PostgreSQL log in as the superuser. */
@@ -97,14 +102,14 @@ export class Gate {
 
   async #logIn({ client, version, parameters, password }: Greeting & { kind: 'login' }): Promise<void> {
     const user = parameters.get('user') ?? '';
-    const role = roleOf(this.#name);
+    const { role } = ownerOf({ name: this.#name, owner: this.#owner });
     if (![role, superuser].includes(user) || !this.#links.isSecretFor(this.#purposeOf(user), password))
       return refuse(client, '28P01', 'password authentication failed. Use the address in DATABASE_URL');
 
     const startup = startupMessage(version, parameters);
     if (user === superuser) return this.#joinAdmin(client, startup, parameters.get('application_name') ?? '');
     if (parameters.has('replication')) return refuse(client, '42501', 'applications may not use replication');
-    if ((parameters.get('database') || user) !== role)
+    if (this.#owner === undefined && (parameters.get('database') || user) !== role)
       return refuse(client, '3D000', `the only database here is ${role}`);
 
     const gate = this;

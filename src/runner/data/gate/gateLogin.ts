@@ -17,10 +17,10 @@ export type Greeting = {
     }
 );
 
-const askForPassword = message('R', int32(3));
+export const askForPassword = message('R', int32(3));
 
 /** Reads the startup message and the password. Returns undefined after it has closed an invalid connection. */
-export async function readGreeting(socket: Socket): Promise<Greeting | undefined> {
+export async function readGreeting(socket: Socket, needsPassword = true): Promise<Greeting | undefined> {
   let client = socket;
   let body = await readBody(client);
   if (isRequest(body, requestCodes.gss)) {
@@ -45,6 +45,7 @@ export async function readGreeting(socket: Socket): Promise<Greeting | undefined
 
   const parameters = version >>> 16 === 3 ? parametersIn(body.subarray(4)) : undefined;
   if (parameters === undefined) return refuse(client, '08P01', 'invalid startup message');
+  if (!needsPassword) return { kind: 'login', client, version, parameters, password: '' };
 
   client.write(askForPassword);
   const password = String(await readBytes(client, 1)) === 'p' ? await readBody(client) : undefined;
@@ -72,7 +73,7 @@ async function readBody(client: Socket): Promise<Buffer | undefined> {
 }
 
 /** Returns undefined if the connection ends before. Later bytes stay on the connection. */
-function readBytes(client: Socket, count: number): Promise<Buffer | undefined> {
+export function readBytes(client: Socket, count: number): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     const check = (): void => {
       const bytes = client.read(count) as Buffer | null;

@@ -9,8 +9,9 @@ import { makePassage } from '../../isolation/permissions.ts';
 import { diskReserveBytes, oldLineageMs } from '../../limits.ts';
 import { replacedName } from '../folders/replacedFiles.ts';
 import { renameDurably, replaceFile, StoreFolder, spaceOf } from '../storeFolder.ts';
+import { ownerStatements } from './databaseOwner.ts';
 import type { PostgresHome } from './postgresHome.ts';
-import { roleOf, superuser } from './settings.ts';
+import { superuser } from './settings.ts';
 
 /** A data directory gets the name of its lineage only when it is complete. */
 const draftName = 'draft';
@@ -30,7 +31,7 @@ interface CopyRequest {
 }
 
 /** Creates a new database with the role of its application. */
-export async function createDirectory(home: PostgresHome, lineage: string, signal: AbortSignal): Promise<void> {
+export async function createDirectory(home: PostgresHome, record: Database, signal: AbortSignal): Promise<void> {
   const draft = home.pathOf(draftName);
   await remove(draft);
   await home.folder.prepare(home.uid && nobodyUid);
@@ -40,11 +41,10 @@ export async function createDirectory(home: PostgresHome, lineage: string, signa
   const initdb = ['initdb', '-D', draft, '-U', superuser, '--auth=trust', '--data-checksums', ...locale];
   await home.run(initdb, { isNobody: true }, signal);
 
-  const role = `"${roleOf(home.name)}"`;
-  const input = Readable.from([`create role ${role} login\ncreate database ${role} owner ${role}\n`]);
+  const input = Readable.from(ownerStatements(record).map((statement) => `${statement}\n`));
   const single = ['postgres', '--single', '-D', draft, '-c', 'exit_on_error=on', 'postgres'];
   await home.run(single, { input, isNobody: true }, signal);
-  await renameDurably(draft, home.pathOf(lineage));
+  await renameDurably(draft, home.pathOf(record.lineage));
 }
 
 /** Copies the primary. An earlier copy that may have other commits stays for a day (PG-9). */

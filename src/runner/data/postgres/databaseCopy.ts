@@ -294,7 +294,7 @@ export class DatabaseCopy {
       await copyDirectory(home, { lineage, bytes, login, hasFollowed: this.#followedTerm === record.term }, signal);
     } else if (origin === 'new') {
       this.#log('Creating the database, because it is new.');
-      await createDirectory(home, lineage, signal);
+      await createDirectory(home, record, signal);
     } else if (origin !== '' && hasDirectory(home.folder.own, origin)) {
       this.#log('Continuing from this copy, because an operator gave up the last commits.');
       await renameDurably(home.pathOf(origin), home.pathOf(lineage));

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import type { Client } from 'pg';
-import type { DatabaseOrder, DatabaseState } from '../../../hosting/index.ts';
+import type { DatabaseOrder, DatabaseOwner, DatabaseState } from '../../../hosting/index.ts';
 import { dataRetryMsMax } from '../../limits.ts';
+import { ownerOf } from './databaseOwner.ts';
 import type { PostgresServer } from './postgresServer.ts';
-import { roleOf } from './settings.ts';
 
 /** The extension on which another one builds. */
 const requirements = new Map([['earthdistance', 'cube']]);
@@ -34,13 +34,13 @@ export class ExtensionInstaller {
     const name = spec?.postgres?.extensions?.find((one) => !extensions.includes(one));
 
     if (name === undefined) this.state = { extensions };
-    else if (!this.#isRunning && performance.now() >= this.#retryAtMs) void this.#install(name, roleOf(record.name));
+    else if (!this.#isRunning && performance.now() >= this.#retryAtMs) void this.#install(name, ownerOf(record));
   }
 
-  async #install(name: string, role: string): Promise<void> {
+  async #install(name: string, { role, database }: DatabaseOwner): Promise<void> {
     this.#isRunning = true;
     try {
-      await this.#server.withSession(role, async (client) => {
+      await this.#server.withSession(database, async (client) => {
         await client.query('begin; set local synchronous_commit = on');
         await createExtension(client, name, role);
         await client.query('commit');

@@ -4,7 +4,7 @@ import { parsePort, parsePublicPort, portAdvice } from '../../containers/tcpFiel
 import { pathLengthMax } from '../../limits.ts';
 import { checkKeys } from '../model/keys.ts';
 import { at, type Setting } from '../model/setting.ts';
-import { flagOf, invalid, itemsOf, millisecondsOf, textOf } from '../model/values.ts';
+import { invalid, itemsOf, millisecondsOf, textOf } from '../model/values.ts';
 import type { Draft, ReadKey } from './draft.ts';
 import { readKeys } from './resourceKeys.ts';
 
@@ -15,12 +15,11 @@ const readers: Readonly<Record<string, ReadKey>> = {
   check: readCheck,
   tcp: readPublicPorts,
   start_timeout: (setting, { service }) => (service.startMs = millisecondsOf(setting, startMsMost)),
-  store: (setting) => flagOf(setting),
 };
 
 /** Reads `x-selfman`. */
 export function readOwnKeys(group: Setting, draft: Draft): void {
-  checkKeys(group, { honoured: Object.keys(readers).join(' ') }, draft.findings);
+  checkKeys(group, { honoured: `${Object.keys(readers).join(' ')} store` }, draft.findings);
 
   if (['port', 'domains', 'check'].some((key) => at(group, key))) draft.service.path = '/';
   readKeys(group, readers, draft);

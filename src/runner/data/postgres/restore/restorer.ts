@@ -10,11 +10,11 @@ import {
 import { restoreAttemptsMax } from '../../../limits.ts';
 import { renameDurably, StoreFolder } from '../../storeFolder.ts';
 import { readNote, writeNote } from '../chains/backupChains.ts';
+import { renameOwner } from '../databaseOwner.ts';
 import { hasDirectory } from '../dataDirectories.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import type { PostgresServer } from '../postgresServer.ts';
 import { withScratchFolder } from '../scratchFolder.ts';
-import { roleOf } from '../settings.ts';
 import { chooseBackups, type Target, timeText } from './backupChoice.ts';
 import { searchBackups } from './backupSearch.ts';
 import type { BackupSource } from './backupSources.ts';
@@ -106,12 +106,12 @@ async function restoreLineage(job: RestoreJob): Promise<RestoreOutcome> {
 
 function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutcome> {
   const { parts, order, restore, folder, signal } = job;
-  const { name, owners, ancestors, snapshot } = sourceOfRestore(order.record);
+  const { owners, ancestors, snapshot } = sourceOfRestore(order.record);
   const isPermitted = snapshot !== undefined || [...owners, ...ancestors].includes(backup.owner);
   assert(isPermitted, 'PG-7: the backup of another database is restored only by its id');
 
   return withScratchFolder(parts.context, async (scratch) => {
-    const rename = (server: PostgresServer) => renameRole(server, roleOf(name), roleOf(order.record.name));
+    const rename = (server: PostgresServer) => renameOwner(server, order.record);
     const { home, directory, ...result } = await recoverBackup({ ...job, backup, scratch }, rename);
     signal.throwIfAborted();
 
@@ -120,15 +120,5 @@ function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutc
     await writeNote(join(folder.base, outcomeName), JSON.stringify(outcome));
     await renameDurably(directory, join(folder.own, restore.lineage));
     return outcome;
-  });
-}
-
-/** The role and its database have the name of their application. */
-async function renameRole(server: PostgresServer, from: string, to: string): Promise<void> {
-  if (from === to) return;
-
-  await server.withSession('postgres', async (client) => {
-    const change = `${client.escapeIdentifier(from)} rename to ${client.escapeIdentifier(to)}`;
-    await client.query(`alter database ${change}; alter role ${change}`);
   });
 }

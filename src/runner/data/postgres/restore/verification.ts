@@ -1,8 +1,9 @@
 import type { DatabaseOrder } from '../../../../hosting/index.ts';
+import { findOwner } from '../databaseOwner.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import type { PostgresServer } from '../postgresServer.ts';
 import { withScratchFolder } from '../scratchFolder.ts';
-import { roleOf, superuser } from '../settings.ts';
+import { superuser } from '../settings.ts';
 import type { BackupSource } from './backupSources.ts';
 import { type Recovered, recoverBackup } from './recovery.ts';
 
@@ -28,7 +29,7 @@ export function verifyBackup(
 }
 
 async function checkRelations(server: PostgresServer, { home, major }: Recovered, signal: AbortSignal): Promise<void> {
-  const database = roleOf(home.name);
+  const { database } = await findOwner(server);
   const canCheck = await server.withSession(database, async (client) => {
     // The application could change the settings of the check, or overload its functions in a schema of its own.
     await client.query(`alter database ${client.escapeIdentifier(database)} reset all`);

@@ -1,0 +1,94 @@
+import { failure, type Result, success } from '../../base/index.ts';
+import { isKeyStore, keeperOf, type Service } from '../app.ts';
+import { volumesOf } from './volumeFolders.ts';
+
+/** The data of one application, and the abilities of the peers. */
+export interface StoreSituation {
+  /** The services of the release that serves, and of all that are kept. */
+  readonly live: readonly Service[];
+  readonly earlier: readonly Service[];
+  /** The keepers whose folders exist, and the major versions of the databases by their services. */
+  readonly folders: readonly string[];
+  readonly databases: ReadonlyMap<string, number>;
+  /** The versions of PostgreSQL in which a new database can run. */
+  readonly majors: readonly number[];
+  readonly mayLeaveData: boolean;
+}
+
+export interface StoreChoice {
+  readonly isReplaced: boolean;
+  /** Missing for a service that was no candidate. */
+  readonly note?: string;
+}
+
+/** Decides whether a container becomes a store. Data stays where it is: a service never begins empty beside its data. */
+export function chooseStore(service: Service, situation: StoreSituation): Result<StoreChoice, string> {
+  const { name, replacement } = service;
+  const managed = managedEngineOf(service, situation);
+  if (managed !== undefined && managed !== replacement?.engine && !situation.mayLeaveData)
+    return failure(
+      `${name} has its data in the managed ${managed}, and would now be a container that begins empty. Undo the change to that service, or deploy with --leave-data`,
+    );
+  if (replacement === undefined) return success({ isReplaced: false });
+
+  const { engine, version } = replacement;
+  const reason = managed === engine ? undefined : reasonToStay(service, situation);
+  if (reason !== undefined) return success({ isReplaced: false, note: `${name} stays a container, because ${reason}` });
+  if (engine === 'redis')
+    return success({
+      isReplaced: true,
+      note: `${name} is replaced by the managed store, which speaks Redis 7.2. ${optOut}`,
+    });
+
+  const major = situation.databases.get(name) ?? version;
+  if (major !== (version ?? major))
+    return failure(
+      `${name} has PostgreSQL ${major}, and a database keeps its version. Use the image postgres:${major}`,
+    );
+
+  const differences = 'Its user is no superuser, and it sorts text by code points';
+  return success({
+    isReplaced: true,
+    note: `${name} is replaced by managed PostgreSQL${major ? ` ${major}` : ''}. ${differences}. ${optOut}`,
+  });
+}
+
+const optOut = 'To run the image instead: x-selfman: { store: false }';
+
+/** Returns why the services must not follow the live ones: a replaced Redis seems to be renamed. */
+export function renamedStoreProblem(
+  services: readonly Service[],
+  { live, mayLeaveData }: StoreSituation,
+): string | undefined {
+  const onlyIn = (some: readonly Service[], others: readonly Service[]): Service | undefined =>
+    some.find((one) => one.login !== undefined && isKeyStore(one) && others.every(({ name }) => name !== one.name));
+
+  const left = onlyIn(live, services);
+  const empty = onlyIn(services, live);
+  if (left === undefined || empty === undefined || mayLeaveData) return undefined;
+
+  return `this release would leave the keys of ${left.name} behind, and start with an empty ${empty.name}. Keep the name, or deploy with --leave-data`;
+}
+
+/** After `--leave-data` a service has data in both places. Then the live release tells which counts. */
+function managedEngineOf(service: Service, situation: StoreSituation): string | undefined {
+  const before = situation.live.find(({ name }) => name === service.name);
+  if (before?.kind === 'store') return before.engine ?? 'redis';
+  if (before !== undefined || hasFolder(service, situation)) return undefined;
+
+  return situation.databases.has(service.name) ? 'postgres' : undefined;
+}
+
+function hasFolder(service: Service, { earlier, folders }: StoreSituation): boolean {
+  const isSame = (one: Service): boolean =>
+    one.name === service.name || volumesOf(one).some((name) => volumesOf(service).includes(name));
+  return [service, ...earlier.filter(isSame)].some((one) => folders.includes(keeperOf(one)));
+}
+
+function reasonToStay(service: Service, situation: StoreSituation): string | undefined {
+  const { engine, version } = service.replacement!;
+  if (hasFolder(service, situation)) return 'its data is in a volume already';
+  if (engine === 'redis' || situation.majors.some((major) => major === (version ?? major))) return undefined;
+
+  return `no peer with enough disk space has PostgreSQL${version ? ` ${version}` : ''}`;
+}

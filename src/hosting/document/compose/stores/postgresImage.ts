@@ -1,0 +1,50 @@
+import { failure, type Result, success } from '../../../../base/index.ts';
+import { postgresMajorMin, type Replacement, type Template } from '../../../index.ts';
+import { ownerSchema } from '../../containers/containerSchema.ts';
+import type { Draft } from '../service/draft.ts';
+
+/** The variables that change the server, and the values with which they change nothing for its clients. */
+const serverVariables = /^(POSTGRES_(INITDB_\w+|(USER|DB)_FILE)|PGPORT|LANG|LC_\w+|TZ)$/;
+const harmlessValues = /^(|--data-checksums|5432|(Etc\/)?UTC|C\.UTF-8)$/;
+const superuserPattern = /\b(createuser|pg_dumpall|pg_basebackup|create\s+(role|user|extension)|alter\s+system)\b/i;
+
+/** Reads the variables of the official image. Fails with the reason why it must stay a container. */
+export function postgresReplacement(
+  draft: Draft,
+  others: readonly Draft[],
+  version: number | undefined,
+): Result<Replacement, string> {
+  const { container, environment } = draft;
+  if (version !== undefined && version < postgresMajorMin)
+    return failure(`it is older than version ${postgresMajorMin}`);
+  if (!/^(postgres)?$/.test(container.command?.join(' ') ?? '')) return failure('it has a command of its own');
+
+  const variable = [...environment.values()].find(
+    ({ key, text = '' }) => serverVariables.test(key) && !harmlessValues.test(text),
+  );
+  if (variable !== undefined) return failure(`it sets ${variable.key}`);
+
+  const administrator = others.find(needsSuperuser);
+  if (administrator !== undefined) return failure(`${administrator.service.name} seems to need a superuser`);
+
+  const role = environment.get('POSTGRES_USER')?.text || 'postgres';
+  const owner = ownerSchema.safeParse({ role, database: environment.get('POSTGRES_DB')?.text || role }).data;
+  if (owner === undefined) return failure('the name of its user or its database is a secret, reserved or unusual');
+
+  const password = passwordOf(draft);
+  return password === undefined
+    ? failure('it has no POSTGRES_PASSWORD')
+    : success({ engine: 'postgres', version, owner, password });
+}
+
+function needsSuperuser({ container, templates }: Draft): boolean {
+  const { entrypoint = [], command = [] } = container;
+  return [...entrypoint, ...command, ...templates.values.values()].some((text) => superuserPattern.test(text));
+}
+
+function passwordOf({ service, container, environment }: Draft): Template | undefined {
+  if (environment.get('POSTGRES_HOST_AUTH_METHOD')?.text === 'trust') return '';
+
+  const file = container.mounts.find(({ target }) => target === environment.get('POSTGRES_PASSWORD_FILE')?.text);
+  return (file?.kind === 'text' ? file.text : service.environment['POSTGRES_PASSWORD']) || undefined;
+}

@@ -1,0 +1,60 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import {
+  chooseStore,
+  releaseOf,
+  renamedStoreProblem,
+  roomBytesMin,
+  type Service,
+  type StoreSituation,
+  withReplacements,
+} from '../../../hosting/index.ts';
+import { unreachable } from '../records/recordStore.ts';
+import type { Completion } from './planCompletion.ts';
+import { printLine } from './runnerProcess.ts';
+
+/** Replaces the containers for which a managed store can stand in, and prints each decision. */
+export async function withManagedStores(
+  services: readonly Service[],
+  completion: Completion,
+): Promise<Result<readonly Service[], string>> {
+  const situation = await situationOf(services, completion);
+  if (situation === undefined) return failure(unreachable);
+
+  const chosen: Service[] = [];
+  for (const service of services.filter(({ container }) => container !== undefined)) {
+    const choice = chooseStore(service, situation);
+    if (!choice.ok) return choice;
+
+    if (choice.value.isReplaced) chosen.push(service);
+    if (choice.value.note !== undefined) await printLine(completion.client, choice.value.note);
+  }
+
+  const replaced = withReplacements(services, chosen);
+  const problem = renamedStoreProblem(replaced, situation);
+  return problem === undefined ? success(replaced) : failure(problem);
+}
+
+async function situationOf(
+  services: readonly Service[],
+  { app, store, data, mayLeaveData }: Completion,
+): Promise<StoreSituation | undefined> {
+  const [apps, sets] = await Promise.all([store.apps(), data.list()]);
+  if (apps === undefined || !sets.ok) return undefined;
+
+  const known = apps.find(({ name }) => name === app);
+  const own = sets.value.filter((one) => one.app === app);
+  const isNewDatabase = ({ name, replacement }: Service): boolean =>
+    replacement?.engine === 'postgres' && own.every(({ service }) => service !== name);
+  const hosts = services.some(isNewDatabase)
+    ? await data.survey((some) => some.some(({ majors }) => majors.length > 0))
+    : [];
+
+  return {
+    live: (known && releaseOf(known, known.live)?.services) ?? [],
+    earlier: known?.releases.flatMap((release) => release.services) ?? [],
+    folders: own.flatMap(({ kind, service }) => (kind === 'folder' ? service : [])),
+    databases: new Map(own.filter(({ kind }) => kind === 'database').map(({ service, major }) => [service, major!])),
+    majors: hosts.flatMap(({ majors, freeBytes }) => (freeBytes > roomBytesMin ? majors : [])),
+    mayLeaveData,
+  };
+}
