@@ -65,7 +65,10 @@ export class PrivateNetwork {
       ...['--configure', '--mtu=65520', `--cidr=${outboundNetwork}`, '--disable-host-loopback'],
       ...['--enable-sandbox', '--enable-seccomp', '--ready-fd=3', '--exit-fd=4', '--netns-type=path'],
     ];
-    const slirp = spawn(pathOf('slirp4netns'), [...words, this.path, 'tap0'], {
+
+    // Its sandbox unmounts the old root. With shared mounts, as under systemd, that would unmount those of the host too.
+    const privateMounts = ['--mount', '--propagation', 'private'];
+    const slirp = spawn(pathOf('unshare'), [...privateMounts, pathOf('slirp4netns'), ...words, this.path, 'tap0'], {
       detached: true,
       stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe'],
     });
