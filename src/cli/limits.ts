@@ -106,3 +106,5 @@ export const slowResponseMsMax = 30_000;
 export const newDatabaseMsMax = 180_000;
 /** The largest Compose file, Dockerfile, or file with variables or a secret. */
 export const projectTextBytesMax = 1024 * 1024;
+/** `deploy` says why a container is not ready after this time. */
+export const delayShownMs = 10_000;

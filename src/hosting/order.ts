@@ -14,7 +14,7 @@ import {
 } from './app.ts';
 import type { Container } from './containers/container.ts';
 import { type WantedImage, wantedImagesOf } from './containers/imageOrder.ts';
-import { reasonToWait } from './containers/startOrder.ts';
+import { isStepIn, reasonToWait } from './containers/startOrder.ts';
 import { type DataSpec, dataSpecsOf } from './data/dataOrder.ts';
 import { type Endpoint, endpointsOf } from './endpoints.ts';
 import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
@@ -53,6 +53,8 @@ export interface Assignment {
   readonly container?: Container | undefined;
   /** The memory at which the kernel kills its container. */
   readonly memoryLimitBytes?: number | undefined;
+  /** Others wait until it has exited with code 0. */
+  readonly isStep?: true;
   /** Why it must not start yet. */
   readonly reasonToWait?: string | undefined;
   readonly keep?: Service['keep'];
@@ -235,6 +237,7 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
     protocol,
     ...containerOf(app, container, service),
     ...(keeper && { keeper }),
+    ...(isStepIn(release, service) && { isStep: true }),
     memoryBytes: memoryOf(app, service),
     check: isWorker(release, service) ? '' : check,
     checkRules: checkRulesOf(release, service),

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit, interruptedCode } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
-import { deployMsMax, deployPollMs, peersFollowMs } from '../limits.ts';
+import { delayShownMs, deployMsMax, deployPollMs, peersFollowMs } from '../limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { PatientReader } from './patientReader.ts';
 
@@ -31,6 +31,7 @@ export async function followRollout(name: string, release: number, flags: PeerFl
 async function waitUntilLive(name: string, release: number, flags: PeerFlags): Promise<void> {
   const endMs = performance.now() + deployMsMax;
   const reader = new PatientReader(flags, `The rollout of v${release}`);
+  const delays = new Map<string, number>();
   let said = '';
   for (; performance.now() < endMs; await pause(deployPollMs)) {
     const app = (await reader.read<readonly AppReport[]>('/apps')).find((one) => one.name === name);
@@ -42,6 +43,7 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
     const text = phases[rollout.phase]?.(app, release);
     if (text !== undefined && text !== said) console.log(text);
     said = text ?? said;
+    showDelays(app, release, delays);
 
     // Until then other peers may still send requests to the release that ends.
     if (rollout.phase === 'live' || rollout.phase === 'back') await pause(peersFollowMs);
@@ -54,6 +56,20 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
     1,
     `v${release} is not live after ${deployMsMax / 60_000} minutes. The rollout continues, and selfman apps shows it.`,
   );
+}
+
+/** Says once why a container is not ready, if that lasts. `dueMs`: when each line is to be shown. */
+function showDelays({ instances }: AppReport, number: number, dueMs: Map<string, number>): void {
+  for (const { id, release, isolation, state, problem } of instances) {
+    if (release !== number || isolation !== 'container' || state === 'ready' || problem === '') continue;
+
+    const line = `${id}: ${problem}`;
+    if (!dueMs.has(line)) dueMs.set(line, performance.now() + delayShownMs);
+    if (performance.now() < dueMs.get(line)!) continue;
+
+    console.log(line);
+    dueMs.set(line, Number.POSITIVE_INFINITY);
+  }
 }
 
 function failureText(name: string, { to, reason, isUnprepared }: Rollout): string {

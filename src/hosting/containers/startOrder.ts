@@ -16,6 +16,12 @@ export function reasonToWait(situation: Situation, release: Release, { container
   return unmet && `it waits until ${unmet.service} ${wordings[unmet.until]}`;
 }
 
+/** Whether another service waits until this one has completed, as for a migration. */
+export function isStepIn({ services }: Pick<Release, 'services'>, { name }: Service): boolean {
+  const conditions = services.flatMap(({ container }) => container?.waitsFor ?? []);
+  return conditions.some(({ service, until }) => service === name && until === 'completed');
+}
+
 function isMet({ service, until }: StartCondition, release: Release, { app, placed, hosts }: Situation): boolean {
   const awaited = release.services.find(({ name }) => name === service);
   if (awaited === undefined || awaited.kind === 'store') return true;

@@ -1,5 +1,6 @@
 import { entryOf, type Release, type Service, secretNamesOf } from '../app.ts';
 import { isOnceIn } from '../placement.ts';
+import { isStepIn } from './startOrder.ts';
 
 type Content = Pick<Release, 'services' | 'secrets'>;
 
@@ -29,8 +30,7 @@ export function withUnchanged(
 
 /** Requests are counted by release, and a step such as a migration runs again for each. */
 function canKeepRunning(content: Content, service: Service): boolean {
-  const conditions = content.services.flatMap(({ container }) => container?.waitsFor ?? []);
-  const isStep = conditions.some((one) => one.service === service.name && one.until === 'completed');
-
-  return service.container !== undefined && service.path === '' && !isStep && isOnceIn(content, service);
+  return (
+    service.container !== undefined && service.path === '' && !isStepIn(content, service) && isOnceIn(content, service)
+  );
 }

@@ -78,7 +78,7 @@ async function startProblem(
 
     // Services that wait for this one must find its ports.
     readPorts();
-    onResult(failure === undefined, isDeaf ? failure! : '');
+    onResult(failure === undefined, failure ?? '');
     if (failure === undefined) break;
 
     const nowMs = performance.now();

@@ -91,7 +91,9 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
 
   get mayComplete(): boolean {
     const { mayComplete = false, port } = this.#settings;
-    return mayComplete && this.task.isOnce && port === undefined && !this.#hasListened;
+    const { isOnce, isStep } = this.task;
+
+    return isOnce && (isStep ?? (mayComplete && port === undefined && !this.#hasListened));
   }
 
   /** Programs such as RabbitMQ name their files after the host, so a single instance always has the same name. */

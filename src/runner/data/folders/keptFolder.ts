@@ -279,7 +279,7 @@ export class KeptFolder implements ClaimedFolder {
     const { record, spec } = this.#order;
     await this.#restorer.fetch(record, this.#repository, this.#owner);
 
-    const seed = this.#claims[0]?.seed;
+    const seed = this.#claims.find((claim) => claim.seed !== undefined)?.seed;
     const isToCreate = record.isNew && !isRestoring(record) && !existsSync(this.#files);
     if (isToCreate && seed !== undefined) await this.#create(seed.path);
 
