@@ -82,7 +82,7 @@ test('an ordinary Dockerfile works, and only changed steps run again', options, 
 
   const cache = join(bed.first.home, 'a/apps/images/builds/shop');
   expect(existsSync(cache)).toBe(true);
-  await bed.first.selfman('apps remove shop --yes');
+  await bed.first.selfman('apps remove shop');
   await eventually(async () => expect(existsSync(cache)).toBe(false));
 });
 

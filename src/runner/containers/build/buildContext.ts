@@ -13,7 +13,8 @@ export async function unpackContext(work: ImageWork, archive: string, path: stri
 
   const commands = [
     'mkdir home/release',
-    'tar -xzf release.tgz -C home/release --no-same-owner --no-same-permissions',
+    // All packed files have the same time, so a compiler with a cache mount would miss their changes.
+    'tar -xzf release.tgz -C home/release --touch --no-same-owner --no-same-permissions',
     'chmod -R u+w,a+rX home/release',
   ];
   await supervise(work, (print) => startInJail(work, commands.join(' && '), {}, print));

@@ -23,8 +23,8 @@ export interface BuildahRequest {
   readonly storage: string;
 }
 
-/** The place of `storage` in the jail. */
-const cache = '/cache';
+/** The place of `storage` in the jail. After a mount whose target begins like it, `buildah` deletes the wrong files. */
+const cache = '/selfman-build-cache';
 /** `buildah` changes the flags of these mounts, and the kernel locks those that the jail has made. */
 const ownMounts = [
   'mount -t tmpfs tmpfs /sys',

@@ -43,6 +43,7 @@ test.each([
   ['\ufeff# escape=`\r\nFROM a\r\nRUN a `\r\nb', 'RUN a b'],
   ['FROM a\nRUN echo "<<A" $((1 <<2)) <<<b', 'RUN echo "<<A" $((1 <<2)) <<<b'],
   ['FROM a\nARG U=7\nCOPY --link --chown=$U a b', 'COPY --chown=7 a b'],
+  ['FROM a\nVOLUME /b\nRUN c', 'VOLUME /b'],
   ['ARG A=1\nFROM a AS b\nARG A\nFROM b', 'ARG A="1"'],
   [
     'FROM a\nWORKDIR $BASE\nRUN --mount=src=a,dst=b c',

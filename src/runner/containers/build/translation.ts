@@ -94,7 +94,10 @@ class Translation {
     const scope = new StageScope(`${stage.name ?? 'stage'}-${this.#stages.indexOf(stage)}`, base);
     const inherited = [...scope.declared.keys()].map((name) => this.#argumentLine(name, scope));
     const lines = [`FROM ${base.name} AS ${scope.name}`, ...inherited];
-    for (const step of stage.steps) lines.push(...(await this.#linesOf(step, scope)));
+
+    // `buildah` discards later writes to a volume.
+    const steps = stage.steps.toSorted((a, b) => Number(a.keyword === 'VOLUME') - Number(b.keyword === 'VOLUME'));
+    for (const step of steps) lines.push(...(await this.#linesOf(step, scope)));
 
     this.lines.push(...lines);
     this.#added.set(stage, scope);
