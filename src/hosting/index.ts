@@ -92,6 +92,7 @@ export {
   dataPeersKnownMs,
   deletedKeptMs,
   drainSessionsMs,
+  icuMajorMin,
   postgresMajorMin,
   restoreReserveBytes,
   roomBytesMin,

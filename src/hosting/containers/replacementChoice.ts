@@ -46,10 +46,9 @@ export function chooseStore(service: Service, situation: StoreSituation): Result
       `${name} has PostgreSQL ${major}, and a database keeps its version. Use the image postgres:${major}`,
     );
 
-  const differences = 'Its user is no superuser, and it sorts text by code points';
   return success({
     isReplaced: true,
-    note: `${name} is replaced by managed PostgreSQL${major ? ` ${major}` : ''}. ${differences}. ${optOut}`,
+    note: `${name} is replaced by managed PostgreSQL${major ? ` ${major}` : ''}. Its user is no superuser. ${optOut}`,
   });
 }
 

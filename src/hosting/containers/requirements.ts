@@ -14,7 +14,7 @@ const packagesToRun = ['runc', 'umoci', 'slirp4netns', 'bubblewrap', 'iproute2',
 
 /** Returns why a machine cannot run a container, as a sentence without its subject; undefined if it can. */
 export function obstacleTo(
-  { image, hasInit }: Container,
+  { image, hasInit }: Pick<Container, 'image' | 'hasInit'>,
   support: ContainerSupport | undefined,
   morePackages: readonly string[] = [],
 ): string | undefined {

@@ -26,7 +26,18 @@ function hostOf(peer, { claim, version = 0, isLeaving = false, ...state }) {
     ...state,
   };
   const claims = claim === undefined ? {} : { [name]: claim };
-  return { peer, isLeaving, zone: '', machine: peer, freeBytes: 2 ** 40, databases: {}, folders: { x: own }, claims };
+  const containers = { isRoot: true, missing: [] };
+  return {
+    peer,
+    isLeaving,
+    containers,
+    zone: '',
+    machine: peer,
+    freeBytes: 2 ** 40,
+    databases: {},
+    folders: { x: own },
+    claims,
+  };
 }
 
 /** The decision of a peer after the situation has lasted for some time. */
@@ -107,6 +118,6 @@ test('no copy takes over volumes with a database, and they move only when their 
 
   const closed = { ...pinned, openFor: '' };
   const a = { ...found, settled: ['b'] };
-  expect(decide('a', closed, { a, b: { claim: 'u' } })).toBeUndefined();
+  expect(decide('a', closed, { a, b: { claim: 'u' } })).toMatchObject({ primary: 'a', current: ['b'] });
   expect(decide('a', closed, { a: { ...a, isLeaving: true }, b: { claim: 'u' } })).toMatchObject({ primary: 'b' });
 });

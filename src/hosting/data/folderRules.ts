@@ -1,6 +1,7 @@
 import { minuteText } from '../../base/index.ts';
+import { obstacleTo } from '../containers/requirements.ts';
 import { firstCopies, hasRoomFor, placeCopies } from './copyPlacement.ts';
-import type { Folder, FolderState } from './dataRecords.ts';
+import type { Folder, FolderState, MachineData } from './dataRecords.ts';
 import { advanceRestore, isRestoring } from './folderRestore.ts';
 import { holderAbsentMs, outdatedCopyMs, replaceCopyMs } from './limits.ts';
 import { ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
@@ -57,18 +58,23 @@ export function decideFolder(folder: Folder, situation: Situation): Step<Folder>
     return { record: { ...folder, isNew: false, openFor, hasVolumes, pinnedBy, current } };
   }
 
-  // CONT-6: a pinned folder moves only after its database has stopped with its peer.
-  if (pinnedBy !== undefined && (openFor !== '' || !self.isLeaving)) return undefined;
+  // CONT-6: a pinned folder is copied only at rest, and moves only when its peer stops.
+  if (pinnedBy !== undefined && openFor !== '') return undefined;
+  const mayMove = openFor === '' && (pinnedBy === undefined || self.isLeaving);
 
   const health: Parameters<typeof placeCopies>[1] = {
     bytes: own.figures.bytes,
     healthy: [self.peer, ...own.linked, ...own.settled].filter((peer, i, all) => all.indexOf(peer) === i),
     pinned: [self.peer, claimantOf(folder, situation) ?? ''],
     isFailing: ({ folders }) => Boolean(folders[folder.id]?.problem),
-    canHold: () => true,
+    canHold: (host) => canUse(host, folder),
   };
-  const handed = openFor === '' ? handOver(folder, own, situation) : undefined;
+  const handed = mayMove ? handOver(folder, own, situation) : undefined;
   return handed ?? updateCurrent(folder, own, situation) ?? placeCopies(folder, health, situation);
+}
+
+function canUse({ containers }: MachineData, { hasVolumes }: Folder): boolean {
+  return !hasVolumes || obstacleTo({}, containers) === undefined;
 }
 
 /** Returns another peer whose instance waits for the folder. */
@@ -83,7 +89,8 @@ function handOver(folder: Folder, { settled }: FolderState, situation: Situation
   if (claimant !== undefined && !folder.copies.includes(claimant))
     return { record: { ...folder, copies: [...folder.copies, claimant] } };
 
-  const heir = self.isLeaving ? settled.find((peer) => isStaying(peer, situation)) : undefined;
+  const isFit = (peer: string): boolean => isStaying(peer, situation) && canUse(situation.hosts.get(peer)!, folder);
+  const heir = self.isLeaving ? settled.find(isFit) : undefined;
   const peer = claimant !== undefined && settled.includes(claimant) ? claimant : heir;
   if (peer === undefined) return undefined;
 

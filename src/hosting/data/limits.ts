@@ -55,3 +55,5 @@ export const ancestorsMax = 8;
 export const holderAbsentMs = 10_000;
 /** A copy of a folder in use is outdated after it was disconnected for this long. */
 export const outdatedCopyMs = 5_000;
+/** From this version on, a database of PostgreSQL can sort with ICU, and records its version. */
+export const icuMajorMin = 15;

@@ -2,6 +2,8 @@
 export interface DatabaseOwner {
   readonly role: string;
   readonly database: string;
+  /** Text sorts as in English, not by code points. */
+  readonly sortsByLanguage?: true | undefined;
 }
 
 /** The options of a database in its application file. */

@@ -140,7 +140,11 @@ export const containerSchema = z.strictObject({
 
 /** Such a name needs no escaping in SQL or in a URL, and is not that of the superuser. */
 const postgresName = z.string().regex(/^(?!pg_|(public|none|template[01])$)[A-Za-z0-9][\w.-]{0,62}$/);
-export const ownerSchema = z.object({ role: postgresName, database: postgresName });
+export const ownerSchema = z.object({
+  role: postgresName,
+  database: postgresName,
+  sortsByLanguage: z.literal(true).optional(),
+});
 
 export const replacementSchema = z.discriminatedUnion('engine', [
   z.object({ engine: z.literal('redis'), password: word }),

@@ -178,7 +178,7 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
     copies,
     backupOwners: [id, ...ancestors],
     ...(own?.engine && !own.hasVolumes && { engine: own.engine }),
-    ...(folder.pinnedBy && pinnedDetails(folder, folder.pinnedBy, hosts.has(primary))),
+    ...(folder.pinnedBy && isExposed && pinnedDetails(folder, folder.pinnedBy, hosts.has(primary))),
     ...(discardedOn && { discardedOn }),
     ...(restore && { restore: folderRestoreOf(restore, primary, hosts.has(primary)) }),
   };

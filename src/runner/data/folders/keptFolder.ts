@@ -290,7 +290,7 @@ export class KeptFolder implements ClaimedFolder {
 
     await this.#engines.searchIfDue();
 
-    const staysHere = record.pinnedBy !== undefined && (this.#isInUse || !this.#order.isLeaving);
+    const staysHere = record.pinnedBy !== undefined && (this.#isInUse || record.openFor !== '');
     if (staysHere) await this.#senders.stop();
     else await this.#senders.follow(record, spec === undefined && this.#claims.length === 0);
     await this.#followRepository();

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { attempt } from '../../../base/index.ts';
-import type { Database } from '../../../hosting/index.ts';
+import { type Database, icuMajorMin } from '../../../hosting/index.ts';
 import { remove, removedName } from '../../instance/removal.ts';
 import { nobodyUid } from '../../isolation/launcher.ts';
 import { makePassage } from '../../isolation/permissions.ts';
@@ -38,6 +38,9 @@ export async function createDirectory(home: PostgresHome, record: Database, sign
 
   // Other collations differ between versions of the C library, and would corrupt the indexes of standbys.
   const locale = ['--encoding=UTF8', '--locale=C.UTF-8', '--lc-collate=C'];
+  if (record.owner?.sortsByLanguage && record.major >= icuMajorMin)
+    locale.push('--locale-provider=icu', '--icu-locale=en-US');
+
   const initdb = ['initdb', '-D', draft, '-U', superuser, '--auth=trust', '--data-checksums', ...locale];
   await home.run(initdb, { isNobody: true }, signal);
 

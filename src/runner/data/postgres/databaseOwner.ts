@@ -35,7 +35,7 @@ export async function renameOwner(server: PostgresServer, record: NamedDatabase)
   const to = ownerOf(record);
 
   await server.withSession(maintenance, async (client) => {
-    const rename = (kind: keyof DatabaseOwner) =>
+    const rename = (kind: 'role' | 'database') =>
       client.query(`alter ${kind} ${client.escapeIdentifier(from[kind])} rename to "${to[kind]}"`);
     const found = await client.query(
       "select from pg_database where datname = $1 and has_database_privilege($2, oid, 'create')",

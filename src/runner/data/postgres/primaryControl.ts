@@ -9,6 +9,7 @@ import {
   noPeer,
 } from '../../../hosting/index.ts';
 import { databaseSizeMs, diskReserveBytes, standbyReplyMsMax } from '../../limits.ts';
+import { CollationRepair } from './collationRepair.ts';
 import { ExtensionInstaller } from './extensions.ts';
 import type { PostgresServer } from './postgresServer.ts';
 import { applicationSettings, standbyNameOf, synchronousNames } from './settings.ts';
@@ -50,6 +51,7 @@ const nudge = "select pg_logical_emit_message(true, 'selfman', '')";
 /** Makes the commits of a running primary wait for the standbys that its record names (PG-3). */
 export class PrimaryControl {
   readonly #server: PostgresServer;
+  readonly #collations: CollationRepair;
   readonly installer: ExtensionInstaller;
   /** The standbys in its settings, and whether all of its processes act on them. */
   #names: readonly string[];
@@ -76,6 +78,7 @@ export class PrimaryControl {
   /** `names`: those with which the server was started or promoted. */
   constructor(server: PostgresServer, names: readonly string[]) {
     this.#server = server;
+    this.#collations = new CollationRepair(server);
     this.installer = new ExtensionInstaller(server);
     this.#names = names;
   }
@@ -107,11 +110,12 @@ export class PrimaryControl {
     const opens = !this.state.isOpen && (isConfirmed || (this.#isInEffect && this.#names.length === 0));
     assert(!opens || isConfirmed || record.isAlone, 'PG-6: clients are admitted after a standby has confirmed');
 
+    const isOpen = this.state.isOpen || (opens && (await this.#collations.isDone(record.major)));
     this.state = {
       ...this.#standbysIn(order, status),
       timeline: status.timeline,
       confirmed: isConfirmed ? version : noVersion,
-      isOpen: this.state.isOpen || opens,
+      isOpen,
       isFull,
       ...(status.isCrowded && { isCrowded: true }),
     };

@@ -1,5 +1,5 @@
 import { failure, type Result, success } from '../../../../base/index.ts';
-import { postgresMajorMin, type Replacement, type Template } from '../../../index.ts';
+import { icuMajorMin, postgresMajorMin, type Replacement, type Template } from '../../../index.ts';
 import { ownerSchema } from '../../containers/containerSchema.ts';
 import type { Draft } from '../service/draft.ts';
 
@@ -27,14 +27,28 @@ export function postgresReplacement(
   const administrator = others.find(needsSuperuser);
   if (administrator !== undefined) return failure(`${administrator.service.name} seems to need a superuser`);
 
+  const sortsByLanguage = hasEnglishOrder(draft) || undefined;
+  if (sortsByLanguage && version !== undefined && version < icuMajorMin)
+    return failure(`below version ${icuMajorMin} a managed database would sort text differently`);
+
   const role = environment.get('POSTGRES_USER')?.text || 'postgres';
-  const owner = ownerSchema.safeParse({ role, database: environment.get('POSTGRES_DB')?.text || role }).data;
+  const owner = ownerSchema.safeParse({
+    role,
+    database: environment.get('POSTGRES_DB')?.text || role,
+    sortsByLanguage,
+  }).data;
   if (owner === undefined) return failure('the name of its user or its database is a secret, reserved or unusual');
 
   const password = passwordOf(draft);
   return password === undefined
     ? failure('it has no POSTGRES_PASSWORD')
     : success({ engine: 'postgres', version, owner, password });
+}
+
+/** The images have the locale `en_US.utf8`, for which the C library of Alpine has no order. */
+function hasEnglishOrder({ container: { source }, environment }: Draft): boolean {
+  const isAlpine = source.kind === 'registry' && source.reference.includes('alpine');
+  return !isAlpine && ['LANG', 'LC_ALL', 'LC_COLLATE'].every((name) => environment.get(name)?.text !== 'C.UTF-8');
 }
 
 function needsSuperuser({ container, templates }: Draft): boolean {
