@@ -19,6 +19,7 @@ import {
 } from '../appFolder.ts';
 import { type ComposeFlags, type ComposeHost, composeAppIn } from './composeApp.ts';
 import { LocalProject } from './localProject.ts';
+import { packageAdviceFor } from './packageAdvice.ts';
 
 export interface FormatFlags extends ComposeFlags {
   readonly compose?: boolean;
@@ -87,6 +88,7 @@ function ownAppIn(folder: string, givenName: string | undefined): DeployedApp {
     ...secretFileNotes(folder, name, hasFile ? `, and list their names under secrets in ${source}` : ''),
     ...found.deadLinks.map((link) => `${link} is left out: it is a link that leads nowhere`),
     ...literalParts.flatMap((part) => literalValueNotes(part, file.services)),
+    ...packageAdviceFor(file, found.files),
     ...context.notes,
   ];
 
