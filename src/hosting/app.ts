@@ -18,6 +18,8 @@ export interface Service {
   readonly postgres?: PostgresOptions | undefined;
   /** The path in the release of a folder that outlives the one instance of a program. `.` for volumes. */
   readonly keep?: string | undefined;
+  /** For a process that keeps several folders. `keep` is among `paths`. `former`: the single one that it kept before. */
+  readonly keepList?: { readonly paths: readonly string[]; readonly former?: string | undefined } | undefined;
   /** The service after which that folder is named; missing: this one. Services with one keeper run on one peer. */
   readonly keeper?: string | undefined;
   /** It runs an image instead of `command`. */

@@ -85,6 +85,7 @@ export {
 } from './data/dataRecords.ts';
 export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/folderRestore.ts';
 export { withFailover } from './data/folderRules.ts';
+export { keptPathsOf, withKeepHistory } from './data/keepList.ts';
 export {
   backupLevel,
   copiesWanted,

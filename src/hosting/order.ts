@@ -58,6 +58,7 @@ export interface Assignment {
   /** Why it must not start yet. */
   readonly reasonToWait?: string | undefined;
   readonly keep?: Service['keep'];
+  readonly keepList?: Service['keepList'];
   /** The service whose folder that is; missing: its own. */
   readonly keeper?: string;
   readonly memoryBytes: number;
@@ -244,6 +245,7 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
     ...surroundings(release, service),
     isOnce: isOnceIn(release, service),
     keep: service.keep,
+    keepList: service.keepList,
   };
 }
 
@@ -297,7 +299,7 @@ export function runOf(
     memoryBytes: memoryOf(app, like),
     stopMs: first?.stopMs ?? 0,
     ...surroundings(release, like),
-    ...(kept && { keep: kept.keep, keeper: keeperOf(kept) }),
+    ...(kept && { keep: kept.keep, keepList: kept.keepList, keeper: keeperOf(kept) }),
     ...containerOf(app, first?.container, like),
     isolation: owner === undefined ? 'any' : isolationOf(owner),
     isOnce: true,

@@ -38,7 +38,7 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
     await checkLevel('backlog', backlogLevel, 'version 0.4.0', flags);
   if (file.services.some(dataKindOf)) await checkLevel('postgres or keep', dataLevel, 'version 0.4.0', flags);
   if (needsContainerLevel(file))
-    await checkLevel('an image, tcp or references', containerLevel, 'the current version', flags);
+    await checkLevel('an image, tcp, references or a list under keep', containerLevel, 'the current version', flags);
 
   const files = await packedRelease(app);
   for (const line of [releaseLine(app, files), ...app.notes]) console.log(line);

@@ -36,5 +36,8 @@ export function canRunOn(service: Service | undefined, host: { readonly containe
 /** Whether a plan has a field that peers below `containerLevel` would ignore. */
 export function needsContainerLevel({ services, jobs }: AppPlan): boolean {
   const hasReferences = [...services, ...jobs].some(({ references }) => references !== undefined);
-  return hasReferences || services.some(({ container, protocol, publicPorts }) => container ?? protocol ?? publicPorts);
+  return (
+    hasReferences ||
+    services.some(({ container, protocol, publicPorts, keepList }) => container ?? protocol ?? publicPorts ?? keepList)
+  );
 }

@@ -17,7 +17,7 @@ import { AppDocument, type Field, type Open, type ReadValue, type Value } from '
 import { backlogProblem, readBacklog } from './backlogField.ts';
 import { containerFields, imageCountIn, withLiteralCommand } from './containers/containerFields.ts';
 import { tcpFields, tcpProblem } from './containers/tcpFields.ts';
-import { hasFolder, isKeepable, keepProblem } from './keepField.ts';
+import { hasFolder, keepProblem, readKeep } from './keepField.ts';
 import {
   commandLengthMax,
   goalMsMax,
@@ -249,7 +249,7 @@ function readService(reading: Reading, name: string, group: Value): void {
     },
     static: { alsoCalled: ['files', 'folder', 'public'], read: be('files', (text) => readFolder(text, service)) },
     store: { alsoCalled: ['database'], read: be('store', (text) => readEngine(text, service)) },
-    keep: { alsoCalled: ['volume', 'persist', 'mount', 'disk'], read: take((text) => readKeep(text, service)) },
+    keep: { alsoCalled: ['volume', 'persist', 'mount', 'disk'], read: (value) => readKeep(value, service) },
     domains: { alsoCalled: ['domain', 'host', 'hosts', 'url'], read: (value) => readDomains(value, service) },
     path: {
       alsoCalled: ['route', 'prefix'],
@@ -318,13 +318,6 @@ function readEngine(text: string, service: Open<Service>): string | undefined {
   if (/^postgres(ql)?$/i.test(text)) service.engine = 'postgres';
   else if (text !== 'redis') return 'Use redis or postgres.';
   return undefined;
-}
-
-function readKeep(text: string, service: Open<Service>): string | undefined {
-  const path = text.replace(/^\.\//, '').replace(/\/$/, '');
-  return isKeepable(path) && !/^(true|false|yes|no)$/i.test(path)
-    ? void (service.keep = path)
-    : 'Use a folder inside the application, such as data.';
 }
 
 function addBacklog({ document, services, later }: Reading, service: Open<Service>, value: Value): undefined {

@@ -18,6 +18,8 @@ test.each([
   [['a: { command: x, keep: data, instances: 2 }'], 'A folder has one writer'],
   [['a: { static: public, keep: data }'], 'Only a service with a command'],
   [['a: { command: x, keep: data }', 'b: { command: x, keep: data/b }'], 'keep the same folder'],
+  [['a: { command: x, keep: [data, data/b] }'], 'contains another one'],
+  [['a: { command: x, keep: [c, data] }', 'b: { command: x, keep: [d, data] }'], 'keep the same folder'],
   [['a: { command: x, keep: true }'], 'Use a folder inside the application'],
   [['a: { store: postgres, instances: 2 }'], 'Remove instances'],
   [['a: { store: mysql }'], 'Use redis or postgres'],

@@ -1,10 +1,28 @@
-import type { Service } from '../index.ts';
-import { pathLengthMax } from './limits.ts';
+import { keptPathsOf, type Service } from '../index.ts';
+import type { Open, Value } from './appDocument.ts';
+import { keptPathsMax, pathLengthMax } from './limits.ts';
 
 /** Whether a path names a folder below that of the application, apart from its packages. */
 export function isKeepable(path: string): boolean {
   const isPlain = (part: string): boolean => /^[\w.@+-]+$/.test(part) && !/^(\.\.?|node_modules)$/.test(part);
   return path.length <= pathLengthMax && path.split('/').every(isPlain);
+}
+
+/** Whether no path is the same as another one, or within it. */
+export function areApart(paths: readonly string[]): boolean {
+  return paths.every((outer) => paths.filter((path) => `${path}/`.startsWith(`${outer}/`)).length === 1);
+}
+
+export function readKeep({ list = [] }: Value, service: Open<Service>): string | undefined {
+  const paths = list.map((text) => text.replace(/^\.\//, '').replace(/\/$/, ''));
+  if (paths.length === 0 || paths.some((path) => !isKeepable(path) || /^(true|false|yes|no)$/i.test(path)))
+    return 'Use a folder inside the application, such as data.';
+  if (paths.length > keptPathsMax) return `Use at most ${keptPathsMax} folders.`;
+  if (!areApart(paths)) return 'One of the folders contains another one. Remove the inner one.';
+
+  service.keep = paths[0];
+  if (paths.length > 1) service.keepList = { paths };
+  return undefined;
 }
 
 export function hasFolder({ keep, container }: Service): boolean {
@@ -19,7 +37,6 @@ export function keepProblem(service: Service, others: readonly Service[]): strin
   if (instances.max > 1) return `A folder has one writer, so ${name} has one instance. Remove instances, or keep.`;
   if (keep === undefined) return undefined;
 
-  const overlaps = (a: string, b: string): boolean => `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`);
-  const other = others.find((one) => one.keep !== undefined && overlaps(one.keep, keep));
+  const other = others.find((one) => !areApart([one, service].flatMap(keptPathsOf)));
   return other && `The services ${other.name} and ${name} keep the same folder. Give each a folder of its own.`;
 }

@@ -40,3 +40,5 @@ export const planBytesMax = 512 * 1024;
 export const unlimitedMemoryBytes = 128 * 1024 * 1024;
 /** Maximum length of the name of an application or a service. */
 export const nameLengthMax = 41;
+/** The folders that one process keeps. */
+export const keptPathsMax = 32;

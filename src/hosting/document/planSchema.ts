@@ -10,12 +10,13 @@ import {
 } from '../index.ts';
 import { appNamePattern } from './appFile.ts';
 import { containerSchema, hostNameSchema, portSchema, replacementSchema } from './containers/containerSchema.ts';
-import { isKeepable } from './keepField.ts';
+import { areApart, isKeepable } from './keepField.ts';
 import {
   backlogKeyLengthMax,
   backlogKeysMax,
   commandLengthMax,
   entriesMax,
+  keptPathsMax,
   pathLengthMax,
   perInstanceMax,
   publicPortsMax,
@@ -53,6 +54,7 @@ const service = z.object({
   engine: z.literal('postgres').optional(),
   postgres: postgres.optional(),
   keep: path.refine(isKeepable).optional(),
+  keepList: z.object({ paths: z.array(path.refine(isKeepable)).max(keptPathsMax).refine(areApart) }).optional(),
   container: containerSchema.optional(),
   replacement: replacementSchema.optional(),
   aliases: z.array(hostNameSchema).max(entriesMax).optional(),
@@ -87,12 +89,14 @@ function isConsistent({
   kind,
   container,
   keep,
+  keepList,
   isolation,
   replacement,
   path,
   publicPorts = [],
 }: z.infer<typeof service>): boolean {
   if (replacement !== undefined && (container === undefined || path !== '' || publicPorts.length > 0)) return false;
+  if (keepList !== undefined && !keepList.paths.includes(keep ?? '')) return false;
 
   const hasFittingPorts = publicPorts.every(({ target }) => (target === undefined) === (container === undefined));
   if (container === undefined) return hasFittingPorts && (kind === 'program' || publicPorts.length === 0);

@@ -29,6 +29,7 @@ import {
 import { replaceScripts, restoreOwnScripts, suspendOwnScripts } from './ownScripts.ts';
 import { type PackageChanges, PackageSnapshot } from './packageSnapshot.ts';
 import { textAt } from './projectFiles.ts';
+import { makeRelocatable } from './relocation.ts';
 
 /** With `--prefix` npm would not read its global settings. */
 const installTools = `(cd ${toolsFolder} && npm install --workspaces=false ${npmOptions})`;
@@ -113,3 +114,4 @@ const input = JSON.parse(textAt(inputFile)) as BuildInput;
 rmSync(programFolder, { recursive: true });
 if (existsSync('package.json')) buildPackage(input);
 else run(input.build);
+makeRelocatable(process.cwd());

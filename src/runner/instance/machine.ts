@@ -32,7 +32,7 @@ export type Owner = Pick<Task, 'app' | 'isolation'>;
 
 export interface StartRequest
   extends Pick<StartOptions, 'env' | 'input'>,
-    Pick<Places, 'readOnly' | 'kept' | 'mounts' | 'network'> {
+    Pick<Places, 'readOnly' | 'hasFixedPath' | 'kept' | 'mounts' | 'network'> {
   readonly release: string;
   /** From `makeHome`. */
   readonly home: string;
@@ -217,6 +217,7 @@ export class Machine implements ReleaseFoldersHost {
       ignoresModes: request.ignoresModes,
       places: {
         release,
+        hasFixedPath: request.hasFixedPath,
         own: home,
         provided: this.provided,
         readOnly,

@@ -1,4 +1,8 @@
+import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { join } from 'node:path';
+import { buildFolder } from '../build/layout.ts';
+import { fixedReleasePath } from '../isolation/jail.ts';
 import type { MemoryGroup } from '../isolation/memoryGroups.ts';
 import { hardMemoryFactor } from '../limits.ts';
 import type { Task } from '../messages.ts';
@@ -41,13 +45,17 @@ export class ProcessWorkload implements Workload {
     const { folder, release, services } = this.#init;
     const isBuilding = task.buildIn !== '';
     const home = this.#machine.makeHome(task, folder, isBuilding);
-    const env = { ...environmentOf(task, { port: this.#port, release, home, services }), ...variables };
+
+    // A build may write its own path into its results.
+    const hasFixedPath = this.#machine.shownIsolation(task) === 'jail' && existsSync(join(release, buildFolder));
+    const shown = hasFixedPath ? fixedReleasePath : release;
+    const env = { ...environmentOf(task, { port: this.#port, release: shown, home, services }), ...variables };
 
     const memoryGroups = task.kind === 'program' ? this.#machine.memoryGroups : undefined;
     const memoryGroup = memoryGroups?.create(hardMemoryFactor * task.memoryBytes);
     this.#memoryGroup = memoryGroup;
 
-    return this.#machine.start(task, { release, home, env, input, isBuilding, memoryGroup, kept }, print);
+    return this.#machine.start(task, { release, hasFixedPath, home, env, input, isBuilding, memoryGroup, kept }, print);
   }
 
   connect(): Promise<Socket | undefined> {

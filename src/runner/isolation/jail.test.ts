@@ -13,6 +13,9 @@ test('a jail gets the trusted certificates of Debian and Fedora, no private key,
     'pki/tls/certs/own.pem',
     'pki/tls/private/a.key',
     'npmrc',
+    'pip.conf',
+    'php/php.ini',
+    'php/own.ini',
   ]) {
     mkdirSync(dirname(join(etc, name)), { recursive: true });
     chmodSync(dirname(join(etc, name)), 0o755);
@@ -26,8 +29,14 @@ test('a jail gets the trusted certificates of Debian and Fedora, no private key,
     );
     return targets.filter((pair) => pair.includes(etc)).map((pair) => pair.replaceAll(`${etc}/`, ''));
   };
-  expect(bound()).toEqual(['ssl/certs ssl/certs', 'pki/tls/certs pki/tls/certs', '/dev/null pki/tls/certs/own.pem']);
-  expect(bound(join(etc, 'cache'))).toContain('npmrc npmrc');
+  expect(bound()).toEqual([
+    'php php',
+    '/dev/null php/own.ini',
+    'ssl/certs ssl/certs',
+    'pki/tls/certs pki/tls/certs',
+    '/dev/null pki/tls/certs/own.pem',
+  ]);
+  expect(bound(join(etc, 'cache'))).toEqual(expect.arrayContaining(['npmrc npmrc', 'pip.conf pip.conf']));
 });
 
 test('a jail that does not start is explained by the error of bwrap', () => {

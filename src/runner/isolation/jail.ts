@@ -3,12 +3,26 @@ import { dirname, join } from 'node:path';
 import { attempt } from '../../base/index.ts';
 import { ownersVariable } from '../data/folders/copier/owners.ts';
 import { containerUserNamespace } from './containerUsers.ts';
+import { languageFolders, languageSettingsIn, sessionFolders } from './languageFiles.ts';
 import { privateDirectoryMode } from './permissions.ts';
+
+/** A subfolder of a kept folder, and its place in the release. */
+export interface KeptPart {
+  readonly source: string;
+  readonly target: string;
+  /** `DEVICE:INODE` of the source. */
+  readonly identity: string;
+}
+
+/** The path of a built release in a jail, during its build and on every peer. */
+export const fixedReleasePath = '/selfman/app';
 
 /** The folders that a command may read and write. */
 export interface Places {
   /** The files of the release: read-only, unless it is being built. */
   readonly release: string;
+  /** The jail shows the release at `fixedReleasePath`. */
+  readonly hasFixedPath?: boolean | undefined;
   /** Its private folder for temporary files. */
   readonly own: string;
   /** The packages that the peer provides to all applications: read-only. */
@@ -18,7 +32,9 @@ export interface Places {
   /** Further folders that it reads. */
   readonly readOnly?: readonly string[];
   /** A folder that outlives it, and its place in the release. */
-  readonly kept?: { readonly source: string; readonly target: string } | undefined;
+  readonly kept?:
+    | { readonly source: string; readonly target: string; readonly parts?: readonly KeptPart[] }
+    | undefined;
   /** Further files and folders, with their paths in the jail. */
   readonly mounts?: readonly { readonly source: string; readonly target: string }[] | undefined;
   /** For `containerJail`: the path of its network namespace; missing: it has no network. */
@@ -40,7 +56,42 @@ const caches = ['_cacache', '_npx', 'pnpm', 'yarn'];
  * no other process. `etc`: the settings of the machine.
  */
 export function jailArguments(places: Places, etc = '/etc', uid = 1000): readonly string[] {
-  return ['--unshare-user', '--uid', `${uid}`, '--gid', `${uid}`, ...viewArguments(places, etc)];
+  const user = ['--unshare-user', '--uid', `${uid}`, '--gid', `${uid}`];
+  return [...user, ...languageArguments(places, etc), ...viewArguments(places, etc), ...partChecks(places)];
+}
+
+function languageArguments({ packages }: Places, etc: string): readonly string[] {
+  // The mode of a link says nothing about its target.
+  const paths = languageSettingsIn(etc, packages !== undefined).filter((path) => !statsOf(path)?.isSymbolicLink());
+
+  return [
+    ...paths.flatMap(bindPublic),
+    ...languageFolders.filter(isPublic).flatMap(bindReadOnly),
+    ...sessionFolders.filter(statsOf).flatMap((path) => ['--tmpfs', path]),
+  ];
+}
+
+/** A running application can replace a part by a link before `bwrap` mounts it. Then no command may start. */
+function partChecks(places: Places): readonly string[] {
+  const script = '[ "$(stat -c %d:%i "$0")" = "$1" ] || { echo "$0 was replaced" >&2; exit 1; }; shift; exec "$@"';
+  const parts = places.kept?.parts ?? [];
+
+  return parts.flatMap(({ target, identity }) => ['/bin/sh', '-c', script, shownPath(places, target), identity]);
+}
+
+/** Returns the path under which a command sees a file of the machine. */
+function shownPath({ release, hasFixedPath }: Places, path: string): string {
+  return hasFixedPath && `${path}/`.startsWith(`${release}/`) ? fixedReleasePath + path.slice(release.length) : path;
+}
+
+function releaseArguments(places: Places): readonly string[] {
+  const { release, packages, provided, hasFixedPath } = places;
+  const bound = [packages === undefined ? '--ro-bind' : '--bind', release, shownPath(places, release)];
+  if (!hasFixedPath) return bound;
+
+  // Node looks for packages in the folders around a program.
+  const around = provided === undefined ? [] : ['--symlink', provided, join(fixedReleasePath, '../node_modules')];
+  return [...bound, '--symlink', fixedReleasePath, release, ...around];
 }
 
 /**
@@ -69,6 +120,7 @@ function openToAllUsers(words: readonly string[]): readonly string[] {
 
 function viewArguments(places: Places, etc: string): readonly string[] {
   const { release, own, provided, packages, readOnly = [], kept, mounts = [] } = places;
+  const writable = [...(kept === undefined ? [] : [kept, ...(kept.parts ?? [])]), ...mounts];
   const prefix = dirname(dirname(process.execPath));
   const node = prefix.startsWith('/usr') ? [] : ['bin', 'lib', 'include', 'ssl'].map((name) => join(prefix, name));
 
@@ -84,10 +136,10 @@ function viewArguments(places: Places, etc: string): readonly string[] {
     ...(packages === undefined
       ? npmSettings.filter((path) => path.startsWith('/usr') && statsOf(path)?.isFile()).flatMap(hideFile)
       : [...npmSettings.filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly), ...bindCaches(packages)]),
-    ...[packages === undefined ? '--ro-bind' : '--bind', release, release, '--bind', own, own],
-    ...(kept === undefined ? [] : ['--bind', kept.source, kept.target]),
-    ...mounts.flatMap(({ source, target }) => ['--bind', source, target]),
-    ...['--chdir', release, '--'],
+    ...releaseArguments(places),
+    ...['--bind', own, own],
+    ...writable.flatMap(({ source, target }) => ['--bind', source, shownPath(places, target)]),
+    ...['--chdir', shownPath(places, release), '--'],
   ];
 }
 

@@ -1,7 +1,7 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { create, list } from 'tar';
+import { create, Header, list } from 'tar';
 import { expect, onTestFinished, test } from 'vitest';
 import { pack, unpack } from './archive.ts';
 
@@ -22,4 +22,19 @@ test('unpacked files are private and lose special mode bits, and packed ones are
   await list({ file, onReadEntry: ({ path, mode }) => void (packed[path] = mode) });
   expect(packed).toEqual({ './': 0o755, './bin/': 0o755, './bin/id': 0o755, './text': 0o644 });
   await expect(unpack(Buffer.from('no archive'.repeat(200)), release)).rejects.toThrow();
+});
+
+test('links keep their targets, and nothing is written through one', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'selfman-archive-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+
+  const links = ['a', 'a/link', '../link', 'b'].map(
+    (path) => new Header({ path, type: 'SymbolicLink', linkpath: folder, size: 0 }),
+  );
+  const headers = [...links, new Header({ path: 'b/file', type: 'File', size: 0 })];
+  for (const header of headers) header.encode();
+  await unpack(Buffer.concat([...headers.map(({ block }) => block!), Buffer.alloc(1024)]), join(folder, 'release'));
+
+  expect(readlinkSync(join(folder, 'release/a'))).toBe(folder);
+  expect(readdirSync(folder)).toEqual(['release']);
 });

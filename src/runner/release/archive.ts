@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import type { ReadEntry } from 'tar';
 import { makePrivate, privateDirectoryMode, privateFileMode } from '../isolation/permissions.ts';
+import { addLink } from './archiveLinks.ts';
 import { dropClientDependency } from './clientPackage.ts';
 
 /** Not part of a release: packages are installed on each peer, and caches belong to one machine. */
@@ -17,10 +18,13 @@ export async function unpack(archive: string | Uint8Array, folder: string): Prom
   const { extract } = await import('tar');
   makePrivate(folder);
 
-  const filter = (_path: string, entry: unknown): boolean => {
+  // `tar` would change or drop the links that lead out of the folder, such as the one to a program of the system.
+  const links = new Map<string, string>();
+  const filter = (path: string, entry: unknown): boolean => {
     const read = entry as ReadEntry;
     read.mode = read.type === 'Directory' || isExecutable(read.mode) ? privateDirectoryMode : privateFileMode;
-    return true;
+    if (read.type === 'SymbolicLink') links.set(path, read.linkpath!);
+    return read.type !== 'SymbolicLink';
   };
 
   const source = typeof archive === 'string' ? createReadStream(archive) : Readable.from([Buffer.from(archive)]);
@@ -30,6 +34,7 @@ export async function unpack(archive: string | Uint8Array, folder: string): Prom
     source.on('error', reject).pipe(target as unknown as NodeJS.WritableStream);
   });
 
+  for (const [path, target] of links) addLink(folder, path, target);
   dropClientDependency(folder);
 }
 

@@ -7,6 +7,7 @@ import {
   needsContainerLevel,
   type Service,
   withImageVolumes,
+  withKeepHistory,
   withVolumeFolders,
 } from '../../../hosting/index.ts';
 import type { DataAdmin } from '../data/dataAdmin.ts';
@@ -106,5 +107,9 @@ async function withFolders(services: readonly Service[], { app, store, data }: C
   const releases = apps.find(({ name }) => name === app)?.releases.toReversed() ?? [];
   const earlier = releases.flatMap((release) => release.services).filter((one) => folders.includes(keeperOf(one)));
 
-  return withVolumeFolders(services.map(withImageVolumes), earlier, folders);
+  const served = releases.filter(({ wasLive }) => wasLive).flatMap((release) => release.services);
+  const listed = withKeepHistory(services, [...earlier.filter((one) => served.includes(one)), ...earlier]);
+  if (!listed.ok) return listed;
+
+  return withVolumeFolders(listed.value.map(withImageVolumes), earlier, folders);
 }

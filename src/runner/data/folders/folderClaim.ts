@@ -9,6 +9,8 @@ import { installCopier } from './copierProcess.ts';
 import type { VolumeUser } from './engines/dumps.ts';
 import { runWaitMsMax } from './limits.ts';
 import { makeLink, makeMountPoint, placeIn, seedAt } from './mountPoint.ts';
+import { hasLayout } from './parts/folderLayout.ts';
+import { prepareParts } from './parts/folderParts.ts';
 
 /** The copy of a folder on this machine, as claims see it. */
 export interface ClaimedFolder {
@@ -60,11 +62,18 @@ export class FolderClaim {
   /** Resolves when the task may write (KEEP-1), or after `release`. Returns what its jail must mount. */
   async open(release: string, onWait?: (reason: string) => void): Promise<Places['kept']> {
     const place = placeIn(release, this.#keep);
-    this.seed = { path: this.hasVolumes ? undefined : seedAt(place) };
+    this.seed = { path: this.hasVolumes || this.task.keepList ? undefined : seedAt(place) };
 
     for (const beganMs = performance.now(); !this.#isReleased; await pause(linkPollMs)) {
       const answer = this.#host.folder()?.admit(this) ?? { reason: 'it waits for its folder' };
-      if ('files' in answer) return this.#mount(answer.files, place);
+      if ('files' in answer) {
+        if (!this.#hasParts(answer.files)) return this.#mount(answer.files, place);
+
+        const kept = await this.#mountParts(answer.files, release);
+        // It may have been evicted meanwhile.
+        if (this.isOpen) return kept;
+        continue;
+      }
 
       if (this.isRun && performance.now() - beganMs > runWaitMsMax)
         throw new Error(`it did not get its folder within ${runWaitMsMax / 1_000} s: ${answer.reason}`);
@@ -114,6 +123,23 @@ export class FolderClaim {
 
     this.#isReleased = true;
     this.#host.onRelease();
+  }
+
+  #hasParts(files: string): boolean {
+    return !this.hasVolumes && (this.task.keepList !== undefined || hasLayout(files));
+  }
+
+  async #mountParts(files: string, release: string): Promise<Places['kept']> {
+    const { machine, name } = this.#host;
+    const { keep, keepList } = this.task;
+    const parts = await prepareParts({ files, keep, keepList, uid: machine.uidOf(this.task) }, release);
+
+    for (const { source, target } of parts) {
+      if (machine.shownIsolation(this.task) === 'jail') makeMountPoint(target);
+      else makeLink(target, files, name, source);
+    }
+
+    return { source: files, target: files, parts };
   }
 
   #mount(files: string, place: string): Places['kept'] {

@@ -25,3 +25,5 @@ export const engineSearchFoldersMax = 1_000;
 export const engineSearchEntriesMax = 200;
 export const engineSearchMs = 1_000;
 export const engineSearchMsMax = 60_000;
+/** The size of the file that records the layout of a list of folders. */
+export const layoutBytesMax = 4_096;

@@ -1,5 +1,5 @@
 import { lstatSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 
 /** The files that a release has at the place of its kept folder move here, if that becomes a link. */
 const seedSuffix = '.deployed';
@@ -28,21 +28,20 @@ export function makeMountPoint(place: string): void {
   mkdirSync(place);
 }
 
-/** Links the place to the folder `files` of the data `name`. */
-export function makeLink(place: string, files: string, name: string): void {
+/** Links the place to the folder `files` of the data `name`, or to `part` in it. */
+export function makeLink(place: string, files: string, name: string, part = files): void {
   const stats = lstatSync(place, { throwIfNoEntry: false });
   const target = stats?.isSymbolicLink() ? readlinkSync(place) : '';
-  if (target === files) return;
+  if (target === part) return;
 
-  const stores = join(target, '../../..');
-  const owner = basename(dirname(dirname(target)));
+  const stores = join(files, '../../..');
   // Without isolation, applications with the same files share the folder of their release.
-  if (stores === join(files, '../../..') && !owner.startsWith(`${name}.`))
+  if (target.startsWith(`${stores}/`) && !target.startsWith(`${stores}/${name}.`))
     throw new Error(
       'another application has the same files and keeps this folder. Change any file, or install bubblewrap',
     );
 
   if (stats?.isDirectory()) renameSync(place, place + seedSuffix);
   else rmSync(place, { force: true });
-  symlinkSync(files, place);
+  symlinkSync(part, place);
 }
