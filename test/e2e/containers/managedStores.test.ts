@@ -86,16 +86,19 @@ test('a change of the file never leads to an empty store', async () => {
 });
 
 test(
-  'a backup with the names of the file is restored',
+  'a backup is restored, also into a database with other names',
   async () => {
+    await deploy(
+      `${compose}  copy: { image: postgres:15, environment: [POSTGRES_USER=copy, POSTGRES_PASSWORD=$PASSWORD] }`,
+    );
+    await run('psql -c "create table saved as select 8"');
     await setUpBackups(bed);
     await bed.first.selfman('backups now', commandMsMax);
-    const time = new Date().toISOString();
-    await run('psql -c "drop table kept"');
 
-    for (const service of ['my-db', 'plain'])
-      await bed.first.selfman(`restore --database shop.${service} --at ${time}`, commandMsMax);
-    expect(await run('psql -Atc "table kept"')).toBe('7');
+    const time = new Date().toISOString();
+    await bed.first.selfman(`restore --database shop.plain --at ${time}`, commandMsMax);
+    await bed.first.selfman(`restore --database shop.my-db --at ${time} --as shop.copy`, commandMsMax);
+    expect(await run('psql -h copy -U copy copy -Atc "select *, current_user from saved"')).toBe('8|copy');
   },
   testMsMax,
 );

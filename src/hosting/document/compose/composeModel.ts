@@ -46,6 +46,9 @@ export function loadModel(request: ComposeRequest, host: VariablesHost): Compose
   const local = localVariables(request, host);
   const files = request.files.length > 0 ? request.files : usualFiles(request, local, host);
   const name = request.givenName || local.local('COMPOSE_PROJECT_NAME') || nameIn(files, request, local);
+  if (!/[a-z0-9]/i.test(name))
+    refuse(pathSetting(files[0]!), 'The name of the project has no Latin letter and no digit. Use --name NAME.');
+
   const variables = local.with(new Map([['COMPOSE_PROJECT_NAME', name]]));
 
   const loader = new ModelLoader(request.project, host.findings);

@@ -71,6 +71,10 @@ test('names, dependencies and a shared build', () => {
   ]);
 });
 
+test('a project without a usable name is refused', () => {
+  expect(() => read(web(''), {}, { folderName: 'магазин' })).toThrow('Use --name');
+});
+
 test('an override file merges, replaces and resets', () => {
   const base = web('command: [a], user: x, ports: ["81:80"], environment: [A=1, B=1, C=1], volumes: ["/host:/data"]');
   const override = web(
@@ -149,7 +153,7 @@ test.each(['include: [compose.yaml]', web('extends: web'), 'services: &a { web: 
 test.each([
   ['"2222:22", "3001:3000"', 3000, [2222, 3001]],
   ['"1883:1883", "9001:9001"', undefined, [1883, 9001]],
-  ['"127.0.0.1:81:80", "15432:5432"', undefined, undefined],
+  ['"127.0.0.1:81:80", "15432:5432", "9229:9229"', undefined, undefined],
   ['80, "7000-7001:8000-8001"', 80, [7000, 7001]],
 ])('the ports %s', (ports, httpPort, published) => {
   const { first } = read(web(`ports: [${ports}]`));

@@ -49,6 +49,7 @@ function rankOf(draft: Draft, drafts: readonly Draft[]): number {
   const signs = [
     !isToolImage(container.source),
     hintsOf(draft).length > 0,
+    service.name !== 'backend',
     ports.some(({ published }) => published === 80),
     /^(nginx|caddy|proxy|frontend)$/.test(service.name),
     /^(web|app)$/.test(service.name),

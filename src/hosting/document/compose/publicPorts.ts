@@ -1,5 +1,5 @@
 import type { PublicPort } from '../../index.ts';
-import { isDatabaseImage, isDatabasePort } from '../containers/wellKnown.ts';
+import { isDatabaseImage, isDatabasePort, isDebuggerPort } from '../containers/wellKnown.ts';
 import { publicPortsMax } from '../limits.ts';
 import { at } from './model/setting.ts';
 import type { Draft, PortMapping } from './service/draft.ts';
@@ -38,6 +38,7 @@ function publicPortOf(mapping: PortMapping, draft: Draft): PublicPort | undefine
 
 function reasonToHide({ target, published, isRestricted }: PortMapping, { container }: Draft): string | undefined {
   if (isDatabaseImage(container.source) || isDatabasePort(target)) return 'it leads to a database';
+  if (isDebuggerPort(target)) return 'it leads to a debugger';
   if (isRestricted) return 'it is bound to one address';
 
   return published === undefined ? 'it has no fixed public number' : undefined;

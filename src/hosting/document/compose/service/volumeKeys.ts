@@ -57,6 +57,9 @@ function addVolume({ setting, source, target, isReadOnly, skipsImage }: VolumeEn
       `the volume ${source} belongs to this application, and begins without the data that Docker has`,
     );
 
+  if (target.endsWith('/node_modules'))
+    findings.note(setting, `as in Docker, ${target} keeps the packages of the first image, also after a new build`);
+
   const name = source || anonymousVolumeOf(service.name, target);
   const mount = { kind: 'volume', name, target, isReadOnly, skipsImage: skipsImage || undefined };
   addMount(draft, checked(setting, mountSchema, mount, 'Use the name of a volume, or a path that begins with ./'));
