@@ -45,6 +45,7 @@ export { holdersOfImage, inImageOrder, savedImagesOf, shortDigest, type WantedIm
 export { type Replacement, withReplacements } from './containers/replacement.ts';
 export { chooseStore, renamedStoreProblem, type StoreSituation } from './containers/replacementChoice.ts';
 export { type ContainerSupport, needsContainerLevel, obstacleTo } from './containers/requirements.ts';
+export { isStepIn } from './containers/startOrder.ts';
 export { withUnchanged } from './containers/unchangedServices.ts';
 export { anonymousVolumeOf, withImageVolumes, withVolumeFolders } from './containers/volumeFolders.ts';
 export { commonBuildOf } from './data/commonBuild.ts';

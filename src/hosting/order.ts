@@ -20,7 +20,7 @@ import { type Endpoint, endpointsOf } from './endpoints.ts';
 import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
 import { modelOf } from './jobs/runModel.ts';
 import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts';
-import { isOnceIn } from './placement.ts';
+import { runsOnce } from './placement.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
 import { asUsed, type UsedService } from './variables.ts';
 
@@ -243,7 +243,7 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
     check: isWorker(release, service) ? '' : check,
     checkRules: checkRulesOf(release, service),
     ...surroundings(release, service),
-    isOnce: isOnceIn(release, service),
+    isOnce: runsOnce(app, release, service),
     keep: service.keep,
     keepList: service.keepList,
   };

@@ -1,6 +1,19 @@
-import { type App, baseOf, isSameIn, isWorker, keeperOf, memoryOf, releaseOf, type Service, wantedOf } from './app.ts';
+import {
+  type App,
+  baseOf,
+  isSameIn,
+  isWorker,
+  keeperOf,
+  memoryOf,
+  type Release,
+  releaseOf,
+  requestedOf,
+  type Service,
+  wantedOf,
+} from './app.ts';
 import { hasRoomFor } from './capacity.ts';
 import { canRunOn } from './containers/requirements.ts';
+import { isStepIn } from './containers/startOrder.ts';
 import { dataNameOf } from './data/dataOrder.ts';
 import type { AppPlacements, Host, InstanceState, Placement } from './instance.ts';
 import { onceStartMs } from './limits.ts';
@@ -30,6 +43,8 @@ interface Part {
   readonly wanted: number;
   /** It must not run twice: a worker with one instance, or a service with a kept folder. */
   readonly isOnce: boolean;
+  /** It is a step of a release that has served. */
+  readonly wasCompleted?: boolean;
   /** How long an instance on a lost peer may take to end, if its successor must wait for that. */
   readonly stopMs: number;
 }
@@ -86,7 +101,8 @@ function partOf(app: App, number: number, name: string): Part {
     // A peer that is cut off kills its containers in time.
     stopMs: isHarmless || service.container !== undefined ? 0 : service.stopMs,
     wanted: wantedOf(app, service),
-    isOnce: isOnceIn(release, service),
+    isOnce: runsOnce(app, release, service),
+    wasCompleted: release.wasLive && isStepIn(release, service),
   };
 }
 
@@ -94,6 +110,12 @@ function partOf(app: App, number: number, name: string): Part {
 export function isOnceIn(release: { readonly services: readonly Service[] }, service: Service): boolean {
   if (service.keep !== undefined) return true;
   return service.instances.max === 1 && isWorker({ ...release, jobs: [], prepare: '' }, service);
+}
+
+/** The same after `selfman scale`. In a Compose file one instance is only the default. */
+export function runsOnce(app: App, release: Release, service: Service): boolean {
+  const instances = service.container === undefined ? service.instances : requestedOf(app, service);
+  return isOnceIn(release, { ...service, instances });
 }
 
 /** The placements that were decided so far. */
@@ -267,6 +289,10 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan
 
     return isSameIn(app, part.name, release, part.release) && restarts === app.restarts;
   };
+
+  // A rollback repeats no step, because an old migration may refuse the new schema.
+  const newer = placed.find(({ release }) => release !== part.release);
+  if (part.wasCompleted && newer !== undefined) return [{ ...newer, release: part.release, isDone: true }];
 
   const left = placed.filter(stays);
   if (left.length > 0 || part.wanted === 0) return part.wanted === 0 ? [] : [updated(left[0]!, part, plan)];

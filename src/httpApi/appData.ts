@@ -15,6 +15,8 @@ export interface DataReport {
   readonly bytes: number;
   /** The version of PostgreSQL. */
   readonly major?: number;
+  /** The names that a Compose file has given to a database and its user. */
+  readonly owner?: { readonly role: string; readonly database: string };
   /** The other copies. `lag` is in bytes of log for a database, and in milliseconds for a folder. */
   readonly copies: readonly {
     readonly peer: string;

@@ -120,7 +120,7 @@ async function writeDirectory(
     throw new Exit(1, `Nothing was restored: ${directory} is no empty directory. Name a new one.`);
 
   const repository = await openRepository(flags);
-  const ids = (await findReport(name, new PatientReader(flags)))?.backupOwners ?? [];
+  const { backupOwners: ids = [], owner } = (await findReport(name, new PatientReader(flags))) ?? {};
   const source = { name, owners: ids.slice(0, 1), ancestors: ids.slice(1), snapshot: flags.snapshot };
   const { writeLocalCopy } = await import('../../runner/index.ts');
 
@@ -133,7 +133,7 @@ async function writeDirectory(
     console.log(`Open it with PostgreSQL ${copy.major}, as its owner, which must not be root:`);
     console.log(`  pg_ctl -D ${path} -l ${path}/log start`);
     console.log(`  until pg_isready -q -h ${path}; do sleep 1; done`);
-    console.log(`  psql -h ${path} -U ${copy.role}`);
+    console.log(`  psql -h ${path} -U ${owner ? `${owner.role} ${owner.database}` : copy.role}`);
   } catch (error) {
     throw new Exit(1, `Nothing was restored: ${(error as Error).message}.`);
   }

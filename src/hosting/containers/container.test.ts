@@ -117,3 +117,27 @@ test('three peers unpack an image, and one of its holders backs it up', () => {
   expect(images.filter(({ duty }) => duty === 'unpack')).toHaveLength(3);
   expect(images.filter(({ isSavedHere }) => isSavedHere)).toMatchObject([{ holders: [{}] }]);
 });
+
+test('a worker with the default of one instance can be scaled', () => {
+  const cluster = clusterWith([containerService('worker')]);
+  cluster.app = { ...cluster.app, overrides: { worker: { count: { min: 3, max: 3 }, instead: { min: 1, max: 1 } } } };
+  cluster.run(5);
+
+  expect(cluster.placed.instances).toHaveLength(3);
+});
+
+test('a release whose step fails is taken back without the old step running again', () => {
+  let state = 'ended';
+  const web = containerService('web', [], { waitsFor: [{ service: 'step', until: 'completed' }] });
+  const services = [web, containerService('step')];
+  const cluster = clusterWith(
+    services,
+    reported('step', () => ({ state })),
+  );
+
+  state = 'failing';
+  deploy(cluster, services);
+
+  expect(cluster.app.rollout.phase).toBe('back');
+  expect(placementOf(cluster, 'step')).toMatchObject({ release: 1, isDone: true });
+});

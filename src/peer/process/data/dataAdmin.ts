@@ -215,7 +215,12 @@ export class DataAdmin {
 
   /** Begins to restore a folder. It serves until the restored files are verified. */
   async restoreFolder(name: string, request: FolderRestoreRequest): Promise<Result<Folder, string>> {
-    const host = { ...this.#host, read: () => this.#read(), survey: () => this.#surveyOnce(), newId: newDataId };
+    const host = {
+      ...this.#host,
+      read: () => this.#read(),
+      survey: () => this.survey(({ length }) => length > 0),
+      newId: newDataId,
+    };
     const begun = await beginFolderRestore(host, name, request);
     this.#host.changed();
 

@@ -119,6 +119,7 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
     standby: sync,
     bytes: own?.figures.bytes ?? 0,
     major,
+    ...(database.owner && { owner: database.owner }),
     copies,
     backupOwners: [id, ...(database.ancestors ?? [])],
     ...(!hasOpened(database) && { isNew: true }),

@@ -3,9 +3,11 @@ import { failure, type Result, success } from '../../../base/index.ts';
 import {
   backupLevel,
   chooseFolderBackup,
+  type DataPeerReport,
   type Folder,
   type FolderBackupQuery,
   hasRoomForCopy,
+  obstacleTo,
 } from '../../../hosting/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
@@ -84,9 +86,11 @@ function targetOf(folder: Folder, { bytes }: Snapshot, { hosts }: DataSnapshot):
   if (folder.pinnedBy === undefined && copies.some((peer) => hosts.get(peer)?.folders[id]?.hasData))
     return failure(`${primary}, which holds ${name}, does not answer. selfman apps data shows how to go on`);
 
+  // The backup may have volumes.
+  const rankOf = ({ containers }: DataPeerReport): number => Number(obstacleTo({}, containers) !== undefined);
   const [best] = [...hosts.values()]
     .filter((host) => hasRoomForCopy(host, bytes))
-    .sort((a, b) => b.freeBytes - a.freeBytes);
+    .sort((a, b) => rankOf(a) - rankOf(b) || b.freeBytes - a.freeBytes);
   if (best === undefined)
     return failure(`no peer reports 1 GB of free disk space beyond the ${Math.ceil(bytes / 2 ** 20)} MB of the backup`);
 

@@ -11,6 +11,7 @@ import {
   freeBytesOn,
   type Host,
   isRollingOut,
+  isStepIn,
   keeperFor,
   memoryOf,
   newApp,
@@ -178,6 +179,7 @@ export class AppAdmin {
       const found = services.find((one) => one.name === service && one.kind !== 'store');
       if (found === undefined)
         throw new Error(`${name} has no service ${service}. There are ${services.map((one) => one.name).join(', ')}`);
+      if (isStepIn({ services }, found)) throw new Error(`${service} runs to its end, so it has one instance`);
       if (found.keep !== undefined) throw new Error(`${service} keeps a folder, so it has one instance`);
 
       const next = { ...app, overrides: { ...app.overrides, [service]: { count, instead: found.instances } } };

@@ -44,7 +44,7 @@ export function blobFolderOf(images: string, digest: string): string {
 export async function checkBlobFolder(folder: string, digest: string): Promise<void> {
   await checkBlob(join(folder, hexOf(digest)), digest);
 
-  const { config, layers } = parseManifest(await readDocument(join(folder, hexOf(digest))));
+  const { config, layers } = await parseManifest(await readDocument(join(folder, hexOf(digest))));
   for (const blob of [config, ...layers]) await checkBlob(join(folder, hexOf(blob.digest)), blob.digest);
 }
 
@@ -143,7 +143,7 @@ export class ImageStore {
   async takeDirectory(folder: string): Promise<string> {
     if (!lstatSync(folder).isDirectory()) throw new Error('no image was written');
 
-    const { config, layers } = parseManifest(await readDocument(join(folder, 'manifest.json')));
+    const { config, layers } = await parseManifest(await readDocument(join(folder, 'manifest.json')));
     for (const { digest } of layers) await this.takeBlob(digest, join(folder, hexOf(digest)));
 
     return this.assemble(await readDocument(join(folder, hexOf(config.digest))), layers);
@@ -151,7 +151,7 @@ export class ImageStore {
 
   /** Makes an image of a configuration and stored layers. Returns its digest. */
   async assemble(config: Buffer, layers: readonly Descriptor[]): Promise<string> {
-    parseConfig(config);
+    await parseConfig(config);
 
     const described = layers.map(async ({ digest }) => {
       const path = this.pathOfBlob(digest);

@@ -1,52 +1,28 @@
 import { posix } from 'node:path';
-import { z } from 'zod';
+import type { z } from 'zod';
 import { attempt } from '../../../base/index.ts';
 import type { PinnedImage } from '../../../hosting/index.ts';
-import { declarationsMax, layersMax } from './limits.ts';
+import { declarationsMax } from './limits.ts';
+import type { configSchema, manifestSchema } from './manifestSchemas.ts';
 
 export const digestPattern = /^sha256:[0-9a-f]{64}$/;
 export const manifestType = 'application/vnd.oci.image.manifest.v1+json';
 
-const descriptor = z.object({ digest: z.string().regex(digestPattern), size: z.number().int().min(0) });
-const manifestSchema = z.object({ config: descriptor, layers: z.array(descriptor).max(layersMax) });
-
-const words = z.array(z.string()).optional();
-const text = z.string().optional();
-const amount = z.number().min(0).optional();
-const names = z.record(z.string(), z.unknown()).optional();
-const configSchema = z.object({
-  architecture: z.string().max(32),
-  os: z.literal('linux'),
-  config: z
-    .object({
-      User: text,
-      Env: words,
-      Entrypoint: words,
-      Cmd: words,
-      WorkingDir: text,
-      StopSignal: text,
-      ExposedPorts: names,
-      Volumes: names,
-      /** Docker's addition. Its times are in nanoseconds. */
-      Healthcheck: z
-        .object({ Test: words, Interval: amount, Timeout: amount, StartPeriod: amount, Retries: amount })
-        .optional(),
-    })
-    .default({}),
-});
-
-export type Descriptor = z.infer<typeof descriptor>;
+export type Descriptor = Manifest['config'];
 export type Manifest = z.infer<typeof manifestSchema>;
 export type ImageDocument = z.infer<typeof configSchema>;
 /** The settings with which the containers of an image run. */
 export type ImageConfig = ImageDocument['config'];
 
-export function parseManifest(json: Buffer): Manifest {
-  return parse(manifestSchema, json, 'manifest');
+/** Loaded on demand: many peers have no image. */
+const schemas = () => import('./manifestSchemas.ts');
+
+export async function parseManifest(json: Buffer): Promise<Manifest> {
+  return parse((await schemas()).manifestSchema, json, 'manifest');
 }
 
-export function parseConfig(json: Buffer): ImageDocument {
-  return parse(configSchema, json, 'configuration');
+export async function parseConfig(json: Buffer): Promise<ImageDocument> {
+  return parse((await schemas()).configSchema, json, 'configuration');
 }
 
 /** Go writes null for an empty list. */
