@@ -1,0 +1,7 @@
+FROM python:3.11
+RUN useradd app
+WORKDIR /app
+COPY . .
+USER app
+EXPOSE 8000
+CMD ["gunicorn", "--bind", "0.0.0.0:8000", "--threads", "8", "squares:application"]
