@@ -1,5 +1,5 @@
 import { fork } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { printed, writeOverview, writeResult } from './shared/report.mjs';
@@ -58,7 +58,10 @@ export async function runExperiments(bench, head, script) {
 
   /** Runs one experiment in this process. */
   async function runOne(name) {
-    const { experiment } = await import(new URL(`${name}.mjs`, folder).href);
+    const isTypeScript = existsSync(new URL(`${name}.ts`, folder));
+    if (isTypeScript) await import('../scripts/strip-types.mjs');
+
+    const { experiment } = await import(new URL(`${name}.${isTypeScript ? 'ts' : 'mjs'}`, folder).href);
     const startedMs = performance.now();
     const result = await experiment.run({ seed, seeds, trace: values.trace });
     const seconds = Math.round((performance.now() - startedMs) / 1_000);
@@ -70,7 +73,7 @@ export async function runExperiments(bench, head, script) {
 function experimentsIn(folder) {
   const isExperiment = (file) => readFileSync(new URL(file, folder), 'utf8').includes('export const experiment');
   return readdirSync(folder)
-    .filter((file) => file.endsWith('.mjs') && isExperiment(file))
-    .map((file) => file.slice(0, -'.mjs'.length))
+    .filter((file) => /\.(mjs|ts)$/.test(file) && isExperiment(file))
+    .map((file) => file.replace(/\.\w+$/, ''))
     .sort();
 }
