@@ -53,8 +53,10 @@ test('all folders of a list are seen by jobs and by files, backed up and copied'
   await eventually(() => first.request('shop', '/var/uploads/job'), 120_000);
 
   await first.selfman('backups now');
+  const savedAt = new Date().toISOString();
+
   await run('shop', 'rm data/seed var/uploads/seed');
-  await first.selfman('restore --folder shop.web');
+  await first.selfman(`restore --folder shop.web --at ${savedAt}`);
   await untilCopiesFollow(first);
 
   const lost = bed.machine((await eventually(() => instanceOf(first, 'shop', 'web'))).peer);
