@@ -47,7 +47,12 @@ export { chooseStore, renamedStoreProblem, type StoreSituation } from './contain
 export { type ContainerSupport, needsContainerLevel, obstacleTo } from './containers/requirements.ts';
 export { isStepIn } from './containers/startOrder.ts';
 export { withUnchanged } from './containers/unchangedServices.ts';
-export { anonymousVolumeOf, withImageVolumes, withVolumeFolders } from './containers/volumeFolders.ts';
+export {
+  anonymousVolumeOf,
+  renamedVolumeProblem,
+  withImageVolumes,
+  withVolumeFolders,
+} from './containers/volumeFolders.ts';
 export { commonBuildOf } from './data/commonBuild.ts';
 export { canRun, hasRoomFor as hasRoomForCopy } from './data/copyPlacement.ts';
 export {

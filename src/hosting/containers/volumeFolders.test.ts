@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { web } from '../../../test/rigs/appCluster.ts';
 import { containerService as service } from '../../../test/rigs/containerService.ts';
-import { volumesOf, withImageVolumes, withVolumeFolders } from './volumeFolders.ts';
+import { renamedVolumeProblem, volumesOf, withImageVolumes, withVolumeFolders } from './volumeFolders.ts';
 
 const earlier = withVolumeFolders([service('web', ['x']), service('db', ['y'])], [], []).value;
 
@@ -28,4 +28,11 @@ test('a volume that only the image declares is kept too', () => {
   const declaring = service('db', ['x'], { image: { volumes: ['/x', '/x/inner', '/var/log'] } });
 
   expect(volumesOf(withImageVolumes(declaring))).toEqual(['x', 'db_var_log']);
+});
+
+test('another volume at the same path is a problem, and an added or a dropped one is none', () => {
+  const renamed = service('web', [], { mounts: [{ kind: 'volume', name: 'z', target: '/x' }] });
+
+  expect(renamedVolumeProblem([renamed], earlier)).toContain('behind in the volume x');
+  expect(renamedVolumeProblem([service('web', ['x', 'z'])], earlier)).toBeUndefined();
 });

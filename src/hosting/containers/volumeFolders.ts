@@ -85,3 +85,19 @@ function groupsOf(services: readonly Service[]): readonly (readonly Service[])[]
 
   return groups;
 }
+
+/** Returns why a release seems to have renamed a volume: it drops one, and mounts a new one at the same path. */
+export function renamedVolumeProblem(services: readonly Service[], live: readonly Service[]): string | undefined {
+  const onlyIn = (some: readonly Service[], others: readonly Service[]) =>
+    some
+      .flatMap(({ container }) => container?.mounts.filter((mount) => mount.kind === 'volume') ?? [])
+      .filter(({ name }) => !others.flatMap(volumesOf).includes(name));
+
+  for (const { name, target } of onlyIn(live, services)) {
+    const empty = onlyIn(services, live).find((mount) => mount.target === target);
+    if (empty !== undefined)
+      return `this release would leave the files of ${target} behind in the volume ${name}, and start with a new ${empty.name}. Keep the volume, or deploy with --leave-data and move them with selfman files`;
+  }
+
+  return undefined;
+}

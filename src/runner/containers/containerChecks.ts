@@ -64,7 +64,7 @@ export async function runContainerChecks(
 async function startProblem(
   { settings: { port }, hasStartTimeout, readPorts }: CheckedContainer,
   probe: Probe,
-  { group, startMsMax }: CheckRequest,
+  { group, startMsMax, rules }: CheckRequest,
   onResult: OnCheck,
 ): Promise<string | undefined> {
   const beganMs = performance.now();
@@ -82,14 +82,15 @@ async function startProblem(
     if (failure === undefined) break;
 
     const nowMs = performance.now();
-    if (ports.length > 0) listeningMs = Math.min(listeningMs, nowMs);
+    if (ports.length > 0 && !isDeaf && rules?.isStrict) listeningMs = Math.min(listeningMs, nowMs);
 
     const patienceMs = Math.max(firstCheckMsMin, probe.patienceMs);
     const defaultEndMs = Math.min(listeningMs + patienceMs, beganMs + Math.max(startMsMax, patienceMs));
     if (nowMs > (hasStartTimeout ? beganMs + startMsMax : defaultEndMs))
       return `after ${Math.round((nowMs - beganMs) / 1_000)} s ${failure}. If it needs longer, set start_timeout`;
 
-    await pause(isDeaf ? portPollMs : probe.startingMs);
+    // A check may be expensive, and must not slow a long start down.
+    await pause(isDeaf ? portPollMs : Math.min(probe.intervalMs, probe.startingMs + (nowMs - beganMs) / 10));
   }
 
   return undefined;

@@ -13,7 +13,6 @@ import type { Variables } from '../instance/environment.ts';
 import { ErrorTail } from '../instance/errorTail.ts';
 import type { CheckRequest, OnCheck } from '../instance/healthCheck.ts';
 import type { Machine } from '../instance/machine.ts';
-import { portsInNetworkOf } from '../instance/ports.ts';
 import type { ProcessGroup } from '../instance/processGroup.ts';
 import { processes } from '../instance/processTable.ts';
 import type { Workload, WorkloadInit, WorkloadStart } from '../instance/workload.ts';
@@ -25,6 +24,7 @@ import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './con
 import { userIn } from './imageFiles.ts';
 import type { UnpackedImage } from './images/imageUnpacking.ts';
 import { portsMax, startingCheckMs } from './limits.ts';
+import { ListenerWatch } from './network/listenerWatch.ts';
 import { PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
 import type { Member, ServiceSwitch } from './network/serviceSwitch.ts';
 import type { Runc } from './runc.ts';
@@ -54,6 +54,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   readonly #image: UnpackedImage;
   readonly #settings: Container;
   readonly #bundle: Bundle;
+  readonly #listeners = new ListenerWatch();
   readonly #hostsFile: string;
   #hostsText: string | undefined;
   #address: string | undefined;
@@ -225,7 +226,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
       onResult(false, `it waits until the restored dump of ${volume} is loaded`);
 
       while (existsSync(path) && !group.hasEnded) {
-        const isUp = portsInNetworkOf(group.id).length > 0 && this.serves(volume, mysqlMethod.servers);
+        const isUp = this.#listeners.portsAt(group.id).length > 0 && this.serves(volume, mysqlMethod.servers);
         await (isUp ? loadDump(path, this) : pause(startingCheckMs));
       }
     }
@@ -278,7 +279,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   #readPorts(): readonly number[] {
     const { image, port } = this.#settings;
     const rankOf = (one: number): number => (one === port || image!.ports.includes(one) ? one - 2 ** 16 : one);
-    const found = this.#group?.hasEnded === false ? portsInNetworkOf(this.#group.id) : [];
+    const found = this.#group?.hasEnded === false ? this.#listeners.portsAt(this.#group.id) : [];
     const ports = found.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, portsMax);
 
     this.#hasListened ||= ports.length > 0;

@@ -12,6 +12,8 @@ export interface KeptPart {
   readonly target: string;
   /** `DEVICE:INODE` of the source. */
   readonly identity: string;
+  /** A folder below `target` that holds other parts. A jail covers it. */
+  readonly hidden?: string;
 }
 
 /** The path of a built release in a jail, during its build and on every peer. */
@@ -139,6 +141,9 @@ function viewArguments(places: Places, etc: string): readonly string[] {
     ...releaseArguments(places),
     ...['--bind', own, own],
     ...writable.flatMap(({ source, target }) => ['--bind', source, shownPath(places, target)]),
+    ...(kept?.parts ?? []).flatMap(({ hidden }) =>
+      hidden === undefined ? [] : ['--tmpfs', shownPath(places, hidden)],
+    ),
     ...['--chdir', shownPath(places, release), '--'],
   ];
 }

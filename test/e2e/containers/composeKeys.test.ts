@@ -5,6 +5,7 @@ import { testMsMax } from '../../testBed/bedForTest.ts';
 import { TestBed } from '../../testBed/testBed.ts';
 
 const compose = `
+include: [extra.yaml]
 services:
   web:
     image: busybox
@@ -13,9 +14,9 @@ services:
     ports: ["2280:8000"]
     hostname: front
     links: ["the_back:linked"]
-    extra_hosts: ["named.example.org:203.0.113.9"]
+    extra_hosts: ["named-before.example.org:203.0.113.8"]
     env_file: web.env
-    environment: { PLAIN: "a b", FILLED: "\${WORD}-\${MISSING:-default}", DOLLAR: "$$5" }
+    environment: { DROPPED: x, PLAIN: "a b", FILLED: "\${WORD}-\${MISSING:-default}", DOLLAR: "$$5" }
     volumes: [shared:/shared, seeded:/seeded, "./conf:/conf:ro", ./site:/site, ./single.txt:/etc/single.txt]
     tmpfs: ["/scratch:size=1m"]
     secrets: [token]
@@ -41,6 +42,7 @@ services:
     networks: { default: { aliases: [aliased] } }
     command: sh -c "(sleep 2; touch /dev/shm/healthy) & exec serve 9000"
     expose: [9000]
+    volumes_from: ["migrate:ro"]
     environment: [dotted.name=1]
     healthcheck: { test: test -e /dev/shm/healthy, interval: 5s }
     user: "999:8"
@@ -58,9 +60,30 @@ volumes: { shared: {}, seeded: {} }
 secrets: { token: { file: token.txt } }
 configs: { motd: { content: "hello \${WORD}" } }
 `;
+const extra = `
+services:
+  extra:
+    extends: { file: base.yaml, service: base }
+    build: { context: image, target: chosen, args: { WORD: built } }
+    command: sh -c "httpd -h /www; trap 'sleep 1; echo within grace; sleep 6; echo beyond grace' TERM; read line"
+    volumes: [shared:/shared]
+    environment: { RELEASE: $RELEASE }
+    stdin_open: true
+    stop_grace_period: 4s
+    scale: 1
+    cpus: 0.7
+    mem_reservation: 40m
+`;
+const override = `
+services:
+  web: { environment: { OVERRIDDEN: "yes", DROPPED: !reset null }, extra_hosts: !override ["named.example.org:203.0.113.9"] }
+`;
 const files = {
+  'extra.yaml': extra,
+  'base.yaml': 'services: { base: { environment: { INHERITED: "yes" } } }',
+  'image/Dockerfile': 'FROM busybox AS chosen\nARG WORD\nENV BUILT=$WORD\nFROM missing',
   'compose.yaml': compose,
-  'compose.override.yaml': 'services: { web: { environment: { OVERRIDDEN: "yes" } } }',
+  'compose.override.yaml': override,
   '.env': 'WORD=word',
   'web.env': "FROM_FILE='x$y'",
   'token.txt': 's3cret',
@@ -90,7 +113,10 @@ test.each([
   ['names with dots', inBack('strings /proc/1/environ | grep -c dotted.name=1'), /^1$/],
   ['env_file and the override file', 'echo $FROM_FILE $OVERRIDDEN', /^x\$y yes$/],
   ['hostname', 'hostname', /^front$/],
-  ['extra_hosts', 'grep named /etc/hosts', /^203.0.113.9/],
+  ['extra_hosts, !override and !reset', 'grep named /etc/hosts; echo $DROPPED', /^203.0.113.9\s\S+$/],
+  ['include, extends, build and stdin_open', at('extra', 'echo $INHERITED $BUILT'), /^yes built$/],
+  ['cpus', at('extra', cgroup('cpu.max', 'cpu*/cpu.cfs_quota_us')), /^70000/],
+  ['volumes_from', inBack('cat /shared/steps'), /^migrated$/],
   ['service names', 'for h in the_back backend linked aliased; do wget -qO- $h:9000; done', /^(hello\n?){4}$/],
   ['closed ports', 'wget -qO- the_back:9001', /Connection refused/],
   ['entrypoint, restart and a shared volume', 'cat /shared/steps', /^migrated$/],
@@ -121,7 +147,7 @@ test('honours ports and profiles', async () => {
   expect(await bed.clients.run(`curl --silent http://${bed.first.host}:2280/`)).toBe('hello\n');
 
   const { services, conditions } = await reportOf(bed.first, 'keys');
-  expect(services.map(({ name }) => name).sort()).toEqual(['migrate', 'the-back', 'twins', 'web']);
+  expect(services.map(({ name }) => name).sort()).toEqual(['extra', 'migrate', 'the-back', 'twins', 'web']);
   expect(conditions!.filter(({ severity }) => severity === 'critical')).toEqual([]);
 });
 
@@ -130,14 +156,20 @@ test('runs a command with the image, the volumes and the neighbours of a service
   await expect(runIn(bed.first, 'keys', 'twins', 'exit 7')).rejects.toThrow('ended with 7');
 });
 
-test('a new release keeps unchanged containers and written files (CONT-8), and honours stop_signal', async () => {
+test('a new release keeps unchanged containers and written files (CONT-8), and honours stop_signal and stop_grace_period', async () => {
   const before = await instanceOf(bed.first, 'keys', 'the-back');
   await inWeb('echo -n own > /site/edited; echo -n upload > /site/upload');
 
   const { 'site/removed': _removed, ...rest } = files;
-  await deployFiles(bed.first, 'keys', { ...rest, 'site/page': 'second', 'site/edited': 'second' });
+  await deployFiles(bed.first, 'keys', {
+    ...rest,
+    '.env': 'WORD=word\nRELEASE=2',
+    'site/page': 'second',
+    'site/edited': 'second',
+  });
 
   expect(await inWeb('cd /site; grep . *; wc -l < /shared/steps')).toBe('edited:own\npage:second\nupload:upload\n2');
   expect(await instanceOf(bed.first, 'keys', 'the-back')).toMatchObject({ id: before.id, release: 2, restarts: 0 });
   expect(await bed.first.selfman('logs keys web')).toContain('got WINCH');
+  expect((await bed.first.selfman('logs keys extra')).match(/\w+ grace/g)).toEqual(['within grace']);
 });

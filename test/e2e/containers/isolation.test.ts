@@ -75,7 +75,7 @@ test('links in layers write nothing to the host', async () => {
   const { first } = bed;
   const folder = join(first.home, 'links');
   writeFiles(folder, {
-    'selfman.yaml': 'services: { web: { image: "oci-archive:image.tar", command: serve 80, keep: /exit } }',
+    'selfman.yaml': 'services: { web: { image: "docker-archive:image.tar.gz", command: serve 80, keep: /exit } }',
     'upper/exit/planted': 'planted',
   });
   symlinkSync(first.home, join(folder, 'exit'));
@@ -84,7 +84,7 @@ test('links in layers write nothing to the host', async () => {
     'skopeo copy docker://busybox oci:layout:x',
     'tar -cf lower.tar exit && umoci raw add-layer --image layout:x lower.tar',
     'tar -cf upper.tar -C upper exit/planted && umoci raw add-layer --image layout:x upper.tar',
-    'skopeo copy oci:layout:x oci-archive:image.tar && rm -r exit layout',
+    'skopeo copy oci:layout:x docker-archive:image.tar && gzip image.tar && rm -r exit layout',
   ];
   await first.run(`sh -c 'cd links && ${steps.join(' && ')}'`);
   await first.selfman('deploy ./links');

@@ -5,6 +5,7 @@ import {
   containerLevel,
   keeperOf,
   needsContainerLevel,
+  renamedVolumeProblem,
   type Service,
   withImageVolumes,
   withKeepHistory,
@@ -99,17 +100,25 @@ async function withPublicPorts(
   return withFreePorts(services, { app, apps, ingress: runtime.ingress, note: (line) => printLine(client, line) });
 }
 
-async function withFolders(services: readonly Service[], { app, store, data }: Completion): Promise<Services> {
+async function withFolders(
+  services: readonly Service[],
+  { app, store, data, mayLeaveData }: Completion,
+): Promise<Services> {
   const [apps, sets] = await Promise.all([store.apps(), data.list()]);
   if (apps === undefined || !sets.ok) return failure(unreachable);
 
   const folders = sets.value.flatMap((one) => (one.app === app && one.kind === 'folder' ? one.service : []));
-  const releases = apps.find(({ name }) => name === app)?.releases.toReversed() ?? [];
+  const known = apps.find(({ name }) => name === app);
+  const releases = known?.releases.toReversed() ?? [];
   const earlier = releases.flatMap((release) => release.services).filter((one) => folders.includes(keeperOf(one)));
 
   const served = releases.filter(({ wasLive }) => wasLive).flatMap((release) => release.services);
   const listed = withKeepHistory(services, [...earlier.filter((one) => served.includes(one)), ...earlier]);
   if (!listed.ok) return listed;
 
-  return withVolumeFolders(listed.value.map(withImageVolumes), earlier, folders);
+  const complete = listed.value.map(withImageVolumes);
+  const live = releases.find(({ number }) => number === known?.live)?.services ?? [];
+  const problem = mayLeaveData ? undefined : renamedVolumeProblem(complete, live);
+
+  return problem === undefined ? withVolumeFolders(complete, earlier, folders) : failure(problem);
 }

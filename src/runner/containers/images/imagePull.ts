@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { registrySecret } from '../../../hosting/index.ts';
 import { readProcFile } from '../../instance/processTable.ts';
@@ -6,7 +7,7 @@ import { privateFileMode } from '../../isolation/permissions.ts';
 import { pathOf } from '../tools.ts';
 import { type ImageReference, isOnLoopback, loginFor, parseReference } from './imageReference.ts';
 import { digestOf } from './imageStore.ts';
-import { type ImageWork, jailHomeOf, runInJail, supervise } from './imageWork.ts';
+import { type ImageWork, jailHomeOf, runInJail, startInJail, supervise } from './imageWork.ts';
 import { documentBytesMax, progressMs, stalledMsMax } from './limits.ts';
 
 export interface PullRequest {
@@ -59,6 +60,11 @@ export async function pullImage(
 /** Reads the file `archive` in the scratch folder. Returns the digest of its image. */
 export async function importArchive(work: ImageWork, format: string, platform: string | undefined): Promise<string> {
   const home = jailHomeOf(work);
+
+  // Debian's `skopeo` reads no compressed archive of Docker. `gzip` passes other files on as they are.
+  await supervise(work, (print) => startInJail(work, 'gzip -dcf < archive > home/archive', {}, print));
+  await rm(join(work.scratch, 'archive'));
+
   const general = ['--insecure-policy', `--tmpdir=${home}`, ...platformOptions(platform)];
   await runInJail(work, 'skopeo', [
     ...general,
@@ -66,7 +72,7 @@ export async function importArchive(work: ImageWork, format: string, platform: s
     '--quiet',
     '--dest-compress',
     gzipOption,
-    `${format}:archive`,
+    `${format}:home/archive`,
     'dir:home/image',
   ]);
 

@@ -20,7 +20,7 @@ import { withHeldFolder } from './heldFolder.ts';
  * That one stays at the top, and the others lie in `addedName`.
  */
 const layoutName = '.selfman-keep';
-const addedName = '.selfman-kept';
+export const addedName = '.selfman-kept';
 
 export interface LayoutRequest extends Pick<Task, 'keep' | 'keepList'> {
   /** The kept folder. */

@@ -7,7 +7,7 @@ import { remove } from '../../../instance/removal.ts';
 import type { KeptPart } from '../../../isolation/jail.ts';
 import { handOver } from '../../../isolation/permissions.ts';
 import { placeIn, seedAt } from '../mountPoint.ts';
-import { hasLayout, type LayoutRequest, locate, recordLayout } from './folderLayout.ts';
+import { addedName, hasLayout, type LayoutRequest, locate, recordLayout } from './folderLayout.ts';
 import { isMissing, withHeldFolder } from './heldFolder.ts';
 
 /** Returns a part of the kept folder for each path under `keep`. A new part begins with the deployed files. */
@@ -25,7 +25,12 @@ export async function prepareParts(request: LayoutRequest, release: string): Pro
     if (seed !== undefined && isMissing(source)) await beginWith(seed, names, request);
 
     const { dev, ino } = withHeldFolder(files, names, uid, (held) => statSync(held, { bigint: true }));
-    parts.push({ source, target, identity: `${dev}:${ino}` });
+    parts.push({
+      source,
+      target,
+      identity: `${dev}:${ino}`,
+      ...(source === files && { hidden: join(target, addedName) }),
+    });
   }
 
   return parts;
