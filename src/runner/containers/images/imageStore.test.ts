@@ -39,6 +39,10 @@ test('a layer is removed with its last image', async () => {
   const kept = await add(store, 'base', 'new');
   await add(store, 'base', 'old');
 
+  // A second pull writes some blobs again.
+  rmSync(store.pathOfBlob(digestOfText('new')));
+  writeFileSync(store.pathOfBlob(digestOfText('new')), 'new');
+
   const left = () => {
     store.retain((digest) => digest === kept);
     return ['base', 'new', 'old'].filter((text) => existsSync(store.pathOfBlob(digestOfText(text))));

@@ -66,7 +66,7 @@ async function checkBlob(path: string, digest: string): Promise<void> {
 
 /**
  * The packed images of this machine. CONT-10: a blob is stored only after its hash was checked, and an image only with
- * all its blobs. Each image has hard links to its blobs, so a blob with one link is unused.
+ * all its blobs. Each image has a folder with hard links to them.
  */
 export class ImageStore {
   readonly folder: string;
@@ -200,13 +200,15 @@ export class ImageStore {
     }
   }
 
-  /** Removes other images and leftovers, unless work is in progress. Their blobs follow at the next call. */
+  /** Removes other images and leftovers, unless work is in progress. */
   retain(isUsed: (digest: string) => boolean): void {
     if (this.#scratchUsers > 0) return;
 
-    removeUnless(this.#scratch, () => false);
-    removeUnless(join(this.sharedBlobs, 'sha256'), (blob) => statSync(this.pathOfBlob(blob)).nlink > 1);
+    // The number of links would not do, because `skopeo` replaces a blob that it writes again.
+    const blobs = new Set(this.digests.filter(isUsed).flatMap((image) => namesIn(blobFolderOf(this.folder, image))));
     removeUnless(join(this.folder, 'complete'), isUsed);
+    removeUnless(this.#scratch, () => false);
+    removeUnless(join(this.sharedBlobs, 'sha256'), (blob) => blobs.has(hexOf(blob)));
   }
 
   async #blobsOf(digest: string): Promise<ReadonlySet<string>> {

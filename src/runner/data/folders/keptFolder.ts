@@ -288,7 +288,7 @@ export class KeptFolder implements ClaimedFolder {
     this.#writtenMark = mark;
     if (!existsSync(this.#files) || this.#prepared !== this.#wanted) return;
 
-    await this.#engines.searchIfDue();
+    this.#engines.searchIfDue();
 
     const staysHere = record.pinnedBy !== undefined && (this.#isInUse || record.openFor !== '');
     if (staysHere) await this.#senders.stop();
@@ -336,7 +336,8 @@ export class KeptFolder implements ClaimedFolder {
     else this.#backups.removeFiles();
     this.#restorer.removeLeftovers(isPrimary && isRestoring(record) ? record.restore : undefined);
 
-    if (isPrimary) await this.#engines.search();
+    // Until the first search the state would say that the folder is not pinned.
+    if (isPrimary && record.pinnedBy !== undefined) await this.#engines.search();
 
     this.#prepared = wanted;
     this.#term = record.term;

@@ -11,7 +11,7 @@ setting() {
   printf %s "$value"
 }`;
 
-/** With a random root password, the user of the application saves what it can see. */
+/** With a random root password, the user of the application takes its place. */
 const mysqlLogin = `${setting}
 client=$(command -v mariadb || command -v mysql)
 unset MYSQL_HOST MARIADB_HOST
@@ -28,6 +28,17 @@ fi`;
 const systemSchemas = "('mysql', 'sys', 'information_schema', 'performance_schema')";
 /** The entry point creates these again, with new passwords. */
 const systemUsers = '(root|healthcheck|mysql|mariadb\\.sys)';
+
+/** That user would silently leave out all databases but its own. */
+const mysqlProbe = `command -v mariadb-dump || command -v mysqldump
+${mysqlLogin}
+[ "$user" != root ] || exit 0
+own=$(setting MARIADB_DATABASE MYSQL_DATABASE | sed 's/-/@002d/g')
+folder=$(query 'select @@datadir')
+cd "$folder"
+for name in */; do
+  case $name in mysql/ | sys/ | performance_schema/ | '#'* | "$own"/) ;; *) exit 1 ;; esac
+done`;
 
 /** InnoDB is read in one transaction. Other engines have none, so their writers wait. */
 const mysqlDump = `${mysqlLogin}
@@ -54,12 +65,21 @@ if [ "$user" = root ]; then
   printf '%s\\n' "$users" | grep -Ev '(EXISTS|TO|FOR|USER) .${systemUsers}.@'
 fi`;
 
-const postgresCopy = `${setting}
+const postgresLogin = `${setting}
 user=$(setting POSTGRES_USER)
 PGPASSWORD=$(setting POSTGRES_PASSWORD)
-export PGPASSWORD
-unset PGHOST
-exec pg_basebackup --username="\${user:-postgres}" --no-password --pgdata=- --format=tar --wal-method=fetch --checkpoint=fast`;
+PGPORT=$(sed -n 4p "$PGDATA/postmaster.pid")
+PGHOST=$(sed -n 5p "$PGDATA/postmaster.pid")
+export PGPASSWORD PGPORT PGHOST PGUSER="\${user:-postgres}"`;
+
+/** One archive cannot hold tablespaces. */
+const postgresProbe = `command -v pg_basebackup
+${postgresLogin}
+psql --no-password --command IDENTIFY_SYSTEM replication=true
+[ -z "$(ls "$PGDATA/pg_tblspc")" ]`;
+
+const postgresCopy = `${postgresLogin}
+exec pg_basebackup --no-password --pgdata=- --format=tar --wal-method=fetch --checkpoint=fast`;
 
 export interface DumpMethod {
   /** The names of the server's process. */
@@ -73,7 +93,7 @@ export interface DumpMethod {
 
 export const mysqlMethod: DumpMethod = {
   servers: ['mariadbd', 'mysqld'],
-  probe: `command -v mariadb-dump || command -v mysqldump\n${mysqlLogin}`,
+  probe: mysqlProbe,
   save: mysqlDump,
   format: 'sql',
 };
@@ -84,7 +104,7 @@ exec "$client" --user="$user" --binary-mode --max-allowed-packet=1G`;
 
 export const postgresMethod: DumpMethod = {
   servers: ['postgres', 'postmaster'],
-  probe: 'command -v pg_basebackup',
+  probe: postgresProbe,
   save: postgresCopy,
   format: 'tar',
 };

@@ -1,30 +1,35 @@
 import { lstat, opendir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { engineMarks } from '../copier/engineMarks.ts';
 import { engineSearchDepth, engineSearchEntriesMax, engineSearchFoldersMax } from '../limits.ts';
 
-/** Databases whose files do not survive being copied one after another, and the names by which each is known. */
-const marks = {
-  'MariaDB or MySQL': ['ibdata1'],
-  PostgreSQL: ['PG_VERSION', 'global'],
-  MongoDB: ['WiredTiger'],
-  ClickHouse: ['metadata', 'store', 'uuid'],
-  'Elasticsearch or OpenSearch': ['node.lock', '_state'],
-  'SQL Server': ['master.mdf'],
-  Cassandra: ['commitlog', 'saved_caches'],
-  Neo4j: ['neostore'],
-  RocksDB: ['CURRENT', 'IDENTITY'],
-} as const;
-
 export interface EngineFolder {
-  readonly engine: keyof typeof marks;
+  readonly engine: keyof typeof engineMarks;
   /** Relative to the kept folder. */
   readonly path: string;
 }
 
-/** Searches the top levels of a kept folder. It reads only names. */
-export async function findEngines(files: string): Promise<readonly EngineFolder[]> {
+/**
+ * Searches the top levels of a kept folder, and reads only names. Each volume has its own share of the work, and `known`
+ * places are checked again, so that other folders cannot hide a database.
+ */
+export async function findEngines(
+  files: string,
+  hasVolumes: boolean,
+  known: readonly EngineFolder[],
+): Promise<readonly EngineFolder[]> {
+  const tops = hasVolumes ? (await list(files)).subfolders : ['.'];
+  const found = new Map<string, EngineFolder>();
+
+  for (const top of [...known.map(({ path }) => path), ...tops])
+    for (const folder of await findBelow(files, top)) found.set(folder.path, folder);
+
+  return [...found.values()];
+}
+
+async function findBelow(files: string, top: string): Promise<readonly EngineFolder[]> {
   const found: EngineFolder[] = [];
-  const folders = ['.'];
+  const folders = [top];
 
   for (const path of folders) {
     const { names, subfolders, isPartial } = await list(join(files, path));
@@ -41,7 +46,7 @@ export async function findEngines(files: string): Promise<readonly EngineFolder[
 }
 
 async function engineWith(has: (name: string) => Promise<boolean>): Promise<EngineFolder['engine'] | undefined> {
-  for (const [engine, names] of Object.entries(marks))
+  for (const [engine, names] of Object.entries(engineMarks))
     if ((await Promise.all(names.map(has))).every(Boolean)) return engine as EngineFolder['engine'];
 
   return undefined;

@@ -1,3 +1,4 @@
+import { belongsToContainers } from '../../../isolation/containerUsers.ts';
 import { engineSearchMs, engineSearchMsMax } from '../limits.ts';
 import { type EngineFolder, findEngines } from './engineSearch.ts';
 
@@ -18,14 +19,17 @@ export class EngineWatch {
     this.#startedMs = performance.now();
   }
 
-  async searchIfDue(): Promise<void> {
+  searchIfDue(): void {
     const nowMs = performance.now();
     const pauseMs = Math.min(engineSearchMsMax, engineSearchMs + (nowMs - this.#startedMs) / 10);
-    if (nowMs - this.#searchedMs > pauseMs) await this.search();
+    if (nowMs - this.#searchedMs < pauseMs) return;
+
+    this.#searchedMs = Number.POSITIVE_INFINITY;
+    void this.search();
   }
 
   async search(): Promise<readonly EngineFolder[]> {
-    const found = await findEngines(this.#files);
+    const found = await findEngines(this.#files, belongsToContainers(this.#files), this.found);
     if (found[0]?.engine !== this.found[0]?.engine) setImmediate(this.#onChange);
 
     this.#searchedMs = performance.now();

@@ -14,8 +14,11 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
+import { join } from 'node:path';
+import { engineMarks } from '../engineMarks.ts';
 import { FileTree, parentsOf, partsOf, syncPath, textOf } from '../fileTree.ts';
 import { type FileOwner, setOwner } from '../owners.ts';
+import { companionsOf, databaseOf } from '../sqlite/sqliteFormat.ts';
 
 interface Following {
   readonly source: string;
@@ -25,6 +28,8 @@ interface Following {
   readonly record: string;
 }
 
+/** Beside those of servers: LevelDB, LMDB, and the logs of Redis. */
+const databaseMarks = [...Object.values(engineMarks), ['CURRENT', 'LOCK'], ['data.mdb'], ['appendonly.aof.manifest']];
 const folderPrint = 'folder';
 
 /** Creates one entry. Any user of the container can read it. */
@@ -46,9 +51,12 @@ export function followRelease({ source, target, owner, record }: Following): voi
   const now = new Map(Array.from(release.walk(), ([path]) => [path, fingerprintOf(release, path)!]));
   const isReachable = (path: string): boolean =>
     parentsOf(path).every((one) => volume.find(one)?.entry.type === 'folder');
+  const inDatabases = partsOfDatabases(volume, before, [...before.keys(), ...now.keys()]);
   const draft = `${record}.new`;
 
   for (const [path, print] of [...before].reverse()) {
+    if (inDatabases.has(path)) continue;
+
     const isGone = !now.has(path) || (print === folderPrint) !== (now.get(path) === folderPrint);
     if (isGone && isReachable(path) && fingerprintOf(volume, path) === print) removeUnlessFilled(volume.pathOf(path));
   }
@@ -58,7 +66,9 @@ export function followRelease({ source, target, owner, record }: Following): voi
 
     const present = fingerprintOf(volume, path);
     if (present === print) continue;
-    if (present !== undefined && (present !== before.get(path) || present === folderPrint)) {
+
+    const isWritten = present !== undefined && (present !== before.get(path) || present === folderPrint);
+    if (isWritten || inDatabases.has(path)) {
       process.stderr.write(
         `The deployed ${textOf(path)} is not used, because the application has changed that file.\n`,
       );
@@ -74,6 +84,27 @@ export function followRelease({ source, target, owner, record }: Following): voi
   rmSync(draft, { recursive: true, force: true });
   writeFileSync(draft, JSON.stringify([...now]), { flush: true });
   renameSync(draft, record);
+}
+
+/** Returns the paths that belong to a database of the application. One file of a developer's copy would destroy that. */
+function partsOfDatabases(
+  volume: FileTree,
+  before: ReadonlyMap<string, string>,
+  paths: readonly string[],
+): ReadonlySet<string> {
+  const has = (path: string): boolean => volume.find(path) !== undefined;
+  const folders = [...new Set(['.', ...paths.flatMap(parentsOf)])];
+  const marked = folders.filter((folder) =>
+    databaseMarks.some((names) => names.every((name) => has(join(folder, name)))),
+  );
+  const isInMarked = (path: string): boolean => ['.', ...parentsOf(path)].some((folder) => marked.includes(folder));
+
+  const hasWrittenPartner = (path: string): boolean => {
+    const files = [databaseOf(path), ...companionsOf(databaseOf(path))];
+    return files.some((file) => file !== path && has(file) && fingerprintOf(volume, file) !== before.get(file));
+  };
+
+  return new Set([...new Set(paths)].filter((path) => isInMarked(path) || hasWrittenPartner(path)));
 }
 
 function removeUnlessFilled(path: Buffer): void {
