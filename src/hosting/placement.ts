@@ -15,7 +15,7 @@ import { hasRoomFor } from './capacity.ts';
 import { canRunOn } from './containers/requirements.ts';
 import { isStepIn } from './containers/startOrder.ts';
 import { dataNameOf } from './data/dataOrder.ts';
-import type { AppPlacements, Host, InstanceState, Placement } from './instance.ts';
+import type { AppPlacements, Host, InstanceReport, Placement } from './instance.ts';
 import { onceStartMs } from './limits.ts';
 
 /** The input of a decision about an application. */
@@ -135,9 +135,11 @@ class PlacementPlan {
     this.#instances.push(...instances);
   }
 
-  isReady = ({ id, peer }: Placement): boolean => this.#stateOf(id, peer) === 'ready';
+  isReady = ({ id, peer }: Placement): boolean => this.#reportOf(id, peer)?.state === 'ready';
 
-  hasEnded = ({ id, peer }: Placement): boolean => this.#stateOf(id, peer) === 'ended';
+  isListening = ({ id, peer }: Placement): boolean => Boolean(this.#reportOf(id, peer)?.ports?.length);
+
+  hasEnded = ({ id, peer }: Placement): boolean => this.#reportOf(id, peer)?.state === 'ended';
 
   /** Returns the peer whose pinned folder a service needs. */
   pinOf({ service }: Part): string | undefined {
@@ -158,9 +160,9 @@ class PlacementPlan {
     return [...this.#instances, ...placed.instances].find(isPartner)?.peer;
   }
 
-  #stateOf(id: string, peer: string): InstanceState | undefined {
+  #reportOf(id: string, peer: string): InstanceReport | undefined {
     const report = this.snapshot.hosts.find((host) => host.peer === peer);
-    return report?.instances.find((one) => one.app === this.snapshot.app.name && one.id === id)?.state;
+    return report?.instances.find((one) => one.app === this.snapshot.app.name && one.id === id);
   }
 
   /** New instances, each on the best peer; fewer if there is no peer with enough memory. */
@@ -251,9 +253,10 @@ function placeService(part: Part, placed: readonly Placement[], plan: PlacementP
   const current = fewest(settled, part.wanted, plan);
   const ready = current.filter(plan.isReady).length;
 
-  // An outdated instance that is not ready is of no use.
+  // An outdated instance that is not ready is of no use, except a container whose neighbours are being replaced.
+  const mayServe = (one: Placement): boolean => plan.isReady(one) || plan.isListening(one);
   const old = fewest(
-    alive.filter((one) => !isCurrent(one) && plan.isReady(one)),
+    alive.filter((one) => !isCurrent(one) && mayServe(one)),
     part.wanted - ready,
     plan,
   );

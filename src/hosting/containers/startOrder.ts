@@ -31,7 +31,8 @@ function isMet({ service, until }: StartCondition, release: Release, { app, plac
   );
 
   return own.some(({ id, peer, isDone }) => {
-    if (isDone || until === 'completed') return isDone;
+    if (isDone) return until !== 'healthy' || release.wasLive;
+    if (until === 'completed') return false;
 
     const reports = hosts.find((host) => host.peer === peer)?.instances;
     const report = reports?.find((one) => one.app === app.name && one.id === id);

@@ -59,7 +59,8 @@ if [ "$user" = root ] && [ "$isMariaDb" = 0 ]; then
   exit
 fi
 
-[ -z "$names" ] || dump $lock $gtid --routines --events --add-drop-database --databases $names
+history=$("$program" --help | grep -o -m 1 -e --dump-history || true)
+[ -z "$names" ] || dump $lock $gtid $history --routines --events --add-drop-database --databases $names
 if [ "$user" = root ]; then
   users=$(dump --system=users --insert-ignore)
   printf '%s\\n' "$users" | grep -Ev '(EXISTS|TO|FOR|USER) .${systemUsers}.@'
