@@ -68,7 +68,7 @@ test.each(engines)(
     await sql(holder, 'drop table m');
     await bed.machine((await instanceOf(holder, 'bank', 'db')).peer).powerOff();
     await eventually(async () => expect(await holder.data()).toMatchObject([{ state: 'unavailable' }]));
-    await holder.selfman('restore --folder bank.db', commandMsMax);
+    await holder.selfman('restore --folder bank.db --at 0s', commandMsMax);
 
     await eventually(() => instanceOf(holder, 'bank', 'db'), 180_000);
     expect(await sql(holder, 'select count(*) from m; select a.n + z.n from a, z where a.n > 100;')).toBe('500000\n0');

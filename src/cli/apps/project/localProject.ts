@@ -59,7 +59,7 @@ export class LocalProject implements ProjectFolder {
     return stats.isFile() ? { path, kind: 'file' } : undefined;
   }
 
-  read(path: string): Result<string, string> {
+  read(path: string, isExact = false): Result<string, string> {
     const file = join(this.#root, path);
     const binary = failure(`${path} is no text in UTF-8. Save it so, or mount it under volumes.`);
 
@@ -67,7 +67,8 @@ export class LocalProject implements ProjectFolder {
       if (statSync(file).size > projectTextBytesMax)
         return failure(`${path} is too large. Use at most ${projectTextBytesMax / 1024} KB.`);
 
-      const text = textOf(readFileSync(file));
+      const bytes = readFileSync(file);
+      const text = isExact ? new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes) : textOf(bytes);
       return text.includes('\0') ? binary : success(text);
     } catch (error) {
       return error instanceof TypeError ? binary : failure(`Cannot read ${path}: ${(error as Error).message}.`);

@@ -10,8 +10,8 @@ export interface Location {
 export interface ProjectFolder {
   /** Returns undefined if the path leads out of the folder, or to a socket or a device. */
   locate(path: string): Location | undefined;
-  /** Fails unless the file is UTF-8 text. */
-  read(path: string): Result<string, string>;
+  /** Fails unless the file is text. `isExact`: it must be UTF-8, and keeps its byte order mark. */
+  read(path: string, isExact?: boolean): Result<string, string>;
   /** Keeps a file with secrets out of the release. */
   hide(path: string): void;
   isHidden(path: string): boolean;

@@ -188,7 +188,7 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
 function pinnedDetails({ name, primary }: Folder, engine: string, isPresent: boolean): Partial<Details> {
   const problem = isPresent
     ? `it has the files of ${engine}, so it does not survive a failure of ${primary}`
-    : `it waits for ${primary}, which alone has the files of ${engine}. If that is lost for good: selfman restore --folder ${name}`;
+    : `it waits for ${primary}, which alone has the files of ${engine}. If that is lost for good: selfman restore --folder ${name} --at 0s`;
 
   return { engine, problem, isPinned: true, copies: [], spareCopies: 0 };
 }

@@ -22,17 +22,21 @@ export function locationOf(setting: Setting, project: ProjectFolder): Location {
   );
 }
 
-export function fileOf(setting: Setting, project: ProjectFolder): { readonly path: string; readonly text: string } {
+export function fileOf(
+  setting: Setting,
+  project: ProjectFolder,
+  isExact = false,
+): { readonly path: string; readonly text: string } {
   const { path, kind } = locationOf(setting, project);
   if (kind !== 'file') refuse(setting, `There is no file ${quoted(path)}. Create it, or fix the path.`);
 
-  const text = project.read(path);
+  const text = project.read(path, isExact);
   return text.ok ? { path, text: text.value } : refuse(setting, text.error);
 }
 
 /** Reads a file with secrets, and keeps it out of the release. */
-export function privateFileOf(setting: Setting, project: ProjectFolder): ReturnType<typeof fileOf> {
-  const file = fileOf(setting, project);
+export function privateFileOf(setting: Setting, project: ProjectFolder, isExact = false): ReturnType<typeof fileOf> {
+  const file = fileOf(setting, project, isExact);
   project.hide(file.path);
 
   return file;

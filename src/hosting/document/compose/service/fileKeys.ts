@@ -48,7 +48,7 @@ function addFile(entry: Setting, target: string, draft: Draft): void {
 
 function privateContentOf(declared: Setting, { project, variables }: Draft): Setting {
   const file = at(declared, 'file');
-  if (file !== undefined) return { ...declared, text: privateFileOf(file, project).text, isPrivate: true };
+  if (file !== undefined) return { ...declared, text: privateFileOf(file, project, true).text, isPrivate: true };
 
   const name = variableOf(declared);
   const text =

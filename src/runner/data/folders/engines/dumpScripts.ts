@@ -27,12 +27,33 @@ fi`;
 
 const systemSchemas = "('mysql', 'sys', 'information_schema', 'performance_schema')";
 /** The entry point creates these again, with new passwords. */
-const systemUsers = '(root|healthcheck|mysql|mariadb\\.sys)';
+const systemUsers = "('', 'root', 'healthcheck', 'mysql', 'mariadb.sys', 'PUBLIC')";
 
-/** That user would silently leave out all databases but its own. */
+/** `mariadb-dump --system=users` fails on accounts that the server ignores, such as those with host names. */
+const mariaDbAccounts = `
+roles=$(query "select quote(user) from mysql.user where binary is_role = 'Y' and user not in ${systemUsers}")
+accounts=$(query "select concat(quote(user), '@', quote(host)) from mysql.user where binary is_role = 'N' and user not in ${systemUsers}")
+for role in $roles; do printf 'create role if not exists %s;\\n' "$role"; done
+for account in $accounts; do
+  if creation=$(query "show create user $account" 2>&1); then
+    printf 'create or replace%s;\\n' "\${creation##*CREATE}"
+    roles="$roles$IFS$account"
+  else
+    case $creation in *'ERROR 1133'*) ;; *) echo "$creation" >&2; exit 1 ;; esac
+  fi
+done
+for grantee in $roles; do
+  grants=$(query "show grants for $grantee")
+  printf '%s\\n' "$grants" | sed 's/$/;/'
+done`;
+
+/** That user would silently leave out all databases but its own, and could not load what others have defined. */
 const mysqlProbe = `command -v mariadb-dump || command -v mysqldump
 ${mysqlLogin}
 [ "$user" != root ] || exit 0
+for kind in views triggers routines events; do
+  [ "$(query "select count(*) from information_schema.$kind where binary definer <> binary current_user()")" = 0 ]
+done
 own=$(setting MARIADB_DATABASE MYSQL_DATABASE | sed 's/-/@002d/g')
 folder=$(query 'select @@datadir')
 cd "$folder"
@@ -61,10 +82,8 @@ fi
 
 history=$("$program" --help | grep -o -m 1 -e --dump-history || true)
 [ -z "$names" ] || dump $lock $gtid $history --routines --events --add-drop-database --databases $names
-if [ "$user" = root ]; then
-  users=$(dump --system=users --insert-ignore)
-  printf '%s\\n' "$users" | grep -Ev '(EXISTS|TO|FOR|USER) .${systemUsers}.@'
-fi`;
+[ "$user" = root ] || exit 0
+${mariaDbAccounts}`;
 
 const postgresLogin = `${setting}
 user=$(setting POSTGRES_USER)
