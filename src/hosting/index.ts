@@ -49,6 +49,7 @@ export { isStepIn } from './containers/startOrder.ts';
 export { withUnchanged } from './containers/unchangedServices.ts';
 export {
   anonymousVolumeOf,
+  lostFolderProblem,
   renamedVolumeProblem,
   withImageVolumes,
   withVolumeFolders,

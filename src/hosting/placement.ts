@@ -12,6 +12,7 @@ import {
   wantedOf,
 } from './app.ts';
 import { hasRoomFor } from './capacity.ts';
+import { shortDigest } from './containers/imageOrder.ts';
 import { canRunOn } from './containers/requirements.ts';
 import { isStepIn } from './containers/startOrder.ts';
 import { dataNameOf } from './data/dataOrder.ts';
@@ -188,6 +189,9 @@ class PlacementPlan {
     const used = beside.flatMap(({ peer }) => hosts.find((host) => host.peer === peer) ?? []);
     const sharing = (host: Host, isSame: (other: Host) => boolean): number =>
       used.filter((other) => other === host || isSame(other)).length;
+    const image = service?.container?.image;
+    const isPrepared = ({ images, installed }: Host) =>
+      image ? images?.includes(shortDigest(image.digest)) : installed?.includes(files);
     const addedOn = (host: Host) => this.#added.filter(({ peer }) => peer === host.peer);
     const ranks = (host: Host): readonly number[] => [
       Number(hasFailed(name, release, host.peer)),
@@ -195,7 +199,7 @@ class PlacementPlan {
       sharing(host, ({ zone }) => zone !== '' && zone === host.zone),
       sharing(host, ({ machine }) => machine !== '' && machine === host.machine),
       beside.filter(({ peer }) => peer === host.peer).length,
-      Number(!host.installed?.includes(files)),
+      Number(!isPrepared(host)),
       host.instances.length + addedOn(host).length,
     ];
     return hosts

@@ -141,3 +141,12 @@ test('a release whose step fails is taken back without the old step running agai
   expect(cluster.app.rollout.phase).toBe('back');
   expect(placementOf(cluster, 'step')).toMatchObject({ release: 1, isDone: true });
 });
+
+test('containers spread, also if one peer has the release already', () => {
+  const cluster = clusterWith(
+    [...'xyz'].map((name) => containerService(name)),
+    (peer) => ({ installed: peer === 'b' ? [''] : [] }),
+  );
+
+  expect(cluster.placed.instances.map(({ peer }) => peer)).toEqual([...'abc']);
+});

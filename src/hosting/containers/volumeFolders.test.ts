@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { web } from '../../../test/rigs/appCluster.ts';
 import { containerService as service } from '../../../test/rigs/containerService.ts';
-import { renamedVolumeProblem, volumesOf, withImageVolumes, withVolumeFolders } from './volumeFolders.ts';
+import {
+  lostFolderProblem,
+  renamedVolumeProblem,
+  volumesOf,
+  withImageVolumes,
+  withVolumeFolders,
+} from './volumeFolders.ts';
 
 const earlier = withVolumeFolders([service('web', ['x']), service('db', ['y'])], [], []).value;
 
@@ -17,6 +23,8 @@ test('a volume stays in its folder when its service is renamed, or another one s
 
 test('an application that was removed finds its folder again', () => {
   expect(withVolumeFolders([service('cron', ['x']), service('web', ['x'])], [], ['web']).value[0].keeper).toBe('web');
+  expect(lostFolderProblem(earlier, ['web'])).toBeUndefined();
+  expect(lostFolderProblem(earlier, ['former', 'db'])).toContain('Name the service former');
 });
 
 test('a release that would hide files is refused', () => {

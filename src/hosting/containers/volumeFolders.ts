@@ -101,3 +101,12 @@ export function renamedVolumeProblem(services: readonly Service[], live: readonl
 
   return undefined;
 }
+
+/** Returns why an application that was removed would not find its volumes again. */
+export function lostFolderProblem(services: readonly Service[], folders: readonly string[]): string | undefined {
+  const left = folders.find((name) => services.every((one) => keeperOf(one) !== name));
+  const empty = services.find(({ keeper }) => keeper !== undefined && !folders.includes(keeper));
+  if (left === undefined || empty === undefined) return undefined;
+
+  return `${empty.name} would start with empty volumes, beside the unused folder of ${left}. Name the service ${left} for one deployment, or deploy with --leave-data`;
+}

@@ -15,8 +15,8 @@ export interface CheckedContainer {
   readonly servesRequests: boolean;
   /** The file sets `start_timeout`. */
   readonly hasStartTimeout: boolean;
-  /** Returns the ports on which it listens now. */
-  readPorts(): readonly number[];
+  /** Returns the ports on which it listens. Unless `isUrgent`, they may be some seconds old. */
+  readPorts(isUrgent?: boolean): Promise<readonly number[]>;
   connect(): Promise<Socket | undefined>;
   expand(template: string): string;
   /** Runs a command in it. Returns why that has failed; undefined after a success. */
@@ -71,13 +71,14 @@ async function startProblem(
   let listeningMs = Number.POSITIVE_INFINITY;
 
   while (!group.hasEnded) {
-    const ports = readPorts();
+    const ports = await readPorts();
     const isDeaf = port !== undefined && !ports.includes(port);
     const failure = isDeaf ? deafText(port, ports) : await probe.run();
-    if (group.hasEnded) break;
 
     // Services that wait for this one must find its ports.
-    readPorts();
+    if (failure === undefined) await readPorts(true);
+    if (group.hasEnded) break;
+
     onResult(failure === undefined, failure ?? '');
     if (failure === undefined) break;
 
@@ -151,9 +152,9 @@ function portProbe({ settings: { image, command = [] }, readPorts }: CheckedCont
   const isServer = image!.ports.length > 0 && (command[0]?.startsWith('-') ?? true);
   let endMs = performance.now() + (isServer ? listenMsMax : workerMs);
 
-  const run = (): Promise<string | undefined> => {
-    if (readPorts().length > 0) endMs = 0;
-    return Promise.resolve(performance.now() > endMs ? undefined : 'it does not listen');
+  const run = async (): Promise<string | undefined> => {
+    if (performance.now() < endMs && (await readPorts()).length > 0) endMs = 0;
+    return performance.now() > endMs ? undefined : 'it does not listen';
   };
 
   return { ...ownTiming, run };

@@ -151,7 +151,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     await this.#loadDumps(request, onResult);
 
     const { path, protocol, startMs } = this.task;
-    this.#portTimer = setInterval(() => this.#readPorts(), 2 * startingCheckMs).unref();
+    this.#portTimer = setInterval(() => void this.#readPorts(), 2 * startingCheckMs).unref();
 
     const container = {
       settings: this.#settings,
@@ -159,7 +159,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
       servesRequests: path !== '' && protocol === undefined,
       hasStartTimeout: startMs !== undefined,
       expand: this.variables.expand,
-      readPorts: () => this.#readPorts(),
+      readPorts: (isUrgent?: boolean) => this.#readPorts(isUrgent),
       connect: () => this.connect(),
       test: (words: readonly string[], ms: number) =>
         this.execute(words, { signal: AbortSignal.timeout(Math.ceil(ms)) }),
@@ -226,7 +226,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
       onResult(false, `it waits until the restored dump of ${volume} is loaded`);
 
       while (existsSync(path) && !group.hasEnded) {
-        const isUp = this.#listeners.portsAt(group.id).length > 0 && this.serves(volume, mysqlMethod.servers);
+        const isUp = (await this.#listeners.portsAt(group.id)).length > 0 && this.serves(volume, mysqlMethod.servers);
         await (isUp ? loadDump(path, this) : pause(startingCheckMs));
       }
     }
@@ -276,10 +276,13 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   }
 
   /** Declared ports come first, in case there are too many. */
-  #readPorts(): readonly number[] {
+  async #readPorts(isUrgent = false): Promise<readonly number[]> {
     const { image, port } = this.#settings;
     const rankOf = (one: number): number => (one === port || image!.ports.includes(one) ? one - 2 ** 16 : one);
-    const found = this.#group?.hasEnded === false ? this.#listeners.portsAt(this.#group.id) : [];
+    const group = this.#group!;
+    const found = await this.#listeners.portsAt(group.id, isUrgent);
+    if (group.hasEnded) return [];
+
     const ports = found.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, portsMax);
 
     this.#hasListened ||= ports.length > 0;

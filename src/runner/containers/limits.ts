@@ -10,8 +10,9 @@ export const unhealthyMsMax = 300_000;
 export const listenMsMax = 30_000;
 /** How often the ports of a container are read until it is ready. */
 export const portPollMs = 50;
-/** They are read again after this time, even if the number of its sockets is the same. */
-export const portsKnownMs = 5_000;
+/** The longest pause between two reads of them: while the number of its sockets changes, and while it does not. */
+export const portPauseMsMax = 10_000;
+export const portsKnownMs = 60_000;
 /** Other services reach this many ports of a container. */
 export const portsMax = 128;
 /** On a peer that is cut off, a container is killed this long after it was told to stop. Its successor starts later. */

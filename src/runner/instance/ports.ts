@@ -1,4 +1,5 @@
 import { readdirSync, readlinkSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { attempt } from '../../base/index.ts';
 import { peerConnectMsMax, portFrom, portTo } from '../limits.ts';
@@ -43,21 +44,28 @@ export function listeningPorts(group: ProcessGroup): readonly number[] {
 
 export function portsOfProcesses(pids: readonly number[]): readonly number[] {
   const sockets = new Set(pids.flatMap(socketsOf));
-  return sockets.size === 0 ? [] : portsIn('self', (_address, inode) => sockets.has(inode));
+  const tables = sockets.size === 0 ? [] : tableNames.map((name) => readProcFile('self', name));
+
+  return portsIn(tables, (_address, inode) => sockets.has(inode));
 }
 
 /** The ports in the network namespace of a process, except those on loopback. None until it has left that of the runner. */
-export function portsInNetworkOf(pid: number): readonly number[] {
+export async function portsInNetworkOf(pid: number): Promise<readonly number[]> {
   const [theirs, own] = [pid, 'self'].map((one) => attempt(() => readlinkSync(`/proc/${one}/ns/net`)));
-  return theirs === own ? [] : portsIn(pid, (address) => !loopbackPattern.test(address));
+  if (theirs === own) return [];
+
+  // A table is missing after the end of the process, and on a machine without that version of IP.
+  const tables = tableNames.map((name) => readFile(`/proc/${pid}/${name}`, 'utf8').catch(() => ''));
+  return portsIn(await Promise.all(tables), (address) => !loopbackPattern.test(address));
 }
 
 /** 127.0.0.0/8 and ::1, as a little-endian kernel prints them. */
 const loopbackPattern = /7F$|^0{24}01000000$/;
+const tableNames = ['net/tcp', 'net/tcp6'];
 const listeningState = '0A';
 
-function portsIn(pid: number | 'self', isWanted: (address: string, inode: string) => boolean): readonly number[] {
-  const lines = ['tcp', 'tcp6'].flatMap((name) => readProcFile(pid, `net/${name}`).split('\n').slice(1));
+function portsIn(tables: readonly string[], isWanted: (address: string, inode: string) => boolean): readonly number[] {
+  const lines = tables.flatMap((table) => table.split('\n').slice(1));
   const ports = lines.flatMap((line) => {
     const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/);
     const [address = '', port = ''] = local.split(':');

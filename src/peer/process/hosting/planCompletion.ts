@@ -4,6 +4,7 @@ import {
   type Container,
   containerLevel,
   keeperOf,
+  lostFolderProblem,
   needsContainerLevel,
   renamedVolumeProblem,
   type Service,
@@ -116,9 +117,12 @@ async function withFolders(
   const listed = withKeepHistory(services, [...earlier.filter((one) => served.includes(one)), ...earlier]);
   if (!listed.ok) return listed;
 
-  const complete = listed.value.map(withImageVolumes);
-  const live = releases.find(({ number }) => number === known?.live)?.services ?? [];
-  const problem = mayLeaveData ? undefined : renamedVolumeProblem(complete, live);
+  const complete = withVolumeFolders(listed.value.map(withImageVolumes), earlier, folders);
+  if (!complete.ok || mayLeaveData) return complete;
 
-  return problem === undefined ? withVolumeFolders(complete, earlier, folders) : failure(problem);
+  const live = releases.find(({ number }) => number === known?.live)?.services ?? [];
+  const problem =
+    releases.length === 0 ? lostFolderProblem(complete.value, folders) : renamedVolumeProblem(complete.value, live);
+
+  return problem === undefined ? complete : failure(problem);
 }

@@ -1,21 +1,47 @@
 import { portsInNetworkOf } from '../../instance/ports.ts';
 import { readProcFile } from '../../instance/processTable.ts';
-import { portsKnownMs } from '../limits.ts';
+import { portPauseMsMax, portsKnownMs } from '../limits.ts';
 
-/** Reads the ports of a container. For that the kernel walks the sockets of the whole machine, so their count is checked first. */
+/** One read at a time leaves the other threads to files. */
+let lastRead: Promise<unknown> = Promise.resolve();
+
+/**
+ * Reads the ports of a container. For that the kernel walks the sockets of the whole machine, which takes milliseconds. So
+ * their count is checked first, and the pauses grow while the ports stay the same.
+ */
 export class ListenerWatch {
-  #last: { readonly counts: string; readonly atMs: number; readonly ports: readonly number[] } | undefined;
+  #ports: Promise<readonly number[]> = Promise.resolve([]);
+  #counts: string | undefined;
+  #readMs = Number.NEGATIVE_INFINITY;
+  #changedMs = performance.now();
 
-  /** `pid`: a process in its network. */
-  portsAt(pid: number): readonly number[] {
+  /** `pid`: a process in its network. `isUrgent`: no pause applies. */
+  portsAt(pid: number, isUrgent = false): Promise<readonly number[]> {
     const counts = ['sockstat', 'sockstat6']
       .map((name) => /^TCP6?: inuse \d+/m.exec(readProcFile(pid, `net/${name}`)))
       .join();
-    const atMs = performance.now();
+    const nowMs = performance.now();
+    const stableMs = nowMs - this.#changedMs;
+    const pauseMs =
+      counts === this.#counts ? Math.min(portsKnownMs, stableMs / 4) : Math.min(portPauseMsMax, stableMs / 20);
 
-    if (counts !== this.#last?.counts || atMs - this.#last.atMs > portsKnownMs)
-      this.#last = { counts, atMs, ports: portsInNetworkOf(pid) };
+    if (isUrgent || nowMs - this.#readMs > pauseMs) {
+      this.#counts = counts;
+      this.#readMs = Number.POSITIVE_INFINITY;
+      this.#ports = this.#read(pid, this.#ports, lastRead);
+      lastRead = this.#ports;
+    }
 
-    return this.#last.ports;
+    return this.#ports;
+  }
+
+  async #read(pid: number, before: Promise<readonly number[]>, turn: Promise<unknown>): Promise<readonly number[]> {
+    await turn;
+    const ports = await portsInNetworkOf(pid);
+
+    this.#readMs = performance.now();
+    if (ports.join() !== (await before).join()) this.#changedMs = this.#readMs;
+
+    return ports;
   }
 }

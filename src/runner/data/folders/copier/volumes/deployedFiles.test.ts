@@ -16,7 +16,13 @@ function after(first, written, second) {
   const deploy = (files) => {
     const source = mkdtempSync(join(root, 'release-'));
     writeFiles(source, files);
-    followRelease({ source, target, record: join(root, 'record'), owner: [process.getuid(), process.getgid()] });
+    followRelease({
+      source,
+      target,
+      record: join(root, 'record'),
+      withdrawn: join(target, 'aside'),
+      owner: [process.getuid(), process.getgid()],
+    });
   };
   deploy(first);
   writeFiles(target, written);
@@ -31,7 +37,12 @@ test('a release changes only the files that the application has left alone (CONT
   const written = { edited: 'own', 'old/upload': 'own', late: 'own' };
   const second = { code: '2', 'kind/inner': '2' };
 
-  expect(after(first, written, { ...second, edited: '2', late: '2' })).toEqual({ ...second, ...written });
+  expect(after(first, written, { ...second, edited: '2', late: '2' })).toEqual({
+    ...second,
+    ...written,
+    'aside/old/code': '1',
+    'aside/kind': '1',
+  });
 });
 
 test.each([

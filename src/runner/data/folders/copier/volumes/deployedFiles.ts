@@ -5,7 +5,6 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
-  readdirSync,
   readFileSync,
   readlinkSync,
   renameSync,
@@ -14,7 +13,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { engineMarks } from '../engineMarks.ts';
 import { FileTree, parentsOf, partsOf, syncPath, textOf } from '../fileTree.ts';
 import { type FileOwner, setOwner } from '../owners.ts';
@@ -26,6 +25,8 @@ interface Following {
   readonly owner: FileOwner;
   /** The file with the fingerprints of the last deployed files, by their paths. */
   readonly record: string;
+  /** The folder for the files that a release no longer has. They may have been data. */
+  readonly withdrawn: string;
 }
 
 /** Beside those of servers: LevelDB, LMDB, and the logs of Redis. */
@@ -44,7 +45,7 @@ export function placeDeployed(source: string | Buffer, target: string | Buffer, 
 }
 
 /** Applies the changes between two releases to a volume. CONT-8: a file that the application has written stays. */
-export function followRelease({ source, target, owner, record }: Following): void {
+export function followRelease({ source, target, owner, record, withdrawn }: Following): void {
   const release = new FileTree(source);
   const volume = new FileTree(target);
   const before = new Map<string, string>(existsSync(record) ? JSON.parse(readFileSync(record, 'utf8')) : []);
@@ -58,7 +59,7 @@ export function followRelease({ source, target, owner, record }: Following): voi
     if (inDatabases.has(path)) continue;
 
     const isGone = !now.has(path) || (print === folderPrint) !== (now.get(path) === folderPrint);
-    if (isGone && isReachable(path) && fingerprintOf(volume, path) === print) removeUnlessFilled(volume.pathOf(path));
+    if (isGone && isReachable(path) && fingerprintOf(volume, path) === print) withdraw(path, volume, withdrawn);
   }
 
   for (const [path, print] of now) {
@@ -107,9 +108,22 @@ function partsOfDatabases(
   return new Set([...new Set(paths)].filter((path) => isInMarked(path) || hasWrittenPartner(path)));
 }
 
-function removeUnlessFilled(path: Buffer): void {
-  if (!lstatSync(path).isDirectory()) rmSync(path);
-  else if (readdirSync(path).length === 0) rmdirSync(path);
+/** A folder stays if the application has put files there. */
+function withdraw(path: string, volume: FileTree, withdrawn: string): void {
+  if (volume.find(path)?.entry.type === 'folder') {
+    if (volume.list(path).length === 0) rmdirSync(volume.pathOf(path));
+    return;
+  }
+
+  const aside = new FileTree(withdrawn);
+  for (const folder of ['.', ...parentsOf(path)].filter((one) => aside.find(one)?.entry.type !== 'folder')) {
+    rmSync(aside.pathOf(folder), { force: true });
+    mkdirSync(aside.pathOf(folder), { recursive: true });
+  }
+
+  rmSync(aside.pathOf(path), { recursive: true, force: true });
+  renameSync(volume.pathOf(path), aside.pathOf(path));
+  process.stderr.write(`The release has no ${textOf(path)} any more. It is kept in ${basename(withdrawn)}.\n`);
 }
 
 /** Owners and modes do not count, because entry points change them. */

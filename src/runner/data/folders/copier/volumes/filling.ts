@@ -22,7 +22,14 @@ export function fill({ kind, source, target, owner }: Filling): void {
   if (!existsSync(target)) makeVolume(target, owner);
   if (!lstatSync(target).isDirectory()) throw new Error(`the volume ${basename(target)} is no folder`);
 
-  if (kind === 'follow') followRelease({ source, target, owner, record: besideVolume(target, 'deployed') });
+  if (kind === 'follow')
+    followRelease({
+      source,
+      target,
+      owner,
+      record: besideVolume(target, 'deployed'),
+      withdrawn: besideVolume(target, 'withdrawn'),
+    });
   else if (source !== undefined && lstatSync(source).isDirectory()) beginWith(source, target);
 }
 
