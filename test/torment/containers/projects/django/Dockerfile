@@ -1,5 +1,5 @@
 FROM python:3.11
-RUN useradd app
+RUN echo 'app:x:1000:1000::/app:/bin/sh' >> /etc/passwd
 WORKDIR /app
 COPY . .
 USER app
