@@ -32,7 +32,7 @@ export interface Service {
   readonly unchangedSince?: number | undefined;
   /** Further host names under which containers reach it. */
   readonly aliases?: readonly string[] | undefined;
-  /** What it speaks at its port; missing: HTTP. */
+  /** The protocol at its port; missing: HTTP. */
   readonly protocol?: 'tcp' | undefined;
   readonly publicPorts?: readonly PublicPort[] | undefined;
   /** Run by a shell in the folder of the release. */

@@ -1,7 +1,7 @@
 import type { AppPlan, Service } from '../app.ts';
 import type { Container } from './container.ts';
 
-/** What a machine has for containers. */
+/** The support of a machine for containers. */
 export interface ContainerSupport {
   readonly isRoot: boolean;
   /** As images name it, such as `amd64`. */

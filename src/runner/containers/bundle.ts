@@ -14,7 +14,7 @@ import type { RuntimeMount } from './runtimeSpec.ts';
 const stage = '/run/selfman-container';
 export const stagedRoot = `${stage}/rootfs`;
 
-/** The first user of most machines, for whom images with mounted folders are made. */
+/** The ID of the first user on most machines. Many images expect it to own mounted folders. */
 const usualUid = 1_000;
 
 export interface MountSources {

@@ -34,7 +34,7 @@ export interface Workload {
   close(): void;
 }
 
-/** What both kinds are made from. */
+/** The input of both kinds of workload. */
 export interface WorkloadInit {
   /** For its temporary files. */
   readonly folder: string;

@@ -14,7 +14,7 @@ const otherProtocolPorts = [
   2222, 3389, 4222, 5044, 5222, 5671, 5672, 5900, 6667, 6881, 8443, 8883, 9092, 9093, 9418, 9443, 22000, 25565, 29092,
   50051, 61616,
 ];
-/** Those of Java and Node. They run any code without a login. */
+/** The debugger ports of Java and Node. They run any code without a login. */
 const debuggerPorts = [5005, 9229, 9230];
 const usualHttpPorts = [80, 8080, 3000, 8000, 5000];
 

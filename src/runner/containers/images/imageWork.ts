@@ -10,7 +10,7 @@ import { pathOf, type Tool } from '../tools.ts';
 import type { ImageStore } from './imageStore.ts';
 import { reserveBytes, roomPollMs, workMsMax } from './limits.ts';
 
-/** What a step that makes or unpacks an image needs. */
+/** The context of a step that makes or unpacks an image. */
 export interface ImageWork {
   readonly machine: Machine;
   readonly store: ImageStore;

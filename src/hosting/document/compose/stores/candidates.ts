@@ -14,18 +14,19 @@ const officialPattern =
 /** Marks an official image of PostgreSQL or Redis whose settings a managed store can meet, or notes why none can. */
 export function markCandidate(draft: Draft, drafts: readonly Draft[]): void {
   const { service, container, definition, findings } = draft;
-  const wish = at(definition, 'x-selfman', 'store');
-  if (!flagOf(wish, relatedPattern.test(imageNameOf(container.source)))) return;
+  const option = at(definition, 'x-selfman', 'store');
+  if (!flagOf(option, relatedPattern.test(imageNameOf(container.source)))) return;
 
   const replacement = replacementOf(
     draft,
     drafts.filter((one) => one !== draft),
-    wish !== undefined,
+    option !== undefined,
   );
   if (replacement.ok) service.replacement = replacement.value;
-  else if (wish === undefined)
+  else if (option === undefined)
     findings.note(definition, `${service.name} stays a container, because ${replacement.error}`);
-  else findings.report(wish, `${service.name} cannot be a managed store, because ${replacement.error}. Remove store.`);
+  else
+    findings.report(option, `${service.name} cannot be a managed store, because ${replacement.error}. Remove store.`);
 }
 
 /** `isRequested`: the file accepts the version that Selfman has. */
