@@ -30,6 +30,7 @@ const findsPage = {
     if (id.endsWith('/playerFiles.js')) return code.replace("'../../../web/player/'", "'../web/player/'");
     if (id.endsWith('/buildCommand.js')) return code.replace("'../../../dist/runner/build'", "'../runner/build'");
     if (id.endsWith('/clientPackage.js')) return code.replace("'../../../dist/client/package'", "'../client/package'");
+    if (id.endsWith('/installerProcess.js')) return code.replace("'../../../dist/peer/", "'../peer/");
     return null;
   },
 };

@@ -33,6 +33,8 @@ export const CellStatus = port('cell status', {
      * with whether it led any.
      */
     standDown: event<{ readonly reply: Ref<boolean> }>(),
+    /** The present replicas of a drained peer vote, but do not lead. */
+    setDrained: event<{ readonly isDrained: boolean }>(),
     /** Recovers a cell that has lost its majority for good. */
     rescue: event<RescueRequest>(),
     /** Applies these settings to all cells of this peer from now on. */

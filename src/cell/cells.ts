@@ -189,6 +189,10 @@ class CellHost {
       for (const replica of this.#replicas.values()) replica.standDown();
       this.#hasStoodDown();
     });
+
+    status.on.setDrained(({ isDrained }) => {
+      for (const replica of this.#replicas.values()) replica.setDrained(isDrained);
+    });
   }
 
   #close(): void {

@@ -16,6 +16,8 @@ import { highestLevelOf } from './consensus/entry.ts';
 export interface FeatureLevelsHost {
   /** The level that this program supports. */
   readonly own: number;
+  /** Whether an upgrade may still be reverted. */
+  readonly isHeld?: (() => boolean) | undefined;
   /** Marks the folder, synced, so that older programs refuse to open it; false if the disk did not accept the write. */
   raiseFormat(format: number): boolean;
   publish(fact: Fact): void;
@@ -33,6 +35,11 @@ export class FeatureLevels {
 
   constructor(host: FeatureLevelsHost) {
     this.#host = host;
+  }
+
+  /** UP-7: while this is true, the cells that this peer leads keep their level. */
+  get isHeld(): boolean {
+    return this.#host.isHeld?.() ?? false;
   }
 
   onHint(fact: Fact): void {

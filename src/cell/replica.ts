@@ -124,6 +124,12 @@ export class Replica
     this.flush();
   }
 
+  /** Like `standDown`, but it can be undone. A repeated call does not wake an idle cell. */
+  setDrained(isDrained: boolean): void {
+    if (isDrained && !this.#standsDown) this.standDown();
+    this.#standsDown = isDrained;
+  }
+
   /** Whether this peer can stop without leaving the cell to an election: another member leads, or no other one can. */
   get hasStoodDown(): boolean {
     if (this.isRetired || this.config.members.length === 1 || !this.#acceptor.isMember()) return true;

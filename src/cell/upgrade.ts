@@ -28,7 +28,7 @@ export class Upgrade {
     levels.reached(level);
 
     // The common level takes a pass over all cells.
-    if (level >= featureLevel) return;
+    if (level >= featureLevel || levels.isHeld) return;
 
     const common = this.#context.commonLevel();
     const isQuiet = leadership.isLeading && leadership.stopSign === undefined && stage === undefined;

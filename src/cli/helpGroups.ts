@@ -8,6 +8,8 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     invite: 'print the line that adds a machine',
     join: 'join a system with that line',
     service: 'start a peer at boot, with systemd',
+    upgrade: 'install a new version on all peers',
+    drain: 'prepare a machine for a reboot',
     leave: 'remove a peer after it has handed over its data',
     expel: 'remove a peer without its help',
   },

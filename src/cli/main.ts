@@ -7,6 +7,8 @@ import { addBackupCommands } from './backups/backupCommands.ts';
 import { Exit } from './exit.ts';
 import { exitOfFile } from './fileError.ts';
 import { groupHelp } from './helpGroups.ts';
+import { dataIn, runCommitted } from './maintenance/committedProgram.ts';
+import { addMaintenanceCommands } from './maintenance/maintenanceCommands.ts';
 import { takeOuterOptions } from './outerOptions.ts';
 import { addSetupCommands } from './setup/setupCommands.ts';
 import { isGivenTo, named, peerOptions, systemOptions } from './startOptions.ts';
@@ -80,6 +82,7 @@ for (const option of [...peerOptions(), ...systemOptions()]) startCommand.addOpt
 addAccessCommands(program, [anyHttp, dataOfPeers]);
 addAppCommands(program, [anyHttp, dataOfPeers]);
 addBackupCommands(program, [anyHttp, dataOfPeers]);
+addMaintenanceCommands(program, [anyHttp, dataOfPeers]);
 addTvCommands(program, [anyHttp, dataOfPeers]);
 addSetupCommands(program, dataOfPeers);
 
@@ -477,7 +480,8 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 });
 
 try {
-  await program.parseAsync();
+  const words = process.argv.slice(2);
+  if (!(await runCommitted(dataIn(words), words[0]))) await program.parseAsync();
 } catch (thrown) {
   const exit = thrown instanceof Exit ? thrown : exitOfFile(thrown);
   if (exit === undefined) throw thrown;

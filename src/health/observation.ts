@@ -9,6 +9,7 @@ import type {
   StatusReport,
   StreamReport,
   SurgeReport,
+  UpgradeReport,
 } from '../httpApi/index.ts';
 
 /** The measurements of a peer over a few seconds. */
@@ -44,6 +45,9 @@ export interface MachineState {
   readonly undelivered: readonly { readonly receiver: string; readonly reason: string }[];
   /** A sentence if the certificate of the system expires soon. */
   readonly authorityWarning: string | undefined;
+  readonly isDrained?: boolean | undefined;
+  /** The upgrade that it follows. */
+  readonly upgrade?: Pick<UpgradeReport, 'phase' | 'version' | 'reason'> | undefined;
 }
 
 /** The summary of its `MachineState` that a peer sends to all others. */

@@ -8,6 +8,7 @@ import { certificateRows } from './rows/certificates.ts';
 import { dataRows } from './rows/data.ts';
 import { diskRows } from './rows/disks.ts';
 import { machineRows } from './rows/machines.ts';
+import { maintenanceRows } from './rows/maintenance.ts';
 import { peerRows } from './rows/peers.ts';
 import { repositoryRows } from './rows/repository.ts';
 import { streamRows } from './rows/streams.ts';
@@ -23,6 +24,7 @@ export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
   Backups: [...backupRows, ...repositoryRows],
   Certificates: certificateRows,
   Video: streamRows,
+  Maintenance: maintenanceRows,
 };
 
 export const rows: readonly Row[] = Object.values(rowGroups).flat();

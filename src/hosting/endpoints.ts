@@ -13,6 +13,8 @@ export interface Endpoint {
   readonly publicPorts: readonly PublicPort[];
   /** The release that serves. */
   readonly release: number;
+  /** As in a route. */
+  readonly isMoving?: true;
   readonly instances: readonly EndpointInstance[];
 }
 

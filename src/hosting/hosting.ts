@@ -118,6 +118,10 @@ class HostingPeer {
       this.#leaving = { reply, untilMs: this.#nowMs + leaveMsMax };
       this.#reconcile();
     });
+    context.provides.apps.on.setDrained(({ isDrained }) => {
+      this.#isLeaving = isDrained;
+      this.#reconcile();
+    });
 
     context.provides.apps.on.members(({ reply }) => reply.tell(this.#members()));
 

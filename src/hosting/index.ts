@@ -153,6 +153,7 @@ export {
   stopMsDefault,
   stopMsMost,
 } from './limits.ts';
+export type { PlacedApp } from './order.ts';
 export { type Assignment, type Route, type Runner, type RunnerOrder, type RunnerReport, runOf } from './order.ts';
 export { hostsIn } from './peerReports.ts';
 export { Apps, type ServiceFigures } from './port.ts';
@@ -161,6 +162,7 @@ export type { CheckRules } from './rollout/checkRules.ts';
 export { checkLeftData } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
+export { unplaceableWithout } from './scaling/spareRoom.ts';
 export { shellWord } from './shellWord.ts';
 export {
   type AddressPart,

@@ -83,6 +83,8 @@ export interface Route {
   readonly release: number;
   readonly canary: number;
   readonly canaryShare: number;
+  /** Its only instance may be on its way from a peer that stops or is drained, so clients wait longer for it. */
+  readonly isMoving?: true;
   /** Other peers with ready instances, and the releases of those. */
   readonly others: readonly {
     readonly peer: string;
@@ -171,14 +173,23 @@ export function orderFor(
   const standby = apps.flatMap((one) => standbyOf(one, peer, roomy));
   const data = apps.flatMap(({ app }) => dataSpecsOf(app));
   const others = hostsByApp(hosts.filter((host) => host.peer !== peer && host.relay !== ''));
-  const routes = apps.flatMap(({ app }) => routesOf(app, others.get(app.name) ?? []));
-  const endpoints = apps.flatMap(({ app }) => endpointsOf(app, peer, hosts));
+  const routes = apps.flatMap(({ app }) => withMoves(routesOf(app, others.get(app.name) ?? []), app, hosts));
+  const endpoints = apps.flatMap(({ app }) => withMoves(endpointsOf(app, peer, hosts), app, hosts));
   const images = wantedImagesOf(
     apps.map(({ app }) => app),
     peer,
     hosts,
   );
   return { assignments, standby, data, routes, endpoints, images };
+}
+
+/** While a peer hands over, marks the services whose instance must end before its successor starts. */
+function withMoves<T extends Route | Endpoint>(targets: readonly T[], app: App, hosts: readonly Host[]): readonly T[] {
+  const release = releaseOf(app, app.live);
+  if (release === undefined || app.isStopped || !hosts.some(({ isLeaving }) => isLeaving)) return targets;
+
+  const single = release.services.filter((service) => runsOnce(app, release, service)).map(({ name }) => name);
+  return targets.map((target) => (single.includes(target.service) ? { ...target, isMoving: true } : target));
 }
 
 /** Returns the hosts that have instances of each application. */

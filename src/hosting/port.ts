@@ -20,6 +20,8 @@ export const Apps = port('apps', {
     reconcile: event<void>(),
     /** The peer is about to stop. Replies when its instances run elsewhere, or cannot. */
     leave: event<{ readonly reply: Ref<void> }>(),
+    /** A drained peer loses its instances as if it were about to stop. */
+    setDrained: event<{ readonly isDrained: boolean }>(),
     /** The peers that are alive. */
     members: event<{ readonly reply: Ref<readonly DataMember[]> }>(),
     figures: event<{ readonly reply: Ref<readonly ServiceFigures[]> }>(),

@@ -83,5 +83,13 @@ export {
   uploadPartBytes,
 } from './streams.ts';
 export { otherSystemStatus, systemHeader } from './systemHeader.ts';
+export {
+  isUnderWay,
+  packageBytesMax,
+  type UpgradePeer,
+  type UpgradeReport,
+  type UpgradeState,
+  type UpgradeStatus,
+} from './upgrade.ts';
 export { type LoginReport, passwordBytes, setUserCommand, userInLine } from './users.ts';
 export { version } from './version.ts';

@@ -38,6 +38,8 @@ export const Lifecycle = port('lifecycle', {
      * take over. The reply says whether it led any.
      */
     standDown: event<{ readonly reply: Ref<boolean> }>(),
+    /** The present replicas of a drained peer vote, but do not lead. */
+    setDrained: event<{ readonly isDrained: boolean }>(),
     /**
      * Leaves at once. Only for a peer without data, which has nothing to hand over. Replies after the others have been
      * notified.

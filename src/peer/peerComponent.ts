@@ -59,6 +59,8 @@ export interface PeerComponentInit {
   readonly host: string;
   /** Version of the program, and the feature level that it uses as soon as all peers support it. */
   readonly version: OverlayInit['version'];
+  /** Whether the feature level must not rise yet, because an upgrade may still be reverted. */
+  readonly isLevelHeld?: () => boolean;
   /**
    * False: this peer stores no data and only sends requests. It joins a system and never creates one. Default: true.
    */
@@ -217,6 +219,8 @@ class Assembly {
       else this.#status.emit.standDown({ reply });
     });
 
+    lifecycle.on.setDrained((event) => this.#status?.emit.setDrained(event));
+
     lifecycle.on.rescue((proposal) => {
       if (this.#status !== undefined) this.#status.emit.rescue(proposal);
       else proposal.reply.tell(failure('this peer has not joined a system yet'));
@@ -242,6 +246,7 @@ class Assembly {
       localReads: this.#localReads,
       levels: {
         own: this.#init.version.level,
+        isHeld: this.#init.isLevelHeld,
         raiseFormat: (format) => platform.identity.raiseFormat(format),
       },
     });

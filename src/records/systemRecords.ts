@@ -19,6 +19,7 @@ export interface RecordValues {
   deployKey: string;
   challenges: string;
   maintenanceManager: ManagerRecord;
+  drainedPeer: string;
   auditCount: number;
   scripts: Bytes;
   keyspaceEvents: string;
@@ -75,6 +76,11 @@ const rows = {
   repository: { name: 'hosting/repository', type: 'json', isSaved: false },
   /** The peer that orders certificates and writes regular backups. */
   maintenanceManager: { name: 'hosting/maintenance', type: 'json', isSaved: false },
+
+  /** The name of the running peer that is drained. */
+  drainedPeer: { name: 'hosting/drain', type: 'json', isSaved: false },
+  /** The current or last upgrade. */
+  upgrade: { name: 'hosting/upgrade', type: 'json', isSaved: false },
 
   /** The sources of SCRIPT LOAD, by store and hash. Like Redis, a backup omits them. */
   scripts: { name: 'hosting/script/', type: 'bytes', isSaved: false },

@@ -71,6 +71,8 @@ export const handshakeBytesMax = 1_024;
 export const videoRequestsMax = 5_000;
 /** How long a request waits for an instance that is ready. */
 export const readyMsMax = 10_000;
+/** The same while the only instance moves to another peer as planned. */
+export const movingMsMax = 60_000;
 export const readyPollMs = 50;
 /** How long another runner may take to answer on an open stream. */
 export const connectMsMax = 2_000;

@@ -7,6 +7,9 @@ import { until } from '../e2e/processes.ts';
 import type { Machine } from './machine.ts';
 import type { TestBed } from './testBed.ts';
 
+/** The ingress of a peer opens a moment after the peer is ready. */
+const ingressStartMs = 10_000;
+
 interface Client {
   readonly machine: Machine;
   writes: number;
@@ -17,21 +20,25 @@ interface Client {
 export class Load {
   /** The longest time between two acknowledged writes of one client. */
   longestPauseMs = 0;
+  /** The failed requests at peers that neither stopped nor started meanwhile. */
+  readonly failures: string[] = [];
   readonly #acknowledged: string[] = [];
   readonly #clients: Client[];
   readonly #process: ChildProcessWithoutNullStreams;
 
-  /** `app`: `chat`, `shop`, or an application that stores the body of `POST /notes`. */
-  constructor({ clients, machines }: TestBed, app: string) {
+  /** `app`: `chat`, `shop`, or an application that stores the body of `POST /notes`. `isPatient`: clients wait a minute. */
+  constructor({ clients, machines }: TestBed, app: string, { isPatient = false } = {}) {
     this.#clients = [...machines, ...machines].map((machine) => ({ machine, writes: 0 }));
     const addresses = this.#clients.map(({ machine }) => machine.address);
 
     // The copy finds the packages that a test installs for the clients.
     cpSync(join(import.meta.dirname, 'loadClients.mjs'), join(clients.home, 'loadClients.mjs'));
 
-    this.#process = clients.spawn(`node loadClients.mjs ${app} ${addresses.join(' ')}`);
+    this.#process = clients.spawn(
+      `env ${isPatient ? 'IS_PATIENT=1' : ''} node loadClients.mjs ${app} ${addresses.join(' ')}`,
+    );
     this.#process.stderr.pipe(process.stderr);
-    createInterface({ input: this.#process.stdout }).on('line', (line) => this.#onAcknowledged(line));
+    createInterface({ input: this.#process.stdout }).on('line', (line) => this.#onOutcome(line));
   }
 
   /** Waits until each client of a running peer has further acknowledged writes. It sends up to 25 a second. */
@@ -55,10 +62,16 @@ export class Load {
     return this.#acknowledged;
   }
 
-  #onAcknowledged(line: string): void {
-    const { number, name } = JSON.parse(line);
+  #onOutcome(line: string): void {
+    const { number, name, sentAtMs, problem } = JSON.parse(line);
     const client = this.#clients[number]!;
     const nowMs = performance.now();
+
+    if (problem !== undefined) {
+      const failure = `${new Date(sentAtMs).toISOString()} at ${client.machine.name}: ${problem}`;
+      if (sentAtMs > client.machine.readyAtMs + ingressStartMs) this.failures.push(failure);
+      return;
+    }
 
     this.#acknowledged.push(name);
     this.longestPauseMs = Math.max(this.longestPauseMs, nowMs - (client.lastWriteMs ?? nowMs));

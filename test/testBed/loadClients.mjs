@@ -1,4 +1,4 @@
-// Writes through an application until standard input ends, and prints each acknowledged write.
+// Writes through an application until standard input ends, and prints the outcome of each write.
 // Usage: loadClients.mjs APP HOST..., with one client for each host.
 import { Agent, request } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -18,7 +18,7 @@ async function chatWriter(host) {
 
 const shopForm = { path: '/', prefix: 'fruit=', status: 303, timeout: 10_000 };
 /** The timeout is short, because it adds to the measured length of an outage. */
-const noteForm = { path: '/notes', prefix: '', status: 200, timeout: 2_000 };
+const noteForm = { path: '/notes', prefix: '', status: 200, timeout: process.env.IS_PATIENT ? 70_000 : 2_000 };
 
 function formWriter(host) {
   const { path, prefix, status, timeout } = app === 'shop' ? shopForm : noteForm;
@@ -26,7 +26,10 @@ function formWriter(host) {
   return (name) =>
     new Promise((resolve, reject) => {
       const options = { host, path, method: 'POST', headers: { host: `${app}.localhost` }, timeout };
-      const sent = request(options, (response) => resolve(response.resume().statusCode === status));
+      const sent = request(options, (response) => {
+        if (response.resume().statusCode === status) resolve(true);
+        else reject(new Error(`status ${response.statusCode}`));
+      });
       sent
         .on('error', reject)
         .on('timeout', () => sent.destroy())
@@ -41,7 +44,9 @@ async function client(host, number) {
   const write = app === 'chat' ? await chatWriter(host) : formWriter(host);
   for (let i = 0; !isOver && performance.now() < endMs; i++, await pause(40)) {
     const name = `${letters(number)}x${letters(process.pid)}x${letters(i)}`;
-    if (await write(name).catch(() => false)) console.log(JSON.stringify({ number, name }));
+    const sentAtMs = Date.now();
+    const problem = await write(name).then((isDone) => (isDone ? undefined : 'a wrong reply'), String);
+    console.log(JSON.stringify({ number, name, sentAtMs, problem }));
   }
 }
 

@@ -21,6 +21,8 @@ export class Machine extends Terminal {
   readonly clients: Terminal;
   /** The output of all runs of the peer. */
   log = '';
+  /** When the peer last became ready; Infinity while it is down. */
+  readyAtMs = Number.POSITIVE_INFINITY;
   #peer: ChildProcess | undefined;
 
   constructor(site: Site, folder: string) {
@@ -61,7 +63,7 @@ export class Machine extends Terminal {
     const ingress = isIPv6(this.address) ? '[::]:80' : '0.0.0.0:80';
 
     const peer = this.spawn(`env SELFMAN_LOG=info ${line} --ingress '${ingress}'`);
-    for (const stream of [peer.stdout, peer.stderr]) stream.on('data', (chunk) => (this.log += chunk));
+    for (const stream of [peer.stdout, peer.stderr]) stream.on('data', (chunk) => this.#onOutput(String(chunk)));
     this.#peer = peer;
 
     const isReady = async () => {
@@ -72,6 +74,13 @@ export class Machine extends Terminal {
     await until(`the start of peer ${this.name}`, isReady, waitMsMax);
   }
 
+  #onOutput(text: string): void {
+    this.log += text;
+
+    if (text.includes('is ready: peers')) this.readyAtMs = Date.now();
+    if (text.includes('restarts with another version')) this.readyAtMs = Number.POSITIVE_INFINITY;
+  }
+
   /** Starts a new peer with an invitation of a member. */
   async join(member: Machine): Promise<void> {
     const invitation = await member.run(readme('selfman invite'));
@@ -80,6 +89,7 @@ export class Machine extends Terminal {
   }
 
   async stopPeer(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+    this.readyAtMs = Number.POSITIVE_INFINITY;
     this.#peer?.kill(signal);
 
     await until(`the end of peer ${this.name}`, async () => !this.isPeerRunning || undefined, waitMsMax);
@@ -95,6 +105,8 @@ export class Machine extends Terminal {
 
   /** Ends all processes, and lets no packet out. Unlike a real power loss, it keeps writes that are not synced. */
   async powerOff(): Promise<void> {
+    this.readyAtMs = Number.POSITIVE_INFINITY;
+
     const rules = `table inet power {
       chain input { type filter hook input priority -1; iifname eth0 drop; }
       chain output { type filter hook output priority -1; oifname eth0 drop; }

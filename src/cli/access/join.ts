@@ -14,6 +14,7 @@ import {
 } from '../../security/index.ts';
 import { completed, type StartFlags, start } from '../commands/start.ts';
 import { Exit } from '../exit.ts';
+import { runCommitted } from '../maintenance/committedProgram.ts';
 import { secretLine } from './prompt.ts';
 
 type JoinFlags = Omit<StartFlags, 'data'> & { readonly data?: string };
@@ -26,6 +27,8 @@ export async function join(
 ): Promise<void> {
   const name = given ?? hostname().replaceAll(/[^A-Za-z0-9._-]/g, '-');
   const data = flags.data ?? `selfman-${name}`;
+  if (await runCommitted(data, 'join')) return;
+
   const invitation = parseInvitation(await secretLine(line, 'selfman invite'));
   if (!invitation.ok) throw new Exit(2, `${invitation.error}.`);
   const known = readKeys(data);

@@ -21,8 +21,8 @@ import {
   stopMsMax,
 } from '../limits.ts';
 import { dataDefault, localPrograms } from '../localPeers.ts';
+import type { StartReport } from '../maintenance/launch.ts';
 import { nodeFlags } from '../nodeFlags.ts';
-import type { StartReport } from './start.ts';
 
 const peersDefault = 3;
 /** `npm start` runs in a clone. Anywhere else `npx` would fetch whatever package has this name. */

@@ -4,6 +4,9 @@ import { type RememberedOptions, readNote } from '../../peer/folder/index.ts';
 import { Peer, type PeerOptions, StartError } from '../../peer/process/index.ts';
 import { readAuthorityFile } from '../authorityFile.ts';
 import { Exit, ignoreBrokenPipe, ignoreHangUps, interruptedCode } from '../exit.ts';
+import type { Restart } from '../maintenance/launch.ts';
+import { Launcher } from '../maintenance/launcher.ts';
+import { ParentProcess } from '../maintenance/parentProcess.ts';
 import { collectSmallHeapRarely, compileAtFirstCall } from '../nodeFlags.ts';
 
 export interface StartFlags extends RememberedOptions {
@@ -31,11 +34,6 @@ export interface StartFlags extends RememberedOptions {
   /** A file with the key of a system. */
   readonly ca?: string;
 }
-
-/** Messages of a peer to the process that started it. */
-export type StartReport =
-  | { readonly kind: 'progress'; readonly text: string }
-  | { readonly kind: 'ready'; readonly address: string; readonly redis: string; readonly http: string };
 
 /** The options with what follows from others. Without a name the peer in the folder starts again as it was. */
 export function completed(flags: StartFlags, isGiven: (name: string) => boolean): StartFlags {
@@ -83,26 +81,83 @@ function isLocal(host: string): boolean {
 export async function start(flags: StartFlags): Promise<void> {
   ignoreBrokenPipe();
   ignoreHangUps((signal) => say(`Received ${signal}. The peer continues: SIGTERM stops it.`));
-  const stopping = untilToldToStop();
+
+  const parent = new ParentProcess();
   try {
-    const peer = await Promise.race([startPeer(optionsFrom(flags)), stopping]);
-    // The peer is not a member yet and has nothing to hand over, so it exits at once.
-    if (peer === 'signal') process.exit(interruptedCode);
-    await serve(peer, stopping, flags);
+    const restart = await runPeer(flags, parent);
+    if (restart !== undefined) process.exit(await continueWith(restart, flags, parent));
   } finally {
-    // An open channel to the parent keeps the process running.
-    if (process.connected) process.disconnect?.();
+    parent.close();
   }
 }
 
-async function serve(peer: Peer, stopping: Promise<'signal'>, { name, join, withoutData }: StartFlags): Promise<void> {
+/** Resolves after the peer has stopped: with a request if an upgrade has stopped it. */
+async function runPeer(flags: StartFlags, parent: ParentProcess): Promise<Restart | undefined> {
+  const peer = await Promise.race([startPeer(optionsFrom(flags), parent), parent.stopping]);
+  // The peer is not a member yet and has nothing to hand over, so it exits at once.
+  if (peer === 'signal') process.exit(interruptedCode);
+
   compileAtFirstCall();
   collectSmallHeapRarely();
-  tell({ kind: 'ready', address: peer.address, redis: peer.redis, http: peer.http });
+  parent.startHeartbeats();
+
+  const restarting = new Promise<Restart>((resolve) => {
+    const restart = (hash?: string, failure?: string): void => resolve({ kind: 'restart', hash, failure });
+    if (!flags.withoutData) peer.followUpgrades({ ...parent.launch, restart });
+  });
+  announce(peer, flags, parent);
+
+  const reason = await Promise.race([parent.stopping, peer.ended, restarting]);
+  if (reason === 'signal') {
+    say(`Peer ${peer.name} stops${flags.withoutData ? ' and leaves the system' : `. Its data is in ${peer.data}`}.`);
+    await peer.stop();
+    return undefined;
+  }
+
+  if (reason.kind === 'failed') throw new Exit(1, reason.reason);
+  if (reason.kind === 'left') {
+    await parent.tellLauncher({ kind: 'stopping' });
+    return undefined;
+  }
+
+  say(`Peer ${peer.name} restarts with another version.`);
+  await parent.tellLauncher(reason);
+  await peer.stop();
+  return reason;
+}
+
+/** Becomes the launcher of the next version, unless the parent is one. Returns the exit code. */
+async function continueWith(restart: Restart, flags: StartFlags, parent: ParentProcess): Promise<number> {
+  const { launch, stopping } = parent;
+  if (launch.hasLauncher) return 0;
+
+  const launcher = new Launcher({
+    data: flags.data,
+    words: restartWords(flags),
+    globalVersion: launch.globalVersion,
+    stopping,
+    onReport: (report) => parent.tell(report),
+  });
+  return launcher.run(restart);
+}
+
+/** Returns the command line for the same peer at the same ports, without the options that create a system. */
+function restartWords(flags: StartFlags): readonly string[] {
+  const options = { ...flags, ...readNote(flags.data)?.options, ca: undefined, new: undefined };
+  const given = Object.entries(options).filter(([, value]) => value !== undefined && value !== false);
+
+  return [
+    'start',
+    ...given.flatMap(([name, value]) => (value === true ? flagOf(name) : [flagOf(name), String(value)])),
+  ];
+}
+
+function announce(peer: Peer, { name, join }: StartFlags, parent: ParentProcess): void {
+  parent.tell({ kind: 'ready', address: peer.address, redis: peer.redis, http: peer.http });
 
   const [redis, http] = peer.isSecured ? ['rediss://', 'https://'] : ['', 'http://'];
   say(`Peer ${peer.name} is ready: peers ${peer.address}, Redis ${redis}${peer.redis}, page ${http}${peer.http}/`);
-  if (peer.isSecured && !join) {
+  if (peer.isSecured && !join && !parent.launch.hasLauncher) {
     say(`To add a machine:  selfman invite --data ${peer.data}`);
     say(`To add a client:   selfman user add NAME --role write --data ${peer.data}`);
     say(`To start at boot:  selfman service --data ${peer.data} --install`);
@@ -110,21 +165,13 @@ async function serve(peer: Peer, stopping: Promise<'signal'>, { name, join, with
 
   if (name !== peer.name)
     say(`The peer keeps the name ${peer.name}, which its folder has. --name ${name} has no effect.`);
-
-  const reason = await Promise.race([stopping, peer.ended]);
-  if (reason === 'signal') {
-    say(`Peer ${peer.name} stops${withoutData ? ' and leaves the system' : `. Its data is in ${peer.data}`}.`);
-    await peer.stop();
-  } else if (reason.kind === 'failed') {
-    throw new Exit(1, reason.reason);
-  }
 }
 
-async function startPeer(options: PeerOptions): Promise<Peer> {
+async function startPeer(options: PeerOptions, parent: ParentProcess): Promise<Peer> {
   try {
     return await Peer.start(options, (text) => {
       say(text);
-      tell({ kind: 'progress', text });
+      parent.tell({ kind: 'progress', text });
     });
   } catch (thrown) {
     if (thrown instanceof StartError) throw new Exit(thrown.isMisuse ? 2 : 1, withFlags(thrown.message));
@@ -134,10 +181,11 @@ async function startPeer(options: PeerOptions): Promise<Peer> {
 
 /** A message of `Peer.start` with the flags of this command instead of the names of options: `--begin-with`. */
 function withFlags(message: string): string {
-  return message.replace(
-    /`([a-z]+)`/gi,
-    (_, name: string) => `--${name.replace(/[A-Z]/g, (c) => `-${c.toLowerCase()}`)}`,
-  );
+  return message.replace(/`([a-z]+)`/gi, (_, name: string) => flagOf(name));
+}
+
+function flagOf(option: string): string {
+  return `--${option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
 function optionsFrom({ name = '', join = '', withoutData = false, ca, ingress, ...flags }: StartFlags): PeerOptions {
@@ -156,25 +204,4 @@ function optionsFrom({ name = '', join = '', withoutData = false, ca, ingress, .
 
 function say(text: string): void {
   console.log(text);
-}
-
-/** Sends a message to the parent process, if there is a channel to it. */
-function tell(report: StartReport): void {
-  // The parent may have just died: `disconnect` then stops the peer in order.
-  if (process.connected) process.send?.(report, () => undefined);
-}
-
-/** The first signal stops the peer gracefully. A second one ends the process at once. */
-function untilToldToStop(): Promise<'signal'> {
-  return new Promise((resolve) => {
-    let times = 0;
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-      process.on(signal, () => {
-        times++;
-        if (times > 1) process.exit(interruptedCode);
-        resolve('signal');
-      });
-    }
-    process.on('disconnect', () => resolve('signal'));
-  });
 }

@@ -1,6 +1,6 @@
 import { emptySources, rowOf } from '../../health/index.ts';
-import { type PeerFetch, runningPeer } from '../../httpApi/client/index.ts';
-import { allCells, type HealthReport, type StatusReport } from '../../httpApi/index.ts';
+import { cellsAtLeaders, type PeerFetch } from '../../httpApi/client/index.ts';
+import type { HealthReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
 import { responseMsMax, statusPollMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';
@@ -44,13 +44,7 @@ async function statusOf(urls: readonly string[], path: string): Promise<StatusRe
 async function lack(report: StatusReport, fetch: PeerFetch): Promise<string> {
   if (report.cells.length === 0) return 'the peer does not know any cell yet.';
 
-  const leaders = new Set(allCells(report).map(({ leader }) => leader));
-  const reports = await Promise.all([...leaders].map((name) => reportOfLeader(report, name, fetch)));
-  const ledCells = reports.flatMap((one) =>
-    one === undefined ? [] : allCells(one).filter(({ leader }) => leader === one.self.name),
-  );
-  const byName = new Map(ledCells.map((cell) => [cell.cell, cell]));
-  const cells = allCells(report).map((cell) => byName.get(cell.cell) ?? cell);
+  const { cells } = await cellsAtLeaders(report, fetch, responseMsMax);
 
   const ofCells = awaitedIn(assessHere({ ...report, cells, reservedCell: undefined }, emptySources));
   return ofCells ?? awaitedIn(await healthOf(report)) ?? '';
@@ -59,14 +53,4 @@ async function lack(report: StatusReport, fetch: PeerFetch): Promise<string> {
 function awaitedIn({ conditions }: HealthReport): string | undefined {
   const cause = conditions.find((condition) => rowOf(condition)?.isAwaited)?.cause;
   return cause?.replace(/^./, (first) => first.toLowerCase());
-}
-
-/** Undefined if the leader does not answer. */
-async function reportOfLeader(report: StatusReport, name: string, fetch: PeerFetch): Promise<StatusReport | undefined> {
-  const leader = runningPeer(report, name);
-  if (leader?.status !== 'alive' || name === report.self.name) return report;
-
-  return fetch(leader, '/status', { signal: AbortSignal.timeout(responseMsMax) })
-    .then((response) => response.json() as Promise<StatusReport>)
-    .catch(() => undefined);
 }

@@ -1,5 +1,6 @@
 /** Requests to peers over HTTP: where this machine reaches them, and why they refuse. */
 
+export { cellsAtLeaders } from './leaderReports.ts';
 export { LogFollower, type LogWindow } from './logFollower.ts';
 export { type PeerFetch, runningPeer } from './peerFetch.ts';
 export { httpAddressOf, reachablePeers } from './reachablePeers.ts';

@@ -1,6 +1,6 @@
 /**
- * The addresses that a running peer writes to its folder. Commands on the same machine find the peer by them, without
- * loading its code.
+ * The addresses and the versions that a running peer writes to its folder. Commands on the same machine read them
+ * without loading its code.
  */
 
 export {
@@ -14,3 +14,4 @@ export {
   writeNote,
 } from './addressFile.ts';
 export { deployKeyFile } from './deployKeyFile.ts';
+export { type CommittedProgram, ProgramFolder, packageArchive, packageEntry } from './programFolder.ts';

@@ -29,6 +29,8 @@ import {
 import { AppLoops } from './loops/appLoops.ts';
 import { AppStores } from './loops/appStores.ts';
 import { LoopAdmin } from './loops/loopAdmin.ts';
+import { Maintenance } from './maintenance/maintenance.ts';
+import type { ProgramHost } from './maintenance/upgradeSteps.ts';
 import { peerFetchOf } from './network/peerHttp.ts';
 import type { PeerServices } from './operations/operation.ts';
 import { ignoredOptions, settingsIn } from './optionSettings.ts';
@@ -69,6 +71,8 @@ export class Peer {
   readonly #streams: HostedStreams;
   readonly #health: HealthService;
   readonly #fetch: PeerFetch;
+  readonly #status = new CachedReport(() => this.status());
+  readonly #maintenance: Maintenance;
   readonly #startedMs = performance.now();
   /** Resolves when the peer stops, so that nothing waits for work that is no longer done. */
   readonly #stopping: Promise<undefined>;
@@ -124,6 +128,7 @@ export class Peer {
     );
     this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
+    this.#maintenance = this.#createMaintenance();
 
     this.#stopping = new Promise((resolve) => {
       this.#announceStop = () => resolve(undefined);
@@ -192,7 +197,8 @@ export class Peer {
       policy: peer.#policy,
       apps: peer.#apps,
       streams: peer.#streams,
-      status: new CachedReport(() => peer.status()),
+      status: peer.#status,
+      maintenance: peer.#maintenance,
       loops: new LoopAdmin(root.records),
       data: peer.#data,
       backups: peer.#backupStatus,
@@ -296,6 +302,30 @@ export class Peer {
     return endReason?.kind === 'left' ? 'left' : 'not yet';
   }
 
+  /** @internal Lets upgrades restart this peer. Only a program that consists of nothing else can allow that. */
+  followUpgrades(program: ProgramHost): void {
+    this.#maintenance.followUpgrades(program);
+  }
+
+  /** @internal Makes this peer and its other threads hand over their work, or accept work again. */
+  setDrained(isDrained: boolean): void {
+    if (this.#stopped !== undefined) return;
+
+    const { root, seats } = this.#parts;
+    root.send(() => root.lifecycle.setDrained({ isDrained }));
+    seats.setDrained(isDrained);
+    this.#apps.setDrained(isDrained);
+  }
+
+  #createMaintenance(): Maintenance {
+    const { root, platform } = this.#parts;
+
+    return new Maintenance(
+      { root, status: this.#status, health: this.#health, apps: this.#apps, fetch: this.#fetch },
+      { name: this.name, data: this.data, log: platform.world.log, setDrained: (is) => this.setDrained(is) },
+    );
+  }
+
   /** Addresses of peers that a newcomer can call: this one first. */
   async #contacts(): Promise<readonly string[]> {
     const { peers } = await this.status();
@@ -332,6 +362,7 @@ export class Peer {
     this.#announceStop();
     this.#backupStatus.stop();
     this.#repository.stop();
+    this.#maintenance.stop();
     this.#health.stop();
     this.#streams.stop();
     await Promise.all([this.#apps.leave(), this.#parts.monitor.stop()]);

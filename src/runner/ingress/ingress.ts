@@ -3,7 +3,7 @@ import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Route } from '../../hosting/index.ts';
-import { abandonedAfterMs, readyMsMax, readyPollMs } from '../limits.ts';
+import { abandonedAfterMs, movingMsMax, readyMsMax, readyPollMs } from '../limits.ts';
 import type { Backend, Outcome } from './backend.ts';
 import { cookieFor } from './canaryRouting.ts';
 import { Certificates } from './certificates.ts';
@@ -235,7 +235,7 @@ export class Ingress {
     for (;;) {
       const choice = this.#choose(proxied, owner, tried);
       if (choice === undefined) {
-        endMs ??= performance.now() + readyMsMax;
+        endMs ??= performance.now() + (proxied.route.isMoving ? movingMsMax : readyMsMax);
         // The relaying ingress finds another instance sooner.
         const isRepeatedElsewhere = proxied.isRelayed && isRepeatable(proxied.request);
         if (isRepeatedElsewhere || proxied.isLeft() || performance.now() > endMs) return 'again';

@@ -84,8 +84,12 @@ function ownCgroup(): string | undefined {
   return path === undefined ? undefined : join('/sys/fs/cgroup', path);
 }
 
-/** The peer is the parent of the runner. */
+/** The peer is the parent of the runner. After an upgrade it has a launcher, which its initial environment shows. */
 function isOfPeer(): (pid: string) => boolean {
-  const own = withDescendants(processes(), ({ pid }) => pid === process.ppid);
+  const all = processes();
+  const hasLauncher = /(^|\0)SELFMAN_LAUNCH=/.test(readProcFile(process.ppid, 'environ'));
+  const root = hasLauncher ? all.find(({ pid }) => pid === process.ppid)?.parent : process.ppid;
+
+  const own = withDescendants(all, ({ pid }) => pid === root);
   return (member) => own.some(({ pid }) => String(pid) === member);
 }

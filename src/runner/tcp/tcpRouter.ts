@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Endpoint, EndpointInstance } from '../../hosting/index.ts';
 import type { DataLinks } from '../data/dataLinks.ts';
-import { linkRetryMs, readyMsMax } from '../limits.ts';
+import { linkRetryMs, movingMsMax, readyMsMax } from '../limits.ts';
 import { splice } from './splice.ts';
 
 export interface TcpTarget extends Pick<Endpoint, 'app' | 'service'> {
@@ -47,7 +47,8 @@ export class TcpRouter {
   }
 
   async #connect(target: TcpTarget, client: Duplex): Promise<Duplex | undefined> {
-    const endMs = performance.now() + readyMsMax;
+    const isMoving = this.#endpoints.get(`${target.app} ${target.service}`)?.isMoving;
+    const endMs = performance.now() + (isMoving ? movingMsMax : readyMsMax);
 
     while (!client.destroyed && performance.now() < endMs) {
       for (const instance of this.#candidatesFor(target)) {

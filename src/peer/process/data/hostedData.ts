@@ -96,10 +96,14 @@ export class HostedData {
   /** Hands the roles of this peer to others, as far as those can take them. `instances` resolves when none is left. */
   async handOver(instances: Promise<void>): Promise<void> {
     const peer = this.#peer;
-    if (peer !== undefined) peer.isLeaving = true;
-    this.#reconcile();
+    this.setLeaving(true);
     await instances;
     await poll(() => (peer?.canHandOver ? undefined : true), handOverDataMsMax, true);
+  }
+
+  setLeaving(isLeaving: boolean): void {
+    if (this.#peer !== undefined) this.#peer.isLeaving = isLeaving;
+    this.#reconcile();
   }
 
   stop(): void {

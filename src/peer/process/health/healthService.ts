@@ -69,7 +69,14 @@ export class HealthService {
   /** Returns the current report of this peer about its machine. */
   machineReport({ replicas }: PeerState): MachineReport {
     const { cellBytesMax } = this.#started === undefined ? defaultSettings : this.#settings;
-    return machineReportOf(this.#sensor.read(replicas, this.#alerts?.undelivered ?? [], cellBytesMax));
+    const machine = this.#sensor.read(replicas, this.#alerts?.undelivered ?? [], cellBytesMax);
+
+    const maintenance = this.#started?.peer.maintenance;
+    return machineReportOf({
+      ...machine,
+      isDrained: maintenance?.drain.isDrained,
+      upgrade: maintenance?.currentUpgrade,
+    });
   }
 
   /** `recent`: a read of the last few seconds will do. */

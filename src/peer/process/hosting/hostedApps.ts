@@ -3,7 +3,15 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LoopReport } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
-import { dataNameOf, type JobStatus, type RunnerReport, unusedText } from '../../../hosting/index.ts';
+import {
+  dataNameOf,
+  type Host,
+  type JobStatus,
+  noPlacements,
+  type PlacedApp,
+  type RunnerReport,
+  unusedText,
+} from '../../../hosting/index.ts';
 import type { AppReport } from '../../../httpApi/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
@@ -84,6 +92,18 @@ export class HostedApps {
     return success(appReports({ apps, placements, hosts, figures, data: data.value }));
   }
 
+  /** Returns the input of a placement; undefined if the store is unreachable. */
+  async placements(): Promise<{ readonly apps: readonly PlacedApp[]; readonly hosts: readonly Host[] } | undefined> {
+    const [apps, placements, hosts] = await Promise.all([
+      this.#store.apps(),
+      this.#store.placements(),
+      this.#store.hosts(),
+    ]);
+    if (apps === undefined || placements === undefined || hosts === undefined) return undefined;
+
+    return { hosts, apps: apps.map((app) => ({ app, placed: placements.get(app.name) ?? noPlacements })) };
+  }
+
   /** Builds the files, if `build` says how, and deploys them. Returns the number of the release. */
   async deploy(
     name: string,
@@ -158,6 +178,14 @@ export class HostedApps {
     if (known === undefined) return { text: `Nothing was changed: ${unreachable}.`, status: 503 };
     const advice = 'run this on the machine of a peer, as the user of that peer, with its folder as --data';
     return key === known ? undefined : { text: `Nothing was changed: ${advice}.`, status: 403 };
+  }
+
+  /** Begins a hand-over that can be undone. It has no effect on a peer that stops or leaves. */
+  setDrained(isDrained: boolean): void {
+    if (this.runner === undefined || this.#handedOver !== undefined) return;
+
+    this.#root.send(() => this.#root.apps.setDrained({ isDrained }));
+    this.#data.setLeaving(isDrained);
   }
 
   /** Moves the instances and the primaries of this peer to others, if those can take them. The ingress goes on. */

@@ -3,7 +3,7 @@ import type { HttpBindings } from '@hono/node-server';
 import type { Context, MiddlewareHandler } from 'hono';
 import { fullRange, type Key, keyAfter, prefixRange } from '../../../base/index.ts';
 import { missingPermission, type Permission, type Rights, type UserDirectory } from '../../../gateway/index.ts';
-import type { LoginReport } from '../../../httpApi/index.ts';
+import { atParameter, type LoginReport } from '../../../httpApi/index.ts';
 import { localUser } from '../../../security/index.ts';
 import type { Operation } from '../operations/operation.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
@@ -109,7 +109,7 @@ function isRead(method: string): boolean {
  * Returns the text of a request for the audit trail. Its other parameters are left out, because they may contain keys.
  */
 function auditTextOf({ req }: Context): string {
-  const peer = req.query('peer');
+  const peer = req.query('peer') ?? (isRead(req.method) ? undefined : req.query(atParameter));
   return `${req.method} ${req.path}${peer === undefined ? '' : ` ${peer}`}`;
 }
 

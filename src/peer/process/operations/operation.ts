@@ -13,6 +13,7 @@ import type { LeaveOutcome } from '../leaveOutcome.ts';
 import type { AppLoops } from '../loops/appLoops.ts';
 import type { AppStores } from '../loops/appStores.ts';
 import type { LoopAdmin } from '../loops/loopAdmin.ts';
+import type { Maintenance } from '../maintenance/maintenance.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import type { NetworkService } from '../network/networkService.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
@@ -40,6 +41,7 @@ export interface PeerServices {
   readonly repository: RepositoryService;
   readonly seal: SecretSeal;
   readonly health: HealthService;
+  readonly maintenance: Maintenance;
   readonly monitor: Monitor;
   readonly network: NetworkService;
   readonly fetch: PeerFetch;

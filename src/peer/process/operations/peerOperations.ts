@@ -40,7 +40,9 @@ export const peerOperations: readonly Operation[] = [
     route: 'GET /ready',
     role: 'open',
     summary: 'Readiness: 200 if clients may be sent to this peer, else 503 with the reason',
-    async run({ status, isStarted }) {
+    async run({ status, isStarted, maintenance }) {
+      if (maintenance.drain.isDrained) return reply('not ready: it is drained', 503);
+
       const reason = reasonNotReady(await status.get()) ?? (isStarted() ? undefined : 'it is still starting');
       return reason === undefined ? reply('ready') : reply(`not ready: ${reason}`, 503);
     },

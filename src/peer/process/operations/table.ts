@@ -9,6 +9,7 @@ import { dataOperations } from './dataOperations.ts';
 import { folderOperations } from './folderOperations.ts';
 import { healthOperations } from './healthOperations.ts';
 import { loopOperations } from './loopOperations.ts';
+import { maintenanceOperations } from './maintenanceOperations.ts';
 import type { Operation } from './operation.ts';
 import { peerOperations } from './peerOperations.ts';
 import { policyOperations } from './policyOperations.ts';
@@ -19,6 +20,7 @@ import { streamOperations } from './streamOperations.ts';
 export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Peer: peerOperations,
   Health: healthOperations,
+  Maintenance: maintenanceOperations,
   Console: consoleOperations,
   Data: dataOperations,
   Backups: backupOperations,

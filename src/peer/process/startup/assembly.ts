@@ -5,6 +5,7 @@ import { type Fault, System } from '../../../component/index.ts';
 import { Figures } from '../../../gateway/index.ts';
 import { EventualFigures } from '../../../router/index.ts';
 import type { FileBudget } from '../../../world/real/index.ts';
+import { ProgramFolder } from '../../folder/index.ts';
 import { AppRuntime } from '../hosting/appRuntime.ts';
 import { type HttpServer, serveHttp } from '../http/httpServer.ts';
 import { ownNames } from '../http/ownNames.ts';
@@ -119,6 +120,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     beginsTogether: options.beginWith !== undefined,
     isNew: options.new || options.listen.port === 0,
     holds: options.holds,
+    isLevelHeld: () => programFolderOf(options).hasTrial,
     http: http?.address ?? '',
     zone: options.zone,
     host: options.host,
@@ -200,6 +202,11 @@ async function adviceOn({ join }: CheckedOptions, security: PeerSecurity | undef
   return (
     security?.credential.obstacle ?? (await redisPortAmong(join)) ?? (security ? undefined : securedPeerAmong(join))
   );
+}
+
+/** The folder of a peer thread lies in that of its process. */
+function programFolderOf({ name, data }: CheckedOptions): ProgramFolder {
+  return new ProgramFolder(name.includes('/') ? `${data}/../..` : data);
 }
 
 function failOnEnd(endReason: EndReason): never {

@@ -73,6 +73,10 @@ export class PeerThread {
     clearTimeout(insist);
   }
 
+  setDrained(isDrained: boolean): void {
+    this.#order({ kind: isDrained ? 'drain' : 'undoDrain' });
+  }
+
   #askToLeave(): Promise<'left' | 'not yet'> {
     const late = new Promise<'not yet'>((resolve) => {
       this.#hasNotLeft = () => resolve('not yet');
@@ -143,6 +147,10 @@ export class PeerThreads {
   async leave(): Promise<'left' | 'not yet'> {
     const outcomes = await Promise.all(this.#seats.map((seat) => seat.leave()));
     return outcomes.every((outcome) => outcome === 'left') ? 'left' : 'not yet';
+  }
+
+  setDrained(isDrained: boolean): void {
+    for (const seat of this.#seats) seat.setDrained(isDrained);
   }
 
   async stop(): Promise<void> {

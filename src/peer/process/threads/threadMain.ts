@@ -13,6 +13,7 @@ async function run(): Promise<void> {
   const peer = await Peer.startSeat(options, budget, (text) => tell({ kind: 'progress', text }));
   port.on('message', ({ kind }: ThreadCommand) => {
     if (kind === 'stop') void peer.stop().then(() => port.close());
+    else if (kind !== 'leave') peer.setDrained(kind === 'drain');
     else void peer.leave().then((outcome) => outcome !== 'left' && tell({ kind: 'notYetLeft' }));
   });
 

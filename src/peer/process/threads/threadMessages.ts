@@ -9,7 +9,7 @@ export interface ThreadInit {
 }
 
 /** Messages from the main thread to a peer thread. */
-export type ThreadCommand = { readonly kind: 'leave' } | { readonly kind: 'stop' };
+export type ThreadCommand = { readonly kind: 'leave' | 'stop' | 'drain' | 'undoDrain' };
 
 /** Messages from a peer thread to the main thread. `refused` and `ended` are the last ones. */
 export type ThreadEvent =

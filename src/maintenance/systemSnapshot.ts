@@ -1,0 +1,33 @@
+import type { AppReport, CellReport, DataReport, HealthReport, StreamReport } from '../httpApi/index.ts';
+
+/** The input of the decisions about planned work. */
+export interface SystemSnapshot {
+  /** As their leaders see them. */
+  readonly cells: readonly CellReport[];
+  /** Without the stopped ones. */
+  readonly apps: readonly AppReport[];
+  readonly streams: readonly StreamReport[];
+  readonly health: Pick<HealthReport, 'conditions' | 'survives'>;
+  /** Why no instance may move now. */
+  readonly restraint: string | undefined;
+  /** Returns the services, as `APP.NAME`, with instances on a peer that no other one can run. */
+  unplaceableWithout(peer: string): readonly string[];
+}
+
+/** Whether a member of a cell is a peer, or another thread of its process. */
+export function isOfProcess(member: string, peer: string): boolean {
+  return member === peer || member.startsWith(`${peer}/`);
+}
+
+export function dataIn({ apps }: Pick<SystemSnapshot, 'apps'>): readonly DataReport[] {
+  return apps.flatMap(({ services }) => services.flatMap(({ data }) => data ?? []));
+}
+
+export function nameOfData({ kind, app, service }: DataReport): string {
+  return `the ${kind} ${app}.${service}`;
+}
+
+/** The copy of a folder that no instance uses is `stopped` when it has everything. */
+export function isCurrent({ kind }: DataReport, { state }: DataReport['copies'][number]): boolean {
+  return state === 'following' || (kind === 'folder' && state === 'stopped');
+}

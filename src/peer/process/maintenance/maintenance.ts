@@ -1,0 +1,62 @@
+import type { UpgradeReport } from '../../../httpApi/index.ts';
+import type { Log } from '../../../world/index.ts';
+import { ProgramFolder } from '../../folder/index.ts';
+import { Drain, type DrainHost } from './drain.ts';
+import { DrainLock } from './drainLock.ts';
+import { PackageStore } from './packageStore.ts';
+import { observeSystem, type SystemAccess } from './systemObserver.ts';
+import { UpgradeAdmin } from './upgradeAdmin.ts';
+import { UpgradeLoop } from './upgradeLoop.ts';
+import type { ProgramHost } from './upgradeSteps.ts';
+
+export interface MaintenanceHost extends Pick<DrainHost, 'name' | 'setDrained'> {
+  readonly data: string;
+  readonly log: Log;
+}
+
+/** The drain of this peer, and its part in upgrades. */
+export class Maintenance {
+  readonly drain: Drain;
+  readonly upgrades: UpgradeAdmin;
+  readonly packages: PackageStore;
+  readonly #peer: SystemAccess;
+  readonly #host: MaintenanceHost;
+  readonly #folder: ProgramFolder;
+  readonly #stop = new AbortController();
+  #loop: UpgradeLoop | undefined;
+
+  constructor(peer: SystemAccess, host: MaintenanceHost) {
+    this.#peer = peer;
+    this.#host = host;
+    this.#folder = new ProgramFolder(host.data);
+
+    const lock = new DrainLock(peer.root.records, host.name);
+    this.drain = new Drain({ ...host, lock, observe: () => observeSystem(peer) });
+    this.upgrades = new UpgradeAdmin(peer);
+    this.packages = new PackageStore(peer, this.#folder);
+  }
+
+  get canUpgrade(): boolean {
+    return this.#loop !== undefined;
+  }
+
+  get currentUpgrade(): UpgradeReport | undefined {
+    return this.#loop?.current;
+  }
+
+  followUpgrades(program: ProgramHost): void {
+    const { name, log } = this.#host;
+    const { drain, packages, upgrades: admin } = this;
+    const parts = { name, program, drain, packages, admin, peer: this.#peer, folder: this.#folder };
+    const loop = new UpgradeLoop({ ...parts, stopped: this.#stop.signal }, log);
+    this.#loop = loop;
+
+    // The lock of a drain before the restart may not have expired yet.
+    void drain.undo().then(() => loop.run());
+  }
+
+  stop(): void {
+    this.#stop.abort();
+    this.drain.stop();
+  }
+}

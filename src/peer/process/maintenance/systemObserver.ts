@@ -1,0 +1,43 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import { assess } from '../../../health/index.ts';
+import { unplaceableWithout } from '../../../hosting/index.ts';
+import { cellsAtLeaders } from '../../../httpApi/client/index.ts';
+import type { SystemSnapshot } from '../../../maintenance/index.ts';
+import type { PeerServices } from '../operations/operation.ts';
+import { unreachable } from '../records/recordStore.ts';
+import { responseMsMax } from './limits.ts';
+
+export type SystemAccess = Pick<PeerServices, 'root' | 'status' | 'health' | 'apps' | 'fetch'>;
+
+type Observed = Pick<SystemSnapshot, 'apps' | 'streams' | 'health'>;
+
+/** Reads the state of applications and streams, and the conditions. */
+export async function observeHealth({ health }: SystemAccess): Promise<Result<Observed, string>> {
+  const stored = await health.readStored('current');
+  const { apps, streams } = stored;
+  if (apps === undefined || streams === undefined) return failure(unreachable);
+
+  const report = assess(await health.observe(stored));
+  return success({ apps: apps.filter(({ isStopped }) => !isStopped), streams, health: report });
+}
+
+/** Reads all that a drain depends on. It fails if any part is unknown. */
+export async function observeSystem(peer: SystemAccess): Promise<Result<SystemSnapshot, string>> {
+  const observed = await observeHealth(peer);
+  if (!observed.ok) return observed;
+
+  const [{ cells, silent }, placed, loops] = await Promise.all([
+    cellsAtLeaders(await peer.status.get(), peer.fetch, responseMsMax),
+    peer.apps.placements(),
+    peer.apps.loops(),
+  ]);
+  if (silent.length > 0) return failure(`peer ${silent[0]} does not answer`);
+  if (placed === undefined || cells.length === 0) return failure(unreachable);
+
+  return success({
+    ...observed.value,
+    cells,
+    restraint: loops.find(({ name }) => name === 'instances')?.restraint || undefined,
+    unplaceableWithout: (name) => unplaceableWithout(name, placed.apps, placed.hosts),
+  });
+}

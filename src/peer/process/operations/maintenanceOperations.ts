@@ -1,0 +1,128 @@
+import { isUnderWay, packageBytesMax, type UpgradeStatus } from '../../../httpApi/index.ts';
+import { withFailure } from '../../../maintenance/index.ts';
+import { hashOf, inspectPackage } from '../../installer/index.ts';
+import { requesterOf } from '../http/httpAccess.ts';
+import { drainRequestMs } from '../maintenance/limits.ts';
+import { underWayText } from '../maintenance/upgradeAdmin.ts';
+import { unreachable } from '../records/recordStore.ts';
+import { withTimeLimit } from '../timeLimit.ts';
+import { jsonOr, type Operation, operation, type PeerServices, reply } from './operation.ts';
+import { flag } from './parameters.ts';
+
+const drainAccess = { role: 'operate', needsDeployKey: true, isForwardable: true } as const;
+/** An upgrade runs new code as the user of each peer. */
+const upgradeAccess = { role: 'admin', keys: 'all', needsDeployKey: true } as const;
+
+export const maintenanceOperations: readonly Operation[] = [
+  operation({
+    ...drainAccess,
+    route: 'POST /drain',
+    summary:
+      '[Drains](../operate/maintain.md#drain-a-peer) the peer: 200 when it can be switched off, 409 with the reason if not, 503 while it hands over: ask again',
+    run: async (peer) => (await refusalOfDrain(peer)) ?? drain(peer),
+  }),
+  operation({
+    route: 'GET /drain',
+    role: 'read',
+    isForwardable: true,
+    summary: 'JSON: `isDrained`, and the `obstacle` that a drain waits for',
+    run: ({ maintenance: { drain } }) => Response.json({ isDrained: drain.isDrained, obstacle: drain.progress }),
+  }),
+  operation({
+    ...drainAccess,
+    route: 'POST /drain/undo',
+    summary: 'Lets a drained peer accept work again',
+    async run({ maintenance, status }) {
+      const upgrade = maintenance.currentUpgrade;
+      if (upgrade !== undefined) return reply(`Nothing was changed: ${underWayText(upgrade)}.`, 409);
+
+      await maintenance.drain.undo();
+      return reply(`Peer ${(await status.get()).self.name} accepts work.`);
+    },
+  }),
+  operation({
+    route: 'GET /upgrade',
+    role: 'read',
+    summary:
+      'JSON: the current or last [upgrade](../operate/maintain.md#upgrade), with its `phase`, `reason` and `peers`',
+    async run({ maintenance: { upgrades, canUpgrade } }) {
+      const found = await upgrades.read();
+      if (!found.ok) return jsonOr('The upgrade cannot be read', found);
+
+      return Response.json({ canUpgrade, upgrade: found.value ?? null } satisfies UpgradeStatus);
+    },
+  }),
+  operation({
+    ...upgradeAccess,
+    route: 'PUT /upgrade/:hash',
+    input: { fetch: flag, 'allow-downtime': flag },
+    bodyBytesMax: packageBytesMax,
+    summary: 'Begins an upgrade to the package in the body, whose SHA-256 is `HASH`',
+    async run({ maintenance }, { fetch: mayFetch, 'allow-downtime': allowsDowntime }, { req }) {
+      const packed = new Uint8Array(await req.arrayBuffer());
+      const hash = await hashOf(packed);
+      if (hash !== req.param('hash')) return reply(`Nothing was changed: the file has another SHA-256, ${hash}.`, 400);
+
+      const contents = await inspectPackage(packed);
+      if (!contents.ok) return reply(`Nothing was changed: the file ${contents.error}.`, 400);
+
+      const begun = await maintenance.upgrades.begin({
+        hash,
+        version: contents.value.version,
+        mayFetch,
+        allowsDowntime,
+      });
+      if (begun.ok) maintenance.packages.add(hash, packed);
+      return jsonOr('The upgrade has not begun', begun, 409);
+    },
+  }),
+  operation({
+    route: 'GET /upgrade/:hash',
+    role: 'admin',
+    summary: 'The package, for other peers',
+    async run({ maintenance }, _, { req }) {
+      const packed = await maintenance.packages.read(req.param('hash')!);
+      if (packed === undefined) return reply('This peer does not have that package.', 404);
+
+      return new Response(packed, { headers: { 'content-type': 'application/gzip' } });
+    },
+  }),
+  operation({
+    ...upgradeAccess,
+    route: 'DELETE /upgrade',
+    summary: 'Cancels the upgrade: all peers return to the old version',
+    run: (peer, _, context) => cancel(peer, `${requesterOf(context)} has cancelled it`),
+  }),
+];
+
+async function refusalOfDrain({ maintenance, status, isStarted }: PeerServices): Promise<Response | undefined> {
+  const { name } = (await status.get()).self;
+  const refusal = (reason: string): Response => reply(`Peer ${name} cannot be drained: ${reason}.`, 409);
+  if (name.includes('/')) return refusal(`it is a thread of peer ${name.split('/')[0]}. Drain that one`);
+  if (!isStarted()) return refusal('it is still starting');
+
+  // An upgrade would restart the peer, and so undo the drain.
+  const upgrade = await maintenance.upgrades.read();
+  if (!upgrade.ok) return refusal(upgrade.error);
+  return upgrade.value && isUnderWay(upgrade.value) ? refusal(underWayText(upgrade.value)) : undefined;
+}
+
+async function drain({ maintenance, status }: PeerServices): Promise<Response> {
+  const { name } = (await status.get()).self;
+  const outcome = await withTimeLimit(maintenance.drain.run(), drainRequestMs);
+
+  if (outcome === undefined) return reply(`Peer ${name} still hands over its work.`, 503);
+  if (outcome.kind === 'drained')
+    return reply(`Peer ${name} is drained and can be switched off. Its next start undoes that.`);
+  return reply(`Do not switch off peer ${name}: ${outcome.reason}.`, 409);
+}
+
+async function cancel({ maintenance: { upgrades } }: PeerServices, reason: string): Promise<Response> {
+  const found = await upgrades.read();
+  if (!found.ok) return jsonOr('Nothing was changed', found);
+  if (found.value === undefined || !isUnderWay(found.value)) return reply('No upgrade is under way.', 409);
+
+  const changed = await upgrades.change(found.value.id, (upgrade) => withFailure(upgrade, reason));
+  if (changed === undefined) return reply(`The upgrade may go on: ${unreachable}.`, 503);
+  return changed.phase === 'done' ? reply('The upgrade is already done.', 409) : Response.json(changed);
+}
