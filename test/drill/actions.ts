@@ -1,7 +1,8 @@
 import type { Random } from '../../src/base/index.ts';
 import type { Machine } from '../testBed/machine.ts';
 import { killProcessesIn } from '../testBed/namespaceProcesses.ts';
-import { commandMsMax } from './limits.ts';
+import { packNext } from '../testBed/nextVersion.ts';
+import { commandMsMax, upgradeMsMax } from './limits.ts';
 import type { Defect } from './outside.ts';
 import { restoreBeside } from './restores.ts';
 import { membersMin, type System } from './system.ts';
@@ -55,6 +56,35 @@ export const actions: readonly Action[] = [
       if (system.members.length === membersMin) await join(system);
 
       await leave(system, machine);
+    },
+  },
+  {
+    name: 'reboot',
+    canAlert: true,
+    async run(_system, machine) {
+      await machine.selfman(`drain ${machine.name}`, commandMsMax);
+
+      await machine.powerOff();
+      await machine.powerOn();
+    },
+  },
+  {
+    name: 'upgrade',
+    canAlert: true,
+    async run({ bed }, machine, random) {
+      const file = await packNext(bed.folder, { version: `9.0.${random.between(0, 1e6)}` });
+
+      await machine.selfman(`upgrade ${file}`, upgradeMsMax);
+    },
+  },
+  {
+    name: 'bad-upgrade',
+    canAlert: true,
+    async run({ bed }, machine) {
+      const file = await packNext(bed.folder, { version: '9.9.9', beforeStart: 'throw new Error("a defect")' });
+
+      const outcome = await machine.selfman(`upgrade ${file}`, upgradeMsMax).catch((error: Error) => error.message);
+      if (!/all peers run the old version.*a defect/.test(outcome)) throw new Error(outcome);
     },
   },
   {

@@ -61,8 +61,8 @@ export class Clients {
     const name = `${workload.name}-${this.#sent}`;
 
     await this.#record(workload.name, clientOf(workload, ingress), async (startMs) => {
-      const address = await hub.requestApp<string>(ingress, workload.path, name);
-      const machine = bed.machines.find((one) => one.address === address)!.name;
+      const address = await hub.requestApp<string>(ingress, workload.path, name, workload.app);
+      const machine = bed.machines.find((one) => one.address === address)?.name;
 
       history.writes.push({ workload: workload.name, name, machine, startMs, endMs: performance.now() });
     });

@@ -18,7 +18,7 @@ export interface Write extends Span {
   readonly workload: string;
   readonly name: string;
   /** The machine of the instance that acknowledged it. */
-  readonly machine: string;
+  readonly machine: string | undefined;
 }
 
 export interface StatusSample {

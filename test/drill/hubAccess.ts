@@ -53,9 +53,9 @@ export class HubAccess {
   }
 
   /** Sends a request to the application, as a POST if it has a body. Returns the JSON of a 200, or throws. */
-  requestApp<T>(machine: Machine, path: string, body?: string): Promise<T> {
+  requestApp<T>(machine: Machine, path: string, body?: string, app = 'shop'): Promise<T> {
     const method = body === undefined ? 'GET' : 'POST';
-    const options = { ...this.#optionsFor(machine, ingressPort, path), method, headers: { host: 'shop.localhost' } };
+    const options = { ...this.#optionsFor(machine, ingressPort, path), method, headers: { host: `${app}.localhost` } };
 
     return jsonOf(httpRequest(options).end(body));
   }

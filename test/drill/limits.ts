@@ -20,6 +20,7 @@ export const requestMsMax = 12_000;
 export const outageGapMsMax = 2.5 * attemptEveryMs;
 export const statusEveryMs = 3_000;
 export const commandMsMax = 400_000;
+export const upgradeMsMax = 900_000;
 
 export const backupEveryMs = 60_000;
 /** The system may report an overload of the host for this long after the drill has measured it. */

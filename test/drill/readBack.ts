@@ -27,7 +27,7 @@ async function untilDrained({ history, outside }: System): Promise<void> {
 
 async function lossesOf(system: System, workload: WriteWorkload): Promise<string[]> {
   const { history, hub, members } = system;
-  const read = () => hub.requestApp<string[]>(members[0]!, workload.path);
+  const read = () => hub.requestApp<string[]>(members[0]!, workload.path, undefined, workload.app);
   // Reading all uploads from a busy disk can exceed the time of one request.
   const stored = new Set(workload.stored?.(system) ?? (await read().catch(read)));
 
@@ -37,7 +37,9 @@ async function lossesOf(system: System, workload: WriteWorkload): Promise<string
   tell('drill', `${workload.name}: ${writes.length} writes, ${missing.length - lost.length} lost as the manual allows`);
   if (lost.length === 0) return [];
 
-  const examples = lost.slice(0, 10).map(({ name, machine, endMs }) => `${name} (${clockOf(endMs)} on ${machine})`);
+  const examples = lost
+    .slice(0, 10)
+    .map(({ name, machine, endMs }) => `${name} (${clockOf(endMs)} on ${machine ?? 'some machine'})`);
 
   return [`${workload.name} lost ${lost.length} acknowledged writes: ${examples.join(', ')}`];
 }

@@ -51,6 +51,7 @@ export class System {
     await bed.first.selfman('policy set policy.yaml');
     if (this.#hasRepository) await bed.first.selfman('backups key');
 
+    await deployContainer(bed.first);
     await this.deploy(bed.first);
     this.liveMs = performance.now();
   }
@@ -86,4 +87,12 @@ export class System {
       await this.bed.remove();
     }
   }
+}
+
+async function deployContainer(machine: Machine): Promise<void> {
+  const folder = join(machine.home, 'box');
+  cpSync(join(import.meta.dirname, 'box'), folder, { recursive: true });
+  cpSync('/bin/busybox', join(folder, 'busybox'));
+
+  await machine.selfman('deploy ./box', commandMsMax);
 }

@@ -11,6 +11,8 @@ export interface Workload {
 
 /** One client at each machine posts unique names to `path`. */
 export interface WriteWorkload extends Workload {
+  /** Default: `shop`. */
+  readonly app?: string;
   readonly path: string;
   readonly isInFolder?: boolean;
   /** Returns the names that have arrived. By default a GET of `path` lists them. */
@@ -23,8 +25,9 @@ export interface BackgroundWorkload extends Workload {
   readonly lastResultMs: (system: System) => number;
 }
 
-const ofService = (name: string) => ['service', 'crashing', 'requests'].map((kind) => `${kind}/shop.${name}`);
-const ofData = (name: string) => ['database', 'read-only'].map((kind) => `${kind}/shop.${name}`);
+const ofService = (name: string, app = 'shop') =>
+  ['service', 'crashing', 'requests'].map((kind) => `${kind}/${app}.${name}`);
+const ofData = (name: string, app = 'shop') => ['database', 'read-only'].map((kind) => `${kind}/${app}.${name}`);
 const ofFolder = [...ofService('files'), ...ofData('files')];
 
 export const writeWorkloads: readonly WriteWorkload[] = [
@@ -32,6 +35,13 @@ export const writeWorkloads: readonly WriteWorkload[] = [
   { name: 'sqlite', path: '/files/notes', isInFolder: true, namedBy: ofFolder },
   { name: 'uploads', path: '/files/uploads', isInFolder: true, namedBy: ofFolder },
   { name: 'queue', path: '/tasks', namedBy: ofService('web'), stored: ({ outside }) => outside.deliveredTasks },
+  {
+    name: 'container',
+    app: 'box',
+    path: '/cgi-bin/names',
+    isInFolder: true,
+    namedBy: [...ofService('web', 'box'), ...ofData('web', 'box')],
+  },
   { name: 'payments', path: '/bank/payments', namedBy: [...ofService('bank'), 'component/shop'] },
 ];
 

@@ -11,7 +11,8 @@ export function lostWrites(
   if (!workload.isInFolder) return missing;
 
   const allowed = folderLosses.flatMap(({ lengthMsMax = Number.POSITIVE_INFINITY, ...loss }) => {
-    const inside = missing.filter((write) => loss.machines.includes(write.machine) && isOverlapping(loss, write));
+    const mayBeHit = ({ machine }: Write) => machine === undefined || loss.machines.includes(machine);
+    const inside = missing.filter((write) => mayBeHit(write) && isOverlapping(loss, write));
     const firstMs = Math.min(...inside.map(({ endMs }) => endMs));
 
     return inside.filter(({ startMs }) => startMs - firstMs <= lengthMsMax);

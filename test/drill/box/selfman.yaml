@@ -1,0 +1,3 @@
+name: box
+services:
+  web: { dockerfile: Dockerfile, keep: [/data] }
