@@ -123,13 +123,6 @@ const cases: [string, string, Fault][] = [
     { certificate: { isGiven: true, expiresMs: nowMs + 5 * dayMs } },
   ],
   ['certificate-expired/example.org', 'has expired', { certificate: { expiresMs: nowMs } }],
-  ['drained/b', 'accepts no work', { machine: { isDrained: true } }],
-  ['upgrade', 'upgraded to 1.0.0', { machine: { upgrade: { phase: 'running', version: '1.0.0' } } }],
-  [
-    'upgrade-reverting',
-    'because it ended',
-    { machine: { upgrade: { phase: 'reverting', version: '1.0.0', reason: 'it ended' } } },
-  ],
   ['authority', 'It expires.', { machine: { authorityWarning: 'It expires.' } }],
   ['stream/talk', 'fails: no source', { stream: { state: 'failing', problem: 'no source' } }],
   ['stream/talk', 'refuses new viewers', { stream: { isFull: true } }],
@@ -137,6 +130,13 @@ const cases: [string, string, Fault][] = [
   ['stream-recording/talk', 'has stopped', { stream: { recording: { peers: [], problem: 'peer b: full' } } }],
   ['stream-ending/talk', 'not complete', { stream: { state: 'ending' } }],
   ['stream-copies/talk', 'peer b: full', { stream: { state: 'ready', problem: 'peer b: full' } }],
+  ['drained/b', 'accepts no work', { machine: { isDrained: true } }],
+  ['upgrade', 'upgraded to 1.0.0', { machine: { upgrade: { phase: 'running', version: '1.0.0' } } }],
+  [
+    'upgrade-reverting',
+    'because it ended',
+    { machine: { upgrade: { phase: 'reverting', version: '1.0.0', reason: 'it ended' } } },
+  ],
 ];
 
 /** Returns a function that observes a fault for some seconds, and returns the ids of the alerts that fire then. */

@@ -1,5 +1,6 @@
 import { clientMutants } from './clientMutants.ts';
 import { folderMutants } from './dataMutants.ts';
+import { maintenanceMutants } from './maintenanceMutants.ts';
 import { networkMutants } from './networkMutants.ts';
 import { pubsubMutants } from './pubsubMutants.ts';
 import { videoMutants } from './videoMutants.ts';
@@ -16,6 +17,7 @@ export interface StoryMutant extends Mutation {
 export const storyMutants: readonly StoryMutant[] = [
   ...videoMutants,
   ...clientMutants,
+  ...maintenanceMutants,
   ...pubsubMutants,
   ...folderMutants,
   ...networkMutants,

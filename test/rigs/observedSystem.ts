@@ -1,5 +1,11 @@
 import { defaultSettings } from '../../src/autopilot/index.ts';
-import { encodeMachineReport, machineReportOf, type Observation, parseMachineReport } from '../../src/health/index.ts';
+import {
+  assess,
+  encodeMachineReport,
+  machineReportOf,
+  type Observation,
+  parseMachineReport,
+} from '../../src/health/index.ts';
 
 export const nowMs = Date.UTC(2027, 0, 1);
 export const dayMs = 86_400_000;
@@ -76,6 +82,12 @@ export function observed(fault: Fault = {}): Observation {
     components: new Map([['shop', 0]]),
     ...fault.sources,
   } as unknown as Observation;
+}
+
+/** The same system as the input of a drain. */
+export function snapshot(fault: Fault = {}) {
+  const observation = observed(fault);
+  return { unplaceableWithout: () => [], ...observation, cells: observation.status.cells, health: assess(observation) };
 }
 
 export function interval(fields: object = {}) {

@@ -58,18 +58,22 @@ export class Machine extends Terminal {
   }
 
   /** Starts the peer with an ingress at port 80, and waits until it is ready. */
-  async startPeer(line = 'selfman start --data ./a'): Promise<void> {
-    const logStart = this.log.length;
-    const ingress = isIPv6(this.address) ? '[::]:80' : '0.0.0.0:80';
+  startPeer(line = 'selfman start --data ./a'): Promise<void> {
+    return this.runPeer(`${line} --ingress '${isIPv6(this.address) ? '[::]:80' : '0.0.0.0:80'}'`);
+  }
 
-    const peer = this.spawn(`env SELFMAN_LOG=info ${line} --ingress '${ingress}'`);
+  /** The same with exactly this line. */
+  async runPeer(line: string): Promise<void> {
+    const logStart = this.log.length;
+
+    const peer = this.spawn(`env SELFMAN_LOG=info ${line}`);
     for (const stream of [peer.stdout, peer.stderr]) stream.on('data', (chunk) => this.#onOutput(String(chunk)));
     this.#peer = peer;
 
     const isReady = async () => {
       if (!this.isPeerRunning) throw new Error(`Peer ${this.name} has ended: ${this.log.slice(logStart)}`);
 
-      return this.log.includes('is ready', logStart) || undefined;
+      return this.log.includes(`Peer ${this.name} is ready`, logStart) || undefined;
     };
     await until(`the start of peer ${this.name}`, isReady, waitMsMax);
   }

@@ -474,3 +474,11 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a peer cannot store its copy of a video file."
           description: selfman status has the cause. Check the disk of that peer.
+      - alert: SelfmanUpgradeReverting
+        expr: max by (job, subject, app) (selfman_condition{kind="upgrade-reverting"} or (ALERTS{alertname="SelfmanUpgradeReverting", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: an upgrade has failed, and some peers have not returned to the old version yet."
+          description: selfman status has the cause. See selfman upgrade.
