@@ -47,6 +47,12 @@ test.for([
 
   expect(await first.request('app', '/attack')).toBe(status);
   expect(await first.selfman('upgrade')).toContain('has had no upgrade');
+
+  const { reservedCell } = await first.status();
+  await first.run(`curl -sk -o records '${scheme}://127.0.0.1:8401/backup?cell=${reservedCell.cell}'`);
+  const records = readFileSync(join(first.home, 'records'), 'latin1');
+  expect(records).toContain(scheme === 'http' ? 'app/app' : 'Log in');
+  expect(records).not.toContain('hosting/key');
 });
 
 test('a user who cannot write to the installation upgrades a lone peer with two threads', {

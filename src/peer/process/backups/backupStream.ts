@@ -2,8 +2,12 @@ import { type BackupRecord, PieceWriter, pieceBytesGoal } from '../../../backup/
 import { userEnd } from '../../../base/index.ts';
 import type { PinnedRow, PinnedSnapshot } from '../../../cell/index.ts';
 import type { CollectionKind, Element } from '../../../command/index.ts';
+import { keyOfRecord, systemRecords } from '../../../records/index.ts';
 import { backupElementsMax, backupRowsMax } from '../limits.ts';
 import { collectionRecords } from './collectionPieces.ts';
+
+/** Without passwords every application can request this stream, and the deploy key would let it run code as the peer. */
+const withheldKey = keyOfRecord(systemRecords.deployKey.name);
 
 /**
  * The backup of one pinned cell as a stream of records. The next page is read after the previous one was sent, so only
@@ -54,12 +58,13 @@ function* piecesOf(pinnedSnapshot: PinnedSnapshot): Generator<BackupRecord, void
     // The error aborts the stream. If the cell is damaged, the log of this peer says so.
     if (typeof page === 'string') throw new Error(`cell ${cell} cannot be read to its end: it is ${page}`);
 
-    keys += page.rows.length;
+    const rows = page.rows.filter(({ key }) => key !== withheldKey);
+    keys += rows.length;
     ({ last, more } = page);
 
-    const plain = page.rows.filter(({ kind }) => kind === 'plain');
+    const plain = rows.filter(({ kind }) => kind === 'plain');
     if (plain.length > 0) yield { kind: 'rows', rows: plain };
-    for (const row of page.rows) yield* elementsOf(pinnedSnapshot, row);
+    for (const row of rows) yield* elementsOf(pinnedSnapshot, row);
   }
 
   pinnedSnapshot.close();
