@@ -16,14 +16,16 @@ test('three machines are upgraded under load, without the command', { timeout: t
   expect(await first.run(`sh -c 'selfman upgrade ${file} --data ./a | head -1'`)).toContain('Upgrade to 9.0.0');
   await expect(first.selfman('drain b')).rejects.toThrow('has not ended');
 
-  // The peer that got the package restarts last. The way back stays open for a minute more.
   await eventually(async () => expect(first.log).toContain('restarts with another version'), upgradeMsMax);
   await expectVersion(bed, '9.0.0');
-  await load.untilMore(100);
-  expect((await first.status()).featureLevel).toBe(featureLevel);
-
   expect(await first.selfman('upgrade', upgradeMsMax)).toContain('The upgrade to 9.0.0 is done.');
   await eventually(async () => expect((await first.status()).featureLevel).toBe(featureLevel + 1));
+
+  // The peer that got the package restarts last. The way back stays open for a minute more.
+  const lines = bed.machines.flatMap(({ log }) => log.split('\n'));
+  const raise = lines.find((line) => line.includes(`feature level ${featureLevel + 1}`));
+  expect(JSON.parse(raise).time - first.readyAtMs).toBeGreaterThan(55_000);
+
   await expectNothingLost(bed, load);
   expect(load.failures).toEqual([]);
   expect(await first.selfman('audit')).toMatch(/PUT \/upgrade\/[0-9a-f]{64}/);
