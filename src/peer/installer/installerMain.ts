@@ -1,14 +1,12 @@
 // Usage: installerMain.js FOLDER [fetch]. Unpacks the archive in the folder, or prints the reason and exits with code 1.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { extract } from 'tar';
-import { attempt } from '../../base/index.ts';
 import { packageArchive, packageEntry } from '../folder/index.ts';
 import { copyDependencies, manifestIn } from './dependencies.ts';
 import { errorLineIn } from './errorLine.ts';
-import { firstRunMsMax, installerNiceness, npmMsMax } from './limits.ts';
+import { firstRunMsMax, npmMsMax } from './limits.ts';
 
 const running = join(import.meta.dirname, '../../..');
 
@@ -67,8 +65,6 @@ function checkFirstRun(folder: string): void {
     throw new Error('that version has no selfman upgrade, so it must be installed by hand');
 }
 
-// It fails for a peer that already has a lower priority.
-attempt(() => setPriority(installerNiceness));
 process.umask(0o022);
 
 try {

@@ -7,5 +7,3 @@ export const freeBytesMin = 1024 * 1024 * 1024;
 export const npmMsMax = 10 * 60_000;
 export const firstRunMsMax = 60_000;
 export const installMsMax = 15 * 60_000;
-/** The installer yields to the peer and its applications. */
-export const installerNiceness = 10;
