@@ -86,6 +86,10 @@ export type Action =
       readonly offered: number;
       readonly renditions: number;
     }
+  /** A peer loses its roles, unless `peersMax` peers are in quarantine already. */
+  | { readonly kind: 'quarantine'; readonly peer: PeerId; readonly cause: string; readonly peersMax: number }
+  /** The quarantine of a peer ends. */
+  | { readonly kind: 'readmit'; readonly peer: PeerId; readonly cause: string }
   /** A peer gives load away only when it exceeds the mean by more. */
   | { readonly kind: 'damp'; readonly peer: PeerId; readonly band: number };
 

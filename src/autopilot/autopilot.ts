@@ -39,6 +39,10 @@ import { loadHint, type PeerLoad, publishEveryMs } from './peerLoads.ts';
 import type { Settings } from './policy/settings.ts';
 import { Loops } from './port.ts';
 import type { Protection } from './protection.ts';
+import { LeaderTakeover } from './quarantine/leaderTakeover.ts';
+import { QuarantineSensor } from './quarantine/quarantineSensor.ts';
+import { readmit } from './quarantine/readmission.ts';
+import type { Symptoms } from './quarantine/symptoms.ts';
 import type { Reason } from './reasons.ts';
 import { DecisionLog, type OpenDecision } from './records/decisionLog.ts';
 import { RepairRecorder } from './records/repairRecorder.ts';
@@ -51,7 +55,10 @@ export interface AutopilotInit {
   readonly meter: Meter | undefined;
   /** Connects the client ports of this peer with the loops that protect it. */
   readonly protection: Protection;
+  readonly symptoms: Symptoms;
   readonly self: PeerId;
+  /** The feature level of the system. */
+  readonly level: () => number;
   /** Whether this peer belongs to a system. Its cells do not exist before, and its loops wait. */
   readonly hasJoined: () => boolean;
   /** All known cells. */
@@ -102,6 +109,8 @@ class AutopilotPeer {
   readonly #sensors: Sensors;
   readonly #consent: Consent;
   readonly #actuator: Actuator;
+  readonly #quarantine: QuarantineSensor;
+  readonly #takeover: LeaderTakeover;
   readonly #counters = new Map<string, LoopCounters>();
   readonly #busyCells = new Set<string>();
   /** The kinds of actions in progress: one of each at a time. */
@@ -153,6 +162,15 @@ class AutopilotPeer {
         }),
       firstKeyOf: (cell) => this.#replicas.find((replica) => replica.cell === cell)?.from,
     });
+    this.#takeover = new LeaderTakeover(this.#users, this.#records, this.#log);
+    this.#quarantine = new QuarantineSensor({
+      symptoms: init.symptoms,
+      level: init.level,
+      nowMs: () => world.clock.monotonicMs(),
+      view: () => this.#view,
+      send: (to, message) => network.emit.send({ to, message }),
+    });
+
     membership.on.view((view) => this.#onView(view));
     membership.on.hint((fact) => this.#onHint(fact));
     network.on.received((event) => this.#receive(event));
@@ -166,6 +184,10 @@ class AutopilotPeer {
     context.provides.loops.on.report(({ reply }) => reply.tell(this.#report()));
     context.provides.loops.on.loads(({ reply }) => reply.tell(this.#sensors.loadsIn(this.#view, this.#published)));
     context.provides.loops.on.refresh(() => this.#govern());
+    context.provides.loops.on.announceStop(() => this.#quarantine.announce('stopping'));
+    context.provides.loops.on.readmit(({ peer, reply }) =>
+      readmit(peer, { records: this.#records, log: this.#log, wallMs }, (outcome) => reply.tell(outcome)),
+    );
     context.onStart(() => this.#start());
   }
 
@@ -198,6 +220,7 @@ class AutopilotPeer {
     this.#view = view;
     const known = new Set(view.peers.map(({ id }) => id));
     this.#sensors.history.onView(view, this.#init.world.clock.monotonicMs());
+    this.#init.symptoms.onView(view, this.#init.world.clock.monotonicMs());
     this.#withoutData.removeStrangers((peer) => known.has(peer));
 
     for (const topic of this.#sensors.loads.removeStrangers((peer) => known.has(peer))) {
@@ -263,7 +286,9 @@ class AutopilotPeer {
     const snapshot = this.#see(own, { ...this.#view, peers }, replicas);
     this.#snapshot = snapshot;
     if (!this.#governor.isInformed) return;
+
     for (const loop of loops) this.#run(loop, snapshot);
+    this.#takeover.tick(snapshot, replicas);
   }
 
   #see(own: PeerLoad, view: View, replicas: readonly CellReport[]): Snapshot {
@@ -286,7 +311,8 @@ class AutopilotPeer {
       demoted: new Set(Object.entries(orders.demoted).flatMap(([name, untilMs]) => (now < untilMs ? [name] : []))),
       loadBorders: this.#loadBorders,
     };
-    const more = { manager: this.#manager.snapshot(orders), ports: this.#init.protection.take() };
+    const quarantine = this.#quarantine.sense(view, replicas, orders.quarantines);
+    const more = { manager: this.#manager.snapshot(orders), ports: this.#init.protection.take(), quarantine };
     return this.#sensors.snapshot(view, own, replicas, settings, remembered, more);
   }
 
@@ -401,7 +427,7 @@ class AutopilotPeer {
         );
     };
 
-    if (action.kind === 'copies' || action.kind === 'damp') {
+    if (['copies', 'damp', 'quarantine', 'readmit'].includes(action.kind)) {
       this.#manager.perform(action, (failure) => {
         ended(failure);
         this.#govern();
@@ -453,6 +479,8 @@ class AutopilotPeer {
         return;
       case 'answer':
         return this.#consent.onAnswer(message);
+      case 'notice':
+        return this.#quarantine.onNotice(from, message);
     }
   }
 

@@ -4,6 +4,7 @@ import type { LoopName } from './loop.ts';
 import { effectiveSettings } from './policy/effectiveSettings.ts';
 import type { GivenSettings } from './policy/flatSettings.ts';
 import type { Settings } from './policy/settings.ts';
+import type { Quarantine } from './quarantine/quarantines.ts';
 import type { Restriction } from './records/restrictions.ts';
 
 /** Settings that the manager's loops have chosen for all peers. */
@@ -14,6 +15,8 @@ export interface Orders {
   readonly bands: Readonly<Record<string, number>>;
   /** Loops that only advise, and until when, in milliseconds since 1970. */
   readonly demoted: Readonly<Record<string, number>>;
+  /** Missing until a peer is quarantined. */
+  readonly quarantines?: readonly Quarantine[];
 }
 
 const noOrders: Orders = { replicas: usualReplicas, bands: {}, demoted: {} };

@@ -9,7 +9,7 @@ export { size } from './figures.ts';
 export { ordersIn } from './governor.ts';
 export { hourId, type Minute, minutesIn } from './history/minute.ts';
 export { type Replayed, replay } from './history/replay.ts';
-export { splitCeilingTimes } from './limits.ts';
+export { quarantineLevel, splitCeilingTimes } from './limits.ts';
 export { isLoopName, type LoopName, loopNames } from './loop.ts';
 export { type LoopAction, LoopControl, type LoopControlHost } from './loopControl.ts';
 export { slownessOf } from './loops/rules.ts';
@@ -37,5 +37,7 @@ export {
 } from './policy/settings.ts';
 export { type LoopReport, Loops, type Question } from './port.ts';
 export { type PortSnapshot, Protection } from './protection.ts';
+export { activeIn, type Quarantine } from './quarantine/quarantines.ts';
+export { Symptoms } from './quarantine/symptoms.ts';
 export { asOf, concerns, type Decision, textOfDecision, textOfProposal } from './records/decision.ts';
 export { DecisionLog } from './records/decisionLog.ts';

@@ -117,3 +117,28 @@ export const healingAdviceGapMs = 10_000;
 export const adviceGapMs = 3_600_000;
 /** Keys that scripts use together stay in one cell until it has this many times the size for a split. */
 export const splitCeilingTimes = 8;
+
+/** The feature level from which peers are quarantined. */
+export const quarantineLevel = 8;
+/** The lengths of a peer's first, second and later quarantines. */
+export const quarantinePeriodsMs = [300_000, 900_000, 3_600_000] as const;
+/** After this time an ended quarantine no longer lengthens the next one. */
+export const quarantineKeptMs = 86_400_000;
+/** One of this many peers may be in quarantine, and one in a smaller system. */
+export const peersPerQuarantine = 10;
+/** The leaderships that a peer takes from quarantined ones at a time. */
+export const takeoversMax = 16;
+/** Absences of a peer, or findings of damage, count as one within this time. */
+export const incidentGapMs = 30_000;
+/** A symptom ends this long after its incidents. */
+export const symptomMs = 300_000;
+/** A shorter suspicion is no absence. */
+export const absenceMsMin = 2_000;
+/** A peer flaps with this many absences within `symptomMs`, if that is over `flapTimes` as many as usual. */
+export const absencesMin = 5;
+export const flapTimes = 3;
+/** A disk is harmful with this many findings of damage within `damageKeptMs`, which spans several daily scrubs. */
+export const damagesMin = 2;
+export const damageKeptMs = 7 * 86_400_000;
+/** The incidents of one kind that are kept for a peer. */
+export const incidentsMax = 16;

@@ -12,6 +12,7 @@ export const loopJobs = {
   copies: 'choosing the number of copies',
   disk: 'relieving full disks',
   slowPeer: 'moving leaders off slow disks',
+  quarantine: 'quarantining harmful peers',
   login: 'delaying wrong passwords',
   turns: 'letting users take turns',
   supervisor: 'damping loops that oscillate',

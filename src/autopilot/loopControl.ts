@@ -1,10 +1,13 @@
+import { nameOfPeer } from '../membership/index.ts';
 import type { RecordClient } from '../records/index.ts';
 import { Governor } from './governor.ts';
 import { type HostingLoopName, hostingLoops } from './hostingLoops.ts';
 import { adviceGapMs, healingAdviceGapMs, hostingPolicyMs } from './limits.ts';
 import { operatorRestraintOf, type Proposal } from './loop.ts';
+import { quarantineLoop } from './loops/quarantine.ts';
 import type { Settings } from './policy/settings.ts';
 import type { LoopReport } from './port.ts';
+import { activeIn } from './quarantine/quarantines.ts';
 import { DecisionLog } from './records/decisionLog.ts';
 
 export interface LoopControlHost {
@@ -56,6 +59,15 @@ export class LoopControl {
   mayAct(loop: HostingLoopName): boolean {
     return this.isInformed && this.#restraintOf(loop) === undefined;
   }
+
+  get mayQuarantine(): boolean {
+    const { settings, held } = this.#governor.rules;
+    const { axis, name } = quarantineLoop;
+    return this.isInformed && operatorRestraintOf(settings.authority[axis], held.has(name)) === undefined;
+  }
+
+  isQuarantined = (name: string): boolean =>
+    activeIn(this.#governor.rules.orders.quarantines).some(({ peer }) => nameOfPeer(peer) === name);
 
   isAdvising(loop: HostingLoopName): boolean {
     return this.#restraintOf(loop) === 'advises';

@@ -4,6 +4,7 @@ import { ManagerTerm, type RecordClient, systemRecords } from '../records/index.
 import type { Action } from './action.ts';
 import { type Orders, ordersIn } from './governor.ts';
 import { returnMs } from './limits.ts';
+import { quarantinesAfter } from './quarantine/quarantines.ts';
 import type { Decision } from './records/decision.ts';
 import type { ManagerSnapshot } from './snapshot.ts';
 
@@ -65,6 +66,8 @@ export class ManagerController {
 
   #ordersAfter(action: Action, orders: Orders): Orders {
     if (action.kind === 'copies') return { ...orders, replicas: action.replicas };
+    if (action.kind === 'quarantine' || action.kind === 'readmit')
+      return { ...orders, quarantines: quarantinesAfter(action, this.#wallMs(), orders.quarantines) };
     if (action.kind !== 'damp') return orders;
 
     const { [action.peer]: _, ...others } = orders.bands;

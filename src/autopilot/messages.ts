@@ -1,4 +1,4 @@
-import { f64, type Infer, text, u32, union, variant } from '../base/index.ts';
+import { f64, type Infer, oneOf, text, u32, union, variant } from '../base/index.ts';
 import { protocol } from '../world/index.ts';
 
 /** Messages between the loops of two peers. */
@@ -10,6 +10,8 @@ export const autopilotMessage = union({
   ask: variant(1, { token: u32, what: text, cell: text, load: f64, known: f64 }),
   /** `reason` is empty if the peer agrees. */
   answer: variant(2, { token: u32, reason: text }),
+  /** The sender stops on purpose, or has found damaged data on its disk. From `quarantineLevel` on. */
+  notice: variant(3, { event: oneOf(['stopping', 'damage']) }),
 });
 export type AutopilotMessage = Infer<typeof autopilotMessage>;
 

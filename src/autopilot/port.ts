@@ -1,6 +1,7 @@
 import { event, port, type Ref } from '../component/index.ts';
 import type { LoopName } from './loop.ts';
 import type { PeerLoad } from './peerLoads.ts';
+import type { Readmission } from './quarantine/readmission.ts';
 import type { Reason } from './reasons.ts';
 
 /** An action that the loops could take and do not, for `selfman why not`. */
@@ -35,5 +36,9 @@ export const Loops = port('loops', {
     loads: event<{ readonly reply: Ref<ReadonlyMap<string, PeerLoad>> }>(),
     /** The policy or the list of held loops has changed: read it now. */
     refresh: event<void>(),
+    /** Ends the quarantine of the peer with this name. */
+    readmit: event<{ readonly peer: string; readonly reply: Ref<Readmission> }>(),
+    /** Tells the other peers that this one stops on purpose, so that they do not count it as a crash. */
+    announceStop: event<void>(),
   },
 });

@@ -32,6 +32,8 @@ export const reasons = {
   unknownDisk: () => 'the peer has not reported how full its disk is',
   lags: () => 'the peer lacks a part of the log. It catches up first',
   away: () => 'the peer is away or leaving',
+  quarantined: () => 'the peer is in quarantine. selfman readmit ends that',
+  needed: () => 'too few healthy peers would be left',
   targetHigher: ({ target = 0, most = 0 }: Figures) =>
     `the peer would then use ${percent(target)} of a core. A move helps only if that stays below ${percent(most)}`,
   littleGain: ({ gain = 0, needed = 0 }: Figures) =>

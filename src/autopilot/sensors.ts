@@ -65,7 +65,7 @@ export class Sensors {
     replicas: readonly CellReport[],
     settings: Settings,
     remembered: Remembered,
-    more: Pick<Snapshot, 'manager' | 'ports'>,
+    more: Pick<Snapshot, 'manager' | 'ports' | 'quarantine'>,
   ): Snapshot {
     const nowMs = this.#clock.monotonicMs();
     // This peer may be about to end, because it has left or the others call it dead.

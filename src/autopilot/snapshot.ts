@@ -4,6 +4,7 @@ import type { CellLoad, Load } from './loadHistory.ts';
 import type { PeerLoad } from './peerLoads.ts';
 import type { Settings } from './policy/settings.ts';
 import type { PortSnapshot } from './protection.ts';
+import type { Quarantine } from './quarantine/quarantines.ts';
 import type { Restriction } from './records/restrictions.ts';
 
 /** A peer as the loops see it. */
@@ -83,6 +84,15 @@ export interface ManagerSnapshot {
   readonly bands: ReadonlyMap<PeerId, number>;
 }
 
+/** The input of the loop `quarantine`. */
+export interface QuarantineSnapshot {
+  readonly all: readonly Quarantine[];
+  /** The peers that hold data and run or may return. */
+  readonly members: ReadonlySet<PeerId>;
+  /** The members that have a symptom now, with the cause. */
+  readonly harmful: ReadonlyMap<PeerId, string>;
+}
+
 /** Everything that a decision depends on. The same snapshot gives the same decision. */
 export interface Snapshot {
   readonly nowMs: number;
@@ -99,6 +109,8 @@ export interface Snapshot {
   readonly memory: Memory;
   readonly manager: ManagerSnapshot | undefined;
   readonly ports: PortSnapshot;
+  /** Missing below its feature level, and in the dry run of a policy. */
+  readonly quarantine?: QuarantineSnapshot | undefined;
 }
 
 /** The peers of each snapshot by id. Rules look them up for each pair of a cell and a peer. */

@@ -51,6 +51,8 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
   epochSinceMs: number;
   /** The last index that was applied while the rows were whole: replay starts after it. */
   #wholeUpTo: number;
+  /** How often the data was found damaged. */
+  damages = 0;
 
   constructor(
     context: ReplicaContext,
@@ -175,6 +177,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
       () =>
         `cell ${this.cell}: data on this disk is damaged, fetching it again from the other members. If this happens again, replace the disk`,
     );
+    this.damages++;
     this.#isAmnesiac = true;
     this.#loseState();
     this.#promiseRecovery.forget();

@@ -56,6 +56,10 @@ export interface CellReport {
    */
   readonly survivesFailures: number | undefined;
   readonly hasLease: boolean;
+  /** Its peer is about to stop, and takes no leadership. */
+  readonly isStandingDown: boolean;
+  /** How often it has found its data damaged since the start of the peer. */
+  readonly damages: number;
   readonly transactions: TransactionFigures;
   readonly counters: CellCounters;
 }

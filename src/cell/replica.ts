@@ -408,6 +408,7 @@ export class Replica
       acceptor: this.#acceptor,
       reconfigurer: this.#reconfigurer,
       requestHandler: this.requestHandler,
+      isStandingDown: this.#standsDown,
     };
     const counted = { merger: this.merger, voter: this.#voter, leader: this.#leaderId, elections: this.#elections };
     return reportOf({ ...own, ...counted, applier, heartbeat, leadership, election });

@@ -27,6 +27,7 @@ interface ReplicaParts {
   readonly election: Election | undefined;
   readonly leader: PeerId;
   readonly elections: number;
+  readonly isStandingDown: boolean;
 }
 
 export function reportOf(parts: ReplicaParts): CellReport {
@@ -69,6 +70,8 @@ export function reportOf(parts: ReplicaParts): CellReport {
     survivesFailures:
       isLeading && hasBegun(leadership) ? tolerableFailures(acceptor.config, following(parts)) : undefined,
     hasLease: isLeading && leadership.lease.isValid(),
+    isStandingDown: parts.isStandingDown,
+    damages: applier.damages,
     transactions: state.transactions,
     counters: countersOf(parts),
   };

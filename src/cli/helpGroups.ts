@@ -50,6 +50,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     policy: 'show or set the goals of the system',
     hold: 'pause a control loop',
     resume: 'let a control loop continue',
+    readmit: 'end the quarantine of a peer',
     replicas: 'show or set the number of replicas',
     split: 'split a cell at a key',
     merge: 'merge two cells',

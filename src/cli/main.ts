@@ -279,6 +279,14 @@ for (const [name, isHeld, description] of [
     .action(async (loop, options) => (await import('./commands/loops.ts')).hold(loop, isHeld, options));
 }
 
+program
+  .command('readmit')
+  .description('End the quarantine of a peer, so that it gets leaderships, primaries and instances again.')
+  .argument('<peer>', 'name of the peer')
+  .addOption(anyHttp)
+  .addOption(dataOfPeers)
+  .action(async (peer, options) => (await import('./commands/loops.ts')).readmit(peer, options));
+
 const fileOut = 'file to write, which must not exist yet; - for standard output';
 const fileIn = 'file to read; - for standard input';
 const intoFilled = [

@@ -14,6 +14,7 @@ const sourceNames: Readonly<Record<keyof StoredSources, string>> = {
   certificates: 'certificates',
   streams: 'video streams',
   components: 'components',
+  quarantines: 'quarantines',
 };
 
 /** Returns the health of the system. */

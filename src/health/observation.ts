@@ -1,4 +1,4 @@
-import type { PeerLoad, Settings } from '../autopilot/index.ts';
+import type { PeerLoad, Quarantine, Settings } from '../autopilot/index.ts';
 import type { RequestCounts } from '../hosting/index.ts';
 import type {
   AppReport,
@@ -80,6 +80,8 @@ export interface StoredSources {
   readonly streams: readonly StreamReport[];
   /** The number of failing loops and named components, by application. */
   readonly components: ReadonlyMap<string, number>;
+  /** The active ones, with the names of their peers. */
+  readonly quarantines: readonly Quarantine[];
 }
 
 /** The inputs of the table. Each row reads one. */
@@ -101,6 +103,7 @@ export const unknownSources: StoredObservation = {
   certificates: undefined,
   streams: undefined,
   components: undefined,
+  quarantines: undefined,
 };
 
 /** The sources of a system that has stored none. */
@@ -111,6 +114,7 @@ export const emptySources: StoredObservation = {
   certificates: [],
   streams: [],
   components: new Map(),
+  quarantines: [],
 };
 
 /** The facts that all rows may use. */

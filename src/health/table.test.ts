@@ -19,6 +19,11 @@ const cases: [string, string, Fault][] = [
   ['peer/b', 'Peer b is dead', { peer: { status: 'dead' } }],
   ['peer/b', 'is not answering', { peer: { status: 'suspected' } }],
   ['peer/b', 'answers very late', { sources: { slowPeers: ['b'] } }],
+  [
+    'quarantine/b',
+    'because it flaps',
+    { sources: { quarantines: [{ peer: 'b', cause: 'it flaps', untilMs: nowMs }] } },
+  ],
   ['not-serving/a', 'Check the clock.', { status: { troubles: ['Check the clock.'] } }],
   ['unknown', 'unknown: video streams', { sources: { streams: undefined } }],
   ['unknown', 'unknown: cells', { status: { cells: [] } }],

@@ -15,6 +15,7 @@ import {
 } from './limits.ts';
 import type { PlacedApp } from './order.ts';
 import { type AppSnapshot, place } from './placement.ts';
+import type { Diagnoses } from './quarantine/diagnoses.ts';
 import { advance, type SlowPasses } from './rollout/rollout.ts';
 import { type BacklogChoice, BacklogScaler } from './scaling/backlog.ts';
 import { type Choice, Scaler } from './scaling/scaler.ts';
@@ -38,6 +39,7 @@ export interface ReconcileInput {
   readonly isWhole: boolean;
   /** The known backlogs, by `APP SERVICE`. */
   readonly backlogs?: ReadonlyMap<string, number>;
+  readonly diagnoses?: Pick<Diagnoses, 'suspicionOf'>;
 }
 
 /** The manager's changes to the records of an application. */
@@ -150,7 +152,7 @@ export class AppController {
     return { before, app, placed: placeRuns({ ...seen, app, placed }), choices };
   }
 
-  #snapshotOf({ app, placed }: PlacedApp, { nowMs, hosts }: ReconcileInput): AppSnapshot {
+  #snapshotOf({ app, placed }: PlacedApp, { nowMs, hosts, diagnoses }: ReconcileInput): AppSnapshot {
     return {
       nowMs,
       app,
@@ -158,6 +160,7 @@ export class AppController {
       hosts,
       goneMs: (peer) => nowMs - (this.#seenMs.get(peer) ?? this.#beganMs),
       hasFailed: (service, release, peer) => this.#failedMs.has(`${app.name} ${service} ${release} ${peer}`),
+      suspicionOf: (service, release) => diagnoses?.suspicionOf({ app: app.name, service, release }),
       mayBalance: nowMs - this.#balancedMs >= balanceMs,
     };
   }

@@ -1,4 +1,4 @@
-import { LoopControl } from '../autopilot/index.ts';
+import { LoopControl, quarantineLevel, type Symptoms } from '../autopilot/index.ts';
 import { type CellReport, CellStatus, isReservedCell, ledRecordCell } from '../cell/index.ts';
 import { type Context, component, type Ref } from '../component/index.ts';
 import { Membership, nameOfPeer, type PeerId, type View } from '../membership/index.ts';
@@ -27,6 +27,7 @@ import {
 import { orderFor, type PlacedApp, type Runner } from './order.ts';
 import { hostsIn, isAlive, PeerReports } from './peerReports.ts';
 import { Apps, type ServiceFigures } from './port.ts';
+import { Diagnoses } from './quarantine/diagnoses.ts';
 import { Backlogs } from './scaling/backlog.ts';
 import { figuresOf, SharedFigures } from './scaling/sharedFigures.ts';
 import { TrafficHistory } from './scaling/trafficHistory.ts';
@@ -36,6 +37,7 @@ export interface HostingInit {
   readonly world: World;
   readonly self: PeerId;
   readonly runner: Runner;
+  readonly symptoms: Symptoms;
   /** Whether this peer belongs to a system. */
   readonly hasJoined: () => boolean;
   /** The feature level of the system. */
@@ -65,6 +67,7 @@ class HostingPeer {
   readonly #control: LoopControl;
   readonly #runs: OwnRuns;
   readonly #reports = new PeerReports();
+  readonly #diagnoses = new Diagnoses();
   readonly #shared: SharedFigures;
   readonly #backlogs = new Backlogs((command, done) => {
     const reply = this.#ports.ref<Reply>((one) => done(one.kind === 'done' ? one.answer : undefined));
@@ -182,6 +185,7 @@ class HostingPeer {
         this.#contact = new StoreContact(this.#init.world, this.#view);
         this.#reports.learn(stored.hosts, patientClockOf(this.#init.world).monotonicMs());
         if (stored.hasFigures) this.#traffic.learn(this.#hosts(), this.#wallMs);
+        this.#diagnose();
       }
 
       this.#run();
@@ -200,7 +204,17 @@ class HostingPeer {
 
   /** Returns the peers that are alive, with their reports. */
   #hosts(): readonly Host[] {
-    return hostsIn(this.#reports.all, this.#view);
+    const hosts = hostsIn(this.#reports.all, this.#view);
+    return hosts.map((host) => (this.#control.isQuarantined(host.peer) ? { ...host, isQuarantined: true } : host));
+  }
+
+  /** Looks for peers on which a release fails that works elsewhere. */
+  #diagnose(): void {
+    const isOn = this.#stored.hasFigures && this.#control.mayQuarantine && this.#init.level() >= quarantineLevel;
+    if (isOn) this.#diagnoses.observe(this.#placedApps, this.#hosts(), this.#control.isQuarantined, this.#nowMs);
+    else this.#diagnoses.clear();
+
+    this.#init.symptoms.failingHosts = this.#diagnoses.failingHosts;
   }
 
   get #placedApps(): readonly PlacedApp[] {
@@ -333,6 +347,7 @@ class HostingPeer {
         this.#placedApps.map(({ app }) => app),
         this.#nowMs,
       ),
+      diagnoses: this.#diagnoses,
       allowed: { instances: instancesMax, memoryBytes: instanceBytesMax },
       mayPlace: this.#control.mayAct('instances'),
       mayScale: this.#control.mayAct('scale'),

@@ -8,7 +8,7 @@ export interface Placement {
   readonly peer: string;
   readonly release: number;
   readonly restarts: number;
-  /** The instance that ends when this one is ready, because its peer runs more than others; empty: none. */
+  /** The instance that ends when this one is ready, because its peer is crowded or harmful; empty: none. */
   readonly instead: string;
   /** Its container has completed, and does not run again, not even after the loss of its peer. */
   readonly isDone?: true;
@@ -81,6 +81,8 @@ export interface InstanceReport {
 export interface Host extends HostReport {
   readonly zone: string;
   readonly machine: string;
+  /** It gets only the roles that no other peer can take. */
+  readonly isQuarantined?: boolean;
 }
 
 /** Stands for the release in the counters of requests that no instance has taken. */

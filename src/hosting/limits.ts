@@ -145,3 +145,27 @@ export const containerRetriesMax = 2;
 export const containerRetryMsMax = 20_000;
 /** The parts in which the archive of an image is uploaded. */
 export const archivePartBytes = 4 * 1024 * 1024;
+
+/** With fewer peers none is quarantined, so no failure is investigated. */
+export const diagnosisPeersMin = 3;
+/** An instance fails after it was not ready, or answered with errors, for this long. */
+export const failingMs = 60_000;
+/** A start may also take this many times as long as the slowest one of its release. */
+export const slowStartTimes = 3;
+/** The share of errors is measured over at least this many requests, and is a failure from `errorShareMin` on. */
+export const sampleRequestsMin = 5;
+export const errorShareMin = 0.5;
+/** Errors have followed a moved instance if the other peers get this share of their former rate. */
+export const followingErrorsShare = 0.25;
+/** Failures elsewhere clear a peer, unless the release works on over this many times as many peers as it fails on. */
+export const witnessesPerFailure = 3;
+/** The time for the instances to leave a suspected peer, and for which they must then work elsewhere. */
+export const evacuationMsMax = 600_000;
+export const controlMs = 30_000;
+/** A probe fails with this many restarts, and passes after it has worked for `probePassMs`. */
+export const probeRestartsMin = 2;
+export const probePassMs = 90_000;
+export const probeMsMax = 600_000;
+/** The pause after a diagnosis that has found no harmful peer. It doubles with each one. */
+export const diagnosisRestMs = 60_000;
+export const diagnosisRestMsMax = 86_400_000;

@@ -18,6 +18,7 @@ import { isStepIn } from './containers/startOrder.ts';
 import { dataNameOf } from './data/dataOrder.ts';
 import type { AppPlacements, Host, InstanceReport, Placement } from './instance.ts';
 import { onceStartMs } from './limits.ts';
+import type { Suspicion } from './quarantine/diagnosis.ts';
 
 /** The input of a decision about an application. */
 export interface AppSnapshot {
@@ -30,6 +31,8 @@ export interface AppSnapshot {
   readonly goneMs: (peer: string) => number;
   /** Whether instances of a release ended again and again on a peer. */
   readonly hasFailed: (service: string, release: number, peer: string) => boolean;
+  /** Returns the peer that may be the cause of a release's failures. */
+  readonly suspicionOf?: (service: string, release: number) => Suspicion | undefined;
   /** Whether an instance may move because its peer runs more than others. */
   readonly mayBalance: boolean;
 }
@@ -44,10 +47,14 @@ interface Part {
   readonly wanted: number;
   /** It must not run twice: a worker with one instance, or a service with a kept folder. */
   readonly isOnce: boolean;
+  /** Other services wait until it has completed. */
+  readonly isStep?: boolean;
   /** It is a step of a release that has served. */
   readonly wasCompleted?: boolean;
   /** How long an instance on a lost peer may take to end, if its successor must wait for that. */
   readonly stopMs: number;
+  /** The only peer that may get new instances. */
+  readonly peer?: string;
 }
 
 /**
@@ -69,7 +76,7 @@ export function place(snapshot: AppSnapshot): AppPlacements {
     const own = placed.instances.filter(({ service }) => service === name);
     const tried = own.filter(isOf(canary));
     const others = own.filter(({ release }) => release !== canary || canary === 0);
-    plan.keep(placeService(partOf(app, base, name), others, plan));
+    plan.keep(placeWithProbe(partOf(app, base, name), others, plan));
     if (canary !== 0) plan.keep(placeCanary(partOf(app, canary, name), tried, plan));
   }
 
@@ -103,6 +110,7 @@ function partOf(app: App, number: number, name: string): Part {
     stopMs: isHarmless || service.container !== undefined ? 0 : service.stopMs,
     wanted: wantedOf(app, service),
     isOnce: runsOnce(app, release, service),
+    isStep: isStepIn(release, service),
     wasCompleted: release.wasLive && isStepIn(release, service),
   };
 }
@@ -151,6 +159,28 @@ class PlacementPlan {
     return hosts.find(({ pinned, isLeaving }) => !isLeaving && pinned?.includes(folder))?.peer;
   }
 
+  /** Whether a peer is the last choice for a service. */
+  isAvoided({ name, release }: Part, { peer, isQuarantined }: Host): boolean {
+    return isQuarantined === true || this.snapshot.suspicionOf?.(name, release)?.peer === peer;
+  }
+
+  isOnAvoidedPeer(part: Part, { peer }: Placement): boolean {
+    return this.snapshot.hosts.some((host) => host.peer === peer && this.isAvoided(part, host));
+  }
+
+  /** QUAR-2: whether a peer that is not avoided can take an instance now, with its folder if it has one. */
+  canEvacuate(part: Part, beside: readonly Placement[]): boolean {
+    const host = this.bestFor(part, beside);
+    if (host === undefined || this.isAvoided(part, host)) return false;
+
+    const lacksFolder = part.service?.keep !== undefined && this.#copyOn(host, part) === 'none';
+    return !lacksFolder && !this.snapshot.hasFailed(part.name, part.release, host.peer);
+  }
+
+  #copyOn({ folders }: Host, { name, service }: Part): 'primary' | 'current' | 'none' {
+    return folders?.[dataNameOf(this.snapshot.app.name, service?.keeper ?? name)] ?? 'none';
+  }
+
   /** CONT-5: returns the peer of another service with the same folder. */
   #peerOfPartner({ name, service }: Part): string | undefined {
     const { app, placed } = this.snapshot;
@@ -183,7 +213,7 @@ class PlacementPlan {
   /** Spreads over zones, then machines, then peers. A peer where the release has failed comes last, one with its folder first. */
   bestFor(part: Part, beside: readonly Placement[]): Host | undefined {
     const { name, release, memoryBytes, service } = part;
-    const required = this.pinOf(part) ?? this.#peerOfPartner(part);
+    const required = part.peer ?? this.pinOf(part) ?? this.#peerOfPartner(part);
     const { app, hosts, hasFailed } = this.snapshot;
     const files = releaseOf(app, release)?.files ?? '';
     const used = beside.flatMap(({ peer }) => hosts.find((host) => host.peer === peer) ?? []);
@@ -195,7 +225,9 @@ class PlacementPlan {
     const addedOn = (host: Host) => this.#added.filter(({ peer }) => peer === host.peer);
     const ranks = (host: Host): readonly number[] => [
       Number(hasFailed(name, release, host.peer)),
-      { primary: 0, current: 1, none: 2 }[host.folders?.[dataNameOf(app.name, service?.keeper ?? name)] ?? 'none'],
+      Number(this.#copyOn(host, part) === 'none'),
+      Number(this.isAvoided(part, host)),
+      Number(this.#copyOn(host, part) !== 'primary'),
       sharing(host, ({ zone }) => zone !== '' && zone === host.zone),
       sharing(host, ({ machine }) => machine !== '' && machine === host.machine),
       beside.filter(({ peer }) => peer === host.peer).length,
@@ -234,6 +266,21 @@ function placeCanary(part: Part, tried: readonly Placement[], plan: PlacementPla
   return left.length > 0 ? left.slice(0, 1) : plan.add(1, part, []);
 }
 
+/** A probe is an additional instance on a suspected peer. When it ends, it is the first surplus instance to go. */
+function placeWithProbe(part: Part, placed: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
+  const { suspicionOf, hosts } = plan.snapshot;
+  const suspicion = suspicionOf?.(part.name, part.release);
+  const host = hosts.find(({ peer, isLeaving }) => peer === suspicion?.peer && !isLeaving);
+  if (suspicion?.phase !== 'probing' || host === undefined) return placeService(part, placed, plan);
+
+  const probe = placed.findLast(({ peer }) => peer === host.peer);
+  const regular = placed.filter((one) => one !== probe);
+  const kept = placeService(part, regular, plan);
+
+  const probes = probe === undefined ? plan.add(1, { ...part, peer: host.peer }, []) : [probe];
+  return [...kept, ...probes];
+}
+
 function placeService(part: Part, placed: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
   if (part.isOnce) return placeOnce(part, placed, plan);
 
@@ -254,7 +301,7 @@ function placeService(part: Part, placed: readonly Placement[], plan: PlacementP
   const replaced = new Set(all.filter(plan.isReady).map(({ instead }) => instead));
   const moving = all.filter(({ instead, id }) => !replaced.has(id) && all.some((one) => one.id === instead));
   const settled = all.filter((one) => !moving.includes(one) && !replaced.has(one.id));
-  const current = fewest(settled, part.wanted, plan);
+  const current = fewest(settled, part.wanted, part, plan);
   const ready = current.filter(plan.isReady).length;
 
   // An outdated instance that is not ready is of no use, except a container whose neighbours are being replaced.
@@ -262,13 +309,23 @@ function placeService(part: Part, placed: readonly Placement[], plan: PlacementP
   const old = fewest(
     alive.filter((one) => !isCurrent(one) && mayServe(one)),
     part.wanted - ready,
+    part,
     plan,
   );
   const isReplacing = old.length > 0;
   const missing = part.wanted - current.length;
   const added = plan.add(isReplacing ? Math.min(missing, ready === current.length ? 1 : 0) : missing, part, current);
-  const isSettled = old.length + added.length + moving.length === 0 && ready === part.wanted;
-  return [...old, ...current, ...moving, ...added, ...(isSettled ? balance(part, current, plan) : [])];
+  const arriving = moving.filter((one) => plan.isReady(one) || !plan.isOnAvoidedPeer(part, one));
+  const isSettled = old.length + added.length + moving.length === 0;
+  return [...old, ...current, ...arriving, ...added, ...(isSettled ? beginMove(part, current, plan) : [])];
+}
+
+/** One more instance, which replaces one of an avoided or crowded peer when it is ready. */
+function beginMove(part: Part, current: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
+  const misplaced = current.find((one) => plan.isOnAvoidedPeer(part, one));
+  if (misplaced !== undefined && plan.canEvacuate(part, current)) return plan.add(1, part, current, misplaced.id);
+
+  return current.filter(plan.isReady).length === part.wanted ? balance(part, current, plan) : [];
 }
 
 /** One more instance on a peer that has at least two fewer than another one. It replaces one of that peer. */
@@ -279,8 +336,10 @@ function balance(part: Part, current: readonly Placement[], plan: PlacementPlan)
   const crowded = [...current].sort((a, b) => on(b.peer).length - on(a.peer).length)[0];
   if (crowded === undefined || on(crowded.peer).length < 2) return [];
 
-  const free = plan.bestFor(part, current)?.peer;
-  const isCrowded = free !== undefined && on(crowded.peer).length >= on(free).length + 2;
+  const free = plan.bestFor(part, current);
+  if (free === undefined || plan.isAvoided(part, free)) return [];
+
+  const isCrowded = on(crowded.peer).length >= on(free.peer).length + 2;
   return isCrowded ? plan.add(1, part, current, crowded.id) : [];
 }
 
@@ -293,6 +352,7 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan
     const host = hosts.find((one) => one.peer === peer);
     if (host === undefined) return goneMs(peer) < onceStartMs + part.stopMs;
     if (host.isLeaving || peer !== (plan.pinOf(part) ?? peer)) return false;
+    if (host.isQuarantined && !part.isStep && plan.canEvacuate(part, [])) return false;
 
     return isSameIn(app, part.name, release, part.release) && restarts === app.restarts;
   };
@@ -319,16 +379,20 @@ function updated(placement: Placement, { name, release, service }: Part, plan: P
   return isPassedOn ? { ...placement, release } : placement;
 }
 
-/** Keeps at most this many instances: ready ones first, and among them those on peers with few instances. */
-function fewest(all: readonly Placement[], most: number, plan: PlacementPlan): readonly Placement[] {
+/** Keeps at most this many instances: ready ones first, then those on peers that are not avoided and have few. */
+function fewest(all: readonly Placement[], most: number, part: Part, plan: PlacementPlan): readonly Placement[] {
   if (all.length <= most) return all;
 
   const kept: Placement[] = [];
   const left = new Set(all);
   const beside = (peer: string): number => kept.filter((one) => one.peer === peer).length;
+  const avoided = new Set(all.filter((one) => plan.isOnAvoidedPeer(part, one)));
   while (kept.length < most && left.size > 0) {
     const [best] = [...left].sort(
-      (a, b) => Number(plan.isReady(b)) - Number(plan.isReady(a)) || beside(a.peer) - beside(b.peer),
+      (a, b) =>
+        Number(plan.isReady(b)) - Number(plan.isReady(a)) ||
+        Number(avoided.has(a)) - Number(avoided.has(b)) ||
+        beside(a.peer) - beside(b.peer),
     );
     kept.push(best!);
     left.delete(best!);

@@ -5,6 +5,7 @@ import {
   Loops,
   Protection,
   type Settings,
+  Symptoms,
 } from '../autopilot/index.ts';
 import { type Bytes, failure, parse } from '../base/index.ts';
 import {
@@ -128,6 +129,7 @@ class Assembly {
   readonly #absences = new Absences();
   readonly #withoutData = new PeersWithoutData();
   readonly #health = new HealthFacts();
+  readonly #symptoms = new Symptoms();
   readonly #localReads = new LocalReads();
   readonly #scripts: ProgramRunner;
   #view: View | undefined;
@@ -148,6 +150,8 @@ class Assembly {
     const { overlay, durability } = this.#parts;
     this.#autopilot = autopilotOf(context, init, this.#parts, {
       cells: this.#cells,
+      symptoms: this.#symptoms,
+      level: () => this.#versions.level,
       hasJoined: () => this.#status !== undefined,
       onSettings: ({ scriptBudgetMs }) => {
         this.#scripts.budgetMs = scriptBudgetMs;
@@ -155,6 +159,7 @@ class Assembly {
     });
     context.connect(this.#autopilot.provides.loops, context.inner.provides.loops);
     this.#hosting = hostingOf(context, init, this.#parts, {
+      symptoms: this.#symptoms,
       hasJoined: () => this.#status !== undefined,
       level: () => this.#versions.level,
     });
@@ -419,7 +424,7 @@ function autopilotOf(
   context: PeerContext,
   init: PeerComponentInit,
   parts: Outside,
-  standing: Pick<AutopilotInit, 'cells' | 'hasJoined' | 'onSettings'>,
+  standing: Pick<AutopilotInit, 'cells' | 'symptoms' | 'level' | 'hasJoined' | 'onSettings'>,
 ) {
   const { platform, eventual, gateway, loopOptions = {}, version } = init;
   const { world, meter } = platform;
@@ -442,7 +447,7 @@ function hostingOf(
   context: PeerContext,
   { platform, runner }: PeerComponentInit,
   parts: Outside,
-  standing: { readonly hasJoined: () => boolean; readonly level: () => number },
+  standing: Pick<AutopilotInit, 'symptoms' | 'level' | 'hasJoined'>,
 ) {
   if (runner === undefined) return undefined;
 

@@ -418,9 +418,12 @@ export class SimulatedSystem implements Subject, FaultTarget {
         });
 
         resident.leave = context.ref(() => lifecycle.emit.leave());
-        resident.standDown = context.ref((done) => lifecycle.emit.standDown({ reply: context.ref(done) }));
 
         const loops = context.attach(peer.provides.loops);
+        resident.standDown = context.ref((done) => {
+          loops.emit.announceStop();
+          lifecycle.emit.standDown({ reply: context.ref(done) });
+        });
         resident.explain = context.ref(({ question, done }) =>
           loops.emit.explain({ question, reply: context.ref(done) }),
         );

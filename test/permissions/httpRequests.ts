@@ -64,6 +64,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'POST /tv/:name/start': ['operate', 'none', '', 400],
   'DELETE /tv/:name': ['operate', 'none', '', 400],
   'POST /hold': ['operate', 'none', '', 200],
+  'POST /readmit': ['operate', 'none', 'peer=a', 409],
   'POST /resume': ['operate', 'none', 'loop=lead', 200],
   'POST /leave': ['operate', 'none', '', 409],
   'POST /split': ['operate', 'named', 'key=K', 200],

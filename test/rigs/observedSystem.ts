@@ -80,6 +80,7 @@ export function observed(fault: Fault = {}): Observation {
     certificates: [{ domain: 'example.org', expiresMs: nowMs + 60 * dayMs, isGiven: false, ...fault.certificate }],
     streams: [{ name: 'talk', state: 'live', problem: '', ...fault.stream }],
     components: new Map([['shop', 0]]),
+    quarantines: [],
     ...fault.sources,
   } as unknown as Observation;
 }

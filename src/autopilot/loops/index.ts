@@ -6,6 +6,7 @@ import { leadLoop } from './lead.ts';
 import { loginLoop } from './login.ts';
 import { memberLoop } from './member.ts';
 import { mergeLoop } from './merge.ts';
+import { quarantineLoop } from './quarantine.ts';
 import { slowPeerLoop } from './slowPeer.ts';
 import { splitLoop } from './split.ts';
 import { supervisorLoop } from './supervisor.ts';
@@ -15,7 +16,7 @@ import { turnsLoop } from './turns.ts';
 export const loops: readonly Loop[] = (
   [
     ...[leadLoop, memberLoop, splitLoop, mergeLoop, copiesLoop, diskLoop, slowPeerLoop],
-    ...[loginLoop, turnsLoop, supervisorLoop],
+    ...[loginLoop, turnsLoop, supervisorLoop, quarantineLoop],
   ] as unknown as Loop[]
 ).sort(byUrgency);
 

@@ -4,6 +4,7 @@ import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
 import { cellIn, peerIn, type Snapshot } from '../snapshot.ts';
 import { balanceOf, gainOf, loadOf } from './balance.ts';
+import { ifTargetIsNotQuarantined } from './quarantine.ts';
 import {
   holdUnlessLower,
   ifCellIsFree,
@@ -63,6 +64,7 @@ export const leadLoop: Loop<Lead> = {
     ifCellRested(leadRestMs),
     ifTargetIsThere,
     ifTargetIsCurrent,
+    ifTargetIsNotQuarantined,
     ifTargetDiskStayedFast,
     ifCoreIsFree,
     ifTargetStaysLower,

@@ -4,6 +4,7 @@ import type { Loop, Rule } from '../loop.ts';
 import { held } from '../reasons.ts';
 import { peerIn } from '../snapshot.ts';
 import { ifTargetIsCurrent, leadOptions } from './lead.ts';
+import { ifTargetIsNotQuarantined } from './quarantine.ts';
 import { ifCellIsFree, ifNotFailed, ifTargetDiskIsFast, ifTargetIsThere, slownessOf } from './rules.ts';
 
 type Lead = ActionOf<'lead'>;
@@ -28,7 +29,15 @@ export const slowPeerLoop: Loop<Lead> = {
   shares: ['lead'],
   manages: [],
   options: leadOptions,
-  rules: [ifDiskIsSlow, ifCellIsFree, ifTargetIsThere, ifTargetIsCurrent, ifTargetDiskIsFast, ifNotFailed],
+  rules: [
+    ifDiskIsSlow,
+    ifCellIsFree,
+    ifTargetIsThere,
+    ifTargetIsCurrent,
+    ifTargetIsNotQuarantined,
+    ifTargetDiskIsFast,
+    ifNotFailed,
+  ],
   weigh: (snapshot, { to }) => {
     const { sync, median } = slownessOf(snapshot.peers)(snapshot.self);
     return { gain: -peerIn(snapshot, to)!.load!.slow, evidence: { sync, median }, expected: { sync: median } };

@@ -94,6 +94,10 @@ export function textOfAction(action: Action): string {
     case 'seed':
     case 'admit':
       return textOfStreamAction(action);
+    case 'quarantine':
+      return `peer ${nameOfPeer(action.peer)} is quarantined`;
+    case 'readmit':
+      return `the quarantine of peer ${nameOfPeer(action.peer)} ends`;
     case 'damp':
       return `peer ${nameOfPeer(action.peer)} gives load away ${action.band > 1 ? 'later than others' : 'like others again'}`;
   }
@@ -111,6 +115,7 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
   const of = (name: string): number => evidence[name] ?? 0;
   switch (action.kind) {
     case 'lead':
+      if (loop === 'quarantine') return `${nameOfPeer(action.from)} was found harmful`;
       return loop === 'slowPeer'
         ? `the disk of ${nameOfPeer(action.from)} takes ${Math.round(of('sync'))} ms for a sync, and those of others ${Math.round(of('median'))} ms`
         : loadsIn(action.from, evidence);
@@ -151,6 +156,9 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
     case 'seed':
     case 'admit':
       return causeOfStreamAction(action, evidence);
+    case 'quarantine':
+    case 'readmit':
+      return action.cause;
     case 'damp':
       return of('returns') === 0
         ? 'no leader came back to it in the last hour'
@@ -246,6 +254,8 @@ export function concerns({ action, by }: Decision, subject: string): boolean {
       return action.stream === subject;
     case 'admit':
       return action.stream === subject || isNamed(action.peer);
+    case 'quarantine':
+    case 'readmit':
     case 'damp':
       return isNamed(action.peer);
   }

@@ -41,6 +41,12 @@ export async function hold(loop: string | undefined, isHeld: boolean, flags: Pee
   process.stdout.write(await response.text());
 }
 
+/** Ends the quarantine of a peer. */
+export async function readmit(peer: string, flags: PeerFlags): Promise<void> {
+  const response = await fetchText(`/readmit?${new URLSearchParams({ peer })}`, flags, 'POST');
+  process.stdout.write(await response.text());
+}
+
 const actions = ['split', 'merge', 'move', 'lead'];
 
 /** Why the loops do not split, merge, move or hand over a cell. Each member decides on its own copy, the leader on the rest. */

@@ -1,3 +1,4 @@
+import { minuteText } from '../../base/index.ts';
 import { hasStreams, type PeerReport } from '../../httpApi/index.ts';
 import { minuteMs, secondMs } from '../limits.ts';
 import { type Row, row } from '../row.ts';
@@ -24,6 +25,21 @@ export const peerRows: readonly Row[] = [
         if (status === 'alive' && slowPeers.includes(name))
           yield { name, cause: `Peer ${name} answers very late: it is overloaded, or executes a slow command` };
       }
+    },
+  }),
+  row({
+    id: 'quarantine/PEER',
+    severity: 'warning',
+    alert: { name: 'PeerQuarantined', afterMs: 10 * secondMs },
+    when: 'a harmful peer is in [quarantine](../operate/loops.md#quarantine)',
+    nextStep: 'See `selfman why PEER` and the logs of that machine. After a repair run `selfman readmit PEER`.',
+    source: 'quarantines',
+    *find(quarantines) {
+      for (const { peer, cause, untilMs } of quarantines)
+        yield {
+          name: peer,
+          cause: `Peer ${peer} is quarantined until at least ${minuteText(untilMs)}, because ${cause}`,
+        };
     },
   }),
   row({

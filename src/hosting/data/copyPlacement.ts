@@ -58,7 +58,7 @@ export function firstCopies(first: string, able: readonly DataHost[], situation:
   return copies;
 }
 
-/** Spreads over zones, then machines. Then it prefers the peer with the fewest copies and primaries. */
+/** Avoids quarantined peers, and spreads over zones, then machines. Then it prefers the fewest copies and primaries. */
 export function bestHost(
   able: readonly DataHost[],
   copies: readonly string[],
@@ -72,6 +72,7 @@ export function bestHost(
     .filter(({ peer }) => !copies.includes(peer))
     .sort(
       (a, b) =>
+        Number(a.isQuarantined ?? false) - Number(b.isQuarantined ?? false) ||
         sharing(a, 'zone') - sharing(b, 'zone') ||
         sharing(a, 'machine') - sharing(b, 'machine') ||
         loadOf(a) - loadOf(b) ||

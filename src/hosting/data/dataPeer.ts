@@ -256,7 +256,8 @@ export class DataPeer {
     return new Map(
       [...(own === undefined ? [] : [own]), ...kept, ...others].flatMap((report) => {
         const member = byName.get(report.peer);
-        return member === undefined ? [] : [[report.peer, { ...report, ...member }] as const];
+        const isQuarantined = this.#control.isQuarantined(report.peer);
+        return member === undefined ? [] : [[report.peer, { ...report, ...member, isQuarantined }] as const];
       }),
     );
   }

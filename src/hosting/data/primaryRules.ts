@@ -137,10 +137,15 @@ function reasonToMove(database: Database, { self, hosts, mayHeal }: Situation): 
   const { sync, preferred } = database;
   if (self.isLeaving) return `${self.peer} stops`;
   if (preferred === sync) return 'an operator chose it';
-  const hasMoreRoom = (hosts.get(sync)?.freeBytes ?? 0) > 2 * roomBytesMin;
-  if (self.freeBytes >= roomBytesMin || !hasMoreRoom) return undefined;
 
-  const reason = `the disk of ${self.peer} is nearly full`;
+  const standby = hosts.get(sync);
+  if (standby === undefined || standby.freeBytes <= 2 * roomBytesMin) return undefined;
+
+  const isFull = self.freeBytes < roomBytesMin;
+  const mustYield = self.isQuarantined && !standby.isQuarantined;
+  if (!isFull && !mustYield) return undefined;
+
+  const reason = isFull ? `the disk of ${self.peer} is nearly full` : `${self.peer} is quarantined`;
   return mayHeal(database, { change: 'lead', peer: sync, reason }) ? reason : undefined;
 }
 

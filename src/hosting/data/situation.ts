@@ -3,7 +3,7 @@ import type { Host } from '../instance.ts';
 import type { DataPeerReport, DataSet } from './dataRecords.ts';
 
 /** A peer that is alive, with its failure domains. */
-export interface DataMember extends Pick<Host, 'peer' | 'zone' | 'machine'> {
+export interface DataMember extends Pick<Host, 'peer' | 'zone' | 'machine' | 'isQuarantined'> {
   /** From the peer that decides; undefined if it is not known. */
   readonly roundTripMs?: number | undefined;
   /** How much longer a usual round trip takes. */

@@ -4,7 +4,8 @@ import type { DataMember, Situation } from './situation.ts';
 
 /**
  * Returns the standby for which commits should wait: one in another zone than the primary, else on another machine,
- * and of those the nearest. An earlier candidate stays unless a later one is clearly better.
+ * and of those the nearest. An earlier candidate stays unless a later one is clearly better. A quarantined one is
+ * the last choice.
  */
 export function bestStandby(candidates: readonly string[], { self, hosts }: Situation): string | undefined {
   let best: DataMember | undefined;
@@ -14,6 +15,8 @@ export function bestStandby(candidates: readonly string[], { self, hosts }: Situ
 }
 
 function isBetter(candidate: DataMember, current: DataMember, primary: DataMember): boolean {
+  if (Boolean(candidate.isQuarantined) !== Boolean(current.isQuarantined)) return !candidate.isQuarantined;
+
   for (const domain of ['zone', 'machine'] as const) {
     const isShared = (standby: DataMember): boolean => primary[domain] !== '' && standby[domain] === primary[domain];
     if (isShared(candidate) !== isShared(current)) return isShared(current);

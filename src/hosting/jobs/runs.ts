@@ -123,6 +123,10 @@ function hostFor(snapshot: AppSnapshot, keeper?: string, number = snapshot.app.l
   const isUnfit = (host: Host): number => Number(!canRunOn(release && modelOf(release), host));
   const able = snapshot.hosts.filter(({ isLeaving, hasRoom }) => !isLeaving && hasRoom);
   return able.sort(
-    (a, b) => isUnfit(a) - isUnfit(b) || a.instances.length - b.instances.length || (a.peer < b.peer ? -1 : 1),
+    (a, b) =>
+      isUnfit(a) - isUnfit(b) ||
+      Number(a.isQuarantined ?? false) - Number(b.isQuarantined ?? false) ||
+      a.instances.length - b.instances.length ||
+      (a.peer < b.peer ? -1 : 1),
   )[0];
 }

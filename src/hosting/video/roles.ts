@@ -11,6 +11,7 @@ export interface RoleInput {
   absentMs(peer: string): number;
   /** Returns the failure domain of a peer. */
   machineOf(peer: string): string;
+  isQuarantined?(peer: string): boolean;
   /** Whether the role of a lost peer may go to another one. Vacant roles are always filled. */
   readonly mayReplace: boolean;
 }
@@ -39,7 +40,7 @@ function withIngest({ stream: { source }, placement }: PlacedStream, input: Role
   const mustMove = ingest === '' || (input.mayReplace && (isUnable || input.absentMs(ingest) >= roleGraceMs));
   const load = ({ peer }: VideoPeer): number =>
     input.others.filter((other) => other.ingest === peer).length + (peer === coordinator ? 0.5 : 0);
-  const usual = mustMove ? least(able, load) : able.find(({ peer }) => peer === ingest);
+  const usual = mustMove ? least(preferred(able, input), load) : able.find(({ peer }) => peer === ingest);
 
   // The ingest follows the encoder. An encoder that still sends keeps its place.
   const reached = able.filter(({ streams }) => streams[placement.id]?.port === 'receiving');
@@ -57,7 +58,7 @@ function coordinatorOf({ coordinator, ingest }: StreamPlacement, input: RoleInpu
   const load = ({ peer }: VideoPeer): number =>
     input.others.filter((other) => other.coordinator === peer).length +
     (input.machineOf(peer) === input.machineOf(ingest) ? 0.5 : 0);
-  return least(apart.length > 0 ? apart : input.peers, load)?.peer ?? coordinator;
+  return least(preferred(apart.length > 0 ? apart : input.peers, input), load)?.peer ?? coordinator;
 }
 
 /** A peer that is lost or cannot store the file keeps its place until another one can take it. */
@@ -114,6 +115,12 @@ function recordersOf({ id, copies }: StreamPlacement, input: RoleInput): readonl
   }
 
   return recorders.sort();
+}
+
+/** A quarantined peer gets a role only if no other one can take it. */
+function preferred(peers: readonly VideoPeer[], { isQuarantined }: RoleInput): readonly VideoPeer[] {
+  const healthy = peers.filter(({ peer }) => !isQuarantined?.(peer));
+  return healthy.length > 0 ? healthy : peers;
 }
 
 function least(peers: readonly VideoPeer[], cost: (peer: VideoPeer) => number): VideoPeer | undefined {

@@ -11,7 +11,7 @@ import {
   seedingStep,
 } from './streamLoops.ts';
 
-export interface StreamInput extends StreamSnapshot, Pick<RoleInput, 'absentMs' | 'machineOf'> {
+export interface StreamInput extends StreamSnapshot, Pick<RoleInput, 'absentMs' | 'machineOf' | 'isQuarantined'> {
   readonly nowMs: number;
   /** Whether each peer that is alive has reported. Peers that run no applications never do. */
   readonly isComplete: boolean;

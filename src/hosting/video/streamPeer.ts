@@ -150,6 +150,7 @@ export class StreamPeer {
       absentMs: (peer) => nowMs - (this.#absences.get(peer) ?? nowMs),
       machineOf: (peer) => `${alive.get(peer)?.zone} ${alive.get(peer)?.host}`,
       mayAct: (loop) => this.#control.mayAct(loop),
+      isQuarantined: this.#control.isQuarantined,
     };
     this.#advise(input);
 

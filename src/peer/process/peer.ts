@@ -360,6 +360,7 @@ export class Peer {
   async #stop(): Promise<void> {
     const { root, seats, options, platform, http, security } = this.#parts;
     this.#announceStop();
+    root.send(root.loops.announceStop);
     this.#backupStatus.stop();
     this.#repository.stop();
     this.#maintenance.stop();

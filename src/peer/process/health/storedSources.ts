@@ -38,19 +38,20 @@ export class StoredSources {
     if (reservedCell === undefined || reservedCell.survivesFailuresNow < 0)
       return { ...unknownSources, backups: lastBackups };
 
-    const [apps, backups, repository, certificates, streams, components] = await Promise.all([
+    const [apps, backups, repository, certificates, streams, components, quarantines] = await Promise.all([
       valueIn(peer.apps.list()),
       withTimeLimit(peer.backups.read(), storedSourceMsMax),
       valueIn(peer.repository.report()),
       withTimeLimit(peer.apps.certificates.list(true), storedSourceMsMax),
       valueIn(peer.streams.admin.list()),
       valueIn(peer.appLoops.countFailing()),
+      valueIn(peer.loops.quarantines()),
     ]);
 
     // The cached status must not contradict this read.
     if (JSON.stringify(peer.backups.report) !== JSON.stringify(lastBackups)) peer.status.clear();
 
-    return { apps, backups, repository, certificates, streams, components };
+    return { apps, backups, repository, certificates, streams, components, quarantines };
   }
 }
 

@@ -1,4 +1,5 @@
 import {
+  activeIn,
   asOf,
   concerns,
   type Decision,
@@ -9,10 +10,12 @@ import {
   type Minute,
   minutesIn,
   ordersIn,
+  type Quarantine,
 } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import type { Watch } from '../../../client/index.ts';
 import type { LoadReport } from '../../../httpApi/index.ts';
+import { nameOfPeer } from '../../../membership/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { decisionsPageMax, decisionsReadMax } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
@@ -93,6 +96,14 @@ export class LoopAdmin {
   async replicas(): Promise<number> {
     const found = await this.#records.get(orders);
     return ordersIn(found.ok ? found.value : undefined).replicas;
+  }
+
+  /** Returns the active quarantines, with the names of their peers. */
+  async quarantines(): Promise<Result<readonly Quarantine[], string>> {
+    const found = await this.#records.get(orders);
+    if (!found.ok) return found;
+
+    return success(activeIn(found.value?.quarantines).map((one) => ({ ...one, peer: nameOfPeer(one.peer) })));
   }
 
   /** Returns the loops that are held; none if the record cannot be read. */

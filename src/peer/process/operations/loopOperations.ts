@@ -128,6 +128,19 @@ export const loopOperations: readonly Operation[] = [
     summary: 'Lets them continue',
     run: (peer, { loop }) => hold(peer, loop, false),
   }),
+  operation({
+    route: 'POST /readmit',
+    role: 'operate',
+    input: { peer: required('PEER') },
+    summary: 'Ends the [quarantine](../operate/loops.md#quarantine) of a peer',
+    async run({ root }, { peer }) {
+      const outcome = await root.request(root.loops.readmit, { peer });
+      if (outcome === 'unknown') return reply('The store did not answer. See selfman status, and try again.', 503);
+      if (outcome === 'notQuarantined') return reply(`Peer ${peer} is not in quarantine. See selfman status.`, 409);
+
+      return reply(`The quarantine of peer ${peer} has ended.`);
+    },
+  }),
 ];
 
 async function hold(peer: PeerServices, loop: string | undefined, isHeld: boolean): Promise<Response> {
