@@ -22,6 +22,7 @@ export type Seen =
   | 'loop taken over'
   | 'component called'
   | 'script committed'
+  | 'peer quarantined'
   | 'database failover'
   | 'standby with another history';
 
@@ -46,6 +47,7 @@ export const coverageNames: readonly Seen[] = [
   'loop taken over',
   'component called',
   'script committed',
+  'peer quarantined',
   'database failover',
   'standby with another history',
 ];

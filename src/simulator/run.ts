@@ -10,6 +10,7 @@ import { Nemesis } from './faults/nemesis.ts';
 import { chaosMs, quietMsMax, settleMs, upgradeBeginsMs } from './limits.ts';
 import { localitiesOf } from './localities.ts';
 import type { AppliedEntry } from './observedState.ts';
+import { QuarantineRun } from './quarantine/quarantineRun.ts';
 import { RingRun } from './rings/ringRun.ts';
 import type { Scenario } from './scenario.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
@@ -98,7 +99,12 @@ export function checkRepeats(scenario: Scenario, report: RunReport): string[] {
   return [`SIM-1: the seed does not repeat: the trace hash was ${report.traceHash}, and then ${again}`];
 }
 
-function begin(scenario: Scenario, setting: Setting, options: RunOptions): Run | RingRun | VideoRun | DataRun {
+function begin(
+  scenario: Scenario,
+  setting: Setting,
+  options: RunOptions,
+): Run | RingRun | VideoRun | DataRun | QuarantineRun {
+  if (scenario.hasSuspect) return new QuarantineRun(scenario.name, setting, options);
   if (scenario.hasDatabase) return new DataRun(scenario.name, setting, options);
   if (scenario.hasViewers) return new VideoRun(scenario.name, setting, options);
   const { rings } = scenario;

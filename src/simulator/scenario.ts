@@ -76,6 +76,8 @@ export interface Scenario {
   readonly hasViewers?: boolean;
   /** The run has only the copies of a database, with models of PostgreSQL and of the store. */
   readonly hasDatabase?: boolean;
+  /** The run has one application, no clients, and a peer that is harmful or only seems so. */
+  readonly hasSuspect?: boolean;
 }
 
 /** Probabilities of the features of a run with rings. */
@@ -528,6 +530,16 @@ export const scenarios: readonly Scenario[] = [
     hasRedisClients: false,
     tellers: 0,
     hasDatabase: true,
+  },
+  {
+    name: 'quarantine',
+    about: 'A peer fails its instances, damages data or flaps; or a bad release, restarts or partitions look like it.',
+    peers: { least: 3, most: 4 },
+    nemesis: { weights: {}, pauseMs: 0 },
+    targets: ['peer quarantined'],
+    hasRedisClients: false,
+    tellers: 0,
+    hasSuspect: true,
   },
 ];
 

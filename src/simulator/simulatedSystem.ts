@@ -50,6 +50,8 @@ export interface SubjectOptions extends Pick<RunOptions, 'trace' | 'until' | 're
   readonly loops?: Partial<Settings> | undefined;
   /** Interval at which leaders compare the rows of their members. */
   readonly scrubEveryMs?: number | undefined;
+  /** Interval at which the checks get the reports of the peers. */
+  readonly observeEveryMs?: number;
   readonly admission?: AdmissionPolicy;
   /** Peers that start before this time run the program of the first release. Later starts may get the new program. */
   readonly upgradesFromMs?: number | undefined;
@@ -527,7 +529,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
         if (this.diskDamageLimit.weak !== resident.host) this.coverage.isWhole(resident.host.name, state);
       });
     }
-    this.universe.after(observeEveryMs, () => this.#observeAgain());
+    this.universe.after(this.#options.observeEveryMs ?? observeEveryMs, () => this.#observeAgain());
   }
 }
 

@@ -99,6 +99,11 @@ export class SimulatedRunner implements Runner {
     this.#isOver = true;
   }
 
+  /** The ready instances end, and are started again. */
+  crashInstances(): void {
+    for (const instance of this.#instances.values()) if (instance.state === 'ready') this.#fail(instance, 'killed');
+  }
+
   #begin(name: string, task: Assignment): void {
     const { stage, peer, nowMs, behaviour } = this.#init;
     const instance: Instance = { task, state: 'preparing', sinceMs: nowMs(), restarts: 0, problem: '' };
@@ -119,12 +124,16 @@ export class SimulatedRunner implements Runner {
       const fault = behaviour.fault?.(instance.task);
       if (fault === undefined) return this.#become(instance, 'ready');
 
-      this.#become(instance, 'failing', fault);
-      this.#after(restartMs, () => {
-        if (instance.state !== 'failing') return;
-        instance.restarts++;
-        this.#start(instance);
-      });
+      this.#fail(instance, fault);
+    });
+  }
+
+  #fail(instance: Instance, problem: string): void {
+    this.#become(instance, 'failing', problem);
+    this.#after(restartMs, () => {
+      if (instance.state !== 'failing') return;
+      instance.restarts++;
+      this.#start(instance);
     });
   }
 
