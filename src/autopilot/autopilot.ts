@@ -220,7 +220,7 @@ class AutopilotPeer {
     this.#view = view;
     const known = new Set(view.peers.map(({ id }) => id));
     this.#sensors.history.onView(view, this.#init.world.clock.monotonicMs());
-    this.#init.symptoms.onView(view, this.#init.world.clock.monotonicMs());
+    this.#init.symptoms.onView(view, this.#init.world.clock.monotonicMs(), this.#init.world.busyPeers);
     this.#withoutData.removeStrangers((peer) => known.has(peer));
 
     for (const topic of this.#sensors.loads.removeStrangers((peer) => known.has(peer))) {

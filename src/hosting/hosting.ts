@@ -210,8 +210,14 @@ class HostingPeer {
 
   /** Looks for peers on which a release fails that works elsewhere. */
   #diagnose(): void {
+    const input = {
+      nowMs: patientClockOf(this.#init.world).monotonicMs(),
+      isQuarantined: this.#control.isQuarantined,
+      isOverloaded: (name: string) => this.#members().some(({ peer, isBehind }) => peer === name && isBehind),
+    };
+
     const isOn = this.#stored.hasFigures && this.#control.mayQuarantine && this.#init.level() >= quarantineLevel;
-    if (isOn) this.#diagnoses.observe(this.#placedApps, this.#hosts(), this.#control.isQuarantined, this.#nowMs);
+    if (isOn) this.#diagnoses.observe(this.#placedApps, this.#hosts(), input);
     else this.#diagnoses.clear();
 
     this.#init.symptoms.failingHosts = this.#diagnoses.failingHosts;

@@ -1,6 +1,15 @@
 import type { PeerId, PeerInfo, View } from '../../membership/index.ts';
+import type { BusyPeers } from '../../world/index.ts';
 import { seconds } from '../figures.ts';
-import { absenceMsMin, absencesMin, damageKeptMs, damagesMin, flapTimes, symptomMs } from '../limits.ts';
+import {
+  absenceMsMin,
+  absencesMin,
+  damageKeptMs,
+  damagesMin,
+  flapTimes,
+  peersPerQuarantine,
+  symptomMs,
+} from '../limits.ts';
 import { Incidents } from './incidents.ts';
 
 interface Presence {
@@ -19,8 +28,8 @@ export class Symptoms {
   readonly #absences = new Incidents();
   readonly #damages = new Incidents();
 
-  onView({ peers }: View, nowMs: number): void {
-    for (const peer of peers) this.#observe(peer, nowMs);
+  onView({ peers }: View, nowMs: number, busyPeers?: Pick<BusyPeers, 'isBehind'>): void {
+    for (const peer of peers) this.#observe(peer, nowMs, busyPeers?.isBehind(peer.address) === true);
     if (this.#presences.size === peers.length) return;
 
     const known = new Set(peers.map(({ id }) => id));
@@ -55,7 +64,7 @@ export class Symptoms {
   }
 
   /** An absence counts when it ends. A quick restart shows only as a new generation. */
-  #observe({ id, generation, status }: PeerInfo, nowMs: number): void {
+  #observe({ id, generation, status }: PeerInfo, nowMs: number, isOverloaded: boolean): void {
     const isAway = status === 'suspected' || status === 'dead';
     const presence = this.#presences.get(id);
 
@@ -65,7 +74,8 @@ export class Symptoms {
     } else if (isAway) {
       presence.awaySinceMs ??= nowMs;
     } else {
-      if (nowMs - (presence.awaySinceMs ?? nowMs) >= absenceMsMin) this.#absences.add(id, nowMs);
+      const awayMs = nowMs - (presence.awaySinceMs ?? nowMs);
+      if (awayMs >= absenceMsMin && !isOverloaded) this.#absences.add(id, nowMs);
       presence.awaySinceMs = undefined;
     }
   }
@@ -75,7 +85,7 @@ export class Symptoms {
     return isRecent && this.#damages.countSince(peer, nowMs - damageKeptMs) >= damagesMin;
   }
 
-  /** QUAR-3: if the others come and go too, the cause is this observer, the network or a shared machine. */
+  /** QUAR-3: if other peers come and go too, the cause is this observer, the network or a shared machine. */
   #isFlapping(peer: PeerId, { self, peers }: View, nowMs: number): boolean {
     const countOf = (id: PeerId): number => this.#absences.countSince(id, nowMs - symptomMs);
     if (peer === self || countOf(peer) < absencesMin) return false;
@@ -83,8 +93,9 @@ export class Symptoms {
     const others = peers
       .filter(({ id, status }) => id !== peer && id !== self && (status === 'alive' || countOf(id) > 0))
       .map(({ id }) => countOf(id))
-      .sort((a, b) => a - b);
-    const usual = others[Math.floor(others.length / 2)] ?? 0;
+      .sort((a, b) => b - a);
+    // In a large system a few others may be harmful too.
+    const usual = others[Math.floor(others.length / peersPerQuarantine)] ?? 0;
     return countOf(peer) > flapTimes * usual;
   }
 }

@@ -3,7 +3,7 @@ import type { Host, InstanceReport, Traffic } from '../instance.ts';
 import { diagnosisPeersMin } from '../limits.ts';
 import type { PlacedApp } from '../order.ts';
 import { runsOnce } from '../placement.ts';
-import { Diagnosis, type Suspicion } from './diagnosis.ts';
+import { Diagnosis, type DiagnosisInput, type Suspicion } from './diagnosis.ts';
 import { ServiceMonitor, type ServiceReport } from './serviceMonitor.ts';
 
 type Subject = Pick<Traffic, 'app' | 'service' | 'release'>;
@@ -39,25 +39,32 @@ export class Diagnoses {
     this.#diagnoses.clear();
   }
 
-  observe(
-    apps: readonly PlacedApp[],
-    hosts: readonly Host[],
-    isQuarantined: (peer: string) => boolean,
-    nowMs: number,
-  ): void {
+  observe(apps: readonly PlacedApp[], hosts: readonly Host[], input: Omit<DiagnosisInput, 'health'>): void {
     const reports = reportsIn(hosts);
     const names = apps.flatMap(({ app }) => subjectsOf(app)).map(nameOf);
     this.#monitors = new Map(
       [...reports.keys()].map((name) => [name, this.#monitors.get(name) ?? new ServiceMonitor()]),
     );
-    this.#diagnoses = new Map(names.map((name) => [name, this.#diagnoses.get(name) ?? new Diagnosis()]));
+    this.#diagnoses = new Map(
+      names.map((name) => [name, this.#diagnoses.get(name) ?? this.#begin(name, hosts, input.nowMs)]),
+    );
 
     for (const [name, monitor] of this.#monitors) {
-      const health = monitor.observe(reports.get(name)!, nowMs);
+      const health = monitor.observe(reports.get(name)!, input.nowMs);
       const diagnosis = this.#diagnoses.get(name);
       if (hosts.length >= diagnosisPeersMin || diagnosis?.suspicion !== undefined)
-        diagnosis?.advance({ nowMs, health, isQuarantined });
+        diagnosis?.advance({ ...input, health });
     }
+  }
+
+  /** Instances that crashed during the rollout have moved by now, so only the monitor remembers their peer. */
+  #begin(name: string, hosts: readonly Host[], nowMs: number): Diagnosis {
+    const diagnosis = new Diagnosis();
+    const peer = this.#monitors.get(name)?.crashedOn;
+    if (peer !== undefined && hosts.length >= diagnosisPeersMin)
+      diagnosis.suspicion = { peer, failure: 'crashes', errorsPerMs: 0, phase: 'evacuating', sinceMs: nowMs };
+
+    return diagnosis;
   }
 }
 

@@ -33,6 +33,8 @@ export interface DiagnosisInput {
   /** Only of the peers that have instances. */
   readonly health: readonly ServiceHealth[];
   isQuarantined(peer: string): boolean;
+  /** Whether the peer lacks processor time, which explains timeouts there. */
+  isOverloaded(peer: string): boolean;
 }
 
 /**
@@ -73,7 +75,7 @@ export class Diagnosis {
     if (!isWorking) this.#workingSinceMs = nowMs;
   }
 
-  #nextPhase(suspicion: Suspicion, { health, nowMs, isQuarantined }: DiagnosisInput): Phase | 'cleared' {
+  #nextPhase(suspicion: Suspicion, { health, nowMs, isQuarantined, isOverloaded }: DiagnosisInput): Phase | 'cleared' {
     const { peer, phase } = suspicion;
     if (isQuarantined(peer)) return 'quarantined';
 
@@ -91,6 +93,7 @@ export class Diagnosis {
         if (this.#haveErrorsFollowed(suspicion)) return 'cleared';
         return ageMs < controlMs ? phase : 'probing';
       case 'probing':
+        if (isOverloaded(peer)) return 'cleared';
         if (worksElsewhere && own !== undefined && hasProbeFailed(own)) return 'confirmed';
         return ageMs < probeMsMax && nowMs - this.#workingSinceMs < probePassMs ? phase : 'cleared';
       case 'confirmed':

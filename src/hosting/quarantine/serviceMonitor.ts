@@ -1,5 +1,5 @@
 import type { InstanceReport } from '../instance.ts';
-import { failingMs, slowStartTimes } from '../limits.ts';
+import { failingMs, restartsMax, slowStartTimes } from '../limits.ts';
 import { type Counts, ErrorMeter } from './errorMeter.ts';
 
 /** The part of a peer's report that is about one release of a service. */
@@ -39,13 +39,18 @@ interface Tracked {
 
 /** Turns the reports about one release of a service into its health on each peer. */
 export class ServiceMonitor {
+  /** The last peer on which an instance crashed until it was replaced. */
+  crashedOn: string | undefined;
   #peers = new Map<string, Tracked>();
   /** The longest start that succeeded; undefined if none was seen. */
   #startMs: number | undefined;
 
   observe(reports: readonly ServiceReport[], nowMs: number): readonly ServiceHealth[] {
     this.#peers = new Map(reports.map((report) => [report.peer, this.#track(report, nowMs)]));
-    return [...this.#peers].map(([peer, tracked]) => this.#healthOf(peer, tracked, nowMs));
+
+    const health = [...this.#peers].map(([peer, tracked]) => this.#healthOf(peer, tracked, nowMs));
+    this.crashedOn = health.find(({ restarts }) => restarts >= restartsMax)?.peer ?? this.crashedOn;
+    return health;
   }
 
   #track({ peer, instances, counts }: ServiceReport, nowMs: number): Tracked {

@@ -11,6 +11,7 @@ import {
   minutesIn,
   ordersIn,
   type Quarantine,
+  quarantineLevel,
 } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import type { Watch } from '../../../client/index.ts';
@@ -113,10 +114,16 @@ export class LoopAdmin {
   }
 
   /** Holds or resumes one loop, or all. Returns the loops that are held afterwards. */
-  async hold(loop: string | undefined, isHeld: boolean): Promise<Result<readonly LoopName[], string>> {
+  async hold(loop: string | undefined, isHeld: boolean, level: number): Promise<Result<readonly LoopName[], string>> {
     if (loop !== undefined && !isLoopName(loop))
       return failure(`there is no loop ${loop}. The loops are ${loopNames.join(', ')}`);
-    const named: readonly LoopName[] = loop === undefined ? loopNames : [loop];
+
+    // An older peer could not resume a loop that it does not know.
+    const known = loopNames.filter((name) => name !== 'quarantine' || !isHeld || level >= quarantineLevel);
+    if (loop !== undefined && !known.includes(loop))
+      return failure(`the loop ${loop} starts when all peers are upgraded`);
+
+    const named: readonly LoopName[] = loop === undefined ? known : [loop];
     return this.#records.transact(async (tx) => {
       const others = ((await tx.get(holds)) ?? []).filter((one) => !named.includes(one));
       const next = isHeld ? [...others, ...named].sort() : others;

@@ -146,7 +146,8 @@ export const loopOperations: readonly Operation[] = [
 async function hold(peer: PeerServices, loop: string | undefined, isHeld: boolean): Promise<Response> {
   if (loop?.includes('/')) return holdInApp(peer, loop, isHeld);
   const { root, loops } = peer;
-  const held = await loops.hold(loop, isHeld);
+  const { versions } = await root.state();
+  const held = await loops.hold(loop, isHeld, versions.level);
   if (!held.ok) return reply(`Nothing has changed: ${held.error}.`, 503);
   root.send(root.loops.refresh);
   return reply(held.value.length === 0 ? 'No loop is held.' : `Held on all peers: ${held.value.join(', ')}.`);
