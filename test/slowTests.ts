@@ -35,6 +35,7 @@ export const slowTests = [
   'src/runner/instance/{guard,healthCheck}.test.ts',
   'src/security/secureSocket.test.ts',
   'src/simulator/{crossing,degrees,growth,heldMove,readIndex,regressions,replicaTarget,run,script,scrubbing,twoPhase}.test.ts',
+  'src/simulator/quarantine/quarantineRun.test.ts',
   'src/simulator/checks/{linearizability,linearizationSearch}.test.ts',
   'src/simulator/workloads/{merges,splits}.test.ts',
   'src/state/sortedSets/sortedSet.test.ts',

@@ -125,3 +125,28 @@ test('a service may have the name of something that every object has', () => {
   cluster.run(5);
   expect(cluster.stage.ready('shop', 'constructor')).toBe(2);
 });
+
+test.each([
+  ['a web service', 'kill', web],
+  ['a web service', 'leave', web],
+  ['a single worker', 'kill', { ...web, path: '', instances: { min: 1, max: 1 } }],
+  ['a single worker', 'leave', { ...web, path: '', instances: { min: 1, max: 1 } }],
+] as const)('QUAR-2: %s leaves a quarantined peer, and returns after a %s of the others', (_, end, service) => {
+  const cluster = new AppCluster('abc');
+  const peers = () => cluster.placed.instances.map(({ peer }) => peer);
+  cluster.deploy({ services: [service] });
+  cluster.run(30);
+  expect(peers()).toContain('a');
+
+  cluster.quarantined.add('a');
+  cluster.run(30);
+  expect(peers()).not.toContain('a');
+  expect(cluster.stage.ready('shop', 'web')).toBe(service.instances.min);
+
+  for (const peer of 'bc') cluster[end](peer);
+  cluster.run(60);
+  expect(new Set(peers())).toEqual(new Set('a'));
+
+  expect(cluster.steps(30)).toHaveLength(1);
+  expect(cluster.stage.ready('shop', 'web')).toBe(service.instances.min);
+});

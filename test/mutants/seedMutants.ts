@@ -5,6 +5,7 @@ import { mergeMutants } from './mergeMutants.ts';
 import { mutants } from './mutants.ts';
 import { pipelineMutants } from './pipelineMutants.ts';
 import { placementMutants } from './placementMutants.ts';
+import { quarantineSeedMutants } from './quarantineMutants.ts';
 import { ringMutants } from './ringMutants.ts';
 import { scriptMutants } from './scriptMutants.ts';
 import { systemMutants } from './systemMutants.ts';
@@ -23,4 +24,5 @@ export const seedMutants = [
   ...scriptMutants,
   ...pipelineMutants,
   ...dataMutants,
+  ...quarantineSeedMutants,
 ];

@@ -3,6 +3,7 @@ import { folderMutants } from './dataMutants.ts';
 import { maintenanceMutants } from './maintenanceMutants.ts';
 import { networkMutants } from './networkMutants.ts';
 import { pubsubMutants } from './pubsubMutants.ts';
+import { quarantineMutants } from './quarantineMutants.ts';
 import { videoMutants } from './videoMutants.ts';
 import type { Mutation } from './workshop.ts';
 
@@ -19,6 +20,7 @@ export const storyMutants: readonly StoryMutant[] = [
   ...clientMutants,
   ...maintenanceMutants,
   ...pubsubMutants,
+  ...quarantineMutants,
   ...folderMutants,
   ...networkMutants,
   {

@@ -46,6 +46,7 @@ export class AppCluster {
   busyMs = 0;
   /** Changes what the peers report. */
   amend = (_peer: string, report: RunnerReport): RunnerReport => report;
+  readonly quarantined = new Set<string>();
   readonly changes: Change[] = [];
   readonly #runners = new Map<string, SimulatedRunner>();
   readonly #leaving = new Set<string>();
@@ -128,6 +129,7 @@ export class AppCluster {
       zone: '',
       machine: '',
       isLeaving: this.#leaving.has(peer),
+      isQuarantined: this.quarantined.has(peer),
       ...this.amend(peer, runner.report),
       traffic: peer === 'a' ? this.traffic : [],
     }));

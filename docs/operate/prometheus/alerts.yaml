@@ -18,6 +18,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a peer answers very late or not at all, until it returns, is expelled or is hidden."
           description: selfman status has the cause. Start it, or check its machine and selfman network.
+      - alert: SelfmanPeerQuarantined
+        expr: max by (job, subject, app) (selfman_condition{kind="quarantine"})
+        for: 10s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a harmful peer is in quarantine."
+          description: selfman status has the cause. See selfman why PEER and the logs of that machine. After a repair run selfman readmit PEER.
       - alert: SelfmanPeerNotServing
         expr: max by (job, subject, app) (selfman_condition{kind="not-serving"})
         for: 30s

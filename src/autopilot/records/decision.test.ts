@@ -36,6 +36,14 @@ const cases: readonly (readonly [LoopName, Snapshot, string])[] = [
     'a disk is used by 85 %, the goal is 80 %, and only 4 peers have room',
   ],
   ['lead', seen(uneven, led), 'a used 90 % of a core, and the mean was 50 %'],
+  [
+    'quarantine',
+    {
+      ...seen(uneven, [], { manager: { replicas: 3, bands: new Map(), returns: new Map() } }),
+      quarantine: { all: [], members: new Set('abc'), harmful: new Map([['b', 'it crashed 5 times']]) },
+    },
+    'it crashed 5 times',
+  ],
   ['slowPeer', seen(slowDisk, led), 'the disk of a takes 50 ms for a sync, and those of others 1 ms'],
   ['member', seen([...idle('abc'), seenPeer('d', { copies: 0 })], followed), 'a had 3 copies and d had 0'],
   [

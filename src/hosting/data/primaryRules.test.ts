@@ -16,8 +16,8 @@ const database = {
   archiver: '',
 };
 
-/** The standby that primary a begins to name after the situation has lasted for some time. */
-function named(sync, peers, forMs = 0) {
+/** The record that primary a writes after the situation has lasted for some time. */
+function decided(sync, peers, forMs = 0) {
   const hostOf = (peer) => {
     const role = peer === 'a' ? 'primary' : 'standby';
     const state = { role, term: 1, lineage: 'l', timeline: 1, standbys: ['b', 'c'], figures: { bytes: 0 } };
@@ -43,8 +43,13 @@ function named(sync, peers, forMs = 0) {
 
   return [0, forMs].map((nowMs) => {
     durations.beginPass(nowMs, true);
-    return decideAsPrimary({ ...database, sync }, 1, situation)?.record.next;
+    return decideAsPrimary({ ...database, sync }, 1, situation)?.record;
   })[1];
+}
+
+/** The standby that it begins to name. */
+function named(sync, peers, forMs = 0) {
+  return decided(sync, peers, forMs)?.next;
 }
 
 test('the nearest standby is named, and replaces a distant one after a while', () => {
@@ -81,4 +86,17 @@ test('a distant standby is replaced in spite of jitter, and a busy one is not', 
 
   expect(choiceFor({ roundTripMs: 80, jitterMs: 25 })).toBe('c');
   expect(choiceFor({ roundTripMs: 22, jitterMs: 48 })).toBe('b');
+});
+
+test('a quarantined peer hands over its primary, and is replaced as the named standby', () => {
+  const quarantined = { isQuarantined: true };
+  expect(decided('b', { a: quarantined })?.isMoving).toBe(true);
+  expect(decided('b', { a: quarantined, b: quarantined })).toBeUndefined();
+  expect(named('b', { b: quarantined }, betterStandbyMs)).toBe('c');
+});
+
+test('QUAR-2: a quarantined standby takes over from peers that leave', () => {
+  const peers = { b: { isQuarantined: true }, c: { isLeaving: true } };
+  expect(named('c', peers)).toBe('b');
+  expect(decided('b', { ...peers, a: { isLeaving: true } })?.isMoving).toBe(true);
 });
