@@ -10,7 +10,7 @@ const logLinesMax = 200;
 export function bedForTest(layout?: Layout): TestBed {
   const bed = new TestBed(layout);
 
-  onTestFinished(() => bed.remove());
+  onTestFinished(() => bed.remove(), testMsMax);
   onTestFailed(() => {
     for (const { name, log } of bed.machines) {
       console.error(`The log of peer ${name}:\n${log.split('\n').slice(-logLinesMax).join('\n')}`);

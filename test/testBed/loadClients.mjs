@@ -5,6 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 const [app, ...hosts] = process.argv.slice(2);
 const endMs = 1_200_000;
+const isPatient = process.env.IS_PATIENT !== undefined;
 let isOver = false;
 process.stdin.on('end', () => (isOver = true)).resume();
 
@@ -18,7 +19,7 @@ async function chatWriter(host) {
 
 const shopForm = { path: '/', prefix: 'fruit=', status: 303, timeout: 10_000 };
 /** The timeout is short, because it adds to the measured length of an outage. */
-const noteForm = { path: '/notes', prefix: '', status: 200, timeout: process.env.IS_PATIENT ? 70_000 : 2_000 };
+const noteForm = { path: '/notes', prefix: '', status: 200, timeout: isPatient ? 70_000 : 2_000 };
 
 function formWriter(host) {
   const { path, prefix, status, timeout } = app === 'shop' ? shopForm : noteForm;
@@ -42,7 +43,7 @@ const letters = (number) => String(number).replaceAll(/\d/g, (digit) => 'abcdefg
 
 async function client(host, number) {
   const write = app === 'chat' ? await chatWriter(host) : formWriter(host);
-  for (let i = 0; !isOver && performance.now() < endMs; i++, await pause(40)) {
+  for (let i = 0; !isOver && performance.now() < endMs; i++, await pause(isPatient ? 150 : 40)) {
     const name = `${letters(number)}x${letters(process.pid)}x${letters(i)}`;
     const sentAtMs = Date.now();
     const problem = await write(name).then((isDone) => (isDone ? undefined : 'a wrong reply'), String);

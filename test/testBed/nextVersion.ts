@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '../e2e/processes.ts';
 import { root } from './checkout.ts';
+import { commandMsMax } from './terminal.ts';
 
 export interface NextVersion {
   readonly version: string;
@@ -15,7 +16,7 @@ export interface NextVersion {
 /** Packs the build of this checkout as another version into `parent`, and returns the path of the tarball. */
 export async function packNext(parent: string, next: NextVersion): Promise<string> {
   const folder = mkdtempSync(join(parent, 'next-'));
-  await run('cp', ['-r', join(root, 'bin'), join(root, 'dist'), folder]);
+  await run('cp', ['-r', join(root, 'bin'), join(root, 'dist'), folder], commandMsMax);
 
   const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const dependencies = { ...manifest.dependencies, ...next.dependencies };
@@ -34,6 +35,7 @@ export async function packNext(parent: string, next: NextVersion): Promise<strin
   }
 
   const path = join(parent, `selfman-${next.version}.tgz`);
-  await run('tar', ['czf', path, '-C', folder, '--transform', 's,^,package/,', ...readdirSync(folder)]);
+  await run('tar', ['czf', path, '-C', folder, '--transform', 's,^,package/,', ...readdirSync(folder)], commandMsMax);
+  await run('rm', ['-r', folder], commandMsMax);
   return path;
 }

@@ -16,6 +16,9 @@ interface Copy {
   readonly target: string;
 }
 
+/** Type declarations and source maps are a large part of the files. */
+const unusedFile = /\.(d\.[cm]?ts|[cm]?[jt]s\.map)$/;
+
 export function manifestIn(folder: string): Manifest {
   return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 }
@@ -42,7 +45,7 @@ export function copyDependencies(running: string, target: string): readonly stri
   }
 
   for (const copy of withIndirect(shared, target)) {
-    const filter = (path: string): boolean => path !== join(copy.source, 'node_modules');
+    const filter = (path: string): boolean => path !== join(copy.source, 'node_modules') && !unusedFile.test(path);
     cpSync(copy.source, copy.target, { recursive: true, dereference: true, filter, mode: constants.COPYFILE_FICLONE });
   }
 

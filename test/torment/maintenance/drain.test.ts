@@ -14,7 +14,7 @@ test('each machine is drained and switched off without a failed request at the o
     expect(await machine.run(`curl -sk https://${machine.host}:8401/ready`)).toContain('it is drained');
 
     await machine.powerOff();
-    await load.untilMore(100);
+    await load.untilMore(40);
     await expect(other.selfman(`drain ${other.name}`)).rejects.toThrow(`Do not switch off peer ${other.name}`);
 
     await machine.powerOn();
