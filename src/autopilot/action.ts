@@ -90,6 +90,14 @@ export type Action =
   | { readonly kind: 'quarantine'; readonly peer: PeerId; readonly cause: string; readonly peersMax: number }
   /** The quarantine of a peer ends. */
   | { readonly kind: 'readmit'; readonly peer: PeerId; readonly cause: string }
+  /** An ingress refuses requests of a client. For `connections` the application and the service are empty. */
+  | {
+      readonly kind: 'throttle';
+      readonly app: string;
+      readonly service: string;
+      readonly client: string;
+      readonly reason: 'share' | 'slow' | 'connections' | 'rate' | 'body';
+    }
   /** A peer gives load away only when it exceeds the mean by more. */
   | { readonly kind: 'damp'; readonly peer: PeerId; readonly band: number };
 

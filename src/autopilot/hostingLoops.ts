@@ -2,6 +2,11 @@
 export const hostingLoops = {
   instances: { axis: 'heal', senses: 'which instances run where', goal: 'each service has all its instances' },
   scale: { axis: 'tune', senses: 'requests and their latency', goal: 'answers are as fast as services want' },
+  overload: {
+    axis: 'protect',
+    senses: 'the open requests of each client, and their latency',
+    goal: 'no client takes a service from the others',
+  },
   data: {
     axis: 'heal',
     senses: 'the copies of databases and kept folders',

@@ -3,7 +3,7 @@
  * real and on simulated peers.
  */
 
-export type { DataChange } from './action.ts';
+export type { ActionOf, DataChange } from './action.ts';
 export { Autopilot, type AutopilotInit } from './autopilot.ts';
 export { size } from './figures.ts';
 export { ordersIn } from './governor.ts';

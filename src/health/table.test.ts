@@ -94,6 +94,7 @@ const cases: [string, string, Fault][] = [
     },
   ],
   ['stalled/shop.web', '3 requests', { interval: requests({ ended: 0, stalled: 3 }) }],
+  ['saturated/shop.web', 'refused 40 requests', { interval: requests({ ended: 0, shed: 40 }) }],
   ['check/shop.web', 'but it answers 404', { instance: { checkWarning: 'it answers 404' } }],
   ['port/shop.web', 'Port 22 of shop.web', { service: { publicPorts: [{ port: 22, blockedOn: ['b'] }] } }],
   ['rollback/shop', 'Release v2 of shop was rolled back to v1: it exited.', { app: rollout('back') }],

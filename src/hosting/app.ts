@@ -1,6 +1,7 @@
 import type { Container, PublicPort } from './containers/container.ts';
 import type { Replacement, StoreLogin } from './containers/replacement.ts';
 import type { PostgresOptions } from './data/postgresOptions.ts';
+import type { RequestLimits } from './overload/requestLimits.ts';
 
 /** How many instances a service may have. */
 export interface Count {
@@ -9,7 +10,7 @@ export interface Count {
 }
 
 /** A part of an application. */
-export interface Service {
+export interface Service extends RequestLimits {
   readonly name: string;
   /** `store`: keys or a database for the other services. It has no instances. */
   readonly kind: 'program' | 'files' | 'store';

@@ -209,7 +209,7 @@ export class AppController {
     const scaler = this.#scalers.get(name) ?? new Scaler(nowMs);
     this.#scalers.set(name, scaler);
 
-    const since = (ms: number) => this.#traffic.since(app.name, service.name, app.live, nowMs - ms);
+    const since = (ms: number) => this.#traffic.demandSince(app.name, service.name, app.live, nowMs - ms);
     const { goalMs } = service;
     const count = countOf(app, service);
     return scaler.choose({ nowMs, running, count, goalMs, recent: since(demandMs), last: since(scaleMs) });

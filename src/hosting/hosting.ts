@@ -25,6 +25,7 @@ import {
   stateLevel,
 } from './limits.ts';
 import { orderFor, type PlacedApp, type Runner } from './order.ts';
+import { OverloadLoop } from './overload/overloadLoop.ts';
 import { hostsIn, isAlive, PeerReports } from './peerReports.ts';
 import { Apps, type ServiceFigures } from './port.ts';
 import { Diagnoses } from './quarantine/diagnoses.ts';
@@ -65,6 +66,7 @@ class HostingPeer {
   readonly #bootId: string;
   readonly #records: AppRecords;
   readonly #control: LoopControl;
+  readonly #overload: OverloadLoop;
   readonly #runs: OwnRuns;
   readonly #reports = new PeerReports();
   readonly #diagnoses = new Diagnoses();
@@ -111,6 +113,7 @@ class HostingPeer {
       nowMs: () => this.#nowMs,
       wallMs: () => this.#wallMs,
     });
+    this.#overload = new OverloadLoop(this.#control);
     membership.on.view((view) => void (this.#view = view));
 
     const changed = context.ref(() => this.#reconcile());
@@ -137,7 +140,10 @@ class HostingPeer {
       reply.tell(this.#placedApps.flatMap(({ app, placed }) => jobStatusesOf(app, placed))),
     );
     context.provides.apps.on.loops(({ reply }) =>
-      reply.tell(appLoops.map((loop) => this.#control.reportOf(loop, this.#passes, this.#actions[loop]))),
+      reply.tell([
+        ...appLoops.map((loop) => this.#control.reportOf(loop, this.#passes, this.#actions[loop])),
+        this.#overload.report,
+      ]),
     );
 
     context.onStart(() => {
@@ -239,7 +245,14 @@ class HostingPeer {
       if (isCut) this.#runs.stop();
       this.#runs.follow(this.#stored, runner.report.instances);
       const order = orderFor(this.#name, this.#placedApps, this.#hosts(), this.#runs.names);
-      runner.follow({ ...order, isCut, assignments: order.assignments.filter(({ isOnce }) => !(isOnce && isCut)) });
+      const routes = this.#overload.protect(order.routes, this.#placedApps, this.#init.level());
+      this.#overload.observe(runner.report.throttled ?? [], this.#nowMs);
+      runner.follow({
+        ...order,
+        routes,
+        isCut,
+        assignments: order.assignments.filter(({ isOnce }) => !(isOnce && isCut)),
+      });
       this.#report();
     } else if (runner.report.relay !== '') runner.follow({ assignments: [], routes: [] });
 

@@ -155,6 +155,19 @@ export {
 } from './limits.ts';
 export type { PlacedApp } from './order.ts';
 export { type Assignment, type Route, type Runner, type RunnerOrder, type RunnerReport, runOf } from './order.ts';
+export { ConnectionShares } from './overload/connectionShares.ts';
+export { FairShares } from './overload/fairShares.ts';
+export { overloadLevel, stuckRequestsMin } from './overload/limits.ts';
+export { PathRates } from './overload/pathRates.ts';
+export {
+  hasRequestLimits,
+  type Protection,
+  type RateLimit,
+  type RefusalCount,
+  type Throttling,
+} from './overload/requestLimits.ts';
+export { type SlowClient, SlowClients, type Transfer } from './overload/slowClients.ts';
+export type { Ticket } from './overload/ticket.ts';
 export { hostsIn } from './peerReports.ts';
 export { Apps, type ServiceFigures } from './port.ts';
 export { asTemplate, expand, type LookUp, referencesIn, releaseValuePrefix } from './references.ts';

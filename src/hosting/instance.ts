@@ -113,6 +113,8 @@ export interface RequestCounts {
   readonly abandoned: number;
   /** The number of open requests that have waited longer than a long poll. */
   readonly stalled: number;
+  /** The number of requests that saturated instances on this peer had no room for. */
+  readonly shed?: number;
 }
 
 /** A peer's report about its instances. */

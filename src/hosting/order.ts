@@ -20,6 +20,7 @@ import { type Endpoint, endpointsOf } from './endpoints.ts';
 import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
 import { modelOf } from './jobs/runModel.ts';
 import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts';
+import type { Protection, RefusalCount, RequestLimits, Throttling } from './overload/requestLimits.ts';
 import { runsOnce } from './placement.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
 import { asUsed, type UsedService } from './variables.ts';
@@ -73,7 +74,7 @@ export interface Assignment {
 }
 
 /** Where requests to a service go. */
-export interface Route {
+export interface Route extends RequestLimits {
   readonly app: string;
   readonly service: string;
   /** The beginning of the paths that it serves; empty: only other services of the application reach it. */
@@ -85,6 +86,8 @@ export interface Route {
   readonly canaryShare: number;
   /** Its only instance may be on its way from a peer that stops or is drained, so clients wait longer for it. */
   readonly isMoving?: true;
+  /** Missing below `overloadLevel`. */
+  readonly protection?: Protection;
   /** Other peers with ready instances, and the releases of those. */
   readonly others: readonly {
     readonly peer: string;
@@ -118,6 +121,8 @@ export interface RunnerReport extends Pick<HostReport, 'pinned' | 'containers' |
   readonly hasRoom: boolean;
   readonly instances: readonly InstanceReport[];
   readonly traffic: readonly Traffic[];
+  readonly refusals?: readonly RefusalCount[];
+  readonly throttled?: readonly Throttling[];
   /** The memory that each instance uses. */
   readonly memory?: readonly { readonly app: string; readonly bytes: number }[];
   /** The files of the releases that are being installed, and of those that are installed in advance. */
@@ -333,14 +338,14 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
 
   return [...services.values()]
     .filter(({ kind }) => kind !== 'store')
-    .map(({ name: service, path, domains }) => {
+    .map(({ name: service, path, domains, rates, bodyBytesMax }) => {
       const others = hosts
         .map(({ peer, relay, instances: all }) => {
           const instances = readyIn(all, app.name, service).filter(({ release }) => release !== takenBack);
           return { peer, relay, releases: [...new Set(instances.map(({ release }) => release))], instances };
         })
         .filter(({ releases }) => releases.length > 0);
-      const common = { app: app.name, service, path, domains, release: base, others };
+      const common = { app: app.name, service, path, domains, rates, bodyBytesMax, release: base, others };
       return { ...common, canary, canaryShare: canary === 0 ? 0 : canaryShare };
     });
 }

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { shortDigest, type UsedService } from '../hosting/index.ts';
+import { shortDigest, type Throttling, type UsedService } from '../hosting/index.ts';
 import { authenticator } from '../network/index.ts';
 import { idOfAuthority, PeerCredential, readKeys } from '../security/index.ts';
 import { Containers } from './containers/containers.ts';
@@ -46,6 +46,8 @@ let problem = '';
 let tunnel: { address: string } | undefined;
 let lastFaultMs = Number.NEGATIVE_INFINITY;
 let isReportPending = false;
+/** The clients that were refused before the last heartbeat. */
+let throttled: readonly Throttling[] = [];
 let followed: readonly Task[] = [];
 
 /**
@@ -83,6 +85,8 @@ function scheduleReport(): void {
       images: images.store.digests.map(shortDigest),
       blockedPorts: tcpPorts.blocked,
       traffic: [...report.traffic, ...ingress.outcomes.refused],
+      refusals: ingress.overload.refusals.counts,
+      throttled,
     });
   });
 }
@@ -91,8 +95,11 @@ function sendHeartbeat(): void {
   const requests = ingress.outcomes.take();
   send({ kind: 'heartbeat', requests });
 
+  const hadThrottled = throttled.length > 0;
+  throttled = ingress.overload.refusals.takeRecent();
+
   // Without an instance on this peer nothing else would report the refused requests.
-  if (requests.length > 0) scheduleReport();
+  if (requests.length > 0 || throttled.length > 0 || hadThrottled) scheduleReport();
 }
 
 const services = new Map<string, Promise<string>>();

@@ -6,6 +6,7 @@ import type { LoopName } from '../loop.ts';
 import type { Axis } from '../policy/settings.ts';
 import type { Figures } from '../reasons.ts';
 import { textOfDataAction } from './dataDecision.ts';
+import { causeOfThrottle, textOfThrottle } from './overloadDecision.ts';
 import { causeOfStreamAction, textOfStreamAction } from './streamDecision.ts';
 
 /**
@@ -90,6 +91,8 @@ export function textOfAction(action: Action): string {
         : `application ${action.app}: an instance of ${action.service} gets at most ${size(action.allowed)} of memory`;
     case 'data':
       return textOfDataAction(action);
+    case 'throttle':
+      return textOfThrottle(action);
     case 'reassign':
     case 'seed':
     case 'admit':
@@ -152,6 +155,8 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
         : `the policy allows no more (guardrails.instance-memory), and ${size(of('asked'))} are asked for`;
     case 'data':
       return action.reason;
+    case 'throttle':
+      return causeOfThrottle(action, evidence);
     case 'reassign':
     case 'seed':
     case 'admit':
@@ -250,6 +255,8 @@ export function concerns({ action, by }: Decision, subject: string): boolean {
       return action.app === subject || isNamed(action.peer);
     case 'reassign':
       return action.stream === subject || isNamed(action.from) || isNamed(action.to);
+    case 'throttle':
+      return action.app === subject || action.client === subject || isNamed(by);
     case 'seed':
       return action.stream === subject;
     case 'admit':

@@ -1,5 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { backlogLevel, containerLevel, dataKindOf, dataLevel, needsContainerLevel } from '../../hosting/index.ts';
+import {
+  backlogLevel,
+  containerLevel,
+  dataKindOf,
+  dataLevel,
+  hasRequestLimits,
+  needsContainerLevel,
+  overloadLevel,
+} from '../../hosting/index.ts';
 import type { AppReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
@@ -39,6 +47,8 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (file.services.some(dataKindOf)) await checkLevel('postgres or keep', dataLevel, 'version 0.4.0', flags);
   if (needsContainerLevel(file))
     await checkLevel('an image, tcp, references or a list under keep', containerLevel, 'the current version', flags);
+  if (file.services.some(hasRequestLimits))
+    await checkLevel('rate_limits or max_body_size', overloadLevel, 'the current version', flags);
 
   const files = await packedRelease(app);
   for (const line of [releaseLine(app, files), ...app.notes]) console.log(line);

@@ -107,6 +107,23 @@ export const appRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'saturated/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'ServiceSaturated', afterMs: 5 * minuteMs },
+    when: 'an instance is saturated, and requests above the [fair share](../operate/overload.md) of their client are refused',
+    nextStep: '`selfman why APP` names the clients. If their requests are wanted, add instances.',
+    source: 'machine',
+    *find({ peer, intervals }) {
+      for (const { app, service: name, shed = 0 } of intervals.at(-1)?.requests ?? [])
+        if (shed > 0)
+          yield {
+            app,
+            name,
+            cause: `The service ${app}.${name} is saturated: peer ${peer} has just refused ${counted(shed, 'request')}`,
+          };
+    },
+  }),
+  row({
     id: 'check/APP.NAME',
     severity: 'warning',
     alert: { name: 'CheckRefused', afterMs: 20 * secondMs },

@@ -31,6 +31,7 @@ import type { PlanFiles } from './packageJson.ts';
 import { isWithin } from './paths.ts';
 import { postgresFields } from './postgresFields.ts';
 import { checkReferences, optionalSecretsOf } from './referencesField.ts';
+import { requestLimitFields, requestLimitProblem } from './requestLimitFields.ts';
 
 /** The content of an application file. */
 export interface AppFile extends AppPlan {
@@ -278,6 +279,7 @@ function readService(reading: Reading, name: string, group: Value): void {
     ...postgresFields(service),
     ...commonFields(service, reading),
     ...tcpFields(service),
+    ...requestLimitFields(service),
     ...containerFields(service, group, reading.files),
   };
   document.readFields(group, ` in service ${name}`, fields, service.container ? containerHints : hints);
@@ -306,7 +308,7 @@ function addService({ services }: Reading, service: Open<Service>, group: Value)
   if (service.engine === undefined && service.postgres !== undefined)
     group.report(`Only store: postgres has version, extensions and settings. Remove them from ${name}.`);
 
-  const problem = keepProblem(service, others) ?? tcpProblem(service, others);
+  const problem = keepProblem(service, others) ?? tcpProblem(service, others) ?? requestLimitProblem(service);
   if (problem !== undefined) group.report(problem);
 
   const other = others.find((one) => routesOf(one).some((route) => routesOf(service).includes(route)));

@@ -42,3 +42,10 @@ export const unlimitedMemoryBytes = 128 * 1024 * 1024;
 export const nameLengthMax = 41;
 /** The folders that one process keeps. */
 export const keptPathsMax = 32;
+/** The rate limits of a service, the requests of one, and the range of its period. */
+export const ratesMax = 32;
+export const rateRequestsMax = 1_000_000;
+export const ratePeriodMsMin = 1_000;
+export const ratePeriodMsMax = 86_400_000;
+/** The largest `max_body_size`. */
+export const bodyBytesMax = 2 ** 40;

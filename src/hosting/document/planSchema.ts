@@ -14,12 +14,17 @@ import { areApart, isKeepable } from './keepField.ts';
 import {
   backlogKeyLengthMax,
   backlogKeysMax,
+  bodyBytesMax,
   commandLengthMax,
   entriesMax,
   keptPathsMax,
   pathLengthMax,
   perInstanceMax,
   publicPortsMax,
+  ratePeriodMsMax,
+  ratePeriodMsMin,
+  rateRequestsMax,
+  ratesMax,
   secretsMax,
   textLengthMax,
   valueLengthMax,
@@ -46,6 +51,12 @@ const postgres = z.object({
     .record(path, path)
     .refine((all) => Object.entries(all).every(([setting, text]) => settingProblem(setting, text) === undefined))
     .optional(),
+});
+const rate = z.object({
+  method: path,
+  path: path.startsWith('/'),
+  requests: z.number().int().min(1).max(rateRequestsMax),
+  periodMs: z.number().min(ratePeriodMsMin).max(ratePeriodMsMax),
 });
 
 const service = z.object({
@@ -78,6 +89,8 @@ const service = z.object({
       perInstance: z.number().int().min(1).max(perInstanceMax),
     })
     .optional(),
+  rates: z.array(rate).max(ratesMax).optional(),
+  bodyBytesMax: z.number().int().min(1).max(bodyBytesMax).optional(),
   stopMs: z.number().min(0),
   startMs: z.number().min(0).max(startMsMost).optional(),
   isolation: z.enum(['any', 'none']),

@@ -1,4 +1,5 @@
-import type { HostReport, Traffic } from '../instance.ts';
+import { type HostReport, noRelease, type Traffic } from '../instance.ts';
+import { countIn } from './latency.ts';
 
 /** The traffic in some interval, over all peers. */
 export type Figures = Pick<Traffic, 'requests' | 'failures' | 'cpuMs' | 'latencies' | 'idleLatencies'>;
@@ -49,13 +50,18 @@ export class TrafficHistory {
   #add(name: string, figures: Figures, nowMs: number): void {
     const totals = this.#totals.get(name) ?? [];
     const last = totals.at(-1);
-    if (figures.requests + figures.cpuMs === 0 && last !== undefined) return;
+    if (figures.requests + figures.cpuMs + countIn(figures.latencies) === 0 && last !== undefined) return;
 
     const sum = { atMs: nowMs, figures: added(last?.figures ?? noFigures, figures) };
     if (last?.atMs === nowMs) totals[totals.length - 1] = sum;
     else totals.push(sum);
     while (totals.length > 2 && totals[1]!.atMs < nowMs - this.#keptMs) totals.shift();
     this.#totals.set(name, totals);
+  }
+
+  /** Returns the traffic of a release together with the requests that the ingresses have refused or held back (LOAD-5). */
+  demandSince(app: string, service: string, release: number, sinceMs: number): Figures {
+    return added(this.since(app, service, release, sinceMs), this.since(app, service, noRelease, sinceMs));
   }
 
   /** Returns the traffic of a release of a service since a time. */

@@ -10,6 +10,16 @@ import { abortResponse, isOver, isValidStatus, sendHead, sendInterim } from './r
 
 const repeatable = new Set(['GET', 'HEAD', 'OPTIONS']);
 
+/** Lets overload protection follow an exchange, and end it. */
+export interface ExchangeGuard {
+  /** Set by the exchange. The guard calls it after it has ended the response itself. */
+  abort: () => void;
+  onConnected(): void;
+  /** Counts a piece of the request body. Returns false if the guard has refused the request. */
+  admitBody(bytes: number): boolean;
+  onResponse(): void;
+}
+
 /** Lets session affinity read a response and add a cookie to it. */
 export interface ResponseObserver {
   /** The response waits for an event, so its latency says nothing about the instance. */
@@ -18,6 +28,7 @@ export interface ResponseObserver {
   cookieFor(headers: IncomingHttpHeaders): string | undefined;
   /** Called before the client gets the chunk. */
   onData?(chunk: Buffer): void;
+  readonly guard?: ExchangeGuard | undefined;
 }
 
 /** Returns a connection pool for `host:port`. Responses have no timeout. */
@@ -32,9 +43,13 @@ export function isRepeatable(request: IncomingMessage): boolean {
 }
 
 /** The body is read only once there is a connection, so a refused request can be retried elsewhere. */
-async function* bodyOf(request: IncomingMessage): AsyncGenerator<Buffer> {
+async function* bodyOf(request: IncomingMessage, guard: ExchangeGuard | undefined): AsyncGenerator<Buffer> {
   try {
-    yield* request.iterator({ destroyOnReturn: false });
+    for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+      if (guard?.admitBody(chunk.length) === false) throw new Error('the body is too large');
+      yield chunk;
+    }
+
     // In HTTP/2 a truncated body ends like a complete one.
     if (request.aborted) throw new Error('the client left');
   } finally {
@@ -54,7 +69,7 @@ export function forward(
 ): Promise<Outcome> {
   const { method = 'GET', url: path = '/' } = request;
   // undici accepts generators, but its types do not say so.
-  const body = hasBody(request) ? (bodyOf(request) as unknown as Readable) : null;
+  const body = hasBody(request) ? (bodyOf(request, observer?.guard) as unknown as Readable) : null;
   return new Promise((resolve) => {
     pool.dispatch({ method: method as 'GET', path, headers, body }, new Exchange(response, tracker, observer, resolve));
   });
@@ -86,6 +101,8 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#resolve = resolve;
     this.#onResponse = tracker?.begin(!observer?.isLongPoll);
     this.#observer = observer;
+    if (observer?.guard !== undefined) observer.guard.abort = this.#abort;
+
     // First, because the outcome is counted at the same event.
     response.prependListener('close', this.#abort);
   }
@@ -103,7 +120,8 @@ class Exchange implements Dispatcher.DispatchHandler {
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.#controller = controller;
-    if (isOver(this.#response)) this.#abort();
+    this.#observer?.guard?.onConnected();
+    if (isOver(this.#response) || this.#response.headersSent) this.#abort();
   }
 
   onResponseStart(controller: Dispatcher.DispatchController, status: number, upstream: IncomingHttpHeaders): void {
@@ -113,6 +131,7 @@ class Exchange implements Dispatcher.DispatchHandler {
 
     this.#hasResponse = true;
     this.#onResponse?.(status >= 500);
+    this.#observer?.guard?.onResponse();
 
     const response = this.#response;
     const headers = withoutConnection(upstream, isLength);
@@ -149,6 +168,7 @@ class Exchange implements Dispatcher.DispatchHandler {
 
   onResponseError(_controller: Dispatcher.DispatchController, error: Error): void {
     const response = this.#response;
+    const isRefused = !this.#hasResponse && response.headersSent;
     if (error instanceof errors.HeadersOverflowError && !response.headersSent && !isOver(response))
       response
         .writeHead(502)
@@ -158,7 +178,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (isCutOff && this.#body !== 'events') markBrokenBody(response, 'failed');
 
     const isDone = isOver(response) || response.headersSent;
-    if (!this.#hasResponse) this.#onResponse?.(!isOver(response));
+    if (!this.#hasResponse) this.#onResponse?.(!isOver(response) && !isRefused);
     if (isDone && !response.writableEnded) abortResponse(response);
     this.#end(isDone ? 'done' : this.#controller === undefined ? 'again' : outcomeOf(error));
   }

@@ -13,13 +13,15 @@ const ofConnection = new Set([
 export const releaseHeader = 'x-selfman-release';
 /** Asks the ingress of another peer whether it has a Socket.IO session. */
 export const sessionHeader = 'x-selfman-session';
+/** Tells the ingress of another peer that a request comes from a service of the application, and not from a client. */
+export const internalHeader = 'x-selfman-internal';
 
 /** Frameworks trust these headers about the client. Some read an underscore in a name as a dash. */
 const alwaysReplaced = /^(forwarded|x.real.ip|x.forwarded.(for|host|proto))$/;
 const onlyFromProxies =
   /^(x.forwarded.(port|prefix|protocol|scheme|server|ssl)|(x.|true.|x.cluster.)?client.ip|x.url.scheme|front.end.https)$/;
 
-const isRelayOnly = (name: string): boolean => name === releaseHeader;
+const isRelayOnly = (name: string): boolean => name === releaseHeader || name === internalHeader;
 const isReplacedForProxy = (name: string): boolean => isRelayOnly(name) || alwaysReplaced.test(name);
 const isReplacedForClient = (name: string): boolean => isReplacedForProxy(name) || onlyFromProxies.test(name);
 

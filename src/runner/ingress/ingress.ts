@@ -8,8 +8,10 @@ import type { Backend, Outcome } from './backend.ts';
 import { cookieFor } from './canaryRouting.ts';
 import { Certificates } from './certificates.ts';
 import { isRepeatable } from './forward.ts';
-import { passedHeaders, releaseHeader, sessionHeader } from './headers.ts';
+import { internalHeader, passedHeaders, releaseHeader, sessionHeader } from './headers.ts';
 import { Listeners } from './listeners.ts';
+import { clientNameOf } from './overload/clientName.ts';
+import { type GuardedRequest, OverloadGuard } from './overload/overloadGuard.ts';
 import type { PeerLinks } from './peerLinks.ts';
 import { type Handlers, openPlainPort, openPort, type Timeouts } from './port.ts';
 import type { RequestLog } from './requestLog.ts';
@@ -23,11 +25,7 @@ import { passUpgrade, refuseUpgrade } from './upgrade.ts';
 import { VideoProxy } from './videoProxy.ts';
 
 /** A request on its way to an instance. */
-interface ProxiedRequest {
-  readonly request: IncomingMessage;
-  readonly route: Route;
-  /** It came from another ingress. */
-  readonly isRelayed: boolean;
+interface ProxiedRequest extends GuardedRequest {
   readonly affinity: Affinity;
   readonly headers: IncomingHttpHeaders;
   isLeft(): boolean;
@@ -51,6 +49,7 @@ export class Ingress {
   readonly certificates = new Certificates();
   readonly outcomes = new RequestOutcomes();
   readonly listeners = new Listeners();
+  readonly overload: OverloadGuard;
   readonly video: VideoProxy;
   /** Gets each exception for which a request was aborted. */
   onFault: (error: Error) => void = () => undefined;
@@ -66,6 +65,7 @@ export class Ingress {
     this.#links = links;
     this.#log = log;
     this.#proxies = proxies;
+    this.overload = new OverloadGuard(proxies, this.outcomes);
     this.video = new VideoProxy(links.dialer, proxies, (error) => this.onFault(error));
   }
 
@@ -75,6 +75,7 @@ export class Ingress {
     this.#table.follow(routes);
     this.#links.follow(routes);
     this.outcomes.follow(routes);
+    this.overload.follow(routes);
   }
 
   /**
@@ -91,7 +92,9 @@ export class Ingress {
       else if (location !== undefined) response.writeHead(308, { location }).end();
       else handlers.request(request, response);
     };
-    return openPort({ ...handlers, request: onRequest }, this.certificates, timeouts);
+
+    const port = openPort({ ...handlers, request: onRequest }, this.certificates, timeouts);
+    return port.on('connection', (socket) => this.overload.connections.onConnection(socket));
   }
 
   /** Serves other services of an application. */
@@ -146,7 +149,10 @@ export class Ingress {
       const headers = passedHeaders(request, isRelayed ? undefined : this.#proxies.originOf(request));
       // The session ID is read from the response.
       if (affinity.isHandshake) delete headers['accept-encoding'];
-      return { request, route, isRelayed, affinity, headers, isLeft };
+
+      const isInternal = sender === 'service' || (isRelayed && request.headers[internalHeader] !== undefined);
+      const client = isInternal ? undefined : clientNameOf(String(headers['x-real-ip']));
+      return { request, route, client, isRelayed, affinity, headers, isLeft };
     };
     return {
       request: (request, response) => {
@@ -158,6 +164,8 @@ export class Ingress {
 
         if (!isRelayed) this.#log.begin(route, request, response);
         const proxied = proxiedOf(request, route, () => isOver(response));
+        if (!this.overload.admit(proxied, response)) return;
+
         if (!isRelayed && !proxied.affinity.isLongPoll)
           response.once('close', this.outcomes.begin(route, request, response));
 
@@ -173,6 +181,8 @@ export class Ingress {
           return refuseUpgrade(client, isUnknown() ? '404 Not Found' : '503 Service Unavailable');
 
         const proxied = proxiedOf(request, route, () => client.destroyed);
+        if (!this.overload.admitUpgrade(proxied, client)) return;
+
         this.#upgrade(proxied, client, head).catch((error) => {
           this.onFault(error);
           client.destroy();
@@ -182,13 +192,16 @@ export class Ingress {
   }
 
   async #pass(proxied: ProxiedRequest, response: ServerResponse): Promise<void> {
-    const { request, route, isRelayed, affinity, headers } = proxied;
+    const { request, route, isRelayed, affinity } = proxied;
     const outcome = await this.#try(proxied, ({ target, releaseChoice }) => {
       if (releaseChoice.isNew) response.setHeader('set-cookie', cookieFor(target.release, route));
       else if (response.hasHeader('set-cookie')) response.removeHeader('set-cookie');
       const key = isRemote(target) ? '' : target.affinityKey;
-      const observer = affinity.observer(key, (session) => this.#sessions.set(route, session, target));
-      return target.serve(request, response, headers, observer);
+      const onSession = (session: string): void => this.#sessions.set(route, session, target);
+
+      return this.overload.pass(proxied, response, target, (guard) =>
+        target.serve(request, response, headersFor(proxied, target), affinity.observer(key, onSession, guard)),
+      );
     });
 
     const isRepeatedElsewhere = isRelayed && isRepeatable(request);
@@ -282,6 +295,12 @@ export class Ingress {
       ? chooseHere(Number(String(request.headers[releaseHeader]).split(' ')[2]), candidates)
       : choose(request, route, candidates);
   }
+}
+
+/** A route has its protection only when all peers know the header. */
+function headersFor({ headers, client, route }: ProxiedRequest, target: Target): IncomingHttpHeaders {
+  const mustMark = client === undefined && isRemote(target) && route.protection !== undefined;
+  return mustMark ? { ...headers, [internalHeader]: '1' } : headers;
 }
 
 function hostOf({ headers }: IncomingMessage): string {

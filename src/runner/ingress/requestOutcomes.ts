@@ -1,5 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { latencyBuckets, noRelease, type RequestCounts, type Route, type Traffic } from '../../hosting/index.ts';
+import {
+  bucketOf,
+  latencyBuckets,
+  noRelease,
+  type RequestCounts,
+  type Route,
+  type Traffic,
+} from '../../hosting/index.ts';
 import { abandonedAfterMs, longPollMsMax, stalledAfterMs } from '../limits.ts';
 import { hasBody } from './headers.ts';
 
@@ -19,8 +26,11 @@ interface OpenRequest {
 interface Counters extends Service {
   readonly open: Set<OpenRequest>;
   /** Since the last `take`. */
-  recent: { ended: number; failed: number; abandoned: number };
+  recent: { ended: number; failed: number; abandoned: number; shed?: number };
   refused: number;
+  /** The requests above a fair share: the number of refused ones, and a histogram of the waits of the others. */
+  shed: number;
+  waits: number[] | undefined;
   /** It rises if the service answers long polls later than that. */
   stalledAfterMs: number;
 }
@@ -52,6 +62,9 @@ export class RequestOutcomes {
     return () => {
       counters.open.delete(open);
 
+      // A flood of refusals would hide the failures of the other requests.
+      if (response.statusCode === 429) return;
+
       const ending = endingOf(open);
       this.count(service, ending);
 
@@ -74,18 +87,36 @@ export class RequestOutcomes {
     if (counters !== undefined) counters.refused++;
   }
 
-  /** The refused requests since the start, as the traffic of no release. */
+  /** A saturated instance on this peer has no room for a request. */
+  onShed(service: Service): void {
+    const counters = this.#counters.get(nameOf(service));
+    if (counters === undefined) return;
+
+    counters.shed++;
+    counters.recent.shed = (counters.recent.shed ?? 0) + 1;
+  }
+
+  /** A request has waited before a saturated instance on this peer. */
+  onHeld(service: Service, waitMs: number): void {
+    const counters = this.#counters.get(nameOf(service));
+    if (counters === undefined) return;
+
+    counters.waits ??= [...noLatencies];
+    counters.waits[bucketOf(waitMs)]!++;
+  }
+
+  /** The refusals and waits since the start, as the traffic of no release. Scaling reads it, and canaries do not (LOAD-5). */
   get refused(): readonly Traffic[] {
     return [...this.#counters.values()]
-      .filter(({ refused }) => refused > 0)
-      .map(({ app, service, refused }) => ({
+      .filter(({ refused, shed, waits }) => refused + shed > 0 || waits !== undefined)
+      .map(({ app, service, refused, shed, waits }) => ({
         app,
         service,
         release: noRelease,
-        requests: refused,
+        requests: refused + shed,
         failures: refused,
         cpuMs: 0,
-        latencies: noLatencies,
+        latencies: waits ?? noLatencies,
         idleLatencies: noLatencies,
       }));
   }
@@ -99,7 +130,7 @@ export class RequestOutcomes {
       for (const one of open) if (hasWaited(one, 0)) one.waitedMs = performance.now() - one.beganMs;
 
       const stalled = [...open].filter((one) => hasWaited(one, counters.stalledAfterMs)).length;
-      return recent.ended + stalled === 0 ? [] : { app, service, ...recent, stalled };
+      return recent.ended + stalled + (recent.shed ?? 0) === 0 ? [] : { app, service, ...recent, stalled };
     });
   }
 }
@@ -109,7 +140,16 @@ function nameOf({ app, service }: Service): string {
 }
 
 function newCounters({ app, service }: Service): Counters {
-  return { app, service, open: new Set(), recent: { ended: 0, failed: 0, abandoned: 0 }, refused: 0, stalledAfterMs };
+  return {
+    app,
+    service,
+    open: new Set(),
+    recent: { ended: 0, failed: 0, abandoned: 0 },
+    refused: 0,
+    shed: 0,
+    waits: undefined,
+    stalledAfterMs,
+  };
 }
 
 function endingOf(open: OpenRequest): Ending {

@@ -12,6 +12,11 @@ export function isOver(response: ServerResponse): boolean {
   return (streamOf(response) ?? response).destroyed;
 }
 
+/** Whether a response waits until its client reads. */
+export function isBlocked(response: ServerResponse): boolean {
+  return (streamOf(response) ?? response).writableNeedDrain;
+}
+
 /** Aborts a response, so that the client does not mistake a truncated one for complete. */
 export function abortResponse(response: ServerResponse): void {
   const stream = streamOf(response);

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Route } from '../../hosting/index.ts';
 import { handshakeBytesMax, sessionsMax } from '../limits.ts';
-import type { ResponseObserver } from './forward.ts';
+import type { ExchangeGuard, ResponseObserver } from './forward.ts';
 
 const keyLength = 12;
 const sessionPattern = /^[\w-]{1,64}$/;
@@ -76,7 +76,7 @@ export class Affinity {
   }
 
   /** `key` identifies the responding instance. It is empty for one on another peer, whose ingress sets the cookie. */
-  observer(key: string, onSession: (session: string) => void): ResponseObserver {
+  observer(key: string, onSession: (session: string) => void, guard?: ExchangeGuard): ResponseObserver {
     let handshake = '';
     const onData = (chunk: Buffer): void => {
       if (handshake.length >= handshakeBytesMax) return;
@@ -86,6 +86,7 @@ export class Affinity {
       if (session !== undefined) onSession(session);
     };
     return {
+      guard,
       isLongPoll: this.isLongPoll,
       cookieFor: (headers) => this.#cookieFor(key, headers),
       ...(this.isHandshake && { onData }),

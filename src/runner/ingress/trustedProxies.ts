@@ -44,11 +44,11 @@ export class TrustedProxies {
     const sender = socket.remoteAddress ?? '';
     const host = headers.host ?? (headers[':authority'] as string | undefined);
     const scheme = 'encrypted' in socket ? 'https' : 'http';
-    if (!this.#isTrusted(sender)) return { address: sender, scheme, host, isProxied: false };
+    if (!this.isTrusted(sender)) return { address: sender, scheme, host, isProxied: false };
 
     // Each proxy appends its sender. Entries before the last untrusted one may be forged.
     const chain = listIn(headers['x-forwarded-for'] ?? headers['x-real-ip']).map(withoutPort);
-    const client = chain.findLast((address) => !this.#isTrusted(address)) ?? chain[0] ?? '';
+    const client = chain.findLast((address) => !this.isTrusted(address)) ?? chain[0] ?? '';
     // Traefik writes `ws` and `wss` for websockets.
     const named = listIn(headers['x-forwarded-proto'])[0]?.toLowerCase().replace(/^ws/, 'http');
     return {
@@ -59,7 +59,7 @@ export class TrustedProxies {
     };
   }
 
-  #isTrusted(address: string): boolean {
+  isTrusted(address: string): boolean {
     return this.#list !== undefined && isIP(address) !== 0 && this.#list.check(address, familyOf(address));
   }
 }

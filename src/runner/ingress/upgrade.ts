@@ -7,8 +7,8 @@ import type { Backend, Outcome } from './backend.ts';
 import { headOf, withoutConnection } from './headers.ts';
 
 /** Rejects an upgrade request with a status. */
-export function refuseUpgrade(client: Duplex, status: string): void {
-  client.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`, () => client.destroy());
+export function refuseUpgrade(client: Duplex, status: string, headers: IncomingHttpHeaders = {}): void {
+  client.end(headOf(status, { ...headers, Connection: 'close', 'Content-Length': '0' }), () => client.destroy());
 }
 
 /**

@@ -3,9 +3,11 @@ import {
   type AppPlan,
   type Container,
   containerLevel,
+  hasRequestLimits,
   keeperOf,
   lostFolderProblem,
   needsContainerLevel,
+  overloadLevel,
   renamedVolumeProblem,
   type Service,
   withImageVolumes,
@@ -45,6 +47,9 @@ const steps: readonly Step[] = [withManagedStores, withImages, withHttpPorts, wi
 /** Adds to a plan what only the system knows. */
 export async function completePlan(completion: Completion): Promise<Result<AppPlan, string>> {
   const { plan } = completion.deployment;
+  if (plan.services.some(hasRequestLimits) && !(await reachesLevel(completion.root, overloadLevel)))
+    return failure('rate_limits and max_body_size need the current version on all peers. Upgrade them first');
+
   if (!needsContainerLevel(plan)) return success(plan);
 
   if (!(await reachesLevel(completion.root, containerLevel)))

@@ -14,12 +14,13 @@ export class RunnerHeartbeats {
 
     for (const counts of requests) {
       const name = `${counts.app} ${counts.service}`;
-      const { ended = 0, failed = 0, abandoned = 0 } = this.#requests.get(name) ?? {};
+      const { ended = 0, failed = 0, abandoned = 0, shed = 0 } = this.#requests.get(name) ?? {};
       this.#requests.set(name, {
         ...counts,
         ended: ended + counts.ended,
         failed: failed + counts.failed,
         abandoned: abandoned + counts.abandoned,
+        shed: shed + (counts.shed ?? 0),
       });
     }
   }

@@ -45,7 +45,7 @@ const countsOfCopies: Readonly<Record<Exclude<CopyFigure, keyof typeof levelsOfC
  */
 export async function metricsOf(
   report: StatusReport,
-  apps: Pick<RunnerReport, 'instances' | 'traffic'> & { readonly jobs?: readonly JobStatus[] } = {
+  apps: Pick<RunnerReport, 'instances' | 'traffic' | 'refusals'> & { readonly jobs?: readonly JobStatus[] } = {
     instances: [],
     traffic: [],
   },
@@ -56,6 +56,7 @@ export async function metricsOf(
 ): Promise<{ readonly type: string; readonly text: string }> {
   const registry = new Registry();
   addApps(registry, apps);
+  addRefusals(registry, apps);
   addJobMetrics(registry, apps.jobs ?? []);
   addStreamMetrics(registry, streams);
   addDataMetrics(registry, data);
@@ -121,6 +122,18 @@ function addApps(registry: Registry, { instances, traffic }: Pick<RunnerReport, 
     cpu.inc(labels, counts.cpuMs / 1_000);
     latency.set(labels, quantile(latencies, 0.99) / 1_000);
   }
+}
+
+function addRefusals(registry: Registry, { refusals = [] }: Pick<RunnerReport, 'refusals'>): void {
+  if (refusals.length === 0) return;
+
+  const refused = new Counter({
+    name: 'selfman_app_refusals_total',
+    help: 'Requests and connections that overload protection has refused on this peer',
+    labelNames: ['app', 'service', 'reason'],
+    registers: [registry],
+  });
+  for (const { count, ...labels } of refusals) refused.inc(labels, count);
 }
 
 function addBackups(registry: Registry, { backups }: StatusReport): void {

@@ -1,7 +1,8 @@
-import { partsMax, startMsMost } from '../../../index.ts';
+import { partsMax, type RateLimit, startMsMost } from '../../../index.ts';
 import { domainPattern } from '../../appFile.ts';
 import { parsePort, parsePublicPort, portAdvice } from '../../containers/tcpFields.ts';
-import { pathLengthMax } from '../../limits.ts';
+import { pathLengthMax, ratesMax } from '../../limits.ts';
+import { bodySizeAdvice, parseBodySize, parseRate, ratesAdvice } from '../../requestLimitFields.ts';
 import { checkKeys } from '../model/keys.ts';
 import { at, type Setting } from '../model/setting.ts';
 import { invalid, itemsOf, millisecondsOf, textOf } from '../model/values.ts';
@@ -13,6 +14,8 @@ const readers: Readonly<Record<string, ReadKey>> = {
   domains: readDomains,
   path: (setting, { service }) => (service.path = pathOf(setting)),
   check: readCheck,
+  rate_limits: readRates,
+  max_body_size: readBodySize,
   tcp: readPublicPorts,
   start_timeout: (setting, { service }) => (service.startMs = millisecondsOf(setting, startMsMost)),
 };
@@ -47,4 +50,21 @@ function readPublicPorts(list: Setting, { service }: Draft): void {
   service.publicPorts = itemsOf(list).map(
     (one) => parsePublicPort(textOf(one)) ?? invalid(one, 'Write ports such as [1883] or ["2222:22"].'),
   );
+}
+
+function readRates(group: Setting, { service }: Draft): void {
+  const entries = [...(group.entries ?? [])];
+  if (entries.length === 0 || entries.length > ratesMax) invalid(group, ratesAdvice);
+
+  const rates: RateLimit[] = [];
+  for (const [subject, setting] of entries) {
+    const rate = parseRate(subject, textOf(setting), rates);
+    rates.push(rate.ok ? rate.value : invalid(setting, rate.error));
+  }
+
+  service.rates = rates;
+}
+
+function readBodySize(setting: Setting, { service }: Draft): void {
+  service.bodyBytesMax = parseBodySize(textOf(setting)) ?? invalid(setting, bodySizeAdvice);
 }

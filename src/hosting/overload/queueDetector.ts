@@ -1,0 +1,83 @@
+import { LatencySample } from './latencySample.ts';
+import {
+  busyRequestsMin,
+  firstCapacity,
+  inTurnPartMin,
+  leapFactor,
+  queueFactor,
+  queueMarginMs,
+  roundResponses,
+  slowestDecay,
+  suspectFactor,
+  suspectMarginMs,
+  usualResponses,
+} from './limits.ts';
+
+/** A latency that may come from a queue in the instance. */
+export interface Suspicion {
+  readonly latencyMs: number;
+  readonly usualMs: number;
+}
+
+/** Watches one kind of request for the signs of a queue: responses come in turn, and later the more are open. */
+export class QueueDetector {
+  unanswered = 0;
+  responses = 0;
+  usedMs = 0;
+  /** The latency without a queue. */
+  usualMs = 0;
+  /** The instance has handled this many requests at once with the usual latency. */
+  capacity = firstCapacity;
+  /** The last response in turn was late: an early and unreliable sign of a queue. */
+  isRising = false;
+  #usualCount = 0;
+  #slowestMs = 0;
+  #round = new LatencySample();
+  #leastAhead = Number.POSITIVE_INFINITY;
+
+  /** `ahead`: the unanswered requests when this one was sent. `awaited`: the responses since then. */
+  add(latencyMs: number, ahead: number, awaited: number): Suspicion | undefined {
+    const isLeap = this.#slowestMs === 0 || latencyMs > leapFactor * this.#slowestMs + suspectMarginMs;
+    const hasOvertaken = ahead >= busyRequestsMin && awaited < inTurnPartMin * Math.min(ahead, this.unanswered);
+    this.#slowestMs = Math.max(latencyMs, this.usualMs, (hasOvertaken ? 1 : slowestDecay) * this.#slowestMs);
+
+    if (isLeap) this.accept(latencyMs);
+    else if (hasOvertaken) this.usualMs = Math.max(this.usualMs, latencyMs / inTurnPartMin);
+    else if (ahead < this.capacity) this.#learn(latencyMs);
+    else return this.#judge(latencyMs, ahead);
+
+    return undefined;
+  }
+
+  /** Takes a latency as usual, because no queue has caused it. */
+  accept(latencyMs: number): void {
+    this.usualMs = Math.max(this.usualMs, latencyMs);
+    this.isRising = false;
+  }
+
+  #learn(latencyMs: number): void {
+    this.#usualCount = Math.min(usualResponses, this.#usualCount + 1);
+    this.usualMs += (latencyMs - this.usualMs) / this.#usualCount;
+    this.isRising = false;
+  }
+
+  #judge(latencyMs: number, ahead: number): Suspicion | undefined {
+    const { usualMs } = this;
+    const timelyMs = queueFactor * usualMs + queueMarginMs;
+    this.isRising = latencyMs > timelyMs;
+
+    this.#round.add(latencyMs);
+    this.#leastAhead = Math.min(this.#leastAhead, ahead);
+    if (this.#round.count < roundResponses) return undefined;
+
+    const { meanMs, errorMs } = this.#round;
+    // Smaller steps would let the usual latency follow a queue that grows slowly.
+    if (meanMs + errorMs <= timelyMs && this.#leastAhead >= 2 * this.capacity) this.capacity *= 2;
+
+    this.#round = new LatencySample();
+    this.#leastAhead = Number.POSITIVE_INFINITY;
+
+    const isLate = meanMs - 2 * errorMs > suspectFactor * usualMs + suspectMarginMs;
+    return isLate ? { latencyMs: meanMs, usualMs } : undefined;
+  }
+}

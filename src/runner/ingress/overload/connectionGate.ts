@@ -1,0 +1,48 @@
+import { existsSync, readFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import { ConnectionShares, type Protection } from '../../../hosting/index.ts';
+import type { TrustedProxies } from '../trustedProxies.ts';
+import { clientNameOf } from './clientName.ts';
+import { descriptorsDefault, scarceDescriptorPart } from './limits.ts';
+import type { Refusals } from './refusals.ts';
+
+const limitsFile = '/proc/self/limits';
+
+/** Keeps one client from taking all file descriptors of the ingress. */
+export class ConnectionGate {
+  mode: Protection['mode'] = 'off';
+  readonly #proxies: TrustedProxies;
+  readonly #refusals: Refusals;
+  readonly #shares: ConnectionShares;
+
+  constructor(proxies: TrustedProxies, refusals: Refusals, descriptors = descriptorLimit()) {
+    this.#proxies = proxies;
+    this.#refusals = refusals;
+    this.#shares = new ConnectionShares(scarceDescriptorPart * descriptors);
+  }
+
+  /** Counts a new connection, and closes it if its client has too many. A trusted proxy has those of many clients. */
+  onConnection(socket: Socket): void {
+    const address = socket.remoteAddress ?? '';
+    const client = clientNameOf(address);
+    if (this.#shares.mustRefuse(client) && !this.#proxies.isTrusted(address)) this.#refuse(client, socket);
+
+    this.#shares.add(client);
+    socket.once('close', () => this.#shares.remove(client));
+  }
+
+  #refuse(client: string, socket: Socket): void {
+    const evidence = { connections: this.#shares.countOf(client) };
+    const refusal = { app: '', service: '', client, reason: 'connections', evidence } as const;
+    if (this.mode === 'advise') this.#refusals.advise(refusal);
+    if (this.mode !== 'act') return;
+
+    this.#refusals.count(refusal);
+    socket.destroy();
+  }
+}
+
+function descriptorLimit(): number {
+  const limits = existsSync(limitsFile) ? readFileSync(limitsFile, 'utf8') : '';
+  return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? descriptorsDefault);
+}

@@ -1,0 +1,23 @@
+/** The interval at which the shares of a busy instance are updated, and the ticks between searches for slow clients. */
+export const tickMs = 25;
+export const slowCheckTicks = 4;
+/** An upload below this rate counts as slow. */
+export const slowUploadBytesPerMs = 16;
+
+/** The `Retry-After` for a request above a fair share. */
+export const shareRetryMs = 1_000;
+/** Refusals beyond this number in one window are sent after the delay, which slows clients that retry at once. */
+export const promptRefusalsMax = 300;
+export const refusalWindowMs = 100;
+export const refusalDelayMs = 500;
+/** The rest of a refused body is discarded for this time, so that its client can read the response. */
+export const discardMsMax = 5_000;
+/** The refused clients that one heartbeat names. */
+export const throttlingsMax = 32;
+
+/** The requests of one client that wait for a new stream to one peer. It is below `handshakesMax`. */
+export const connectingMax = 24;
+/** Connections are scarce from this part of the file descriptors on. Each may need another one to its instance. */
+export const scarceDescriptorPart = 0.4;
+/** The limit of file descriptors on a system that does not show it. */
+export const descriptorsDefault = 10_240;

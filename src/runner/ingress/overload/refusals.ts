@@ -1,0 +1,95 @@
+import type { ServerResponse } from 'node:http';
+import type { RefusalCount, Throttling } from '../../../hosting/index.ts';
+import { hasBody } from '../headers.ts';
+import { abortResponse, isOver } from '../response.ts';
+import { discardMsMax, promptRefusalsMax, refusalDelayMs, refusalWindowMs, throttlingsMax } from './limits.ts';
+
+export type Refusal = Omit<Throttling, 'isAdvice'>;
+
+const plainText = { 'content-type': 'text/plain; charset=utf-8', 'cache-control': 'no-store' };
+
+/** Sends the refusals of an ingress, and counts them for the metrics and for `selfman why`. */
+export class Refusals {
+  readonly #counts = new Map<string, Omit<RefusalCount, 'count'> & { count: number }>();
+  readonly #recent = new Map<string, Throttling>();
+  #window = { endMs: 0, refusals: 0 };
+
+  get counts(): readonly RefusalCount[] {
+    return [...this.#counts.values()];
+  }
+
+  /** Returns some of the clients that were refused since the last call. */
+  takeRecent(): readonly Throttling[] {
+    const recent = [...this.#recent.values()];
+    this.#recent.clear();
+    return recent;
+  }
+
+  /** Removes the counters of all other applications. */
+  keepOnly(apps: ReadonlySet<string>): void {
+    for (const [name, { app }] of this.#counts) if (app !== '' && !apps.has(app)) this.#counts.delete(name);
+  }
+
+  advise(refusal: Refusal): void {
+    this.#note(refusal, true);
+  }
+
+  count(refusal: Refusal): void {
+    const { app, service, reason } = refusal;
+    const name = `${app} ${service} ${reason}`;
+    const counter = this.#counts.get(name) ?? { app, service, reason, count: 0 };
+    counter.count++;
+    this.#counts.set(name, counter);
+
+    this.#note(refusal, false);
+  }
+
+  sendTooMany(response: ServerResponse, waitMs: number): void {
+    const nowMs = performance.now();
+    if (nowMs >= this.#window.endMs) this.#window = { endMs: nowMs + refusalWindowMs, refusals: 0 };
+    this.#window.refusals++;
+
+    if (this.#window.refusals <= promptRefusalsMax) sendTooManyNow(response, waitMs);
+    else setTimeout(sendTooManyNow, refusalDelayMs, response, waitMs);
+  }
+
+  #note(refusal: Refusal, isAdvice: boolean): void {
+    const name = `${refusal.app} ${refusal.service} ${refusal.reason} ${refusal.client}`;
+    if (this.#recent.size < throttlingsMax && !this.#recent.has(name)) this.#recent.set(name, { ...refusal, isAdvice });
+  }
+}
+
+export function retrySecondsOf(waitMs: number): string {
+  return String(Math.ceil(waitMs / 1_000));
+}
+
+export function sendTooManyNow(response: ServerResponse, waitMs: number): void {
+  const seconds = retrySecondsOf(waitMs);
+  respond(
+    response,
+    429,
+    { 'retry-after': seconds },
+    `Too many requests from your address. Try again in ${seconds} s.\n`,
+  );
+}
+
+export function sendTooLarge(response: ServerResponse, bytesMax: number): void {
+  respond(response, 413, {}, `The request body is larger than ${bytesMax} bytes.\n`);
+}
+
+function respond(response: ServerResponse, status: number, headers: Record<string, string>, text: string): void {
+  if (isOver(response) || response.headersSent) return;
+
+  response.writeHead(status, { ...plainText, ...headers, 'content-length': text.length }).end(text);
+  if (hasBody(response.req)) discardBody(response);
+}
+
+function discardBody(response: ServerResponse): void {
+  const request = response.req;
+  request.resume();
+  if (request.complete) return;
+
+  const close = () => (request.httpVersionMajor === 2 ? abortResponse(response) : request.socket.destroy());
+  const timeout = setTimeout(close, discardMsMax).unref();
+  request.once('end', () => clearTimeout(timeout));
+}
