@@ -23,6 +23,7 @@ export const slowTests = [
   'src/peer/process/operations/policyOperations.test.ts',
   'src/peer/process/peer.test.ts',
   'src/peer/process/security/invitationService.test.ts',
+  'src/runner/ingress/overload/overloadGuard.test.ts',
   'src/runner/taskList.test.ts',
   'src/runner/data/folders/copier/sending/sender.test.ts',
   'src/runner/data/folders/copier/sending/sqliteFile.test.ts',

@@ -28,10 +28,11 @@ export class DeployedApps {
   }
 
   /** Deploys a server. Returns the seconds taken and the output. A failed deployment does not throw. */
-  async deploy(text, name = 'shop') {
+  async deploy(text, name = 'shop', appFile = undefined) {
     const folder = join(this.#folder, name);
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, 'server.js'), text);
+    if (appFile !== undefined) writeFileSync(join(folder, 'selfman.yaml'), appFile);
     return this.deployFolder(folder);
   }
 

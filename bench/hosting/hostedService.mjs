@@ -15,6 +15,7 @@ import { orderFor } from '../../dist/hosting/order.js';
 import { TrafficHistory } from '../../dist/hosting/scaling/trafficHistory.js';
 import { SimulatedRunner } from '../../dist/simulator/apps/simulatedRunner.js';
 import { Stage } from '../../dist/simulator/apps/stage.js';
+import { GuardedInstance } from './overload/guardedInstance.mjs';
 
 const peers = ['a', 'b', 'c', 'd'];
 const secondMs = 1_000;
@@ -45,15 +46,19 @@ export class HostedService {
   #minute = new Array(latencyBuckets).fill(0);
   #cpuMs;
   #waitMs;
+  #isGuarded;
+  #instancesMax;
 
   /**
    * `waitMs`: the time that each request waits for something other than its instance. `count`: the range of the number
-   * of instances.
+   * of instances. `isGuarded`: the requests pass the fair shares of overload protection.
    */
-  constructor({ seed, count, cpuMs = 40, waitMs = 0, isOn = true }) {
+  constructor({ seed, count, cpuMs = 40, waitMs = 0, isOn = true, isGuarded = false }) {
     this.#random = new Random(seed);
     this.#cpuMs = cpuMs;
     this.#waitMs = waitMs;
+    this.#isGuarded = isGuarded;
+    this.#instancesMax = count.max;
     const after = (delayMs, run) => this.#events.push({ atMs: this.nowMs + delayMs, run });
     const behaviour = { startMs, stopMs: 1_000, runMs: 1_000 };
     const common = { stage: this.#stage, behaviour, hasRoom: () => true, nowMs: () => this.nowMs, after };
@@ -71,6 +76,11 @@ export class HostedService {
 
   get instances() {
     return this.#stage.ready('shop', 'web');
+  }
+
+  /** The requests that overload protection has refused. */
+  get refused() {
+    return [...this.#queues.values()].reduce((sum, { guard }) => sum + (guard?.refused ?? 0), 0);
   }
 
   latenciesNow() {
@@ -120,16 +130,28 @@ export class HostedService {
     const queues = this.#ready();
     if (queues.length === 0) return;
     const [a, b] = [this.#random.pick(queues), this.#random.pick(queues)];
-    const queue = b.freeMs < a.freeMs ? b : a;
+    for (const { guard } of queues) guard?.advanceTo(atMs);
+
+    const freeMsOf = ({ freeMs, guard }) => freeMs + (guard?.waiting ?? 0) * this.#cpuMs;
+    const queue = freeMsOf(b) < freeMsOf(a) ? b : a;
+    if (this.#isGuarded) {
+      queue.guard ??= new GuardedInstance((arrivedMs, sentMs) => this.#work(queue, arrivedMs, sentMs));
+      queue.guard.arrive(atMs, queues.length < this.#instancesMax);
+    } else this.#work(queue, atMs, atMs);
+  }
+
+  /** Returns the time at which the instance has handled a request. */
+  #work(queue, atMs, sentMs) {
     const isIdle = queue.freeMs <= atMs;
     const cpuMs = this.#cpuMs * (0.5 + this.#random.fraction());
-    queue.freeMs = Math.max(queue.freeMs, atMs) + cpuMs;
+    queue.freeMs = Math.max(queue.freeMs, sentMs) + cpuMs;
     const bucket = bucketOf(queue.freeMs - atMs + this.#waitMs);
     this.#counted.requests++;
     this.#counted.cpuMs += cpuMs;
     this.#latencies[bucket]++;
     this.#minute[bucket]++;
     if (isIdle) this.#idleLatencies[bucket]++;
+    return queue.freeMs;
   }
 
   #ready() {

@@ -7,10 +7,10 @@ const fixed = 8;
 
 function run(seed, isOn, counts) {
   const count = isOn ? { min: 1, max: 20 } : { min: fixed, max: fixed };
-  const service = new HostedService({ seed, count, isOn });
+  const service = new HostedService({ seed, count, isOn, isGuarded: isOn });
   for (const requests of counts) service.run(60, requests / oneIn / 60);
   const over = service.minutes.filter(({ p99 }) => p99 > goalMs).length / service.minutes.length;
-  return { ...service, over };
+  return { ...service, over, refused: service.refused };
 }
 
 export const experiment = {
@@ -31,13 +31,14 @@ export const experiment = {
         }),
       );
     return {
-      method: `${source} Each needs 40 ms of a core, and the goal is a 99th percentile below ${goalMs} ms.`,
+      method: `${source} Each needs 40 ms of a core, and the goal is a 99th percentile below ${goalMs} ms. With the manager on, the requests pass overload protection, all from one address.`,
       columns: ['manager', 'minutes above the goal', 'instance-minutes', 'changes'],
       rows: [row(`off, ${fixed} instances`, off), row('on', on)],
       goals: [
         goal('minutes above the goal', `${(100 * on.over).toFixed(2)} %`, '≤ 0.1 %', on.over <= 0.001),
         goal(`cost beside ${fixed} instances`, `${(100 * cost).toFixed(0)} %`, '≤ 40 %', cost <= 0.4),
         goal('changes in the day', on.changes, '≤ 30', on.changes <= 30),
+        goal('requests that overload protection refuses', on.refused, '0', on.refused === 0),
       ],
       plots: {
         instances: lines(

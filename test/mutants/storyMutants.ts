@@ -2,6 +2,7 @@ import { clientMutants } from './clientMutants.ts';
 import { folderMutants } from './dataMutants.ts';
 import { maintenanceMutants } from './maintenanceMutants.ts';
 import { networkMutants } from './networkMutants.ts';
+import { overloadMutants } from './overloadMutants.ts';
 import { pubsubMutants } from './pubsubMutants.ts';
 import { quarantineMutants } from './quarantineMutants.ts';
 import { videoMutants } from './videoMutants.ts';
@@ -23,6 +24,7 @@ export const storyMutants: readonly StoryMutant[] = [
   ...quarantineMutants,
   ...folderMutants,
   ...networkMutants,
+  ...overloadMutants,
   {
     name: 'serve before caught up',
     about: 'A new leader answers reads before what it took over is applied (CELL-8).',

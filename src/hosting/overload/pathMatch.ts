@@ -10,7 +10,7 @@ export function segmentsOf(target: string): readonly string[] {
     .filter((segment) => segment !== '' && segment !== '.');
 }
 
-/** Whether an application may take a path for `prefix`, for one below it, or for it with a format such as `.json`. */
+/** LOAD-6: whether an application may take a path for `prefix`, for one below it, or for it with a format such as `.json`. */
 export function isAtOrBelow(path: readonly string[], prefix: readonly string[]): boolean {
   // Frameworks resolve `..` before decoding, after it, or never. So any segment of such a path may disappear.
   const canSkip = path.includes('..');

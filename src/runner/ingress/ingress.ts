@@ -193,6 +193,13 @@ export class Ingress {
 
   async #pass(proxied: ProxiedRequest, response: ServerResponse): Promise<void> {
     const { request, route, isRelayed, affinity } = proxied;
+
+    const bodyStart = this.overload.waitForBody(proxied, response);
+    if (bodyStart !== undefined) {
+      await bodyStart;
+      if (proxied.isLeft()) return;
+    }
+
     const outcome = await this.#try(proxied, ({ target, releaseChoice }) => {
       if (releaseChoice.isNew) response.setHeader('set-cookie', cookieFor(target.release, route));
       else if (response.hasHeader('set-cookie')) response.removeHeader('set-cookie');

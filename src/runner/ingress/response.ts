@@ -17,6 +17,11 @@ export function isBlocked(response: ServerResponse): boolean {
   return (streamOf(response) ?? response).writableNeedDrain;
 }
 
+/** Whether the client has sent its whole request, even if that is unread. */
+export function hasWholeRequest(response: ServerResponse): boolean {
+  return response.req.complete || streamOf(response)?.state.remoteClose === 1;
+}
+
 /** Aborts a response, so that the client does not mistake a truncated one for complete. */
 export function abortResponse(response: ServerResponse): void {
   const stream = streamOf(response);

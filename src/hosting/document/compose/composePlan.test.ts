@@ -215,3 +215,14 @@ test('any value of any key gives problems, or a plan that the peers accept', () 
   });
   fc.assert(property, { seed: 1, numRuns: 1_000 });
 });
+
+test('x-selfman sets rate limits and a body size', () => {
+  const { first } = read(
+    web('ports: ["80:80"], x-selfman: { max_body_size: 1m, rate_limits: { POST /login: 5/min } }'),
+  );
+  const rates = [{ method: 'POST', path: '/login', requests: 5, periodMs: 60_000 }];
+  expect(first).toMatchObject({ bodyBytesMax: 2 ** 20, rates });
+
+  expect(() => read(web('x-selfman: { port: 80, rate_limits: { /login: 5 } }'))).toThrow('Use a rate such as');
+  expect(() => read(web('x-selfman: { max_body_size: 1m }'))).toThrow('gets no HTTP requests');
+});

@@ -1,6 +1,7 @@
 import { routesOf } from '../appFile.ts';
 import { parsePort } from '../containers/tcpFields.ts';
 import { httpPortAmong, isDatabaseImage, isToolImage } from '../containers/wellKnown.ts';
+import { requestLimitProblem } from '../requestLimitFields.ts';
 import type { Findings } from './model/findings.ts';
 import { at, membersOf } from './model/setting.ts';
 import type { Draft } from './service/draft.ts';
@@ -20,6 +21,11 @@ export function routeRequests(drafts: readonly Draft[], findings: Findings): voi
     if (routes.some((route) => taken.has(route)))
       findings.report(draft.definition, 'Another service has the same path. Add domains or path to x-selfman.');
     for (const route of routes) taken.add(route);
+  }
+
+  for (const { service, definition } of drafts) {
+    const problem = requestLimitProblem(service);
+    if (problem !== undefined) findings.report(definition, problem);
   }
 }
 

@@ -77,7 +77,9 @@ export class HostedApps {
   }
 
   /** Returns the instances and traffic of this peer, and the jobs of all applications as it last read them. */
-  async metrics(): Promise<Pick<RunnerReport, 'instances' | 'traffic'> & { readonly jobs: readonly JobStatus[] }> {
+  async metrics(): Promise<
+    Pick<RunnerReport, 'instances' | 'traffic' | 'refusals'> & { readonly jobs: readonly JobStatus[] }
+  > {
     if (this.runner === undefined) return { instances: [], traffic: [], jobs: [] };
     return { ...this.runner.report, jobs: await this.#root.request(this.#root.apps.jobs, {}) };
   }

@@ -7,6 +7,7 @@ import type { RequestOutcomes } from '../requestOutcomes.ts';
 import { isRemote, type Target } from '../targetChoice.ts';
 import type { TrustedProxies } from '../trustedProxies.ts';
 import { refuseUpgrade } from '../upgrade.ts';
+import { bodyStartOf } from './bodyStart.ts';
 import { ConnectionGate } from './connectionGate.ts';
 import { InstanceGate } from './instanceGate.ts';
 import { Passage, type Send } from './passage.ts';
@@ -77,6 +78,16 @@ export class OverloadGuard {
     const waitMs = this.#takeRate(guarded);
     if (waitMs > 0) refuseUpgrade(socket, '429 Too Many Requests', { 'Retry-After': retrySecondsOf(waitMs) });
     return waitMs === 0;
+  }
+
+  /** Resolves when enough of the body has arrived; undefined if there is nothing to wait for. */
+  waitForBody(
+    { request, route, client, isRelayed }: GuardedRequest,
+    response: ServerResponse,
+  ): Promise<void> | undefined {
+    const bytes = Number(request.headers['content-length'] ?? 0);
+    const mustWait = bytes > 0 && client !== undefined && !isRelayed && route.protection?.mode === 'act';
+    return mustWait ? bodyStartOf(response, bytes) : undefined;
   }
 
   /** Calls `send` when it is the turn of the request, or refuses it. */

@@ -3,7 +3,7 @@ import type { Route, Transfer } from '../../../hosting/index.ts';
 import type { Outcome } from '../backend.ts';
 import type { ExchangeGuard } from '../forward.ts';
 import { hasBody } from '../headers.ts';
-import { abortResponse, isBlocked } from '../response.ts';
+import { abortResponse, hasWholeRequest, isBlocked } from '../response.ts';
 import { slowUploadBytesPerMs } from './limits.ts';
 import { type Refusals, sendTooLarge } from './refusals.ts';
 
@@ -40,8 +40,8 @@ export class Passage implements ExchangeGuard, Transfer {
     if (response.headersSent) return isBlocked(response) ? 'download' : 'nothing';
 
     // A full buffer shows that the body waits for the instance.
-    const { complete, readableLength, readableHighWaterMark } = response.req;
-    if (!this.hasBody || complete || readableLength >= readableHighWaterMark) return 'response';
+    const { readableLength, readableHighWaterMark } = response.req;
+    if (!this.hasBody || hasWholeRequest(response) || readableLength >= readableHighWaterMark) return 'response';
 
     return this.#bodyBytes < slowUploadBytesPerMs * (performance.now() - this.#beganMs) ? 'upload' : 'nothing';
   }

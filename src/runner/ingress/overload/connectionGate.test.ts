@@ -1,0 +1,34 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import { listen } from '../listeners.ts';
+import { TrustedProxies } from '../trustedProxies.ts';
+import { ConnectionGate } from './connectionGate.ts';
+import { Refusals } from './refusals.ts';
+
+test.each([
+  [200, [], 80],
+  [1_000, [], 90],
+  [200, ['127.0.0.1'], 90],
+])(
+  'with %i descriptors and the proxies %j, an address keeps %i of 90 connections',
+  async (descriptors, proxies, kept) => {
+    const gate = new ConnectionGate(new TrustedProxies(proxies), new Refusals(), descriptors);
+    gate.mode = 'act';
+
+    const server = createServer((socket) => gate.onConnection(socket));
+    await listen(server, '127.0.0.1', 0);
+    onTestFinished(() => void server.close());
+
+    const isAccepted = async (localAddress: string): Promise<boolean> => {
+      const client = connect({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, localAddress });
+      onTestFinished(() => void client.destroy());
+
+      const [socket] = await once(server, 'connection');
+      return !socket.destroyed;
+    };
+
+    for (let i = 0; i < 90; i++) expect(await isAccepted('127.0.0.1')).toBe(i < kept);
+    expect(await isAccepted('127.0.0.2')).toBe(true);
+  },
+);
