@@ -113,7 +113,7 @@ export interface RequestCounts {
   readonly abandoned: number;
   /** The number of open requests that have waited longer than a long poll. */
   readonly stalled: number;
-  /** The number of requests that saturated instances on this peer had no room for. */
+  /** The number of requests that this peer has refused, because their instance was saturated. */
   readonly shed?: number;
 }
 

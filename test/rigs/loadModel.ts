@@ -4,7 +4,7 @@ import type { Ticket } from '../../src/hosting/overload/ticket.ts';
 
 /** The time that a request needs a worker, or that it waits without one. */
 type Need = { readonly workMs: number } | { readonly idleMs: number };
-export type Work = () => Need & { readonly path?: string };
+export type Work = () => Need & { readonly path?: string; readonly timeoutMs?: number };
 
 export interface Result {
   readonly client: string;
@@ -79,6 +79,8 @@ export class LoadModel {
     const atMs = this.nowMs;
     const need = work();
     const ticket = this.shares.enter(client, 'GET', need.path ?? '/', atMs);
+    if (need.timeoutMs !== undefined) this.#after(need.timeoutMs, () => this.shares.leave(ticket, this.nowMs));
+
     const end = (isRefused: boolean): void => {
       this.results.push({ client, atMs, isRefused, tookMs: this.nowMs - atMs });
       onEnd(isRefused);
@@ -98,7 +100,7 @@ export class LoadModel {
   #serve(ticket: Ticket, need: Need, onEnd: () => void): void {
     this.shares.deliver(ticket, this.nowMs);
     this.#after('idleMs' in need ? need.idleMs : this.#occupy(need.workMs), () => {
-      this.shares.answer(ticket, this.nowMs);
+      if (!ticket.isAbandoned) this.shares.answer(ticket, this.nowMs);
       onEnd();
     });
   }

@@ -38,6 +38,14 @@ test.each<[string, (model: LoadModel, work: Work) => void]>([
   expect(model.summary('flood').served).toBeGreaterThan(0.6 * capacity * 12);
 });
 
+test('a flood that aborts its requests gets no larger share', () => {
+  const { model, work, usualMs } = visited();
+  model.atRate('flood', 10 * capacity, () => ({ ...work(), timeoutMs: 500 }));
+  model.run(12_000);
+
+  expect(model.summary('visitor', 12_000).p99Ms).toBeLessThan(3 * usualMs);
+});
+
 test('two floods of different sizes get the same share, and the limit ends with them', () => {
   const { model, work } = visited();
   model.atRate('small', 2 * capacity, work, 25_000);

@@ -82,11 +82,16 @@ export class FairShares {
       this.#endTrial(ticket, nowMs);
     }
 
-    this.leave(ticket, nowMs);
+    this.#remove(ticket, nowMs);
   }
 
-  /** The request has ended, in whatever state. */
+  /** The request has ended without a response. It keeps its place for a while, or aborting would evade the share. */
   leave(ticket: Ticket, nowMs: number): void {
+    if (ticket.state === 'delivered' && ticket.flow.search !== undefined) ticket.isAbandoned = true;
+    else this.#remove(ticket, nowMs);
+  }
+
+  #remove(ticket: Ticket, nowMs: number): void {
     const { flow, state } = ticket;
     if (state === 'ended' || state === 'refused') return;
 
@@ -113,7 +118,7 @@ export class FairShares {
       this.#refuseExcess(flow);
     }
 
-    if (this.#search !== undefined) this.#removeOverdue(this.#search.overdueMs, nowMs);
+    if (this.#search !== undefined) this.#removeOverdue(this.#search, nowMs);
     this.#endSearchIfOver(nowMs);
   }
 
@@ -210,13 +215,14 @@ export class FairShares {
     }
   }
 
-  #removeOverdue(overdueMs: number, nowMs: number): void {
+  #removeOverdue({ latencyMs, overdueMs }: ShareSearch, nowMs: number): void {
     for (const ticket of [...this.#tickets.values()]) {
-      if (ticket.flow.search === undefined || ticket.state === 'waiting' || nowMs - ticket.sinceMs < overdueMs)
-        continue;
+      const { flow, state, sinceMs, isAbandoned } = ticket;
+      const isOverdue = nowMs - sinceMs >= (isAbandoned ? latencyMs : overdueMs);
+      if (flow.search === undefined || state === 'waiting' || !isOverdue) continue;
 
-      if (ticket.state === 'delivered') this.#endTrial(ticket, nowMs);
-      this.leave(ticket, nowMs);
+      if (state === 'delivered' && !isAbandoned) this.#endTrial(ticket, nowMs);
+      this.#remove(ticket, nowMs);
     }
   }
 
@@ -276,6 +282,8 @@ export class FairShares {
 
       if (ticket.state === 'waiting') this.#enqueue(ticket);
       else flow.sent++;
+
+      if (ticket.isAbandoned && flow.search === undefined) this.#remove(ticket, nowMs);
     }
   }
 }

@@ -27,7 +27,12 @@ test.each([
 
 test('many clients cause few decisions', () => {
   const loop = loopWith('act');
-  const throttled = Array.from({ length: 30 }, (_, i) => ({ ...route, client: `203.0.113.${i}`, reason: 'share', evidence: {} }));
+  const throttled = Array.from({ length: 30 }, (_, i) => ({
+    ...route,
+    client: `203.0.113.${i}`,
+    reason: 'share',
+    evidence: {},
+  }));
 
   for (const nowMs of [0, 1_000, decisionGapMs]) loop.observe(throttled, nowMs);
   expect(loop.report.actions).toBe(2 * decisionsMax);

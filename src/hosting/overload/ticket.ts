@@ -43,6 +43,8 @@ export class Ticket {
   /** The same for all kinds together. */
   overallAhead = 0;
   overallResponses = 0;
+  /** Its client has left, but the instance may still work on it. */
+  isAbandoned = false;
   trialOf: ShareSearch | undefined;
 
   constructor(number: number, kind: QueueDetector, flow: Flow) {

@@ -17,7 +17,7 @@ export interface ExchangeGuard {
   onConnected(): void;
   /** Counts a piece of the request body. Returns false if the guard has refused the request. */
   admitBody(bytes: number): boolean;
-  onResponse(): void;
+  onResponse(headers: IncomingHttpHeaders): void;
 }
 
 /** Lets session affinity read a response and add a cookie to it. */
@@ -131,7 +131,7 @@ class Exchange implements Dispatcher.DispatchHandler {
 
     this.#hasResponse = true;
     this.#onResponse?.(status >= 500);
-    this.#observer?.guard?.onResponse();
+    this.#observer?.guard?.onResponse(upstream);
 
     const response = this.#response;
     const headers = withoutConnection(upstream, isLength);

@@ -87,7 +87,7 @@ export class RequestOutcomes {
     if (counters !== undefined) counters.refused++;
   }
 
-  /** A saturated instance on this peer has no room for a request. */
+  /** A saturated instance has no room for a request. */
   onShed(service: Service): void {
     const counters = this.#counters.get(nameOf(service));
     if (counters === undefined) return;

@@ -99,13 +99,13 @@ export class InstanceGate {
   #refuseExcess({ flow }: Ticket, { client, response }: Passage): Outcome {
     this.#refusals.count(this.#refusalOf(client, 'share', { ...flow.search?.suspicion }));
     this.#outcomes.onShed(this.#backend);
-    this.#refusals.sendTooMany(response, shareRetryMs);
+    this.#refusals.sendTooMany(response, 'share', shareRetryMs);
     return 'done';
   }
 
   #refuseBanned({ client, response }: Passage, leftMs: number): Outcome {
     this.#refusals.count(this.#refusalOf(client, 'slow', { stuck: this.#stuck }));
-    this.#refusals.sendTooMany(response, leftMs);
+    this.#refusals.sendTooMany(response, 'slow', leftMs);
     return 'done';
   }
 
@@ -164,7 +164,7 @@ export class InstanceGate {
   /** A status keeps a relaying ingress from trying the request at another instance. */
   #evict({ client, response, abort }: Passage): void {
     if (response.headersSent) abortResponse(response);
-    else sendTooManyNow(response, this.#slowClients.banLeftMs(client, performance.now()));
+    else sendTooManyNow(response, 'slow', this.#slowClients.banLeftMs(client, performance.now()));
 
     abort();
   }

@@ -92,12 +92,13 @@ describe.each(['this peer', 'another peer'])('with the instance on %s', (where) 
   });
 
   test('a client whose uploads block the workers is banned', async () => {
-    const { instance, port } = await start(oneWorker(countBody));
+    const { instance, entry, port } = await start(oneWorker(countBody));
     openSlowly(port, chunkedHead, 300);
     await once(instance.server, 'request');
 
     expect((await ask(port, from('203.0.113.9'))).status).toBe(200);
-    expect((await ask(port)).status).toBe(429);
+    for (let i = 0; i < 2; i++) expect((await ask(port)).status).toBe(429);
+    expect(entry.ingress.overload.refusals.counts).toMatchObject([{ reason: 'slow' }]);
     expect(instance.tracker.figures.failures).toBe(0);
   });
 

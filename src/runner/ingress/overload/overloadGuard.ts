@@ -12,7 +12,7 @@ import { ConnectionGate } from './connectionGate.ts';
 import { InstanceGate } from './instanceGate.ts';
 import { Passage, type Send } from './passage.ts';
 import { Refusals, retrySecondsOf, sendTooLarge } from './refusals.ts';
-import { StreamTurns } from './streamTurns.ts';
+import { RelayGate } from './relayGate.ts';
 
 /** A request with its service and its client. */
 export interface GuardedRequest {
@@ -35,7 +35,7 @@ export class OverloadGuard {
   readonly connections: ConnectionGate;
   readonly #outcomes: RequestOutcomes;
   readonly #gates = new WeakMap<Backend, InstanceGate>();
-  readonly #turns = new WeakMap<RemoteBackend, StreamTurns>();
+  readonly #relayGates = new WeakMap<RemoteBackend, RelayGate>();
   #rates = new Map<string, PathRates>();
 
   constructor(proxies: TrustedProxies, outcomes: RequestOutcomes) {
@@ -70,7 +70,7 @@ export class OverloadGuard {
     }
 
     const waitMs = this.#takeRate(guarded);
-    if (waitMs > 0) this.refusals.sendTooMany(response, waitMs);
+    if (waitMs > 0) this.refusals.sendTooMany(response, 'rate', waitMs);
     return waitMs === 0;
   }
 
@@ -96,7 +96,8 @@ export class OverloadGuard {
 
     const { protection = unprotected } = route;
     const passage = new Passage(client, route, response, this.refusals);
-    if (isRemote(target)) return protection.mode === 'act' ? this.#turnsOf(target).pass(passage, send) : send(passage);
+    if (isRemote(target))
+      return protection.mode === 'act' ? this.#relayGateOf(target).pass(passage, send) : send(passage);
 
     const gate = this.#gateOf(target);
     gate.follow(protection);
@@ -122,8 +123,9 @@ export class OverloadGuard {
     return this.#gates.get(backend)!;
   }
 
-  #turnsOf(target: RemoteBackend): StreamTurns {
-    if (!this.#turns.has(target)) this.#turns.set(target, new StreamTurns(target.tracker));
-    return this.#turns.get(target)!;
+  #relayGateOf(target: RemoteBackend): RelayGate {
+    if (!this.#relayGates.has(target))
+      this.#relayGates.set(target, new RelayGate(target.tracker, this.refusals, this.#outcomes));
+    return this.#relayGates.get(target)!;
   }
 }

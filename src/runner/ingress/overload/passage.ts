@@ -19,7 +19,7 @@ export class Passage implements ExchangeGuard, Transfer {
   readonly response: ServerResponse;
   readonly hasBody: boolean;
   onConnected = ignore;
-  onResponse = ignore;
+  onResponse: ExchangeGuard['onResponse'] = ignore;
   /** Ends the exchange with the target, once there is one. */
   abort = ignore;
   readonly #refusals: Refusals;

@@ -6,6 +6,9 @@ import { discardMsMax, promptRefusalsMax, refusalDelayMs, refusalWindowMs, throt
 
 export type Refusal = Omit<Throttling, 'isAdvice'>;
 
+/** Names the reason of a 429, for its client and for a relaying ingress. */
+export const refusalHeader = 'x-selfman-refusal';
+
 const plainText = { 'content-type': 'text/plain; charset=utf-8', 'cache-control': 'no-store' };
 
 /** Sends the refusals of an ingress, and counts them for the metrics and for `selfman why`. */
@@ -35,22 +38,25 @@ export class Refusals {
   }
 
   count(refusal: Refusal): void {
-    const { app, service, reason } = refusal;
+    this.countRepeated(refusal, refusal.reason);
+    this.#note(refusal, false);
+  }
+
+  /** Counts a refusal without naming its client, which the peer that has decided does. */
+  countRepeated({ app, service }: Pick<Refusal, 'app' | 'service'>, reason: Refusal['reason']): void {
     const name = `${app} ${service} ${reason}`;
     const counter = this.#counts.get(name) ?? { app, service, reason, count: 0 };
     counter.count++;
     this.#counts.set(name, counter);
-
-    this.#note(refusal, false);
   }
 
-  sendTooMany(response: ServerResponse, waitMs: number): void {
+  sendTooMany(response: ServerResponse, reason: Refusal['reason'], waitMs: number): void {
     const nowMs = performance.now();
     if (nowMs >= this.#window.endMs) this.#window = { endMs: nowMs + refusalWindowMs, refusals: 0 };
     this.#window.refusals++;
 
-    if (this.#window.refusals <= promptRefusalsMax) sendTooManyNow(response, waitMs);
-    else setTimeout(sendTooManyNow, refusalDelayMs, response, waitMs);
+    if (this.#window.refusals <= promptRefusalsMax) sendTooManyNow(response, reason, waitMs);
+    else setTimeout(sendTooManyNow, refusalDelayMs, response, reason, waitMs);
   }
 
   #note(refusal: Refusal, isAdvice: boolean): void {
@@ -63,12 +69,12 @@ export function retrySecondsOf(waitMs: number): string {
   return String(Math.ceil(waitMs / 1_000));
 }
 
-export function sendTooManyNow(response: ServerResponse, waitMs: number): void {
+export function sendTooManyNow(response: ServerResponse, reason: Refusal['reason'], waitMs: number): void {
   const seconds = retrySecondsOf(waitMs);
   respond(
     response,
     429,
-    { 'retry-after': seconds },
+    { 'retry-after': seconds, [refusalHeader]: reason },
     `Too many requests from your address. Try again in ${seconds} s.\n`,
   );
 }

@@ -1,0 +1,116 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { RemoteRefusals } from '../../../hosting/index.ts';
+import type { Outcome } from '../backend.ts';
+import type { RequestOutcomes } from '../requestOutcomes.ts';
+import type { RequestTracker } from '../requestTracker.ts';
+import { isOver } from '../response.ts';
+import { connectingMax } from './limits.ts';
+import type { Passage, Send } from './passage.ts';
+import { type Refusals, refusalHeader } from './refusals.ts';
+
+/** The requests of one client. It exists while there are some. */
+interface Line {
+  open: number;
+  /** The requests that are sent, or wait for a stream. */
+  sent: number;
+  connecting: number;
+  readonly waiting: Set<() => void>;
+}
+
+/**
+ * Protects the way to another peer, which all applications share. One client cannot fill the queue for new streams,
+ * and the requests that the peer would refuse are refused here.
+ */
+export class RelayGate {
+  readonly #tracker: RequestTracker;
+  readonly #refusals: Refusals;
+  readonly #outcomes: RequestOutcomes;
+  readonly #lines = new Map<string, Line>();
+  readonly #remoteRefusals = new RemoteRefusals();
+
+  /** `tracker`: that of the remote target, where waiting requests count as in flight. */
+  constructor(tracker: RequestTracker, refusals: Refusals, outcomes: RequestOutcomes) {
+    this.#tracker = tracker;
+    this.#refusals = refusals;
+    this.#outcomes = outcomes;
+  }
+
+  async pass(passage: Passage, send: Send): Promise<Outcome> {
+    const { client, response } = passage;
+    const line = this.#lines.get(client) ?? { open: 0, sent: 0, connecting: 0, waiting: new Set() };
+    this.#lines.set(client, line);
+    line.open++;
+
+    let hasTurn = line.connecting < connectingMax;
+    if (hasTurn) line.connecting++;
+    else hasTurn = await this.#waitForTurn(line, passage);
+
+    const endTurn = (): void => {
+      if (hasTurn) passTurnOn(line);
+      hasTurn = false;
+    };
+    passage.onConnected = endTurn;
+    passage.onResponse = (headers) => this.#learn(client, line, headers);
+
+    const isSent = !isOver(response) && this.#admit(passage, line);
+    if (isSent) line.sent++;
+
+    try {
+      return isSent ? await send(passage) : 'done';
+    } finally {
+      endTurn();
+      if (isSent) line.sent--;
+
+      line.open--;
+      if (line.open === 0) this.#lines.delete(client);
+    }
+  }
+
+  /** Returns false if it has refused the request. */
+  #admit({ client, route, response }: Passage, { sent }: Line): boolean {
+    const nowMs = performance.now();
+    const limit = this.#remoteRefusals.exceededBy(client, sent, nowMs);
+    if (limit === undefined) return true;
+
+    if (limit.reason === 'share') this.#outcomes.onShed(route);
+    this.#refusals.countRepeated(route, limit.reason);
+    this.#refusals.sendTooMany(response, limit.reason, limit.untilMs - nowMs);
+    return false;
+  }
+
+  #learn(client: string, { sent }: Line, headers: IncomingHttpHeaders): void {
+    const reason = headers[refusalHeader];
+    if (reason !== 'share' && reason !== 'slow') return;
+
+    const untilMs = performance.now() + 1_000 * Number(headers['retry-after']);
+    this.#remoteRefusals.learn(client, reason, sent - 1, untilMs);
+  }
+
+  /** Resolves with false if the client leaves first. */
+  async #waitForTurn({ waiting }: Line, { response }: Passage): Promise<boolean> {
+    this.#tracker.inFlight++;
+
+    const hasTurn = await new Promise<boolean>((resolve) => {
+      const onTurn = (): void => resolve(true);
+      waiting.add(onTurn);
+      response.once('close', () => {
+        waiting.delete(onTurn);
+        resolve(false);
+      });
+    });
+
+    this.#tracker.inFlight--;
+    return hasTurn;
+  }
+}
+
+function passTurnOn(line: Line): void {
+  const [onTurn] = line.waiting;
+  if (onTurn === undefined) {
+    line.connecting--;
+    return;
+  }
+
+  line.waiting.delete(onTurn);
+  onTurn();
+}
