@@ -306,6 +306,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: 3 requests at one peer wait for more than a minute, and longer than any that the service has answered."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}.
+      - alert: SelfmanServiceSaturated
+        expr: max by (job, subject, app) (selfman_condition{kind="saturated"} or (ALERTS{alertname="SelfmanServiceSaturated", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: an instance is saturated, and requests above the fair share of their client are refused."
+          description: selfman status has the cause. selfman why {{ $labels.app }} names the clients. If their requests are wanted, add instances.
       - alert: SelfmanCheckRefused
         expr: max by (job, subject, app) (selfman_condition{kind="check"} or (ALERTS{alertname="SelfmanCheckRefused", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s
