@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { ask, HostedApps } from '../e2e/hostedApps.ts';
 
 const patient = { timeout: 60_000, interval: 1_000 };
@@ -30,7 +30,7 @@ beforeAll(async () => {
 
   host = (await apps.app('shop'))!.instances[0]!.peer;
   ingress = await apps.ingress('shop', host);
-  await expect.poll(() => ask(ingress, 'shop'), patient).toBe('ok');
+  await vi.waitUntil(async () => (await ask(ingress, 'shop')) === 'ok', patient);
 });
 afterAll(() => apps.stop());
 
