@@ -102,7 +102,14 @@ async function measureAttacks(apps) {
 }
 
 async function rateAt(port) {
-  const { stdout } = await run('wrk', ['-t1', '-c32', '-d1s', '-H', 'Host: fast.localhost', `http://127.0.0.1:${port}/`]);
+  const { stdout } = await run('wrk', [
+    '-t1',
+    '-c32',
+    '-d1s',
+    '-H',
+    'Host: fast.localhost',
+    `http://127.0.0.1:${port}/`,
+  ]);
   if (/Non-2xx|Socket errors/.test(stdout)) throw new Error(`requests failed:\n${stdout}`);
 
   return Number(/Requests\/sec:\s+([\d.]+)/.exec(stdout)[1]);
@@ -137,7 +144,7 @@ function reportOf(rate, { usualMs = 0, results = [] } = {}) {
   if (rate !== undefined) goals.push(goal('rate of the ingress, on / off', rate, '≥ 0.97', rate >= 0.97));
 
   return {
-    method: `Two peers run two applications, each with one instance of four workers that need 10 to 50 ms for a request. Twenty addresses send ${visitorsPerSecond} requests a second to each. One more address sends ten times the capacity of the first application, or holds ${slowConnections} slow connections to it. A request is in time if it succeeds within three times the usual p99 of ${Math.round(usualMs)} ms. A flood counts from its first request, and slow connections from ${seconds.settle} s after all are open. The longest request includes the time before. The rate is that of wrk with 32 connections to a third application that does no work.`,
+    method: `Three peers run two applications, each with one instance of four workers that need 10 to 50 ms for a request. Twenty addresses send ${visitorsPerSecond} requests a second to each. One more address sends ten times the capacity of the first application, or holds ${slowConnections} slow connections to it. A request is in time if it succeeds within three times the usual p99 of ${Math.round(usualMs)} ms. A flood counts from its first request, and slow connections from ${seconds.settle} s after all are open. The longest request includes the time before. The rate is that of wrk with 32 connections to a third application that does no work.`,
     columns: ['load', 'loop', 'in time', 'p99 / usual', 'longest, ms', 'in time at the other application'],
     rows: results.map(({ attack, isOn, shop, blog, ratio, longestMs }) => [
       attack.name,
@@ -159,7 +166,7 @@ export const experiment = {
     const apps = new DeployedApps();
 
     try {
-      await apps.start(2);
+      await apps.start();
       const servers = Object.entries({ shop: workerServer, blog: workerServer, fast: fastServer });
       await Promise.all(servers.map(([name, code]) => apps.deploy(code, name, appFile)));
 

@@ -48,6 +48,8 @@ function hold() {
 process.on('disconnect', () => process.exit());
 
 if (kind === 'flood') flood();
-else for (let open = 0; open < amount; open += connectingMax) await Promise.all(Array.from({ length: connectingMax }, hold));
+else
+  for (let open = 0; open < amount; open += connectingMax)
+    await Promise.all(Array.from({ length: connectingMax }, hold));
 
 process.send('begun');
