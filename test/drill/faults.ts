@@ -1,3 +1,5 @@
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../src/base/index.ts';
 import type { Machine } from '../testBed/machine.ts';
 import { signalProcessesIn } from '../testBed/namespaceProcesses.ts';
@@ -18,6 +20,7 @@ export interface Fault {
   readonly begin: (system: System, victims: readonly Machine[], random: Random) => Promise<() => unknown>;
 }
 
+const quarantineDelayMs = 20_000;
 const anyLength = [5, 80] as const;
 /** Long enough for check 2. */
 const overAMinute = [72, 80] as const;
@@ -140,6 +143,33 @@ export const faults: readonly Fault[] = [
       hardware.limitProcessor(random.between(2, 6));
 
       return () => hardware.repair();
+    },
+  },
+  {
+    name: 'harmful-machine',
+    victims: 1,
+    seconds: [120, 140],
+    async begin({ outside }, [victim]) {
+      outside.defects.add(`web exits on ${victim!.address}`);
+
+      return async () => {
+        outside.defects.clear();
+
+        // Only a machine that ran the service is quarantined, and that may just be happening.
+        await pause(quarantineDelayMs);
+        const isQuarantined = (await victim!.selfman('status --json')).includes(`quarantine/${victim!.name}`);
+        if (isQuarantined) await victim!.selfman(`readmit ${victim!.name}`);
+      };
+    },
+  },
+  {
+    name: 'slow-connections',
+    victims: 1,
+    seconds: overAMinute,
+    async begin(_system, [victim]) {
+      const client = victim!.spawn(`node '${join(import.meta.dirname, 'slowClient.mjs')}'`);
+
+      return () => client.kill('SIGKILL');
     },
   },
   { name: 'crashing-program', victims: 0, seconds: overAMinute, begin: switchOn('web exits', 'files exits') },

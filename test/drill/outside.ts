@@ -3,7 +3,10 @@ import type { Alert, History } from './history.ts';
 import { tell } from './timeline.ts';
 
 /** A program of the application exits at once, or responds to writes with 500. */
-export type Defect = `${'web' | 'files' | 'worker' | 'report'} exits` | `${'web' | 'files'} fails`;
+export type Defect =
+  | `${'web' | 'files' | 'worker' | 'report'} exits`
+  | `${'web' | 'files'} fails`
+  | `web exits on ${string}`;
 
 /** A server outside the system. It receives alerts and the results of background work, and hands out defects. */
 export class Outside {

@@ -28,7 +28,7 @@ def post(path, body=''):
 def update_defects(program):
     defects[:] = release['defects'] + post('/defects')
 
-    if f'{program} exits' in defects:
+    if f'{program} exits' in defects or f'{program} exits on {address}' in defects:
         print(f'{program} has a defect')
         os._exit(1)
 
