@@ -12,6 +12,7 @@ const copies = (b, c) => ({
 test.for([
   ['a', 'lasting', 'only copies are on a, b', { cell: { members: ['a', 'b'], survivesFailuresNow: 0 } }],
   ['a', 'lasting', 'only copies', { cell: { members: ['a', 'a/2', 'b'], survivesFailuresNow: 0 } }],
+  ['a', 'lasting', 'only copies', { cell: { members: ['a'], learners: ['a/2'], survivesFailuresNow: 0 } }],
   ['a', 'majority', 'away or behind', { cell: { survivesFailuresNow: 0 } }],
   ['a', 'majority', 'no leader', { cell: { leader: '' } }],
   ['a', 'lasting', 'files of MariaDB', { folder: { isPinned: true, engine: 'MariaDB', copies: [] } }],

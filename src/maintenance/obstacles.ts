@@ -27,7 +27,7 @@ function obstacleOfCell(peer: string, cell: CellReport): Obstacle | undefined {
   if (others.length === members.length) return undefined;
 
   const text = `cell ${cell.cell} has no majority without ${peer}`;
-  if (2 * others.length <= members.length && learners.length === 0)
+  if (2 * others.length <= members.length && learners.every((learner) => isOfProcess(learner, peer)))
     return lasting(`${text}, because its only copies are on ${members.join(', ')}`);
 
   if (survivesFailuresNow < 1) return { kind: 'majority', text: `${text}, because another member is away or behind` };
