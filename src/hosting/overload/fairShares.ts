@@ -43,7 +43,7 @@ export class FairShares {
 
   /** Sends a request, lets it wait, or refuses it. */
   enter(client: string, method: string, target: string, nowMs: number): Ticket {
-    if (this.#tickets.size === 0) this.#endSearchIfOver(nowMs);
+    if (this.#waiting === 0) this.#endSearchIfOver(nowMs);
 
     const kind = this.#kinds.detectorOf(method, target, nowMs);
     const flow = this.#flowOf(client, kind, nowMs);
@@ -297,7 +297,7 @@ function isSpread(flow: Flow, kind: QueueDetector): boolean {
 function pace(flow: Flow, overall: QueueDetector, nowMs: number): void {
   const { kind } = flow.waiting[0]!;
   const { isRising, usualMs } = isSpread(flow, kind) ? overall : kind;
-  const dueMs = isRising ? cautiousDoublingMs : Math.min(doublingMsMax, Math.max(doublingMsMin, 3 * usualMs));
+  const dueMs = isRising ? cautiousDoublingMs : Math.min(doublingMsMax, Math.max(doublingMsMin, 4 * usualMs));
   if (nowMs - flow.doubledMs < dueMs) return;
 
   flow.pacedShare = Math.max(flow.pacedShare, 2 * flow.sent);

@@ -3,7 +3,7 @@ export const overloadLevel = 8;
 
 /** The unanswered requests that a client may have at an instance before anything is known about its capacity. */
 export const firstShare = 16;
-/** While requests wait, that share doubles after three usual latencies within this range, or later if the latency rises. */
+/** While requests wait, that share doubles after four usual latencies within this range, or later if the latency rises. */
 export const doublingMsMin = 50;
 export const doublingMsMax = 150;
 export const cautiousDoublingMs = 400;

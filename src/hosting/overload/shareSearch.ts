@@ -139,7 +139,7 @@ export class ShareSearch {
 
   #track(trial: LatencySample): void {
     const { meanMs, errorMs } = this.#unqueued;
-    const isQueued = trial.meanMs - trial.errorMs > queueFactor * (meanMs + errorMs) + queueMarginMs;
+    const isQueued = trial.meanMs > queueFactor * (meanMs + errorMs) + queueMarginMs;
     const isFaster = trial.meanMs + 2 * trial.errorMs < helpedFactor * meanMs;
     // The requests or the machine have changed since the latency without a queue was measured.
     const isOutdated = isFaster || (isQueued && this.#wasQueued);
