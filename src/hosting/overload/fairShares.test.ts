@@ -76,6 +76,20 @@ test.each<[string, (model: LoadModel) => ReturnType<Work>, number]>([
   }
 });
 
+test.for([
+  ['fast or slow', 40, ({ random }) => (random.chance(0.3) ? 1_000 : 20)],
+  ['spread widely', 200, (model) => model.exponential(300)],
+])('an office is not held up because its requests to one path are %s', ([, perSecond, latencyOf]) => {
+  for (let seed = 1; seed <= 24; seed++) {
+    const model = new LoadModel(seed, 1);
+    model.atRate('office', perSecond, () => ({ idleMs: latencyOf(model) }));
+    model.run(1_200_000 / perSecond);
+
+    // A false suspicion, as with seed 7, is refuted after about two latencies.
+    expect(model.longestWaitMs, `seed ${seed}`).toBeLessThan(2_500);
+  }
+});
+
 test.each([true, false])('a peak is refused only if no instance can be added (can grow: %s)', (canGrow) => {
   const { model, work } = visited();
   model.shares.protection = { mode: 'act', canGrow };

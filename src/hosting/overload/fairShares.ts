@@ -1,9 +1,11 @@
 import { IntMap } from '../../base/index.ts';
 import {
   busyRequestsMin,
-  cautiousDoublingMs,
+  cautiousDoublingMsMax,
+  cautiousDoublingMsMin,
   doublingMsMax,
   doublingMsMin,
+  firstShare,
   growingWaitMsMax,
   relievedMs,
   suspectMsMax,
@@ -235,13 +237,15 @@ export class FairShares {
     const { flow, kind } = ticket;
     const latencyMs = nowMs - ticket.sinceMs;
     const { usualMs } = kind;
-    const ofKind = kind.add(latencyMs, ticket.ahead, kind.responses - ticket.kindResponses);
+    const isBusy = flow.size >= busyRequestsMin;
+    const ofKind = kind.add(latencyMs, ticket.ahead, kind.responses - ticket.kindResponses, isBusy);
     const overall = this.#overall.add(
       latencyMs,
       ticket.overallAhead,
       this.#overall.responses - ticket.overallResponses,
+      isBusy,
     );
-    if (flow.size < busyRequestsMin) return;
+    if (!isBusy) return;
     if (this.#search?.isInSameQueue(latencyMs, usualMs)) return this.#limit(this.#search, kind, nowMs);
 
     const suspicion = ofKind ?? (isSpread(flow, kind) ? overall : undefined);
@@ -297,7 +301,9 @@ function isSpread(flow: Flow, kind: QueueDetector): boolean {
 function pace(flow: Flow, overall: QueueDetector, nowMs: number): void {
   const { kind } = flow.waiting[0]!;
   const { isRising, usualMs } = isSpread(flow, kind) ? overall : kind;
-  const dueMs = isRising ? cautiousDoublingMs : Math.min(doublingMsMax, Math.max(doublingMsMin, 4 * usualMs));
+  const dueMs = isRising
+    ? Math.min(cautiousDoublingMsMax, Math.max(cautiousDoublingMsMin, firstShare * usualMs))
+    : Math.min(doublingMsMax, Math.max(doublingMsMin, 4 * usualMs));
   if (nowMs - flow.doubledMs < dueMs) return;
 
   flow.pacedShare = Math.max(flow.pacedShare, 2 * flow.sent);

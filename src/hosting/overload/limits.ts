@@ -6,7 +6,8 @@ export const firstShare = 16;
 /** While requests wait, that share doubles after four usual latencies within this range, or later if the latency rises. */
 export const doublingMsMin = 50;
 export const doublingMsMax = 150;
-export const cautiousDoublingMs = 400;
+export const cautiousDoublingMsMin = 400;
+export const cautiousDoublingMsMax = 1_000;
 /** Only a client with this many unanswered requests starts a search for a share. */
 export const busyRequestsMin = 8;
 
@@ -22,6 +23,8 @@ export const queuedKindsMax = 3;
 export const firstCapacity = 2;
 /** The responses that are judged together. */
 export const roundResponses = 6;
+/** A queue is suspected only after this many responses in a row were in turn, and later than usual. */
+export const lateInRowMin = 10;
 /** Requests that usually take longer are taken for long polls. */
 export const suspectMsMax = 2_000;
 /** A queue is suspected above this multiple of the usual latency, plus the margin. */

@@ -3,6 +3,7 @@ import {
   busyRequestsMin,
   firstCapacity,
   inTurnPartMin,
+  lateInRowMin,
   leapFactor,
   queueFactor,
   queueMarginMs,
@@ -31,15 +32,23 @@ export class QueueDetector {
   /** The last response in turn was late: an early and unreliable sign of a queue. */
   isRising = false;
   #usualCount = 0;
+  #lateInRow = 0;
   #slowestMs = 0;
   #round = new LatencySample();
   #leastAhead = Number.POSITIVE_INFINITY;
 
-  /** `ahead`: the unanswered requests when this one was sent. `awaited`: the responses since then. */
-  add(latencyMs: number, ahead: number, awaited: number): Suspicion | undefined {
+  /**
+   * `ahead`: the unanswered requests when this one was sent. `awaited`: the responses since then. `isBusy`: its client
+   * has enough open requests to be the cause of a queue.
+   */
+  add(latencyMs: number, ahead: number, awaited: number, isBusy: boolean): Suspicion | undefined {
     const isLeap = this.#slowestMs === 0 || latencyMs > leapFactor * this.#slowestMs + suspectMarginMs;
     const hasOvertaken = ahead >= busyRequestsMin && awaited < inTurnPartMin * Math.min(ahead, this.unanswered);
     this.#slowestMs = Math.max(latencyMs, this.usualMs, (hasOvertaken ? 1 : slowestDecay) * this.#slowestMs);
+
+    // A queue delays every request. Without this, the slow ones of any mix would look like one.
+    if (isBusy && (hasOvertaken || latencyMs <= this.usualMs + queueMarginMs)) this.#lateInRow = 0;
+    else this.#lateInRow++;
 
     if (isLeap) this.accept(latencyMs);
     else if (hasOvertaken) this.usualMs = Math.max(this.usualMs, latencyMs / inTurnPartMin);
@@ -78,6 +87,6 @@ export class QueueDetector {
     this.#leastAhead = Number.POSITIVE_INFINITY;
 
     const isLate = meanMs - 2 * errorMs > suspectFactor * usualMs + suspectMarginMs;
-    return isLate ? { latencyMs: meanMs, usualMs } : undefined;
+    return isLate && this.#lateInRow >= lateInRowMin ? { latencyMs: meanMs, usualMs } : undefined;
   }
 }

@@ -2,6 +2,7 @@ import { LatencySample } from './latencySample.ts';
 import {
   boldShareStep,
   helpedFactor,
+  leapFactor,
   overdueFactor,
   overdueMsMin,
   queuedKindsMax,
@@ -105,7 +106,8 @@ export class ShareSearch {
   onResult(latencyMs: number): void {
     const trial = this.#trial;
     trial.add(latencyMs);
-    if (trial.count < this.#trialSize) return;
+    if (this.#isSlowByItself(latencyMs)) this.phase = 'refuted';
+    if (trial.count < this.#trialSize || this.phase === 'refuted') return;
 
     const isVague = trial.errorMs > trialErrorMax * trial.meanMs && trial.count < trialRequestsMax;
     if (isVague && this.phase !== 'verifying') {
@@ -113,7 +115,8 @@ export class ShareSearch {
       return;
     }
 
-    if (this.phase === 'tracking') this.#track(trial);
+    if (this.#isContradictedBy(trial)) this.phase = 'refuted';
+    else if (this.phase === 'tracking') this.#track(trial);
     else this.#lower(trial);
 
     this.latencyMs = trial.meanMs;
@@ -121,6 +124,19 @@ export class ShareSearch {
     this.#trialSize = Math.min(trialRequestsMax, Math.max(trialRequestsMin, this.share, Math.ceil(trial.count / 2)));
     this.#trial = new LatencySample();
     this.#enrolled = 0;
+  }
+
+  /** A request is as slow as the suspected queue even with the smallest shares, and far beyond the usual variation. */
+  #isSlowByItself(latencyMs: number): boolean {
+    const { usualMs, latencyMs: queuedMs } = this.suspicion;
+    const isEarly = this.phase !== 'tracking' && !this.isSaturated;
+
+    return isEarly && latencyMs > helpedFactor * queuedMs && latencyMs > leapFactor * usualMs + overdueMsMin;
+  }
+
+  /** The first trial is small, and may have been fast by chance. Then a still smaller share is as slow as the queue. */
+  #isContradictedBy({ meanMs }: LatencySample): boolean {
+    return this.phase === 'lowering' && !this.isSaturated && meanMs > helpedFactor * this.suspicion.latencyMs;
   }
 
   #lower(trial: LatencySample): void {
