@@ -7,13 +7,12 @@ import { until } from '../e2e/processes.ts';
 import type { Machine } from './machine.ts';
 import type { TestBed } from './testBed.ts';
 
-/** The ingress of a peer opens a moment after the peer is ready. */
-const ingressStartMs = 10_000;
-
 interface Client {
   readonly machine: Machine;
   writes: number;
   lastWriteMs?: number;
+  /** The start of its peer during which its last write succeeded. */
+  servedByStartMs?: number;
 }
 
 /** Two clients at each machine, which write through an application. The machines must not be behind NAT. */
@@ -69,13 +68,15 @@ export class Load {
 
     if (problem !== undefined) {
       const failure = `${new Date(sentAtMs).toISOString()} at ${client.machine.name}: ${problem}`;
-      if (sentAtMs > client.machine.readyAtMs + ingressStartMs) this.failures.push(failure);
+      // The ingress of a peer opens a moment after the peer is ready.
+      if (client.servedByStartMs === client.machine.readyAtMs) this.failures.push(failure);
       return;
     }
 
     this.#acknowledged.push(name);
     this.longestPauseMs = Math.max(this.longestPauseMs, nowMs - (client.lastWriteMs ?? nowMs));
 
+    if (sentAtMs > client.machine.readyAtMs) client.servedByStartMs = client.machine.readyAtMs;
     client.writes++;
     client.lastWriteMs = nowMs;
   }
