@@ -37,7 +37,7 @@ export const standbySilentMs = 1_000;
 /** A standby replaces the named one after it was better for this long. Its round trip must be below this share. */
 export const betterStandbyMs = 5_000;
 export const nearerStandbyShare = 0.8;
-/** How long a primary waits for a standby before it continues alone: usually, and in a new database. */
+/** How long a primary waits for a standby before it continues alone: usually, and in a new database or a hand-over. */
 export const aloneAfterMs = 5_000;
 export const firstStandbyMsMax = 30_000;
 /** A copy whose peer is absent, or that fails, is replaced after this time. */

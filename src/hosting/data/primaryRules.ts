@@ -107,7 +107,8 @@ function goOnAlone(database: Database, situation: Situation): Step<Database> | u
     peer !== primary &&
     isStaying(peer, situation) &&
     coming.includes(hosts.get(peer)!.databases[id]?.role ?? 'stopped');
-  const isLate = hasLasted('no standby', true, isNew ? firstStandbyMsMax : aloneAfterMs);
+  const isPlanned = copies.some((peer) => hosts.get(peer)?.isLeaving);
+  const isLate = hasLasted('no standby', true, isNew || isPlanned ? firstStandbyMsMax : aloneAfterMs);
   if (!isLate && copies.some(isComing)) return undefined;
 
   const note = { change: 'alone', peer: primary, reason: 'no standby follows it' } as const;

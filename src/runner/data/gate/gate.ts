@@ -2,7 +2,7 @@ import { createServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { splitAddress } from '../../../base/index.ts';
-import type { Database } from '../../../hosting/index.ts';
+import { type Database, noPeer } from '../../../hosting/index.ts';
 import { joinStreams, type StreamOptions } from '../../../network/index.ts';
 import { listen } from '../../ingress/listeners.ts';
 import { tcpOptions } from '../../ingress/port.ts';
@@ -193,6 +193,11 @@ export class Gate {
         ? route.local.connect(request)?.pause()
         : await this.#dialUntilNextTerm(route, request, options);
       if (link !== undefined) return { link, term };
+
+      // A new primary accepts clients when it has a standby, or goes on alone.
+      const isOpening =
+        purpose === 'client' && route.record.sync === noPeer && !route.record.isAlone && !route.record.isWaiting;
+      if (isOpening) endMs = Math.min(beganMs + heldSessionMsMax, performance.now() + waitMs);
       if (this.#route?.record.term === term) await pause(route.local ? linkPollMs : linkRetryMs);
     } while (performance.now() < endMs && !hasLeft());
     return undefined;
