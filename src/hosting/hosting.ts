@@ -251,6 +251,7 @@ class HostingPeer {
         ...order,
         routes,
         isCut,
+        isLeaving: this.#isLeaving,
         assignments: order.assignments.filter(({ isOnce }) => !(isOnce && isCut)),
       });
       this.#report();

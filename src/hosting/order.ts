@@ -107,6 +107,8 @@ export interface RunnerOrder {
   readonly images?: readonly WantedImage[];
   /** This peer has lost the store, so others will soon replace the instances that it stops. */
   readonly isCut?: boolean;
+  /** This peer hands over its work, so the instances that stop may take longer for their open requests. */
+  readonly isLeaving?: boolean;
   /** The databases and folders of all applications. */
   readonly data?: readonly DataSpec[];
 }

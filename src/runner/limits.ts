@@ -95,6 +95,8 @@ export const warmRequests = 20;
 export const lingerMs = 1_500;
 export const drainPollMs = 50;
 export const drainMsMax = 30_000;
+/** The same while the peer hands over its work. Without a limit, any client could prevent an upgrade. */
+export const patientDrainMsMax = 5 * 60_000;
 /** Long-lived connections are closed spread over this time, so that their clients do not reconnect together. */
 export const streamsMs = 45_000;
 

@@ -17,7 +17,7 @@ import { TrustedProxies } from './ingress/trustedProxies.ts';
 import { Machine } from './instance/machine.ts';
 import { closeInheritedFiles } from './isolation/inheritedFiles.ts';
 import { imagesName, storesName } from './isolation/permissions.ts';
-import { faultLogMs, heartbeatMs, orphanMsMax } from './limits.ts';
+import { drainMsMax, faultLogMs, heartbeatMs, orphanMsMax, patientDrainMsMax } from './limits.ts';
 import type {
   ImageReport,
   PathOrder,
@@ -236,6 +236,7 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     followed = order.tasks;
     for (const part of [tcpRouter, tcpPorts, containers]) part.follow(order.endpoints ?? []);
     tasks.follow(followed, order.standby);
+    tasks.setPatience(order.isLeaving ? patientDrainMsMax : drainMsMax);
     if (order.isCut) tasks.hurry();
     return;
   }

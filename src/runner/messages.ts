@@ -37,6 +37,7 @@ export interface TaskOrder {
   readonly images?: readonly WantedImage[];
   /** The peer has lost the store. */
   readonly isCut?: boolean | undefined;
+  readonly isLeaving?: boolean | undefined;
   readonly certificates: readonly HostCertificate[];
   /** The responses to ACME challenges, by token. */
   readonly challenges: Readonly<Record<string, string>>;

@@ -100,6 +100,13 @@ export class TaskList {
     for (const one of this.#instances.values()) if (one instanceof Program) one.hurry();
   }
 
+  /** Sets the time for the open requests of instances that stop, unless a successor waits for their folder. */
+  setPatience(patienceMs: number): void {
+    for (const one of this.#instances.values())
+      if ((one instanceof Program || one instanceof Files) && one.task.keep === undefined)
+        one.tracker.patienceMs = patienceMs;
+  }
+
   /** Opens a TCP connection to an instance; undefined if it refuses. */
   async connect(app: string, id: string, port: number | undefined): Promise<Duplex | undefined> {
     const instance = this.#instances.get(`${app}.${id}`);

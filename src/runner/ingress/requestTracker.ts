@@ -12,6 +12,8 @@ export class RequestTracker {
   #lastMs = 0;
   /** The number of requests without a complete response. */
   inFlight = 0;
+  /** The time that these get in `drain`. */
+  patienceMs = drainMsMax;
   /** The moving average of the time until a response begins. */
   latencyMs = 0;
 
@@ -52,7 +54,7 @@ export class RequestTracker {
     // Requests may still arrive until all ingresses know that the instance is stopping.
     const beganMs = performance.now();
     for (const close of this.#streams) setTimeout(close, lingerMs + Math.random() * spreadMs).unref();
-    while (performance.now() - beganMs < (this.#streams.size > 0 ? streamsMs + drainMsMax : drainMsMax)) {
+    while (performance.now() - beganMs < this.patienceMs + (this.#streams.size > 0 ? streamsMs : 0)) {
       const isQuiet = this.inFlight === 0 && performance.now() - Math.max(this.#lastMs, beganMs) > lingerMs;
       if (isQuiet && this.#streams.size === 0) return;
       await pause(drainPollMs);

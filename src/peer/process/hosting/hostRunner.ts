@@ -148,7 +148,7 @@ export class HostRunner implements Runner {
   follow(order: RunnerOrder): void {
     if (this.#isOver) return;
 
-    const { assignments, standby = [], routes, endpoints, isCut, images = [] } = order;
+    const { assignments, standby = [], routes, endpoints, isCut, isLeaving, images = [] } = order;
     this.#followed = order;
     this.data.specs = order.data ?? [];
 
@@ -161,6 +161,7 @@ export class HostRunner implements Runner {
       routes,
       endpoints,
       isCut,
+      isLeaving,
       images,
       ...this.#secured,
       video: this.#video,
