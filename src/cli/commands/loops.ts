@@ -1,5 +1,6 @@
 import { refusalIn } from '../../httpApi/client/index.ts';
 import type { AppLoopReport, LoopsReport } from '../../httpApi/index.ts';
+import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
 import { printJson, table } from '../format.ts';
 import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
@@ -43,7 +44,13 @@ export async function hold(loop: string | undefined, isHeld: boolean, flags: Pee
 
 /** Ends the quarantine of a peer. */
 export async function readmit(peer: string, flags: PeerFlags): Promise<void> {
-  const response = await fetchText(`/readmit?${new URLSearchParams({ peer })}`, flags, 'POST');
+  const response = await fetchText(
+    `/readmit?${new URLSearchParams({ peer })}`,
+    flags,
+    'POST',
+    undefined,
+    deployKeyIn(flags.data),
+  );
   process.stdout.write(await response.text());
 }
 

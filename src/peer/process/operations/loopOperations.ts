@@ -131,6 +131,7 @@ export const loopOperations: readonly Operation[] = [
   operation({
     route: 'POST /readmit',
     role: 'operate',
+    needsDeployKey: true,
     input: { peer: required('PEER') },
     summary: 'Ends the [quarantine](../operate/loops.md#quarantine) of a peer',
     async run({ root }, { peer }) {
