@@ -92,4 +92,4 @@ export {
   type UpgradeStatus,
 } from './upgrade.ts';
 export { type LoginReport, passwordBytes, setUserCommand, userInLine } from './users.ts';
-export { version } from './version.ts';
+export { isOlder, version } from './version.ts';

@@ -71,8 +71,8 @@ export const actions: readonly Action[] = [
   {
     name: 'upgrade',
     canAlert: true,
-    async run({ bed }, machine, random) {
-      const file = await packNext(bed.folder, { version: `9.0.${random.between(0, 1e6)}` });
+    async run({ bed }, machine) {
+      const file = await packNext(bed.folder, { version: `9.0.${Math.round(performance.now())}` });
 
       await machine.selfman(`upgrade ${file}`, upgradeMsMax);
     },

@@ -10,6 +10,8 @@ export interface NextVersion {
   /** Code that runs before every command, and before the start of a peer. */
   readonly beforeCommand?: string;
   readonly beforeStart?: string;
+  /** Code that runs in the process of the ingress. */
+  readonly inRunner?: string;
   readonly dependencies?: Readonly<Record<string, string>>;
 }
 
@@ -28,6 +30,7 @@ export async function packNext(parent: string, next: NextVersion): Promise<strin
   // The bundler writes constants into the places that use them, so the next version starts without its bundle.
   edit('program/start.js', () => `${next.beforeStart ?? ''};\nexport * from '../cli/commands/start.js';`);
   edit('cli/main.js', (code) => code.replace('\n', `\n${next.beforeCommand ?? ''};\n`));
+  edit('runner/main.js', (code) => `${next.inRunner ?? ''};\n${code}`);
   edit('httpApi/version.js', (code) => code.replace(manifest.version, next.version));
   if (next.raisesLevel) {
     edit('membership/peerVersions.js', (code) => code.replace('featureLevel = ', '$&1 + '));

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { attempt } from '../../base/index.ts';
-import { version } from '../../httpApi/index.ts';
+import { isOlder, version } from '../../httpApi/index.ts';
 import { type CommittedProgram, ProgramFolder, packageEntry } from '../../peer/folder/index.ts';
 import { Exit } from '../exit.ts';
 import { type Launch, launchVariable } from './launch.ts';
@@ -50,8 +50,5 @@ function usableProgramIn(folder: ProgramFolder): CommittedProgram | string | und
 
 /** Whether an operator has installed a version since the upgrade, and it is not older. */
 export function isSuperseded(committed: CommittedProgram, globalVersion: string): boolean {
-  const release = (text: string): string => text.replace(/[-+].*/, '');
-  const order = release(globalVersion).localeCompare(release(committed.version), 'en', { numeric: true });
-
-  return globalVersion !== committed.globalVersion && order >= 0;
+  return globalVersion !== committed.globalVersion && !isOlder(globalVersion, committed.version);
 }

@@ -16,6 +16,9 @@ export async function drain(name: string, flags: PeerFlags & { readonly undo?: b
   }
 
   const status = await fetchJson<StatusReport>('/status', flags);
+  if (runningPeer(status, name) === undefined && status.peers.some((peer) => peer.name === name))
+    throw new Exit(1, `Peer ${name} does not answer, so it cannot hand over its work. See selfman status.`);
+
   const urls = candidates(flags.http, flags.data);
   const stopProgress = printProgress(urls, `/drain?${query}`);
 

@@ -91,7 +91,7 @@ export class Launcher {
     await pause(lastOutputMs);
 
     const cause = child.killed ? `it did not respond for ${trialSilenceMsMax / 60_000} minutes` : ending;
-    const line = errorLineIn(output);
+    const line = errorLineIn(output)?.replace(/\.$/, '');
     return { code: child.exitCode ?? 1, restart, failure: line === undefined ? cause : `${cause} (${line})` };
   }
 

@@ -11,6 +11,7 @@ export function addMaintenanceCommands(
     .option('--sha256 <hash>', 'refuse a file with another hash')
     .option('--fetch', 'let the peers fetch new dependencies from their npm registry')
     .option('--allow-downtime', 'also restart peers whose work no other peer can take over')
+    .option('--downgrade', 'accept an older version')
     .option('--cancel', 'take all peers back to the old version')
     .addOption(anyHttp)
     .addOption(dataOfPeers)

@@ -19,6 +19,7 @@ interface UpgradeFlags extends PeerFlags {
   readonly sha256?: string;
   readonly fetch?: boolean;
   readonly allowDowntime?: boolean;
+  readonly downgrade?: boolean;
   readonly cancel?: boolean;
 }
 
@@ -49,7 +50,7 @@ export async function upgrade(file: string | undefined, flags: UpgradeFlags): Pr
 }
 
 async function existing(flags: UpgradeFlags): Promise<UpgradeReport | null> {
-  if (flags.fetch || flags.allowDowntime || flags.sha256 !== undefined)
+  if (flags.fetch || flags.downgrade || flags.allowDowntime || flags.sha256 !== undefined)
     throw new Exit(2, 'That option needs a package: selfman upgrade FILE.tgz');
   if (!flags.cancel) return (await fetchJson<UpgradeStatus>('/upgrade', flags)).upgrade;
 
@@ -65,7 +66,9 @@ async function begin(file: string, flags: UpgradeFlags): Promise<UpgradeReport> 
   if (hash !== (flags.sha256?.toLowerCase() ?? hash))
     throw new Exit(2, `Nothing was changed: ${file} has another SHA-256, ${hash}.`);
 
-  const query = [flags.fetch && 'fetch', flags.allowDowntime && 'allow-downtime'].filter(Boolean).join('&');
+  const query = [flags.fetch && 'fetch', flags.allowDowntime && 'allow-downtime', flags.downgrade && 'downgrade']
+    .filter(Boolean)
+    .join('&');
   const { response } = await firstResponse(`/upgrade/${hash}?${query}`, 'PUT', flags, {
     body,
     type: 'application/gzip',

@@ -3,6 +3,8 @@ export const busyPollMs = 1_000;
 export const idlePollMs = 5_000;
 /** The time for the response of another peer. */
 export const responseMsMax = 10_000;
+/** The services with which a new version's ingress is tried. */
+export const probedServicesMax = 8;
 
 /** A drain is refused if an obstacle does not pass in this time. */
 export const obstacleMsMax = 10_000;

@@ -2,9 +2,10 @@ import { failure, type Result, success } from '../../../base/index.ts';
 import { assess } from '../../../health/index.ts';
 import { unplaceableWithout } from '../../../hosting/index.ts';
 import { cellsAtLeaders } from '../../../httpApi/client/index.ts';
-import type { SystemSnapshot } from '../../../maintenance/index.ts';
+import { type PeerProblem, problemsOf, type SystemSnapshot } from '../../../maintenance/index.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { unreachable } from '../records/recordStore.ts';
+import { probeIngress } from './ingressProbe.ts';
 import { responseMsMax } from './limits.ts';
 
 export type SystemAccess = Pick<PeerServices, 'root' | 'status' | 'health' | 'apps' | 'fetch'>;
@@ -19,6 +20,14 @@ export async function observeHealth({ health }: SystemAccess): Promise<Result<Ob
 
   const report = assess(await health.observe(stored));
   return success({ apps: apps.filter(({ isStopped }) => !isStopped), streams, health: report });
+}
+
+/** Returns the faults of this peer that its version may have caused. */
+export async function ownProblems(name: string, peer: SystemAccess, system: Observed): Promise<readonly PeerProblem[]> {
+  const { conditions } = peer.health.machineReport(await peer.root.state());
+  const ofVisitors = conditions.filter(({ kind }) => kind === 'requests').map(({ id, cause }) => ({ id, text: cause }));
+
+  return [...problemsOf(name, system), ...ofVisitors, ...(await probeIngress(peer.apps))];
 }
 
 /** Reads all that a drain depends on. It fails if any part is unknown. */

@@ -1,17 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { AssertionError } from '../../../base/index.ts';
 import { isUnderWay, type UpgradeReport } from '../../../httpApi/index.ts';
-import {
-  nextStep,
-  type OwnState,
-  problemsOf,
-  Steadiness,
-  upgradedPeers,
-  withoutPeers,
-} from '../../../maintenance/index.ts';
+import { nextStep, type OwnState, Steadiness, upgradedPeers, withoutPeers } from '../../../maintenance/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { busyPollMs, idlePollMs } from './limits.ts';
-import { observeHealth } from './systemObserver.ts';
+import { observeHealth, ownProblems } from './systemObserver.ts';
 import { type UpgradeParts, UpgradeSteps } from './upgradeSteps.ts';
 
 /** Follows the record of the upgrade and the health of this peer, and takes one step at a time. */
@@ -86,7 +79,7 @@ export class UpgradeLoop {
 
     const system = upgrade && (await observeHealth(peer));
     const problem = system?.ok
-      ? [...problemsOf(name, system.value)].find(({ id }) => !trial.knownProblems.includes(id))?.text
+      ? (await ownProblems(name, peer, system.value)).find(({ id }) => !trial.knownProblems.includes(id))?.text
       : 'it cannot read the store';
 
     this.#health.observe(problem, performance.now());

@@ -3,7 +3,6 @@ import type { UpgradeReport, UpgradeState } from '../../../httpApi/index.ts';
 import {
   entryOf,
   type Obstacle,
-  problemsOf,
   troubledServices,
   type UpgradeStep,
   withFailure,
@@ -15,7 +14,7 @@ import { withTimeLimit } from '../timeLimit.ts';
 import type { Drain, DrainOutcome } from './drain.ts';
 import { busyPollMs, revertPatienceMs } from './limits.ts';
 import type { PackageStore } from './packageStore.ts';
-import { observeHealth, type SystemAccess } from './systemObserver.ts';
+import { observeHealth, ownProblems, type SystemAccess } from './systemObserver.ts';
 import type { UpgradeAdmin } from './upgradeAdmin.ts';
 
 /** The process of a peer that can continue with another version. */
@@ -109,8 +108,10 @@ export class UpgradeSteps {
     const before = await observeHealth(peer);
     if (!before.ok) return undefined;
 
-    const own = [...problemsOf(name, before.value)].map(({ id }) => id);
-    folder.setTrial({ ...folder.trial!, knownProblems: [...own, ...troubledServices(before.value)] });
+    const known = [...(await ownProblems(name, peer, before.value)), ...before.value.health.conditions].map(
+      ({ id }) => id,
+    );
+    folder.setTrial({ ...folder.trial!, knownProblems: [...known, ...troubledServices(before.value)] });
 
     const outcome = await this.#drain(upgrade, upgrade.allowsDowntime ? ['lasting'] : []);
     if (outcome.kind === 'refused') return this.report(upgrade, outcome.reason);

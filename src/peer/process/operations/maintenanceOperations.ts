@@ -1,4 +1,4 @@
-import { isUnderWay, packageBytesMax, type UpgradeStatus } from '../../../httpApi/index.ts';
+import { isOlder, isUnderWay, packageBytesMax, type UpgradeStatus, version } from '../../../httpApi/index.ts';
 import { withFailure } from '../../../maintenance/index.ts';
 import { hashOf, inspectPackage } from '../../installer/index.ts';
 import { requesterOf } from '../http/httpAccess.ts';
@@ -55,16 +55,21 @@ export const maintenanceOperations: readonly Operation[] = [
   operation({
     ...upgradeAccess,
     route: 'PUT /upgrade/:hash',
-    input: { fetch: flag, 'allow-downtime': flag },
+    input: { fetch: flag, 'allow-downtime': flag, downgrade: flag },
     bodyBytesMax: packageBytesMax,
     summary: 'Begins an upgrade to the package in the body, whose SHA-256 is `HASH`',
-    async run({ maintenance }, { fetch: mayFetch, 'allow-downtime': allowsDowntime }, { req }) {
+    async run({ maintenance }, { fetch: mayFetch, 'allow-downtime': allowsDowntime, downgrade }, { req }) {
       const packed = new Uint8Array(await req.arrayBuffer());
       const hash = await hashOf(packed);
       if (hash !== req.param('hash')) return reply(`Nothing was changed: the file has another SHA-256, ${hash}.`, 400);
 
       const contents = await inspectPackage(packed);
       if (!contents.ok) return reply(`Nothing was changed: the file ${contents.error}.`, 400);
+      if (isOlder(contents.value.version, version) && !downgrade)
+        return reply(
+          `Nothing was changed: ${contents.value.version} is older than ${version}. If you mean that, add --downgrade.`,
+          409,
+        );
 
       const begun = await maintenance.upgrades.begin({
         hash,
