@@ -15,7 +15,7 @@ const appFile = 'services:\n  web: { command: node server.js, instances: 1 }\n';
 const capacity = 133;
 const visitorsPerSecond = 30;
 const slowConnections = 5_000;
-const seconds = { usual: 6, flood: 20, slow: 7, off: 2, settle: 1 };
+const seconds = { usual: 6, flood: 60, slow: 7, off: 2, settle: 1 };
 const rateRounds = 4;
 const rateRuns = 3;
 
@@ -144,7 +144,7 @@ function reportOf(rate, { usualMs = 0, results = [] } = {}) {
   if (rate !== undefined) goals.push(goal('rate of the ingress, on / off', rate, '≥ 0.97', rate >= 0.97));
 
   return {
-    method: `Three peers run two applications, each with one instance of four workers that need 10 to 50 ms for a request. Twenty addresses send ${visitorsPerSecond} requests a second to each. One more address sends ten times the capacity of the first application, or holds ${slowConnections} slow connections to it. A request is in time if it succeeds within three times the usual p99 of ${Math.round(usualMs)} ms. A flood counts from its first request, and slow connections from ${seconds.settle} s after all are open. The longest request includes the time before. The rate is that of wrk with 32 connections to a third application that does no work.`,
+    method: `Three peers run two applications, each with one instance of four workers that need 10 to 50 ms for a request. Twenty addresses send ${visitorsPerSecond} requests a second to each. One more address sends ten times the capacity of the first application, or holds ${slowConnections} slow connections to it. A request is in time if it succeeds within three times the usual p99 of ${Math.round(usualMs)} ms. A flood lasts ${seconds.flood} s with the loop on, and counts from its first request, and slow connections from ${seconds.settle} s after all are open. The longest request includes the time before. The rate is that of wrk with 32 connections to a third application that does no work.`,
     columns: ['load', 'loop', 'in time', 'p99 / usual', 'longest, ms', 'in time at the other application'],
     rows: results.map(({ attack, isOn, shop, blog, ratio, longestMs }) => [
       attack.name,

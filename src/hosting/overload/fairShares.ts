@@ -7,6 +7,7 @@ import {
   doublingMsMin,
   firstShare,
   growingWaitMsMax,
+  refusalsPerTickMax,
   relievedMs,
   suspectMsMax,
   toleratedRequests,
@@ -207,9 +208,10 @@ export class FairShares {
   /** Shortens a queue that has grown before the saturation was known. The factor spares it from noise in the limit. */
   #refuseExcess(flow: Flow): void {
     const lengthMax = this.#queueLengthMax(flow);
-    if (flow.waiting.length <= 3 * lengthMax) return;
+    const excess = Math.min(refusalsPerTickMax, flow.waiting.length - 3 * lengthMax);
+    if (excess <= 0) return;
 
-    for (const ticket of flow.waiting.splice(lengthMax)) {
+    for (const ticket of flow.waiting.splice(-excess)) {
       this.#waiting--;
       this.#tickets.delete(ticket.number);
       ticket.state = 'refused';

@@ -17,6 +17,11 @@ export const throttlingsMax = 32;
 
 /** The requests of one client that wait for a new stream to one peer. It is below `handshakesMax`. */
 export const connectingMax = 24;
+/** Beyond this number, the streams of a client to one peer grow at a rate that would double them in this time. */
+export const promptStreamsMax = 48;
+export const streamGrowthMs = 1_500;
+/** The pause between two rounds of refusals, while more requests of that client wait. */
+export const refusalPauseMs = 4;
 /** Connections are scarce from this part of the file descriptors on. Each may need another one to its instance. */
 export const scarceDescriptorPart = 0.4;
 /** The limit of file descriptors on a system that does not show it. */

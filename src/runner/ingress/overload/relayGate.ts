@@ -4,7 +4,7 @@ import type { Outcome } from '../backend.ts';
 import type { RequestOutcomes } from '../requestOutcomes.ts';
 import type { RequestTracker } from '../requestTracker.ts';
 import { isOver } from '../response.ts';
-import { connectingMax } from './limits.ts';
+import { connectingMax, promptStreamsMax, refusalPauseMs, streamGrowthMs } from './limits.ts';
 import type { Passage, Send } from './passage.ts';
 import { type Refusals, refusalHeader } from './refusals.ts';
 
@@ -13,6 +13,8 @@ interface Line {
   open: number;
   /** The requests that are sent, or wait for a stream. */
   sent: number;
+  /** A request above this number of sent ones needs a new stream. */
+  sentMax: number;
   connecting: number;
   readonly waiting: Set<() => void>;
 }
@@ -37,7 +39,13 @@ export class RelayGate {
 
   async pass(passage: Passage, send: Send): Promise<Outcome> {
     const { client, response } = passage;
-    const line = this.#lines.get(client) ?? { open: 0, sent: 0, connecting: 0, waiting: new Set() };
+    const line = this.#lines.get(client) ?? {
+      open: 0,
+      sent: 0,
+      sentMax: promptStreamsMax,
+      connecting: 0,
+      waiting: new Set(),
+    };
     this.#lines.set(client, line);
     line.open++;
 
@@ -45,15 +53,19 @@ export class RelayGate {
     if (hasTurn) line.connecting++;
     else hasTurn = await this.#waitForTurn(line, passage);
 
+    const isSent = !isOver(response) && this.#admit(passage, line);
+    if (isSent) line.sent++;
+
+    const pauseMs = pauseAfter(line, isSent);
+    line.sentMax = Math.max(line.sentMax, line.sent);
+
     const endTurn = (): void => {
-      if (hasTurn) passTurnOn(line);
+      if (hasTurn && pauseMs > 0) setTimeout(passTurnOn, pauseMs, line);
+      else if (hasTurn) passTurnOn(line);
       hasTurn = false;
     };
     passage.onConnected = endTurn;
     passage.onResponse = (headers) => this.#learn(client, line, headers);
-
-    const isSent = !isOver(response) && this.#admit(passage, line);
-    if (isSent) line.sent++;
 
     try {
       return isSent ? await send(passage) : 'done';
@@ -102,6 +114,13 @@ export class RelayGate {
     this.#tracker.inFlight--;
     return hasTurn;
   }
+}
+
+/** Thousands of new streams or refusals at once would stall the ingress, so such a request keeps its turn for a while. */
+function pauseAfter({ sent, sentMax, waiting }: Line, isSent: boolean): number {
+  if (!isSent) return waiting.size > 0 ? refusalPauseMs : 0;
+
+  return sent > sentMax ? (connectingMax * streamGrowthMs) / sent : 0;
 }
 
 function passTurnOn(line: Line): void {
