@@ -62,6 +62,8 @@ export const pageLimits = { rowsMax: 128, bytesMax: mebibyte };
 export const failurePauseMs = 1_000;
 export const failurePauseMsMax = 30_000;
 export const failuresBeforeAlert = 3;
+/** The same for a receiver that is unavailable. It takes half a minute, so that a failover raises no alert. */
+export const absencesBeforeAlert = 6;
 export const problemMs = 45_000;
 /** Timers that were due are looked for again after this time, and all others after the second, in case the clock was set. */
 export const timerRecheckMs = 2_000;

@@ -1,7 +1,15 @@
 import { type Key, keyAfter, prefixRange, type Range } from '../../../base/index.ts';
 import { CallError } from './callError.ts';
 import { type Address, labelOf, type RangeKeys, rangeOf, readPage } from './keys.ts';
-import { deliveriesMax, failuresBeforeAlert, laneMessagesMax, lanesMax, storeRetryMs, timeoutMsMax } from './limits.ts';
+import {
+  absencesBeforeAlert,
+  deliveriesMax,
+  failuresBeforeAlert,
+  laneMessagesMax,
+  lanesMax,
+  storeRetryMs,
+  timeoutMsMax,
+} from './limits.ts';
 import { failed, type Outcome } from './messages.ts';
 import type { Services } from './services.ts';
 import { decoded, storedMessage } from './storedValues.ts';
@@ -123,14 +131,16 @@ export class Outbox {
       if (outcome.count > 0) lane.failures = 0;
     }
 
-    if (outcome.text !== undefined) this.#retryLater(lane, outcome.text);
+    if (outcome.text !== undefined) this.#retryLater(lane, outcome);
     else if (lane.pending > 0) this.#ready.add(lane);
     else this.#lanes.delete(lane.prefix);
   }
 
-  #retryLater(lane: Lane, reason: string): void {
+  #retryLater(lane: Lane, outcome: Outcome): void {
+    const isAbsent = outcome.kind === 'failed' && outcome.problem === 'unavailable';
     lane.failures++;
-    if (lane.failures >= failuresBeforeAlert) this.#onProblem(`messages to ${labelOf(lane.to)} wait. ${reason}`);
+    if (lane.failures >= (isAbsent ? absencesBeforeAlert : failuresBeforeAlert))
+      this.#onProblem(`messages to ${labelOf(lane.to)} wait. ${outcome.text}`);
 
     this.#services.host.after(pauseAfter(lane.failures), () => this.#offer(lane));
   }
