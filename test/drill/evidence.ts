@@ -3,7 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { System } from './system.ts';
 
-const commands = ['status', 'apps shop --long', 'decisions --limit 500', 'logs shop -n 2000', 'logs shop db -n 2000'];
+const commands = [
+  'status',
+  'apps shop --long',
+  'why shop',
+  'decisions --limit 500',
+  'logs shop -n 2000',
+  'logs shop db -n 2000',
+];
 const commandMsMax = 20_000;
 
 /** Saves the history, the logs and the state of the system in a new folder, and returns its path. */
