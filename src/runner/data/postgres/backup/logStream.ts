@@ -9,6 +9,12 @@ import { withPrimarySession } from './primarySession.ts';
 /** The messages by which `pg_receivewal` says that it cannot continue its chain. */
 const brokenChainPattern =
   /already been removed|not in this server's history|ahead of the WAL|incorrect size|has \d+ bytes|No such file/;
+/** If a failover ends the timeline exactly where the chain would continue, it fails each time, and gives no reason. */
+const endedTimelinePattern = /"START_REPLICATION": *\n/;
+
+export function isChainBroken(output: string): boolean {
+  return brokenChainPattern.test(output) || endedTimelinePattern.test(output);
+}
 
 /** Commits a transaction that changes no table. Its commit time is later than the result. */
 const markQuery = `select floor(extract(epoch from now()) * 1000)::float8 as "atMs",
@@ -30,7 +36,7 @@ export class LogStream {
   async receive(): Promise<never> {
     const words = ['pg_receivewal', '-D', join(this.#job.chain, logFolderName), '--synchronous', '--no-loop'];
     const onOutput = (text: string): void => {
-      this.isBroken ||= brokenChainPattern.test(text);
+      this.isBroken ||= isChainBroken(text);
     };
 
     await runBackupProgram(this.#job, words, { name: this.#name, onOutput });
