@@ -19,12 +19,18 @@ test('a client is always told why it gets no answer', async () => {
   expect([large.status, await large.text()]).toEqual([413, expect.stringContaining('larger than the peer accepts')]);
 });
 
-test('a peer that is still starting is not ready, although its cells are', async () => {
+test('a peer that is still starting or is drained is not ready, although its cells are', async () => {
   const cells = [{ members: ['a'], leader: 'a', survivesFailuresNow: 0 }];
   const status = { get: async () => ({ systemId: 'id', troubles: [], cells }) };
-  const starting = await routesOf({ status, isStarted: () => false }).request('/ready');
+  const maintenance = { drain: { isDrained: false } };
+  const starting = await routesOf({ status, maintenance, isStarted: () => false }).request('/ready');
   expect([starting.status, await starting.text()]).toEqual([503, 'not ready: it is still starting\n']);
-  expect((await routesOf({ status, isStarted: () => true }).request('/ready')).status).toBe(200);
+
+  const started = routesOf({ status, maintenance, isStarted: () => true });
+  expect((await started.request('/ready')).status).toBe(200);
+
+  maintenance.drain.isDrained = true;
+  expect((await started.request('/ready')).status).toBe(503);
 });
 
 test.each([
