@@ -22,7 +22,7 @@ export class LoadModel {
   /** The longest time that the shares have held a request. */
   longestWaitMs = 0;
   /** The next one is last. */
-  readonly #events: { readonly atMs: number; readonly run: () => void }[] = [];
+  readonly #events: { atMs: number; readonly run: () => void }[] = [];
   readonly #freeMs: number[];
 
   constructor(seed: number, workers: number) {
@@ -55,6 +55,12 @@ export class LoadModel {
       this.nowMs = atMs;
       run();
     }
+  }
+
+  /** The whole machine stands still. */
+  stall(ms: number): void {
+    for (const event of this.#events) event.atMs += ms;
+    for (const worker of this.#freeMs.keys()) this.#freeMs[worker]! += ms;
   }
 
   /** Sums up the requests since a time, of the clients whose names begin with `prefix`. */

@@ -38,6 +38,16 @@ test.each<[string, (model: LoadModel, work: Work) => void]>([
   expect(model.summary('flood').served).toBeGreaterThan(0.6 * capacity * 12);
 });
 
+test('a stall at the start of a flood does not make its queue look usual', () => {
+  const { model, work, usualMs } = visited();
+  model.inParallel('flood', 200, work);
+  model.run(10);
+  model.stall(1_500);
+  model.run(12_000);
+
+  expect(model.summary('visitor', 16_000).p99Ms).toBeLessThan(3 * usualMs);
+});
+
 test('a flood that aborts its requests gets no larger share', () => {
   const { model, work, usualMs } = visited();
   model.atRate('flood', 10 * capacity, () => ({ ...work(), timeoutMs: 500 }));

@@ -9,6 +9,7 @@ import {
   growingWaitMsMax,
   refusalsPerTickMax,
   relievedMs,
+  stallMs,
   suspectMsMax,
   toleratedRequests,
   waitingRequestsMax,
@@ -41,11 +42,15 @@ export class FairShares {
   #search: ShareSearch | undefined;
   /** When the search last made a request wait. */
   #limitedMs = 0;
+  /** The last tick, and the last one that came late. */
+  #tickedMs = 0;
+  #stalledMs = 0;
   #lastNumber = 0;
   #waiting = 0;
 
   /** Sends a request, lets it wait, or refuses it. */
   enter(client: string, method: string, target: string, nowMs: number): Ticket {
+    if (this.#tickets.size === 0) this.#tickedMs = nowMs;
     if (this.#waiting === 0) this.#endSearchIfOver(nowMs);
 
     const kind = this.#kinds.detectorOf(method, target, nowMs);
@@ -113,6 +118,9 @@ export class FairShares {
 
   /** Must be called often while requests are open. */
   tick(nowMs: number): void {
+    if (nowMs - this.#tickedMs > stallMs) this.#stalledMs = nowMs;
+    this.#tickedMs = nowMs;
+
     for (const flow of this.#backlogged) {
       if (flow.search === undefined) pace(flow, this.#overall, nowMs);
       else this.#limitedMs = nowMs;
@@ -238,6 +246,12 @@ export class FairShares {
   #detect(ticket: Ticket, nowMs: number): void {
     const { flow, kind } = ticket;
     const latencyMs = nowMs - ticket.sinceMs;
+    const hasMetStall = ticket.sinceMs < this.#stalledMs || nowMs - this.#tickedMs > stallMs;
+    if (hasMetStall && latencyMs < suspectMsMax) {
+      for (const detector of [kind, this.#overall]) detector.skip(latencyMs);
+      return;
+    }
+
     const { usualMs } = kind;
     const isBusy = flow.size >= busyRequestsMin;
     const ofKind = kind.add(latencyMs, ticket.ahead, kind.responses - ticket.kindResponses, isBusy);

@@ -32,6 +32,8 @@ export const suspectFactor = 2;
 export const suspectMarginMs = 15;
 /** A queue grows gradually. A latency that rises by this factor at once belongs to another kind of request. */
 export const leapFactor = 8;
+/** A gap of this length between two ticks shows that the ingress itself has stood still. */
+export const stallMs = 100;
 /** The usual latency is a moving average over about this many responses. */
 export const usualResponses = 16;
 /** A response is out of turn if it has waited for less than this part of the earlier requests. */

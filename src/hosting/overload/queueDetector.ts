@@ -58,6 +58,11 @@ export class QueueDetector {
     return undefined;
   }
 
+  /** Notes a response that a stall of the ingress has delayed. It must not become usual, or it would hide a queue. */
+  skip(latencyMs: number): void {
+    if (this.#slowestMs > 0) this.#slowestMs = Math.max(this.#slowestMs, latencyMs);
+  }
+
   /** Takes a latency as usual, because no queue has caused it. */
   accept(latencyMs: number): void {
     this.usualMs = Math.max(this.usualMs, latencyMs);
