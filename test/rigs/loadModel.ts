@@ -63,6 +63,11 @@ export class LoadModel {
     for (const worker of this.#freeMs.keys()) this.#freeMs[worker]! += ms;
   }
 
+  /** The instance stands still, and the ingress goes on. */
+  stallInstance(ms: number): void {
+    this.#freeMs.fill(this.nowMs + ms);
+  }
+
   /** Sums up the requests since a time, of the clients whose names begin with `prefix`. */
   summary(prefix: string, sinceMs = 0) {
     const all = this.results.filter(({ client, atMs }) => client.startsWith(prefix) && atMs >= sinceMs);

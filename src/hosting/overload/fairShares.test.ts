@@ -48,6 +48,29 @@ test('a stall at the start of a flood does not make its queue look usual', () =>
   expect(model.summary('visitor', 16_000).p99Ms).toBeLessThan(3 * usualMs);
 });
 
+test.each([600, 1_500, 4_000])('neither does a stall of the instance for %i ms', (stallMs) => {
+  const { model, work, usualMs } = visited();
+  model.stallInstance(stallMs);
+  model.inParallel('flood', 100, work);
+  model.run(20_000);
+
+  expect(model.summary('visitor', 20_000).p99Ms).toBeLessThan(3 * usualMs);
+});
+
+test('a busy client is paced again only after a pause', () => {
+  const shares = new FairShares();
+  const burstAt = (nowMs) => Array.from({ length: 2 * firstShare }, () => shares.enter('proxy', 'GET', '/', nowMs));
+  const states = [0, 300, 3_000].map((nowMs) => {
+    const tickets = burstAt(nowMs);
+    const { state } = tickets.at(-1);
+
+    shares.tick(nowMs + 200);
+    for (const ticket of tickets) shares.answer(ticket, nowMs + 200);
+    return state;
+  });
+  expect(states).toEqual(['waiting', 'sent', 'waiting']);
+});
+
 test('a flood that aborts its requests gets no larger share', () => {
   const { model, work, usualMs } = visited();
   model.atRate('flood', 10 * capacity, () => ({ ...work(), timeoutMs: 500 }));

@@ -6,6 +6,7 @@ import {
   doublingMsMax,
   doublingMsMin,
   firstShare,
+  flowIdleMs,
   growingWaitMsMax,
   refusalsPerTickMax,
   relievedMs,
@@ -45,6 +46,7 @@ export class FairShares {
   /** The last tick, and the last one that came late. */
   #tickedMs = 0;
   #stalledMs = 0;
+  #sweptMs = 0;
   #lastNumber = 0;
   #waiting = 0;
 
@@ -52,6 +54,7 @@ export class FairShares {
   enter(client: string, method: string, target: string, nowMs: number): Ticket {
     if (this.#tickets.size === 0) this.#tickedMs = nowMs;
     if (this.#waiting === 0) this.#endSearchIfOver(nowMs);
+    if (nowMs - this.#sweptMs > flowIdleMs) this.#removeIdleFlows(nowMs);
 
     const kind = this.#kinds.detectorOf(method, target, nowMs);
     const flow = this.#flowOf(client, kind, nowMs);
@@ -140,6 +143,7 @@ export class FairShares {
   #flowOf(client: string, kind: QueueDetector, nowMs: number): Flow {
     const search = this.#search?.isLimiting(kind) ? this.#search : undefined;
     const known = this.#flowsOf(search).get(client);
+    if (known?.size === 0) known.doubledMs = nowMs;
     if (known !== undefined) return known;
 
     const flow = new Flow(client, search, nowMs);
@@ -183,7 +187,16 @@ export class FairShares {
     if (ticket.state === 'waiting') this.#dequeue(ticket);
     else flow.sent--;
 
-    if (flow.size === 0) this.#flowsOf(flow.search).delete(flow.client);
+    // All responses of a busy client can arrive at once. Without its flow, it would be paced like a new one.
+    const hasGrown = flow.pacedShare > firstShare;
+    if (flow.size === 0 && !hasGrown) this.#flowsOf(flow.search).delete(flow.client);
+  }
+
+  #removeIdleFlows(nowMs: number): void {
+    this.#sweptMs = nowMs;
+
+    for (const { client, size, doubledMs } of this.#pacedFlows.values())
+      if (size === 0 && nowMs - doubledMs > flowIdleMs) this.#pacedFlows.delete(client);
   }
 
   #dequeue(ticket: Ticket): void {

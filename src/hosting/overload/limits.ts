@@ -8,6 +8,8 @@ export const doublingMsMin = 50;
 export const doublingMsMax = 150;
 export const cautiousDoublingMsMin = 400;
 export const cautiousDoublingMsMax = 1_000;
+/** A client without requests keeps a doubled share for about this time. */
+export const flowIdleMs = 1_000;
 /** Only a client with this many unanswered requests starts a search for a share. */
 export const busyRequestsMin = 8;
 
@@ -32,6 +34,8 @@ export const suspectFactor = 2;
 export const suspectMarginMs = 15;
 /** A queue grows gradually. A latency that rises by this factor at once belongs to another kind of request. */
 export const leapFactor = 8;
+/** Unless this many responses in a row are then in turn and late: the leap may have been a stall before a queue. */
+export const leapDoubtResponses = 200;
 /** A gap of this length between two ticks shows that the ingress itself has stood still. */
 export const stallMs = 100;
 /** The usual latency is a moving average over about this many responses. */

@@ -4,6 +4,7 @@ import {
   firstCapacity,
   inTurnPartMin,
   lateInRowMin,
+  leapDoubtResponses,
   leapFactor,
   queueFactor,
   queueMarginMs,
@@ -34,6 +35,8 @@ export class QueueDetector {
   #usualCount = 0;
   #lateInRow = 0;
   #slowestMs = 0;
+  /** A leap that may have been a stall of the instance: the usual latency before it, and the responses since. */
+  #leap: { readonly usualMs: number; responses: number } | undefined;
   #round = new LatencySample();
   #leastAhead = Number.POSITIVE_INFINITY;
 
@@ -50,7 +53,9 @@ export class QueueDetector {
     if (isBusy && (hasOvertaken || latencyMs <= this.usualMs + queueMarginMs)) this.#lateInRow = 0;
     else this.#lateInRow++;
 
-    if (isLeap) this.accept(latencyMs);
+    this.#doubtLeap(latencyMs, ahead, hasOvertaken);
+
+    if (isLeap) this.#acceptLeap(latencyMs);
     else if (hasOvertaken) this.usualMs = Math.max(this.usualMs, latencyMs / inTurnPartMin);
     else if (ahead < this.capacity) this.#learn(latencyMs);
     else return this.#judge(latencyMs, ahead);
@@ -67,6 +72,29 @@ export class QueueDetector {
   accept(latencyMs: number): void {
     this.usualMs = Math.max(this.usualMs, latencyMs);
     this.isRising = false;
+    this.#leap = undefined;
+  }
+
+  #acceptLeap(latencyMs: number): void {
+    const leap = this.#leap ?? { usualMs: this.usualMs, responses: 0 };
+    this.accept(latencyMs);
+
+    if (leap.usualMs > 0) this.#leap = leap;
+  }
+
+  /** A queue that never empties gives no chance to learn the usual latency again, so the old one returns. */
+  #doubtLeap(latencyMs: number, ahead: number, hasOvertaken: boolean): void {
+    const leap = this.#leap;
+    if (leap === undefined) return;
+
+    const isTimely = latencyMs <= queueFactor * leap.usualMs + queueMarginMs;
+    if (hasOvertaken || isTimely) this.#leap = undefined;
+    else if (ahead >= busyRequestsMin) leap.responses++;
+    if (leap.responses < leapDoubtResponses) return;
+
+    this.usualMs = leap.usualMs;
+    this.capacity = firstCapacity;
+    this.#leap = undefined;
   }
 
   #learn(latencyMs: number): void {

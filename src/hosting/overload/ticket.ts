@@ -2,7 +2,7 @@ import { firstShare } from './limits.ts';
 import type { QueueDetector } from './queueDetector.ts';
 import type { ShareSearch } from './shareSearch.ts';
 
-/** The unanswered requests of one client, either of the queued kinds or of the others. It exists while there are some. */
+/** The unanswered requests of one client, either of the queued kinds or of the others. */
 export class Flow {
   readonly client: string;
   /** The search that sets its share; undefined: the share is `pacedShare`. */
@@ -12,6 +12,7 @@ export class Flow {
   sent = 0;
   responses = 0;
   pacedShare = firstShare;
+  /** When the share was doubled, or a request has found the flow empty. */
   doubledMs: number;
 
   constructor(client: string, search: ShareSearch | undefined, nowMs: number) {
