@@ -3,6 +3,7 @@ import { bytesOfText } from '../base/index.ts';
 import type { CellReport } from '../cell/index.ts';
 import type { Command } from '../command/index.ts';
 import type { SimulatedHost } from '../world/simulated/index.ts';
+import { injectFault } from './faults/faultInjector.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 
 const scrubEveryMs = 2_000;
@@ -88,3 +89,17 @@ test.each([
     expect(problems(subject)).toEqual([]);
   },
 );
+
+test('a new leader continues the interval of the old one', () => {
+  const subject = new SimulatedSystem({ seed: 1, peers: 3, reads: 'lease', scrubEveryMs: 40_000 });
+  subject.universe.runFor(20_000);
+
+  const old = hostOf(subject, true).name;
+  const resume = injectFault(subject, { kind: 'stall', peer: old }, 4_000, subject.universe.random);
+  subject.universe.runFor(4_000);
+  resume?.();
+
+  subject.universe.runFor(26_000);
+  expect(hostOf(subject, true).name).not.toBe(old);
+  expect(leader(subject)!.counters.scrubs).toBe(1);
+});

@@ -84,7 +84,8 @@ export class Scrubber {
   #wantedRound = 0;
   #pin: PinnedRows | undefined;
   #leadership: Leadership | undefined;
-  #restedSinceMs = 0;
+  /** The last round of any leader, or the start of this replica. */
+  #restedSinceMs: number;
   #round: Round | undefined;
   /** Where the next round continues, if the last one had to release its rows. */
   #behind: Key | undefined;
@@ -97,6 +98,7 @@ export class Scrubber {
     this.#context = context;
     this.#acceptor = acceptor;
     this.#host = host;
+    this.#restedSinceMs = context.nowMs();
   }
 
   /** The entry at `wantedIndex` was just applied: the state is written to disk now and pinned. */
@@ -130,6 +132,7 @@ export class Scrubber {
       case 'pin':
         return this.#want(part.round, part.index);
       case 'ask':
+        if (part.upTo === undefined) this.#rest();
         return this.#answer(to, part);
       case 'sum':
         return this.#onSums(from, part);
@@ -146,7 +149,7 @@ export class Scrubber {
     if (leadership !== this.#leadership || !isSound) {
       this.#leadership = leadership;
       this.#behind = undefined;
-      this.#rest();
+      this.#postpone();
     } else if (this.#round !== undefined) this.#go(this.#round);
     else if (this.#context.nowMs() - this.#restedSinceMs >= scrubEveryMs) this.#begin(leadership);
   }
@@ -173,6 +176,13 @@ export class Scrubber {
     const { scrubEveryMs = 0 } = this.#context.policy;
     this.#rest();
     this.#restedSinceMs -= Math.max(0, scrubEveryMs - scrubAgainMs);
+  }
+
+  /** The interval does not begin anew, or a cell with a new leader each day would never be compared. */
+  #postpone(): void {
+    const restedSinceMs = this.#restedSinceMs;
+    this.#tryAgain();
+    this.#restedSinceMs = Math.max(restedSinceMs, this.#restedSinceMs);
   }
 
   #want(round: number, index: number): void {
