@@ -28,6 +28,7 @@ import {
   returnRestMs,
   splitCeilingTimes,
   splitEffectMs,
+  suspectScrubMs,
   tickMs,
 } from './limits.ts';
 import { decide, type Loop, type Proposal, restraintOf } from './loop.ts';
@@ -144,7 +145,7 @@ class AutopilotPeer {
     this.#users = new RecordClient((call) => access.emit.call({ ...call, reply: userReplies }));
     this.#log = new DecisionLog(this.#records, nameOfPeer(self), wallMs);
     this.#governor = new Governor(this.#records, init.options);
-    this.#governed = governedBy(this.#governor.rules);
+    this.#governed = governedBy(this.#governor.rules, false);
     this.#manager = new ManagerController(this.#records, self, wallMs);
     this.#sensors = new Sensors(world.clock, init.meter, init.cells, init.calls);
     this.#consent = new Consent({
@@ -260,11 +261,14 @@ class AutopilotPeer {
     }
   }
 
-  /** An operator may have changed a setting of this peer by hand. That stays until the policy changes. */
   #apply(rules: Rules): void {
     this.#init.onSettings(rules.settings);
+    this.#governCells(rules);
+  }
 
-    const settings = governedBy(rules);
+  #governCells(rules: Rules): void {
+    const { symptoms, world } = this.#init;
+    const settings = governedBy(rules, symptoms.hasSuspectDisk(world.clock.monotonicMs()));
     if (JSON.stringify(settings) === JSON.stringify(this.#governed)) return;
     this.#governed = settings;
     this.#ports.requires.status.emit.govern(settings);
@@ -289,6 +293,7 @@ class AutopilotPeer {
 
     for (const loop of loops) this.#run(loop, snapshot);
     this.#takeover.tick(snapshot, replicas);
+    this.#governCells(this.#governor.rules);
   }
 
   #see(own: PeerLoad, view: View, replicas: readonly CellReport[]): Snapshot {
@@ -524,8 +529,10 @@ class AutopilotPeer {
 }
 
 /** The settings of cells in the rules. A peer starts with those of its options. */
-function governedBy({ settings: { memberDeadMs, scrubEveryMs } }: Rules): GovernedSettings {
-  return { memberDeadMs, scrubEveryMs: Number.isFinite(scrubEveryMs) ? scrubEveryMs : undefined };
+function governedBy({ settings: { memberDeadMs, scrubEveryMs } }: Rules, hasSuspectDisk: boolean): GovernedSettings {
+  if (!Number.isFinite(scrubEveryMs)) return { memberDeadMs, scrubEveryMs: undefined };
+
+  return { memberDeadMs, scrubEveryMs: hasSuspectDisk ? Math.min(scrubEveryMs, suspectScrubMs) : scrubEveryMs };
 }
 
 /** A load that changed by this share of a core is published at once. */

@@ -140,5 +140,7 @@ export const flapTimes = 3;
 /** A disk is harmful with this many findings of damage within `damageKeptMs`, which spans several daily scrubs. */
 export const damagesMin = 2;
 export const damageKeptMs = 7 * 86_400_000;
+/** The interval of scrubs after a first finding. The daily one would find the second too late (QUAR-5). */
+export const suspectScrubMs = incidentGapMs;
 /** The incidents of one kind that are kept for a peer. */
 export const incidentsMax = 16;

@@ -15,12 +15,14 @@ export class LivePolicy implements CellPolicy {
   readonly reads: CellPolicy['reads'];
   readonly replicas: number;
   scrubEveryMs: number | undefined;
+  #governedDeadMs: number;
 
   constructor(attributes: OwnAttributes<typeof policyAttributes>, policy: CellPolicy) {
     this.#attributes = attributes;
     this.reads = policy.reads;
     this.replicas = policy.replicas;
     this.scrubEveryMs = policy.scrubEveryMs;
+    this.#governedDeadMs = policy.memberDeadMs;
     attributes.memberDeadMs = policy.memberDeadMs;
     attributes.checkpointBytes = policy.checkpointBytes;
   }
@@ -33,9 +35,12 @@ export class LivePolicy implements CellPolicy {
     return this.#attributes.checkpointBytes;
   }
 
-  /** Applies what the policy of the system decides. */
+  /** Applies what the policy of the system decides. A value that an operator has set here stays until that changes. */
   govern({ memberDeadMs, scrubEveryMs }: GovernedSettings): void {
     this.scrubEveryMs = scrubEveryMs;
+    if (memberDeadMs === this.#governedDeadMs) return;
+
+    this.#governedDeadMs = memberDeadMs;
     this.#attributes.memberDeadMs = memberDeadMs;
   }
 }

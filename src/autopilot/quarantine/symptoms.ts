@@ -63,6 +63,12 @@ export class Symptoms {
     return this.failingHosts.get(name);
   }
 
+  /** Whether a disk has just returned damaged data, but not yet often enough for a verdict. */
+  hasSuspectDisk(nowMs: number): boolean {
+    const peers = [...this.#presences.keys()];
+    return peers.some((peer) => this.#hasRecentDamage(peer, nowMs) && !this.#hasBadDisk(peer, nowMs));
+  }
+
   /** An absence counts when it ends. A quick restart shows only as a new generation. */
   #observe({ id, generation, status }: PeerInfo, nowMs: number, isOverloaded: boolean): void {
     const isAway = status === 'suspected' || status === 'dead';
@@ -80,9 +86,12 @@ export class Symptoms {
     }
   }
 
+  #hasRecentDamage(peer: PeerId, nowMs: number): boolean {
+    return this.#damages.countSince(peer, nowMs - symptomMs) > 0;
+  }
+
   #hasBadDisk(peer: PeerId, nowMs: number): boolean {
-    const isRecent = this.#damages.countSince(peer, nowMs - symptomMs) > 0;
-    return isRecent && this.#damages.countSince(peer, nowMs - damageKeptMs) >= damagesMin;
+    return this.#hasRecentDamage(peer, nowMs) && this.#damages.countSince(peer, nowMs - damageKeptMs) >= damagesMin;
   }
 
   /** QUAR-3: if other peers come and go too, the cause is this observer, the network or a shared machine. */

@@ -18,7 +18,7 @@ export interface FaultPlan {
   readonly name: string;
   /** A part of the cause for which the victim must be quarantined. Undefined: no peer may be. */
   readonly cause?: string;
-  /** Stands in for the clients that would read the damaged rows. */
+  /** The first scrub stands in for a client that reads a damaged row. The second would be too late. */
   readonly scrubEveryMs?: number;
   readonly mayHitRollout?: true;
   /** Default: as the scenario says. */
@@ -62,7 +62,7 @@ export const faultPlans: readonly FaultPlan[] = [
     cause: 'damaged data',
     // A fourth peer may have no copy.
     peers: 3,
-    scrubEveryMs: 20_000,
+    scrubEveryMs: 170_000,
     begin: damageRows,
   },
   {
