@@ -87,6 +87,7 @@ export class HostRunner implements Runner {
   #followed: RunnerOrder | undefined;
   #secured: Secured = { certificates: [], challenges: {} };
   #video: VideoRoute | undefined;
+  #isResuming = false;
 
   constructor(init: HostRunnerInit) {
     this.#init = init;
@@ -114,7 +115,13 @@ export class HostRunner implements Runner {
     // The runner removes old logs, also those of applications that are gone, and deleted data.
     const stores = join(folder, '..', storesName);
     const hasCopies = existsSync(stores) && readdirSync(stores).length > 0;
-    if (hasCopies || readdirSync(join(folder, 'run')).length > 0) this.#running();
+    this.#isResuming = hasCopies || readdirSync(join(folder, 'run')).length > 0;
+    if (this.#isResuming) this.#running();
+  }
+
+  /** This peer had applications before its start, and its ingress is not open yet. */
+  get isResuming(): boolean {
+    return this.#isResuming;
   }
 
   get report(): StateReport {
@@ -293,7 +300,11 @@ export class HostRunner implements Runner {
       this.#log?.note('warn', 'applications', () => `this peer does not serve applications: ${problem}`);
     if (this.#process !== undefined) return this.#process;
 
-    this.#process = new RunnerProcess(this.#init.settings, this.sockets, () => this.#changed(), warn);
+    const onChange = (): void => {
+      this.#isResuming = false;
+      this.#changed();
+    };
+    this.#process = new RunnerProcess(this.#init.settings, this.sockets, onChange, warn);
     this.#process.onFault = (text) => this.#log?.note('error', 'ingress', () => text);
     this.#process.onData = (report) =>
       this.data.onReport(report && { ...report, relay: this.#advertised(report.relay) });

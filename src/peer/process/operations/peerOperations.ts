@@ -40,10 +40,11 @@ export const peerOperations: readonly Operation[] = [
     route: 'GET /ready',
     role: 'open',
     summary: 'Readiness: 200 if clients may be sent to this peer, else 503 with the reason',
-    async run({ status, isStarted, maintenance }) {
+    async run({ status, isStarted, maintenance, apps }) {
       if (maintenance.drain.isDrained) return reply('not ready: it is drained', 503);
 
-      const reason = reasonNotReady(await status.get()) ?? (isStarted() ? undefined : 'it is still starting');
+      const isStarting = !isStarted() || apps.runner?.isResuming;
+      const reason = reasonNotReady(await status.get()) ?? (isStarting ? 'it is still starting' : undefined);
       return reason === undefined ? reply('ready') : reply(`not ready: ${reason}`, 503);
     },
   }),
