@@ -103,7 +103,7 @@ export class RealSystem {
 
   async stop() {
     await Promise.all(this.peers.map((peer) => this.end(peer)));
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
