@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { requirePackages } from '../shared/packages.mjs';
+import { median } from '../store/lab.mjs';
 import { DeployedApps, goal, pause, program } from './deployedApps.mjs';
 import { p99Of, Visitors } from './overload/visitors.mjs';
 
@@ -15,9 +16,10 @@ const appFile = 'services:\n  web: { command: node server.js, instances: 1 }\n';
 const capacity = 133;
 const visitorsPerSecond = 30;
 const slowConnections = 5_000;
-const seconds = { usual: 6, flood: 60, slow: 7, off: 2, settle: 1 };
-const rateRounds = 4;
-const rateRuns = 3;
+const seconds = { usual: 6, flood: 60, slow: 7, off: 2, settle: 1, warmUp: 8 };
+/** The pairs of runs before the two systems swap their roles, and after. */
+const ratePairs = 15;
+const twinPort = 7_950;
 
 const attacks = [
   { name: 'flood', kind: 'flood' },
@@ -82,6 +84,7 @@ async function measureAttack(attack, ports, usualMs, isOn) {
 
 async function measureAttacks(apps) {
   const ports = await portsOf(apps, 'shop');
+  for (const port of Object.values(ports)) await rateAt(port, seconds.warmUp);
   await visit(ports.far, () => pause(1_000 * seconds.settle));
 
   const usual = await visit(ports.near, () => pause(1_000 * seconds.usual));
@@ -101,11 +104,11 @@ async function measureAttacks(apps) {
   return { usualMs, results };
 }
 
-async function rateAt(port) {
+async function rateAt(port, lengthSeconds = 1) {
   const { stdout } = await run('wrk', [
     '-t1',
     '-c32',
-    '-d1s',
+    `-d${lengthSeconds}s`,
     '-H',
     'Host: fast.localhost',
     `http://127.0.0.1:${port}/`,
@@ -115,20 +118,30 @@ async function rateAt(port) {
   return Number(/Requests\/sec:\s+([\d.]+)/.exec(stdout)[1]);
 }
 
-/** Returns the median rate with the loop, divided by that without it. */
+/** Returns the median ratio of the rates of two systems, of which only the first has the loop. */
+async function compareRates(on, off) {
+  await Promise.all([switchLoop(on, true), switchLoop(off, false)]);
+
+  const ports = [(await portsOf(on, 'fast')).near, (await portsOf(off, 'fast')).near];
+  for (const port of ports) await rateAt(port, seconds.warmUp);
+
+  const ratios = [];
+  for (let pair = 0; pair < ratePairs; pair++) ratios.push((await rateAt(ports[0])) / (await rateAt(ports[1])));
+  return median(ratios);
+}
+
+/** The speed of a machine drifts by more than the loop costs, in the time that one system needs to switch it. */
 async function measureRate(apps) {
-  const { near } = await portsOf(apps, 'fast');
-  for (let i = 0; i < rateRuns; i++) await rateAt(near);
+  const twin = new DeployedApps(twinPort);
 
-  const rates = { on: [], off: [] };
-  for (let round = 0; round < rateRounds; round++)
-    for (const state of round % 2 === 0 ? ['on', 'off'] : ['off', 'on']) {
-      await switchLoop(apps, state === 'on');
-      for (let i = 0; i < rateRuns; i++) rates[state].push(await rateAt(near));
-    }
+  try {
+    await twin.start();
+    await twin.deploy(fastServer, 'fast', appFile);
 
-  const median = (all) => all.sort((a, b) => a - b)[all.length / 2];
-  return median(rates.on) / median(rates.off);
+    return Math.sqrt((await compareRates(twin, apps)) * (await compareRates(apps, twin)));
+  } finally {
+    await twin.stop();
+  }
 }
 
 const percent = (part) => `${(100 * part).toFixed(1)} %`;
@@ -144,7 +157,7 @@ function reportOf(rate, { usualMs = 0, results = [] } = {}) {
   if (rate !== undefined) goals.push(goal('rate of the ingress, on / off', rate, '≥ 0.97', rate >= 0.97));
 
   return {
-    method: `Three peers run two applications, each with one instance of four workers that need 10 to 50 ms for a request. Twenty addresses send ${visitorsPerSecond} requests a second to each. One more address sends ten times the capacity of the first application, or holds ${slowConnections} slow connections to it. A request is in time if it succeeds within three times the usual p99 of ${Math.round(usualMs)} ms. A flood lasts ${seconds.flood} s with the loop on, and counts from its first request, and slow connections from ${seconds.settle} s after all are open. The longest request includes the time before. The rate is that of wrk with 32 connections to a third application that does no work.`,
+    method: `Three peers run two applications, each with one instance of four workers that need 10 to 50 ms for a request. Twenty addresses send ${visitorsPerSecond} requests a second to each. One more address sends ten times the capacity of the first application, or holds ${slowConnections} slow connections to it. A request is in time if it succeeds within three times the usual p99 of ${Math.round(usualMs)} ms. A flood lasts ${seconds.flood} s with the loop on, and counts from its first request, and slow connections from ${seconds.settle} s after all are open. The longest request includes the time before. The rate is that of wrk with 32 connections to a third application that does no work: two systems, one with the loop, take turns in ${2 * ratePairs} pairs of runs of a second, and swap their roles halfway. That load also warms up each ingress for ${seconds.warmUp} s before it is measured.`,
     columns: ['load', 'loop', 'in time', 'p99 / usual', 'longest, ms', 'in time at the other application'],
     rows: results.map(({ attack, isOn, shop, blog, ratio, longestMs }) => [
       attack.name,
