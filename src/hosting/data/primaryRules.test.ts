@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { betterStandbyMs } from './limits.ts';
+import { aloneAfterMs, betterStandbyMs, firstStandbyMsMax } from './limits.ts';
 import { decideAsPrimary } from './primaryRules.ts';
 import { Durations } from './situation.ts';
 import { bestStandby } from './standbyChoice.ts';
 
 const database = {
   id: 'x',
-  term: 1,
+  term: 2,
   lineage: 'l',
   origin: '',
   primary: 'a',
@@ -20,7 +20,7 @@ const database = {
 function decided(sync, peers, forMs = 0) {
   const hostOf = (peer) => {
     const role = peer === 'a' ? 'primary' : 'standby';
-    const state = { role, term: 1, lineage: 'l', timeline: 1, standbys: ['b', 'c'], figures: { bytes: 0 } };
+    const state = { role, term: 2, lineage: 'l', timeline: 1, standbys: ['b', 'c'], figures: { bytes: 0 } };
     return {
       peer,
       zone: '',
@@ -99,4 +99,14 @@ test('QUAR-2: a quarantined standby takes over from peers that leave', () => {
   const peers = { b: { isQuarantined: true }, c: { isLeaving: true } };
   expect(named('c', peers)).toBe('b');
   expect(decided('b', { ...peers, a: { isLeaving: true } })?.isMoving).toBe(true);
+});
+
+test('after a planned move the primary waits longer for a standby than after a crash', () => {
+  const starting = { databases: { x: { role: 'starting', lineage: 'l' } } };
+  const isAlone = (isLeaving, forMs) =>
+    decided('', { b: { ...starting, isLeaving }, c: starting }, forMs)?.isAlone;
+
+  expect(isAlone(false, aloneAfterMs)).toBe(true);
+  expect(isAlone(true, aloneAfterMs)).toBeUndefined();
+  expect(isAlone(true, firstStandbyMsMax)).toBe(true);
 });
