@@ -17,6 +17,7 @@ export const slowTests = [
   'src/membership/membership.test.ts',
   'src/network/peerNetwork.test.ts',
   'src/overlay/gossip/gossip.test.ts',
+  'src/peer/installer/installerProcess.test.ts',
   'src/peer/process/backups/backupSchedule.test.ts',
   'src/peer/process/data/dataAdmin.test.ts',
   'src/peer/process/hosting/hostRunner.test.ts',

@@ -5,6 +5,7 @@ type Versions = Readonly<Record<string, string>>;
 
 interface Manifest {
   readonly version?: string;
+  readonly engines?: { readonly node?: string };
   readonly dependencies?: Versions;
   readonly optionalDependencies?: Versions;
   readonly peerDependencies?: Versions;
@@ -50,6 +51,12 @@ export function copyDependencies(running: string, target: string): readonly stri
   }
 
   return missing;
+}
+
+/** Returns the optional dependencies of `target` that only `running` has. npm skips one that it cannot install. */
+export function lostDependencies(running: string, target: string): readonly string[] {
+  const names = Object.keys(manifestIn(target).optionalDependencies ?? {});
+  return names.filter((name) => resolved(running, name) !== undefined && !existsSync(placeIn(target, name)));
 }
 
 /** As with npm, a package goes to the top, unless its user would find another version first. */

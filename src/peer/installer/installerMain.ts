@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { extract } from 'tar';
 import { packageArchive, packageEntry } from '../folder/index.ts';
-import { copyDependencies, manifestIn } from './dependencies.ts';
+import { copyDependencies, lostDependencies, manifestIn } from './dependencies.ts';
 import { errorLineIn } from './errorLine.ts';
 import { firstRunMsMax, npmMsMax } from './limits.ts';
 
@@ -23,6 +23,8 @@ function installIn(folder: string, mayFetch: boolean): void {
     },
   });
 
+  checkNodeVersion(folder);
+
   const missing = copyDependencies(running, folder);
   if (missing.length > 0 && !mayFetch)
     throw new Error(`it needs ${missing.join(', ')}. With --fetch each peer gets that from its npm registry`);
@@ -32,6 +34,14 @@ function installIn(folder: string, mayFetch: boolean): void {
 
   // The peer may start these files after a power loss.
   if (spawnSync('sync', ['-f', folder]).status !== 0) throw new Error('its files could not be synced to the disk');
+}
+
+function checkNodeVersion(folder: string): void {
+  const needed = /^>= ?([\d.]+)$/.exec(manifestIn(folder).engines?.node ?? '')?.[1];
+  const { node } = process.versions;
+
+  if (needed !== undefined && node.localeCompare(needed, 'en', { numeric: true }) < 0)
+    throw new Error(`it needs Node ${needed} or later, and this peer runs on ${node}`);
 }
 
 function fetchDependencies(folder: string): void {
@@ -44,8 +54,16 @@ function fetchDependencies(folder: string): void {
 
   // The user of a service may have no home folder for the cache.
   const words = ['install', '--no-audit', '--no-fund', '--no-update-notifier', '--cache', `${folder}.cache`];
-  const { status, stderr, error } = spawnSync('npm', words, { cwd: folder, encoding: 'utf8', timeout: npmMsMax });
+  const { status, stderr, error } = spawnSync('npm', words, {
+    cwd: folder,
+    encoding: 'utf8',
+    timeout: npmMsMax,
+    killSignal: 'SIGKILL',
+  });
   if (status !== 0) throw new Error(`npm failed: ${error?.message ?? stderr.replaceAll(/^npm error /gm, '')}`);
+
+  const lost = lostDependencies(running, folder);
+  if (lost.length > 0) throw new Error(`npm could not install ${lost.join(', ')}`);
 
   writeFileSync(file, original);
 }

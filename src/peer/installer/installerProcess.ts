@@ -1,6 +1,8 @@
-import { execFile } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { chmod, mkdtemp, rename, rm, statfs, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { failure, type Result, success } from '../../base/index.ts';
 import { packageArchive } from '../folder/index.ts';
@@ -43,13 +45,26 @@ export async function install(
 }
 
 /** Thousands of file operations would hold up the peer, so another process does them. */
-function runInstaller(draft: string, { mayFetch, signal }: InstallOptions): Promise<Result<undefined, string>> {
+async function runInstaller(draft: string, { mayFetch, signal }: InstallOptions): Promise<Result<undefined, string>> {
   const words = [program, draft, ...(mayFetch ? ['fetch'] : [])];
+  const child = spawn(process.execPath, words, { detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
 
-  return new Promise((resolve) => {
-    execFile(process.execPath, words, { signal, timeout: installMsMax }, (error, reason, errors) => {
-      if (error === null) resolve(success(undefined));
-      else resolve(failure(reason.trim() || (errorLineIn(errors) ?? 'the installation was interrupted')));
-    });
-  });
+  // The process group includes npm.
+  const kill = (): void => {
+    const isRunning = child.pid !== undefined && child.exitCode === null && child.signalCode === null;
+    if (isRunning) process.kill(-child.pid!, 'SIGKILL');
+  };
+  const timeout = setTimeout(kill, installMsMax);
+  signal.addEventListener('abort', kill);
+  if (signal.aborted) kill();
+
+  try {
+    const [[code], reason, errors] = await Promise.all([once(child, 'exit'), text(child.stdout), text(child.stderr)]);
+    if (code === 0) return success(undefined);
+
+    return failure(reason.trim() || (errorLineIn(errors) ?? 'the installation was interrupted'));
+  } finally {
+    clearTimeout(timeout);
+    signal.removeEventListener('abort', kill);
+  }
 }

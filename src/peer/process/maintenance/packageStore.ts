@@ -80,9 +80,17 @@ export class PackageStore {
     const source = runningPeer(status, name);
     if (source === undefined) return undefined;
 
-    const signal = AbortSignal.any([cancelled, AbortSignal.timeout(downloadMsMax)]);
-    const response = await this.#peer.fetch(source, `/upgrade/${hash}`, { signal });
-    const body = new Uint8Array(await response.arrayBuffer());
-    return response.ok ? body : undefined;
+    // Node may collect an `AbortSignal.timeout` that only `AbortSignal.any` refers to.
+    const deadline = new AbortController();
+    const timeout = setTimeout(() => deadline.abort(), downloadMsMax);
+
+    try {
+      const signal = AbortSignal.any([cancelled, deadline.signal]);
+      const response = await this.#peer.fetch(source, `/upgrade/${hash}`, { signal });
+      const body = new Uint8Array(await response.arrayBuffer());
+      return response.ok ? body : undefined;
+    } finally {
+      clearTimeout(timeout);
+    }
   }
 }
