@@ -4,7 +4,7 @@ import { atParameter, type StatusReport } from '../../httpApi/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
-import { progressPollMs } from './limits.ts';
+import { progressPollMs, unreachableMsMax } from './limits.ts';
 
 /** Drains a peer and waits until it can be switched off, or undoes that. */
 export async function drain(name: string, flags: PeerFlags & { readonly undo?: boolean }): Promise<void> {
@@ -21,20 +21,36 @@ export async function drain(name: string, flags: PeerFlags & { readonly undo?: b
 
   const urls = candidates(flags.http, flags.data);
   const stopProgress = printProgress(urls, `/drain?${query}`);
-
-  let response: Response | undefined;
-  do {
-    if (response !== undefined) await Promise.all([response.text(), pause(progressPollMs / 4)]);
-    response = await fetchFirst(urls, `/drain?${query}`, 'POST', undefined, key);
-  } while (response?.status === 503);
-  stopProgress();
+  const response = await untilDecided(urls, `/drain?${query}`, key).finally(stopProgress);
 
   if (response === undefined) throw new Exit(3, `Do not switch off peer ${name}: no peer answers. Run this again.`);
+  if (response.status === 503) throw new Exit(3, `Do not switch off peer ${name}. ${await refusalIn(response)}`);
   if (!response.ok) throw new Exit(1, await refusalIn(response));
 
   console.log((await response.text()).trim());
   const neighbours = neighboursOf(name, status);
   if (neighbours.length > 0) console.log(`Its machine also runs peers that are not drained: ${neighbours.join(', ')}.`);
+}
+
+/** Repeats the request while the peer hands over. A peer that cannot be reached also causes 503, but tells no progress. */
+async function untilDecided(
+  urls: readonly string[],
+  path: string,
+  key: ReturnType<typeof deployKeyIn>,
+): Promise<Response | undefined> {
+  let reachedMs = performance.now();
+
+  for (;;) {
+    const response = await fetchFirst(urls, path, 'POST', undefined, key);
+    if (response?.status !== 503) return response;
+
+    const progress = await fetchFirst(urls, path);
+    await progress?.text();
+    if (progress?.ok) reachedMs = performance.now();
+    if (performance.now() - reachedMs > unreachableMsMax) return response;
+
+    await Promise.all([response.text(), pause(progressPollMs / 4)]);
+  }
 }
 
 /** Returns the function that ends the output. */

@@ -9,3 +9,5 @@ export const trialSilenceMsMax = 2 * 60_000;
 /** The launcher looks for the reason of a crash in this much of the last output, and waits this long for it. */
 export const errorTailLength = 16_384;
 export const lastOutputMs = 200;
+/** `selfman drain` gives up on a peer that it cannot reach for this time. */
+export const unreachableMsMax = 30_000;
