@@ -1,4 +1,5 @@
 import { notePathIn } from '../../peer/folder/index.ts';
+import { interruptedCode } from '../exit.ts';
 
 /** The settings of a systemd unit that runs one peer. */
 export interface Unit {
@@ -31,6 +32,7 @@ User=${user}
 Group=${group}
 Environment=${quoted(`PATH=${path}`)}
 Restart=on-failure
+SuccessExitStatus=${interruptedCode}
 RestartSec=2
 # Invalid options, or a peer that was expelled.
 RestartPreventExitStatus=2
