@@ -179,7 +179,7 @@ class Exchange implements Dispatcher.DispatchHandler {
 
     const isDone = isOver(response) || response.headersSent;
     if (!this.#hasResponse) this.#onResponse?.(!isOver(response) && !isRefused);
-    if (isDone && !response.writableEnded) abortResponse(response);
+    if (isDone && !isRefused && !response.writableEnded) abortResponse(response);
     this.#end(isDone ? 'done' : this.#controller === undefined ? 'again' : outcomeOf(error));
   }
 

@@ -197,7 +197,7 @@ export class Ingress {
     const bodyStart = this.overload.waitForBody(proxied, response);
     if (bodyStart !== undefined) {
       await bodyStart;
-      if (proxied.isLeft()) return;
+      if (proxied.isLeft() || response.headersSent) return;
     }
 
     const outcome = await this.#try(proxied, ({ target, releaseChoice }) => {

@@ -3,6 +3,8 @@ export const tickMs = 25;
 export const slowCheckTicks = 4;
 /** An upload below this rate counts as slow. */
 export const slowUploadBytesPerMs = 16;
+/** The longest pause in the start of a body. */
+export const bodySilenceMsMax = 60_000;
 
 /** The `Retry-After` for a request above a fair share. */
 export const shareRetryMs = 1_000;
@@ -17,6 +19,8 @@ export const throttlingsMax = 32;
 
 /** The requests of one client that wait for a new stream to one peer. It is below `handshakesMax`. */
 export const connectingMax = 24;
+/** The requests that wait behind those. */
+export const lineLengthMax = 10_000;
 /** Beyond this number, the streams of a client to one peer grow at a rate that would double them in this time. */
 export const promptStreamsMax = 48;
 export const streamGrowthMs = 1_500;

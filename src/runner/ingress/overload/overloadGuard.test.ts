@@ -165,6 +165,17 @@ describe.each(['this peer', 'another peer'])('with the instance on %s', (where) 
     await expect.poll(() => instance.tracker.inFlight).toBe(0);
     expect(instance.tracker.figures.failures).toBe(0);
   });
+
+  test.each([
+    ['Content-Length: 16777216\r\n\r\n', ''],
+    ['Transfer-Encoding: chunked\r\n\r\n1000000\r\n', '\r\n0\r\n\r\n'],
+  ])('a client without keep-alive can send its whole body before it reads the 413 (%#)', async (head, end) => {
+    const { port } = await start(countBody, { bodyBytesMax: 100_000 });
+    const [socket] = openSlowly(port, `POST / HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\n${head}`, 1);
+
+    expect(await new Promise((done) => socket.write('x'.repeat(2 ** 24) + end, done))).toBeFalsy();
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 413/);
+  });
 });
 
 test('forged headers do not change the client', async () => {

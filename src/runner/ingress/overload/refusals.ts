@@ -83,16 +83,32 @@ export function sendTooLarge(response: ServerResponse, bytesMax: number): void {
   respond(response, 413, {}, `The request body is larger than ${bytesMax} bytes.\n`);
 }
 
+export function sendTimeout(response: ServerResponse): void {
+  respond(response, 408, {}, 'The request body has not arrived.\n');
+}
+
 function respond(response: ServerResponse, status: number, headers: Record<string, string>, text: string): void {
   if (isOver(response) || response.headersSent) return;
 
-  response.writeHead(status, { ...plainText, ...headers, 'content-length': text.length }).end(text);
-  if (hasBody(response.req)) discardBody(response);
+  response.writeHead(status, { ...plainText, ...headers, 'content-length': text.length });
+
+  // Without keep-alive the end of the response closes the socket, and a client that still sends would only see that.
+  const request = response.req;
+  const wouldCutUpload = response.shouldKeepAlive === false && hasBody(request) && !request.complete;
+  if (wouldCutUpload) {
+    response.write(text);
+    request.once('end', () => response.end());
+  } else {
+    response.end(text);
+  }
+
+  if (hasBody(request)) discardBody(response);
 }
 
 function discardBody(response: ServerResponse): void {
   const request = response.req;
-  request.resume();
+  // `resume` alone has no effect while the body is being forwarded.
+  request.on('data', () => undefined).resume();
   if (request.complete) return;
 
   const close = () => (request.httpVersionMajor === 2 ? abortResponse(response) : request.socket.destroy());

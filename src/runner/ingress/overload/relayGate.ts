@@ -4,9 +4,16 @@ import type { Outcome } from '../backend.ts';
 import type { RequestOutcomes } from '../requestOutcomes.ts';
 import type { RequestTracker } from '../requestTracker.ts';
 import { isOver } from '../response.ts';
-import { connectingMax, promptStreamsMax, refusalPauseMs, streamGrowthMs } from './limits.ts';
+import {
+  connectingMax,
+  lineLengthMax,
+  promptStreamsMax,
+  refusalPauseMs,
+  shareRetryMs,
+  streamGrowthMs,
+} from './limits.ts';
 import type { Passage, Send } from './passage.ts';
-import { type Refusals, refusalHeader } from './refusals.ts';
+import { type Refusal, type Refusals, refusalHeader } from './refusals.ts';
 
 /** The requests of one client. It exists while there are some. */
 interface Line {
@@ -46,6 +53,8 @@ export class RelayGate {
       connecting: 0,
       waiting: new Set(),
     };
+    if (line.waiting.size >= lineLengthMax) return this.#refuse(passage, 'share', shareRetryMs);
+
     this.#lines.set(client, line);
     line.open++;
 
@@ -79,15 +88,20 @@ export class RelayGate {
   }
 
   /** Returns false if it has refused the request. */
-  #admit({ client, route, response }: Passage, { sent }: Line): boolean {
+  #admit(passage: Passage, { sent }: Line): boolean {
     const nowMs = performance.now();
-    const limit = this.#remoteRefusals.exceededBy(client, sent, nowMs);
+    const limit = this.#remoteRefusals.exceededBy(passage.client, sent, nowMs);
     if (limit === undefined) return true;
 
-    if (limit.reason === 'share') this.#outcomes.onShed(route);
-    this.#refusals.countRepeated(route, limit.reason);
-    this.#refusals.sendTooMany(response, limit.reason, limit.untilMs - nowMs);
+    this.#refuse(passage, limit.reason, limit.untilMs - nowMs);
     return false;
+  }
+
+  #refuse({ route, response }: Passage, reason: Refusal['reason'], waitMs: number): Outcome {
+    if (reason === 'share') this.#outcomes.onShed(route);
+    this.#refusals.countRepeated(route, reason);
+    this.#refusals.sendTooMany(response, reason, waitMs);
+    return 'done';
   }
 
   #learn(client: string, { sent }: Line, headers: IncomingHttpHeaders): void {
