@@ -34,8 +34,8 @@ export const suspectFactor = 2;
 export const suspectMarginMs = 15;
 /** A queue grows gradually. A latency that rises by this factor at once belongs to another kind of request. */
 export const leapFactor = 8;
-/** Unless this many responses in a row are then in turn and late: the leap may have been a stall before a queue. */
-export const leapDoubtResponses = 200;
+/** A leap, or a response out of turn, no longer counts after this many late responses in turn. */
+export const doubtResponses = 200;
 /** A gap of this length between two ticks shows that the ingress itself has stood still. */
 export const stallMs = 100;
 /** The usual latency is a moving average over about this many responses. */

@@ -1,10 +1,10 @@
 import { LatencySample } from './latencySample.ts';
 import {
   busyRequestsMin,
+  doubtResponses,
   firstCapacity,
   inTurnPartMin,
   lateInRowMin,
-  leapDoubtResponses,
   leapFactor,
   queueFactor,
   queueMarginMs,
@@ -35,8 +35,8 @@ export class QueueDetector {
   #usualCount = 0;
   #lateInRow = 0;
   #slowestMs = 0;
-  /** A leap that may have been a stall of the instance: the usual latency before it, and the responses since. */
-  #leap: { readonly usualMs: number; responses: number } | undefined;
+  /** The usual latency before single responses have raised it, and the responses in turn since the last of them. */
+  #doubt: { readonly usualMs: number; responses: number } | undefined;
   #round = new LatencySample();
   #leastAhead = Number.POSITIVE_INFINITY;
 
@@ -53,9 +53,9 @@ export class QueueDetector {
     if (isBusy && (hasOvertaken || latencyMs <= this.usualMs + queueMarginMs)) this.#lateInRow = 0;
     else this.#lateInRow++;
 
-    this.#doubtLeap(latencyMs, ahead, hasOvertaken);
+    this.#followDoubt(latencyMs, ahead, isLeap || hasOvertaken);
 
-    if (isLeap) this.#acceptLeap(latencyMs);
+    if (isLeap) this.#raise(latencyMs);
     else if (hasOvertaken) this.usualMs = Math.max(this.usualMs, latencyMs / inTurnPartMin);
     else if (ahead < this.capacity) this.#learn(latencyMs);
     else return this.#judge(latencyMs, ahead);
@@ -66,35 +66,38 @@ export class QueueDetector {
   /** Notes a response that a stall of the ingress has delayed. It must not become usual, or it would hide a queue. */
   skip(latencyMs: number): void {
     if (this.#slowestMs > 0) this.#slowestMs = Math.max(this.#slowestMs, latencyMs);
+    this.isRising = true;
   }
 
   /** Takes a latency as usual, because no queue has caused it. */
   accept(latencyMs: number): void {
+    this.#raise(latencyMs);
+    this.#doubt = undefined;
+  }
+
+  #raise(latencyMs: number): void {
     this.usualMs = Math.max(this.usualMs, latencyMs);
     this.isRising = false;
-    this.#leap = undefined;
   }
 
-  #acceptLeap(latencyMs: number): void {
-    const leap = this.#leap ?? { usualMs: this.usualMs, responses: 0 };
-    this.accept(latencyMs);
+  /**
+   * A stall of the instance looks like a leap, and new connections change the order of a queue. If that queue never
+   * empties, the usual latency cannot be learned again, so the old one returns.
+   */
+  #followDoubt(latencyMs: number, ahead: number, isRaising: boolean): void {
+    if (isRaising && this.usualMs > 0) this.#doubt ??= { usualMs: this.usualMs, responses: 0 };
 
-    if (leap.usualMs > 0) this.#leap = leap;
-  }
+    const doubt = this.#doubt;
+    if (doubt === undefined) return;
 
-  /** A queue that never empties gives no chance to learn the usual latency again, so the old one returns. */
-  #doubtLeap(latencyMs: number, ahead: number, hasOvertaken: boolean): void {
-    const leap = this.#leap;
-    if (leap === undefined) return;
+    if (isRaising) doubt.responses = 0;
+    else if (latencyMs <= queueFactor * doubt.usualMs + queueMarginMs) this.#doubt = undefined;
+    else if (ahead >= busyRequestsMin) doubt.responses++;
+    if (doubt.responses < doubtResponses) return;
 
-    const isTimely = latencyMs <= queueFactor * leap.usualMs + queueMarginMs;
-    if (hasOvertaken || isTimely) this.#leap = undefined;
-    else if (ahead >= busyRequestsMin) leap.responses++;
-    if (leap.responses < leapDoubtResponses) return;
-
-    this.usualMs = leap.usualMs;
+    this.usualMs = doubt.usualMs;
     this.capacity = firstCapacity;
-    this.#leap = undefined;
+    this.#doubt = undefined;
   }
 
   #learn(latencyMs: number): void {

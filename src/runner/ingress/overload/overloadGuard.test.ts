@@ -49,15 +49,14 @@ describe.each(['this peer', 'another peer'])('with the instance on %s', (where) 
     return { instance, host, entry, port: entry.port };
   }
 
-  // A stall of seconds can hide the queue. fairShares.test.ts checks the detection in simulated time.
-  test('a flood in HTTP/2 gets 429, which is demand and no failure (LOAD-5)', { retry: 2 }, async () => {
+  test('a flood in HTTP/2 gets 429, which is demand and no failure (LOAD-5)', async () => {
     const { instance, host, entry, port } = await start(
       oneWorker((_, response) => setTimeout(() => response.end(), 8)),
     );
     for (let i = 0; i < 4; i++) await ask(port);
 
     const sessions = await Promise.all([1, 2, 3, 4, 5, 6].map(() => http2To(entry)));
-    let responsesLeft = 2_000;
+    let responsesLeft = 4_000;
     const refusal = await new Promise((resolve) => {
       const send = (session: (typeof sessions)[0]): void => {
         const stream = session.request(toShop).on('error', () => undefined);
