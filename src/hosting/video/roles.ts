@@ -84,7 +84,7 @@ function copiesOf(placement: StreamPlacement, bytes: number, input: RoleInput): 
 
   while (copies.length < fileCopies) {
     const free = able.filter(({ peer }) => !copies.includes(peer));
-    const next = least(free, cost)?.peer ?? failed.find((name) => !copies.includes(name));
+    const next = least(preferred(free, input), cost)?.peer ?? failed.find((name) => !copies.includes(name));
     if (next === undefined) break;
     copies.push(next);
   }
@@ -109,7 +109,7 @@ function recordersOf({ id, copies }: StreamPlacement, input: RoleInput): readonl
       ({ peer, freeBytes }) =>
         !recorders.includes(peer) && !full.includes(peer) && (freeBytes > 0 || failed.length === 0),
     );
-    const next = least(free, cost)?.peer ?? failed.find((name) => !recorders.includes(name));
+    const next = least(preferred(free, input), cost)?.peer ?? failed.find((name) => !recorders.includes(name));
     if (next === undefined) break;
     recorders.push(next);
   }
