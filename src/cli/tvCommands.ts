@@ -30,7 +30,7 @@ export function addTvCommands(program: Command, ofPeers: readonly Option[]): voi
       heights,
     )
     .addOption(
-      new Option('--share <scope>', 'viewers that exchange video: all, those behind one address, or none')
+      new Option('--share <scope>', 'viewers that exchange video: all, those of one site, or none')
         .choices(['all', 'site', 'off'])
         .default('all'),
     )
