@@ -29,6 +29,7 @@ export const slowTests = [
   'src/runner/data/folders/copier/sending/sender.test.ts',
   'src/runner/data/folders/copier/sending/sqliteFile.test.ts',
   'src/router/router.test.ts',
+  'src/router/transactions/coordinator.test.ts',
   'src/router/routing/resultFetches.test.ts',
   'src/component/crowd.test.ts',
   'src/overlay/ring/routing/{fullView,routing}.test.ts',

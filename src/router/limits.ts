@@ -93,12 +93,13 @@ export const refusalMs = 1_000;
  */
 export const sessionRenewMs = 1_800_000;
 
-/** Scripts over several cells that a peer runs at the same time. */
-export const scriptsRunningMax = 16;
-/** After this many conflicts such a script reserves its keys: up to this many, for this long. */
+/** Scripts over several cells that a peer runs at the same time, and the same for commands that had a conflict. */
+export const turnsMax = 16;
+/** After this many conflicts such a script reserves its keys. */
 export const scriptConflictsMax = 2;
-export const scriptKeysReservedMax = 256;
-export const scriptLeaseMs = 2_000;
+/** The keys that a script or a command reserves, and for how long. */
+export const keysReservedMax = 256;
+export const reservationLeaseMs = 2_000;
 /** How long the split at the border of a database may take. The next call that needs it asks again. */
 export const borderPatienceMs = 10_000;
 

@@ -50,6 +50,14 @@ export const storyMutants: readonly StoryMutant[] = [
     story: 'state/state.test.ts',
   },
   {
+    name: 'a move that never reserves',
+    about: 'A command over several cells only repeats its attempt, so steady writers hold it up (TX-31).',
+    file: 'router/transactions/coordinator.ts',
+    find: 'this.#contention.reserved.reserve(keys, beginAgain);',
+    replace: 'beginAgain();',
+    story: 'router/transactions/coordinator.test.ts',
+  },
+  {
     name: 'a claim that a restart forgets',
     about: 'Blocked clients are missing in checkpoints, so a restarted member executes what the others delay (TX-26).',
     file: 'state/state.ts',

@@ -1,5 +1,9 @@
-import type { Answer, Command } from '../../command/index.ts';
+import type { Key } from '../../base/index.ts';
+import type { Answer, Command, Work } from '../../command/index.ts';
 import { type MultiCellCommand, planMultiCell, problemOf } from '../../state/index.ts';
+import { Preparation } from '../contention/preparation.ts';
+import { ReservedKeys } from '../contention/reservedKeys.ts';
+import type { Turns } from '../contention/turns.ts';
 import { freeReadsMax, tryPauseMs, tryPauseMsMax, unorderedTriesMax } from '../limits.ts';
 import type { Obstruction, ReplyBody } from '../storePort.ts';
 import { Commit, type CommitVerdict } from './commit.ts';
@@ -20,6 +24,14 @@ interface CoordinatorOptions {
   readonly bytes: number;
   /** Set if only this peer decides the transaction. */
   readonly twoPhase: TwoPhase | undefined;
+  readonly turns: Turns;
+}
+
+/** The state of a command such as LMOVE, whose keys have changed between its read and its write. */
+interface Contention {
+  /** The keys of its turn. */
+  readonly keys: readonly Key[];
+  readonly reserved: ReservedKeys;
 }
 
 /**
@@ -33,6 +45,7 @@ export class Coordinator {
   readonly #options: CoordinatorOptions;
   readonly #done: (reply: ReplyBody) => void;
   #tries = 0;
+  #contention: Contention | undefined;
 
   constructor(
     host: TransactionsHost,
@@ -57,7 +70,8 @@ export class Coordinator {
   }
 
   #try(multiCellCommand: MultiCellCommand): void {
-    const { work, isRead } = multiCellCommand;
+    const { isRead } = multiCellCommand;
+    const work = this.#workOf(multiCellCommand);
     const cellPlan = planByCell(work, this.#host.spans);
     if (cellPlan === 'indivisible') return this.#refuse(indivisible, 'apart');
 
@@ -81,6 +95,12 @@ export class Coordinator {
     new Commit(this.#host, this.#outcomes, options, told).begin();
   }
 
+  #workOf({ work, isRead }: MultiCellCommand): Work {
+    if (isRead || this.#contention === undefined) return work;
+
+    return { ...work, commands: [...work.commands, ...this.#contention.reserved.renewals] };
+  }
+
   #onRead(multiCellCommand: MultiCellCommand, verdict: ReadVerdict): void {
     if (verdict === 'changed') return this.#retry(multiCellCommand);
     if (verdict === 'conflict') return this.#goOn(multiCellCommand.conflict());
@@ -100,16 +120,46 @@ export class Coordinator {
       case 'committed':
         return this.#goOn(multiCellCommand.answer(verdict.answers, verdict.version));
       case 'conflict':
-        return this.#goOn(multiCellCommand.conflict());
+        return this.#onConflict(multiCellCommand);
       case 'busy':
         return this.#retry(multiCellCommand);
       case 'refused':
-        return this.#done(verdict);
+        return this.#end(verdict);
       case 'unknown':
         // A read-only command has no outcome to resolve.
         if (multiCellCommand.isRead) return this.#refuse(inTheWay);
-        return this.#done({ kind: 'unknown', operation: verdict.operation });
+        return this.#end({ kind: 'unknown', operation: verdict.operation });
     }
+  }
+
+  /** TX-31: steady writers of its keys would make a command fail forever, so it takes a turn, and then reserves them. */
+  #onConflict(failed: MultiCellCommand): void {
+    const next = failed.conflict();
+    if (!('work' in next)) return this.#answer(next);
+
+    const keys = failed.work.checks.map(({ key }) => key);
+    const beginAgain = (): void => {
+      this.#tries = 0;
+      this.#tryInTime(next);
+    };
+
+    if (this.#contention !== undefined) return this.#contention.reserved.reserve(keys, beginAgain);
+
+    this.#contention = { keys, reserved: this.#newReservedKeys() };
+    this.#options.turns.take(keys, beginAgain);
+  }
+
+  #newReservedKeys(): ReservedKeys {
+    const onFailure = (reply: ReplyBody | 'late'): void =>
+      reply === 'late' ? this.#refuse(inTheWay) : this.#end(reply);
+    const preparation = new Preparation(this.#host, this.#options.deadlineMs, onFailure);
+
+    return new ReservedKeys(this.#host, preparation, 'a command over several cells');
+  }
+
+  #tryInTime(multiCellCommand: MultiCellCommand): void {
+    if (this.#host.nowMs < this.#options.deadlineMs) this.#try(multiCellCommand);
+    else this.#refuse(inTheWay);
   }
 
   /** The last attempt was not executed and never will be, so a new one is safe. */
@@ -120,15 +170,25 @@ export class Coordinator {
   }
 
   #goOn(next: Answer | MultiCellCommand): void {
-    if ('work' in next) this.#retry(next);
-    else this.#answer(next);
+    if (!('work' in next)) this.#answer(next);
+    else if (next.isRead) this.#retry(next);
+    else this.#tryInTime(next);
   }
 
   #refuse(reason: string, blockedBy?: Obstruction): void {
-    this.#done(blockedBy === undefined ? { kind: 'refused', reason } : { kind: 'refused', reason, blockedBy });
+    this.#end(blockedBy === undefined ? { kind: 'refused', reason } : { kind: 'refused', reason, blockedBy });
   }
 
   #answer(answer: Answer): void {
-    this.#done({ kind: 'done', answer });
+    this.#end({ kind: 'done', answer });
+  }
+
+  #end(reply: ReplyBody): void {
+    if (this.#contention !== undefined) {
+      this.#contention.reserved.release();
+      this.#options.turns.end(this.#contention.keys);
+    }
+
+    this.#done(reply);
   }
 }

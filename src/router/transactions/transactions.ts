@@ -7,6 +7,7 @@ import {
   type TransactionName,
 } from '../../command/index.ts';
 import type { Recipient } from '../../component/index.ts';
+import { Turns } from '../contention/turns.ts';
 import type { Pending } from '../pending.ts';
 import type { SpanningScripts } from '../scripts/spanningScripts.ts';
 import type { Reply, ReplyBody } from '../storePort.ts';
@@ -23,10 +24,12 @@ export class Transactions {
   readonly #groupCommit: GroupCommit;
   readonly #twoPhase: TwoPhase;
   readonly #scripts: SpanningScripts;
+  readonly #turns: Turns;
 
   constructor(host: TransactionsHost, scripts: SpanningScripts) {
     this.#scripts = scripts;
     this.#host = host;
+    this.#turns = new Turns(host);
     this.outcomes = new Outcomes(host);
     this.#groupCommit = new GroupCommit(host, this.outcomes);
     this.#twoPhase = new TwoPhase(host, this.outcomes);
@@ -36,7 +39,7 @@ export class Transactions {
   begin({ call, command, deadlineMs }: Pending, done: (reply: ReplyBody) => void): void {
     if (isScript(call.command)) return this.#scripts.add(call.command, deadlineMs, done);
     const twoPhase = call.commit === 'twoPhase' ? this.#twoPhase : undefined;
-    const options = { deadlineMs, bytes: command.length, twoPhase };
+    const options = { deadlineMs, bytes: command.length, twoPhase, turns: this.#turns };
     new Coordinator(this.#host, this.outcomes, this.#groupCommit, options, done).begin(call.command);
   }
 

@@ -44,7 +44,7 @@ export function moveElementTask(command: CommandOf<'moveElement'>): MultiCellCom
   });
 }
 
-/** Finds the first key that is not empty. It must still be the first one when an element is taken from it. */
+/** Finds the first key that is not empty. Only those before it must be unchanged, so its producers cause no conflict. */
 export function popFirstTask(command: CommandOf<'popFirst'>): MultiCellCommand {
   const { keys, of, count, atEnd } = command;
   const sizes = keys.map((key): SimpleCommand => ({ kind: 'collectionRead', key, of, at: { kind: 'size' } }));
@@ -58,7 +58,7 @@ export function popFirstTask(command: CommandOf<'popFirst'>): MultiCellCommand {
     if (holder.kind !== 'integer') return holder;
 
     const key = keys[place]!;
-    const before = new Map(keys.slice(0, place + 1).map((one, i) => [one, versions.versions[i]!]));
+    const before = new Map(keys.slice(0, place).map((one, i) => [one, versions.versions[i]!]));
     return {
       work: {
         checks: [...before].map(([one, version]) => ({ key: one, version })),
@@ -66,7 +66,12 @@ export function popFirstTask(command: CommandOf<'popFirst'>): MultiCellCommand {
         commands: [{ kind: 'collectionEdit', key, of, does: { kind: 'pop', count, atEnd } }],
       },
       isRead: false,
-      answer: ([taken]) => (taken?.kind === 'elements' ? { ...taken, kind: 'popped', key } : (taken ?? missing)),
+      answer([taken]) {
+        if (taken?.kind === 'error') return taken;
+
+        const hasTaken = taken?.kind === 'elements' && taken.elements.length > 0;
+        return hasTaken ? { ...taken, kind: 'popped', key } : again();
+      },
       conflict: again,
     };
   });
