@@ -61,3 +61,26 @@ test.for([
 
   expect(replies.slice(0, 5)).toEqual([':1', ':1', ':1', ':1', ':1']);
 });
+
+test.for([0, 1, 2])('each element is in one list after peer %i has died among moves', (victim) => {
+  const system = twoCells();
+  const survivor = (victim + 1) % 3;
+  const pushes = repeat(system, survivor, (number) => `LPUSH waiting ${number}`);
+  for (let peer = 0; peer < 6; peer++) repeat(system, peer, () => 'RPOPLPUSH waiting active');
+
+  system.universe.runFor(runMs / 2);
+  system.kill(system.hosts[victim]);
+  system.universe.runFor(10_000);
+
+  const elementsOf = (key) => {
+    const { answer } = ask(system, {
+      kind: 'collectionRead',
+      key,
+      of: 'list',
+      at: { kind: 'slice', first: 0, last: -1 },
+    });
+    return answer.elements.map(({ value }) => Number(textOfBytes(value)));
+  };
+  expect(['waiting', 'active'].flatMap(elementsOf).reverse()).toEqual([...pushes.keys()]);
+  expect(problems(system)).toEqual([]);
+});
