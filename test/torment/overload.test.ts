@@ -60,7 +60,7 @@ test('a flood shows in why, the metrics and the status, and passes once the loop
   try {
     expect(await apps.selfman('loops')).toMatch(/overload\s+protect/);
     await expect.poll(() => apps.selfman('why', 'shop'), patient).toContain('127.0.0.1 above its fair share');
-    await expect.poll(() => readAtHost('/status'), patient).toContain('saturated/shop.web');
+    await expect.poll(() => readAtHost('/conditions'), patient).toContain('saturated/shop.web');
     expect(await readAtHost('/metrics')).toMatch(/^selfman_app_refusals_total{.*reason="share"} [1-9]/m);
 
     await apps.selfman('hold', 'overload');
