@@ -42,7 +42,9 @@ export class AppRuntime {
       keys: credential === undefined ? '' : resolve(data),
     };
 
-    const storeUrl = (app: string, service: string): string => {
+    const storeUrl = (app: string, service: string): string | undefined => {
+      if (this.deployKey === '') return undefined;
+
       const user = `${app}.${service}`;
       return `redis://${user}:${this.#passwordOf(user)}@${this.redis}`;
     };

@@ -16,11 +16,12 @@ const { HostRunner } = (await import(
 
 let data: string;
 let runner: Built.HostRunner;
+let storeUrl: string | undefined;
 
 beforeEach(() => {
   data = mkdtempSync(join(tmpdir(), 'selfman-host-'));
   const settings = { folder: join(data, 'apps'), ingress: [], relayHost: '127.0.0.1', keys: '' };
-  runner = new HostRunner({ settings, seal: new SecretSeal(undefined), storeUrl: () => '' });
+  runner = new HostRunner({ settings, seal: new SecretSeal(undefined), storeUrl: () => storeUrl });
 });
 
 afterEach(async () => {
@@ -131,4 +132,15 @@ test('an instance whose secret cannot be opened does not start, and says why', (
   expect(runner.report.instances).toMatchObject([
     { id: 'work.1', problem: expect.stringContaining('sealed by another system') },
   ]);
+});
+
+test('an instance with a store starts only when its password is known', async () => {
+  fetched(1);
+  const user = { ...worker('echo $REDIS_URL; exec sleep 60'), uses: [{ service: 'queue', isStore: true }] };
+  follow([user, { ...worker('echo begun; exec sleep 60'), id: 'work.2' }]);
+  await expect.poll(() => log('work.2')).toBe('begun\n');
+
+  storeUrl = 'redis://shop.queue:secret@127.0.0.1:1';
+  runner.followAgain();
+  await expect.poll(log).toBe(`${storeUrl}\n`);
 });

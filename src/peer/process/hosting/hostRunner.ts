@@ -59,8 +59,8 @@ export interface HostRunnerInit {
   readonly seal: SecretSeal;
   /** The host at which others reach this peer, if that is not the one at which it listens. */
   readonly advertisedHost?: string | undefined;
-  /** The address of a store for an application, with its password. */
-  readonly storeUrl: (app: string, service: string) => string;
+  /** The address of a store for an application, with its password; undefined until this peer knows that. */
+  readonly storeUrl: (app: string, service: string) => string | undefined;
 }
 
 /** Runs instances as processes on this machine. It fetches their files, and starts with the first application. */
@@ -177,9 +177,11 @@ export class HostRunner implements Runner {
     for (const { others } of routes) for (const { peer } of others) this.sockets.network?.demand(peer);
   }
 
-  /** An instance whose files are still being fetched follows later. */
+  /** An instance whose files or passwords are still being fetched follows later. */
   #tasksOf(assignments: readonly Assignment[]): readonly Task[] {
     return assignments.flatMap((one) => {
+      if (this.#lacksPassword(one)) return [];
+
       const archive = this.#archives.find(one.files);
       // One that runs has its secrets already (ROT-3).
       if (archive !== undefined)
@@ -188,6 +190,11 @@ export class HostRunner implements Runner {
       // A container that passes to the next release keeps running meanwhile.
       return this.#tasks.get(nameOf(one)) ?? [];
     });
+  }
+
+  /** A process keeps its environment, so it would never get the right password. */
+  #lacksPassword({ app, uses }: Assignment): boolean {
+    return uses.some(({ isStore, service }) => isStore && this.#init.storeUrl(app, service) === undefined);
   }
 
   #canOpen({ secrets }: Assignment): boolean {
@@ -224,6 +231,11 @@ export class HostRunner implements Runner {
   /** Updates the certificates of the ingress, or the peers that may connect to it. */
   secure(changed: Partial<Secured>): void {
     this.#secured = { ...this.#secured, ...changed };
+    this.followAgain();
+  }
+
+  /** Applies the last order after something has changed that it depends on. */
+  followAgain(): void {
     if (this.#followed !== undefined) this.follow(this.#followed);
   }
 
@@ -233,11 +245,13 @@ export class HostRunner implements Runner {
     this.#running();
     if (route === this.#video) return;
     this.#video = route;
-    if (this.#followed !== undefined) this.follow(this.#followed);
+    this.followAgain();
   }
 
   /** Runs a command of an operator beside the instances. Returns its exit code. */
   async run(assignment: Assignment, client: Client): Promise<number> {
+    if (this.#lacksPassword(assignment)) throw new Error('this peer is still starting: try again');
+
     this.#commands.add(assignment);
     try {
       if (this.#archives.find(assignment.files) === undefined) await this.#fetch(assignment.files);
@@ -322,7 +336,7 @@ export class HostRunner implements Runner {
       archive,
       buildIn: '',
       secrets: Object.fromEntries(secrets),
-      stores: Object.fromEntries(stores.map(({ service }) => [service, this.#init.storeUrl(app, service)])),
+      stores: Object.fromEntries(stores.map(({ service }) => [service, this.#init.storeUrl(app, service)!])),
     };
   }
 

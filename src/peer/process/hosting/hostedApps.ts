@@ -217,6 +217,7 @@ export class HostedApps {
     }
 
     this.#runtime.deployKey = key;
+    this.runner?.followAgain();
     if (this.#runtime.isSecured) return;
 
     const file = join(this.#runtime.folder, '..', deployKeyFile);
