@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ask, problems, servingSystem } from '../../../test/rigs/servingSystem.ts';
+import { ask, problems, put, servingSystem } from '../../../test/rigs/servingSystem.ts';
 import { bytesOfText, textOfBytes } from '../../base/index.ts';
 
 const runMs = 600;
@@ -53,13 +53,28 @@ test.for([
   ['ZINCRBY x 1 member', 'ZUNIONSTORE a 1 x'],
 ])('TX-31: steady writers with %s do not hold up %s', ([write, command]) => {
   const system = twoCells();
-  for (const peer of [0, 1]) repeat(system, peer, () => write);
+  for (let peer = 0; peer < 2; peer++) repeat(system, peer, () => write);
   system.universe.runFor(100);
 
   const replies = repeat(system, 2, () => command);
   system.universe.runFor(runMs);
 
   expect(replies.slice(0, 5)).toEqual([':1', ':1', ':1', ':1', ':1']);
+});
+
+test.for([0, 1, 2])('TX-31: writers that do not wait for their replies do not hold up a COPY at peer %i', (peer) => {
+  const system = twoCells();
+  const write = () => {
+    system.ask(put('x', 'value'), 5_000, () => undefined);
+    system.after(0.25, write);
+  };
+  write();
+  system.universe.runFor(20);
+
+  const replies = repeat(system, peer, () => 'COPY x a REPLACE');
+  system.universe.runFor(runMs, () => replies.length === 3);
+
+  expect(replies).toEqual([':1', ':1', ':1']);
 });
 
 test.for([0, 1, 2])('each element is in one list after peer %i has died among moves', (victim) => {
