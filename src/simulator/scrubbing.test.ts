@@ -103,3 +103,23 @@ test('a new leader continues the interval of the old one', () => {
   expect(hostOf(subject, true).name).not.toBe(old);
   expect(leader(subject)!.counters.scrubs).toBe(1);
 });
+
+test('QUAR-5: a finding of damage brings the daily scrub forward', () => {
+  const subject = new SimulatedSystem({ seed: 1, peers: 3, reads: 'lease', scrubEveryMs: 86_400_000 });
+  subject.universe.runFor(4_000);
+  subject.ask(put('key', 'value'), 5_000, () => undefined);
+  subject.ask(put('other', 'x'.repeat(100_000)), 5_000, () => undefined);
+  subject.universe.runFor(40_000);
+  expect(leader(subject)!.counters.scrubs).toBe(0);
+
+  // After a restart no row is in a cache.
+  const victim = hostOf(subject, false);
+  const restart = injectFault(subject, { kind: 'kill', peer: victim.name }, 0, subject.universe.random);
+  for (const slot of ['', '~']) victim.disk.damageRow({ from: `${slot}dkey`, to: `${slot}dkez` });
+  restart();
+  subject.universe.runFor(3_000);
+  subject.ask({ kind: 'delete', keys: ['key'] }, 5_000, () => undefined);
+
+  subject.universe.runFor(40_000);
+  expect(leader(subject)!.counters.scrubs).toBeGreaterThan(0);
+});

@@ -18,7 +18,7 @@ export interface FaultPlan {
   readonly name: string;
   /** A part of the cause for which the victim must be quarantined. Undefined: no peer may be. */
   readonly cause?: string;
-  /** The first scrub stands in for a client that reads a damaged row. The second would be too late. */
+  /** The first scrub finds the damage if nothing has read it before. The second would be too late. */
   readonly scrubEveryMs?: number;
   readonly mayHitRollout?: true;
   /** Default: as the scenario says. */
