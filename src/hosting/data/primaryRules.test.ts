@@ -103,8 +103,7 @@ test('QUAR-2: a quarantined standby takes over from peers that leave', () => {
 
 test('after a planned move the primary waits longer for a standby than after a crash', () => {
   const starting = { databases: { x: { role: 'starting', lineage: 'l' } } };
-  const isAlone = (isLeaving, forMs) =>
-    decided('', { b: { ...starting, isLeaving }, c: starting }, forMs)?.isAlone;
+  const isAlone = (isLeaving, forMs) => decided('', { b: { ...starting, isLeaving }, c: starting }, forMs)?.isAlone;
 
   expect(isAlone(false, aloneAfterMs)).toBe(true);
   expect(isAlone(true, aloneAfterMs)).toBeUndefined();

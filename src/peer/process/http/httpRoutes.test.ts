@@ -26,7 +26,11 @@ test('a peer that is still starting or is drained is not ready, although its cel
   const starting = await routesOf({ status, maintenance, isStarted: () => false }).request('/ready');
   expect([starting.status, await starting.text()]).toEqual([503, 'not ready: it is still starting\n']);
 
-  const started = routesOf({ status, maintenance, isStarted: () => true });
+  const runner = { isResuming: true };
+  const started = routesOf({ status, maintenance, apps: { runner }, isStarted: () => true });
+  expect((await started.request('/ready')).status).toBe(503);
+
+  runner.isResuming = false;
   expect((await started.request('/ready')).status).toBe(200);
 
   maintenance.drain.isDrained = true;
