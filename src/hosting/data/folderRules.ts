@@ -95,7 +95,7 @@ function handOver(folder: Folder, { settled }: FolderState, situation: Situation
   if (peer === undefined) return undefined;
 
   const current = [self.peer, ...settled].filter((other) => other !== peer && folder.copies.includes(other));
-  const reason = self.isLeaving ? `${self.peer} stops` : 'the instance runs there';
+  const reason = self.isLeaving ? `${self.peer} stops or is drained` : 'the instance runs there';
   return { record: { ...withHolder(folder, peer), current }, note: { change: 'hold', peer, reason } };
 }
 

@@ -136,7 +136,7 @@ function beginMove({ database, followers, situation }: Primary): Step<Database> 
 
 function reasonToMove(database: Database, { self, hosts, mayHeal }: Situation): string | undefined {
   const { sync, preferred } = database;
-  if (self.isLeaving) return `${self.peer} stops`;
+  if (self.isLeaving) return `${self.peer} stops or is drained`;
   if (preferred === sync) return 'an operator chose it';
 
   const standby = hosts.get(sync);
