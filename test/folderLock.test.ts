@@ -100,3 +100,25 @@ test('the lock that a copy has removed is there again for programs that know not
   expect((await openElsewhere([], lateReader)).said).toMatch(/held by \d+/);
   await first.kill();
 });
+
+const startsAndTellsId = starts.replace("'opened'", 'process.pid');
+
+test('a killed process frees the folder even if its parent never reaps it', async () => {
+  const first = await openElsewhere(['sh', '-c', '"$@" & exec sleep 60', 'sh'], startsAndTellsId);
+  process.kill(Number(first.said), 'SIGKILL');
+
+  const second = await openElsewhere([], starts);
+  await Promise.all([first.kill(), second.kill()]);
+
+  expect(second.said).toBe('opened');
+});
+
+test('a start waits for a process that is about to end', async () => {
+  const first = await openElsewhere([], startsAndTellsId);
+  const killsSoon = `setTimeout(() => process.kill(${first.said}, 'SIGKILL'), 200);`;
+
+  const second = await openElsewhere([], `${killsSoon}\n${starts}`);
+  await second.kill();
+
+  expect(second.said).toBe('opened');
+});

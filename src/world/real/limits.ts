@@ -68,6 +68,8 @@ export const handledBytesPerMs = 4096;
 export const busyReportMs = 50;
 /** Time between two checks that the kernel still holds a peer's lock on its folder. */
 export const lockCheckMs = 250;
+/** How long a process waits for the one that has the folder to end, before it reports the folder as in use. */
+export const holderExitMsMax = 2_000;
 /**
  * After the peer has closed a connection, a client that keeps its own side open is disconnected after
  * `lingerIdleMs` without activity, and in any case after `lingerMsMax`.

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { type Database, EngineView, openDatabase } from '../engine.ts';
-import { lockCheckMs, lockSpaceBytes } from '../limits.ts';
+import { holderExitMsMax, lockCheckMs, lockSpaceBytes } from '../limits.ts';
 import { notedProcess, removeNote, writeNote } from './holderNote.ts';
 import { KernelLock } from './kernelLock.ts';
 import { syncNames } from './names.ts';
@@ -112,13 +112,17 @@ export class FolderLock {
   }
 }
 
-/**
- * Resolves when the result of `FolderLock.holder` is reliable: if a process in another container lost its locks because
- * it copied the folder, it takes them again within `lockCheckMs`. This waits only if a process was killed and its
- * container or machine was started again.
- */
+/** Resolves when the result of `FolderLock.holder` is reliable. It does not wait if the last holder stopped normally. */
 export async function lockSettled(folder: string): Promise<void> {
-  if (notedProcess(join(folder, lockName))?.state === 'unknown') await sleep(2 * lockCheckMs);
+  const path = join(folder, lockName);
+
+  // A process in another container that lost its locks by copying the folder takes them again within `lockCheckMs`.
+  if (notedProcess(path)?.state === 'unknown') await sleep(2 * lockCheckMs);
+
+  // A process that was just killed, or whose launcher was, needs a moment to end.
+  for (let waitedMs = 0; waitedMs < holderExitMsMax && otherNoted(path) !== undefined; waitedMs += lockCheckMs) {
+    await sleep(lockCheckMs);
+  }
 }
 
 /**

@@ -1,6 +1,9 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { attempt } from '../../../base/index.ts';
 
+/** Positions in `/proc/PID/stat`, counted from the field after the program's name. */
+const statFields = { state: 0, threads: 17, startTicks: 19 };
+
 /**
  * Identifies one run of a process. The process id alone does not: ids are reused after a restart, and each container
  * counts its own from 1.
@@ -41,10 +44,15 @@ function numbering(): string | undefined {
   });
 }
 
+/** Undefined if the process has ended, even if its parent has not reaped it yet. */
 function startTicksOf(processId: number): number | undefined {
   return attempt(() => {
     const line = readFileSync(`/proc/${processId}/stat`, 'latin1');
-    // The program's name is in parentheses and may contain anything. The start time is the 20th field after it.
-    return Number(line.slice(line.lastIndexOf(')') + 2).split(' ')[19]);
+    // The program's name is in parentheses and may contain anything.
+    const fields = line.slice(line.lastIndexOf(')') + 2).split(' ');
+
+    // The main thread can be a zombie while other threads still write.
+    const hasEnded = fields[statFields.state] === 'Z' && fields[statFields.threads] === '1';
+    return hasEnded ? undefined : Number(fields[statFields.startTicks]);
   });
 }
