@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { IntMap } from '../../base/index.ts';
 import {
   bucketOf,
   latencyBuckets,
@@ -24,7 +25,7 @@ interface OpenRequest {
 }
 
 interface Counters extends Service {
-  readonly open: Set<OpenRequest>;
+  readonly open: IntMap<OpenRequest>;
   /** Since the last `take`. */
   recent: { ended: number; failed: number; abandoned: number; shed?: number };
   refused: number;
@@ -47,6 +48,7 @@ export function markBrokenBody(response: ServerResponse, ending: Ending): void {
 /** Counts the outcomes that the clients of this ingress see, wherever their instances run. */
 export class RequestOutcomes {
   #counters = new Map<string, Counters>();
+  #lastNumber = 0;
 
   follow(services: readonly Service[]): void {
     const entries = services.map((one) => [nameOf(one), this.#counters.get(nameOf(one)) ?? newCounters(one)] as const);
@@ -57,10 +59,11 @@ export class RequestOutcomes {
   begin(service: Service, request: IncomingMessage, response: ServerResponse): () => void {
     const counters = this.#counters.get(nameOf(service))!;
     const open = { request, response, beganMs: performance.now(), waitedMs: 0 };
-    counters.open.add(open);
+    const number = ++this.#lastNumber;
+    counters.open.set(number, open);
 
     return () => {
-      counters.open.delete(open);
+      counters.open.delete(number);
 
       // A flood of refusals would hide the failures of the other requests.
       if (response.statusCode === 429) return;
@@ -124,12 +127,13 @@ export class RequestOutcomes {
   /** Returns the counts since the last call, of the services that have any. */
   take(): readonly RequestCounts[] {
     return [...this.#counters.values()].flatMap((counters) => {
-      const { app, service, recent, open } = counters;
+      const { app, service, recent } = counters;
+      const open = [...counters.open.values()];
       counters.recent = { ended: 0, failed: 0, abandoned: 0 };
 
       for (const one of open) if (hasWaited(one, 0)) one.waitedMs = performance.now() - one.beganMs;
 
-      const stalled = [...open].filter((one) => hasWaited(one, counters.stalledAfterMs)).length;
+      const stalled = open.filter((one) => hasWaited(one, counters.stalledAfterMs)).length;
       return recent.ended + stalled + (recent.shed ?? 0) === 0 ? [] : { app, service, ...recent, stalled };
     });
   }
@@ -143,7 +147,7 @@ function newCounters({ app, service }: Service): Counters {
   return {
     app,
     service,
-    open: new Set(),
+    open: new IntMap(),
     recent: { ended: 0, failed: 0, abandoned: 0 },
     refused: 0,
     shed: 0,
