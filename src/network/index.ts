@@ -6,3 +6,4 @@ export type { Member } from './members.ts';
 export { PeerNetwork } from './peerNetwork.ts';
 export { type HandoverMessage, SocketReceiver, SocketSender } from './socketHandover.ts';
 export { type PortConnection, type StreamOptions, Streams } from './streams.ts';
+export { keepTickShape } from './tickShape.ts';

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { shortDigest, type Throttling, type UsedService } from '../hosting/index.ts';
-import { authenticator } from '../network/index.ts';
+import { authenticator, keepTickShape } from '../network/index.ts';
 import { idOfAuthority, PeerCredential, readKeys } from '../security/index.ts';
 import { Containers } from './containers/containers.ts';
 import { type ImageJob, ImageJobs } from './containers/images/imageJobs.ts';
@@ -34,6 +34,8 @@ import { TcpPorts } from './tcp/tcpPorts.ts';
 import { TcpRouter } from './tcp/tcpRouter.ts';
 
 closeInheritedFiles();
+keepTickShape();
+
 const tlsPort = 443;
 const settings = JSON.parse(process.argv[2]!) as RunnerSettings;
 const folder = join(settings.folder, 'run');

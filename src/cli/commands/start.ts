@@ -1,5 +1,6 @@
 import { isLoopback } from '../../base/index.ts';
 import { hostOf } from '../../gateway/index.ts';
+import { keepTickShape } from '../../network/index.ts';
 import { type RememberedOptions, readNote } from '../../peer/folder/index.ts';
 import { Peer, type PeerOptions, StartError } from '../../peer/process/index.ts';
 import { readAuthorityFile } from '../authorityFile.ts';
@@ -79,6 +80,7 @@ function isLocal(host: string): boolean {
 
 /** Runs one peer until it gets a signal. */
 export async function start(flags: StartFlags): Promise<void> {
+  keepTickShape();
   ignoreBrokenPipe();
   ignoreHangUps((signal) => say(`Received ${signal}. The peer continues: SIGTERM stops it.`));
 

@@ -1,8 +1,11 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../../base/index.ts';
+import { keepTickShape } from '../../../network/index.ts';
 import { Peer } from '../peer.ts';
 import { StartError } from '../startup/startupStatus.ts';
 import type { ThreadCommand, ThreadEvent, ThreadInit } from './threadMessages.ts';
+
+keepTickShape();
 
 const port = must(parentPort, 'this module runs only in peer threads');
 const { options, budget } = workerData as ThreadInit;
