@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { nodeFlags } from '../../dist/cli/nodeFlags.js';
@@ -103,7 +104,9 @@ export class RealSystem {
 
   async stop() {
     await Promise.all(this.peers.map((peer) => this.end(peer)));
-    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
+
+    // A runner outlives its peer and writes a last log. A retry of `rmSync` would not list the folder again.
+    await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
