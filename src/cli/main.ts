@@ -438,7 +438,7 @@ program
     'serve a page that runs the simulation: step through it, crash peers, cut and heal links; with --scenario rings, rings alone',
   )
   .option('--port <number>', 'port of that page on this machine', wholeNumber, 8500)
-  .action(async (options) => (await import('./commands/simulate.ts')).simulate(options));
+  .action(async (options) => (await import('./simulation/simulate.ts')).simulate(options));
 
 program
   .command('trial')

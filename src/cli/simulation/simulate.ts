@@ -10,11 +10,11 @@ import {
   scenarios,
 } from '../../simulator/index.ts';
 import { Exit } from '../exit.ts';
-import { runJob, runReporting, type SeedJob } from '../simulation/seedJob.ts';
-import { isTraceWanted, optionsOf, type RunFlags, type ShowFlags, showTrace } from '../simulation/showRun.ts';
-import { readScript, shrinkSeed } from '../simulation/shrink.ts';
-import { judge, printFailure, printTallies, showProgress, Tally } from '../simulation/tally.ts';
-import { type Page, serveViewer } from '../simulation/viewer.ts';
+import { runJob, runReporting, type SeedJob } from './seedJob.ts';
+import { isTraceWanted, optionsOf, type RunFlags, type ShowFlags, showTrace } from './showRun.ts';
+import { readScript, shrinkSeed } from './shrink.ts';
+import { judge, printFailure, printTallies, showProgress, Tally } from './tally.ts';
+import { type Page, serveViewer } from './viewer.ts';
 
 interface SimulateFlags extends RunFlags {
   readonly scenario: string;
@@ -127,7 +127,7 @@ async function runOverWorkers(tallies: readonly Tally[], seed: number, seeds: nu
     showProgress(runs, jobs.length, failed);
   };
   if (jobs.length === 1) return count(runJob(jobs[0]!));
-  await overWorkers<SeedJob, RunReport>({ file: new URL('../simulation/seedWorker.js', import.meta.url) }, jobs, count);
+  await overWorkers<SeedJob, RunReport>({ file: new URL('./seedWorker.js', import.meta.url) }, jobs, count);
 }
 
 function sumOf(tallies: readonly Tally[], of: (tally: Tally) => number): number {
