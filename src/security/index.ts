@@ -27,4 +27,5 @@ export { readLine } from './lineSocket.ts';
 export { localLogin, localPassword, localUser } from './localLogin.ts';
 export { parseLogin, textOfLogin } from './loginLine.ts';
 export { type Admission, PeerCredential } from './peerCredential.ts';
+export { makePassableFolder, syncNames, writePrivateFile } from './privateFile.ts';
 export { dialSecured, refusePeer, SecureAcceptor, SortedConnections, welcomePeer } from './secureSocket.ts';

@@ -1,24 +1,14 @@
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { failure, type Result, success } from '../base/index.ts';
 import { type Authorities, listOf } from './authorities.ts';
 import { newKey } from './certificate.ts';
+import { draftOf, writePrivateFile } from './privateFile.ts';
 
 export const keyFileName = 'keys.json';
-const newKeyFileName = 'keys.json.new';
 /** The private key of a machine that is redeeming an invitation. */
 const joinKeyFileName = 'join.key';
-export const keyFileNames: readonly string[] = [keyFileName, newKeyFileName, joinKeyFileName];
+export const keyFileNames: readonly string[] = [keyFileName, joinKeyFileName].flatMap((name) => [name, draftOf(name)]);
 
 /** The peers of a system, by the hashes of their keys. */
 export interface KnownPeers {
@@ -54,7 +44,7 @@ export function readKeys(folder: string): Result<PeerKeys | undefined, string> {
 
 /** Writes the keys atomically. Only the user of the peer may read them. */
 export function writeKeys(folder: string, keys: PeerKeys): void {
-  writePrivate(folder, keyFileName, `${JSON.stringify(keys, undefined, 2)}\n`);
+  writePrivateFile(join(folder, keyFileName), `${JSON.stringify(keys, undefined, 2)}\n`);
   rmSync(join(folder, joinKeyFileName), { force: true });
 }
 
@@ -64,24 +54,6 @@ export function writeKeys(folder: string, keys: PeerKeys): void {
  */
 export function joinKeyIn(folder: string): string {
   const file = join(folder, joinKeyFileName);
-  if (!existsSync(file)) writePrivate(folder, joinKeyFileName, newKey());
+  if (!existsSync(file)) writePrivateFile(file, newKey());
   return readFileSync(file, 'utf8');
-}
-
-function writePrivate(folder: string, name: string, text: string): void {
-  // Instances of applications run as other users, and must traverse the folder.
-  mkdirSync(folder, { recursive: true, mode: 0o711 });
-  const written = join(folder, newKeyFileName);
-  synced(openSync(written, 'w', 0o600), (file) => writeFileSync(file, text));
-  renameSync(written, join(folder, name));
-  synced(openSync(folder, 'r'), () => undefined);
-}
-
-function synced(file: number, write: (file: number) => void): void {
-  try {
-    write(file);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
 }

@@ -1,16 +1,7 @@
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { makePassableFolder, syncNames, writePrivateFile } from '../../security/index.ts';
 
 /** The package that a peer starts instead of the global installation. */
 export interface CommittedProgram {
@@ -70,8 +61,8 @@ export class ProgramFolder {
 
   create(): void {
     // Some processes of a peer load their code as other users.
-    mkdirSync(this.path, { recursive: true, mode: 0o711 });
-    sync(join(this.path, '..'));
+    makePassableFolder(this.path);
+    syncNames(join(this.path, '..'));
   }
 
   commit(program: CommittedProgram | undefined): void {
@@ -99,22 +90,9 @@ export class ProgramFolder {
     if (JSON.stringify(value) === JSON.stringify(this.#read(name))) return;
 
     const file = join(this.path, name);
-    if (value === undefined) {
-      rmSync(file);
-    } else {
-      writeFileSync(`${file}.new`, `${JSON.stringify(value, undefined, 2)}\n`, { mode: 0o600, flush: true });
-      renameSync(`${file}.new`, file);
-    }
+    if (value !== undefined) return writePrivateFile(file, `${JSON.stringify(value, undefined, 2)}\n`);
 
-    sync(this.path);
-  }
-}
-
-function sync(folder: string): void {
-  const descriptor = openSync(folder, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
+    rmSync(file);
+    syncNames(this.path);
   }
 }

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Bytes, failure, type Key, type Range, type Result, success } from '../../base/index.ts';
+import { syncNames } from '../../security/index.ts';
 import type { Ref } from '../../component/index.ts';
 import type {
   Batch,
@@ -14,7 +15,6 @@ import type {
   Storage,
 } from '../index.ts';
 import { Committer } from './committer.ts';
-import { syncNames } from './dataFolder/names.ts';
 import { DiskReserve, type EngineSpace } from './disk/diskReserve.ts';
 import { type DiskFiles, platformFiles } from './diskFiles.ts';
 import { type Database, EngineView, engineMissing, openDatabase, usedBytesOf } from './engine.ts';

@@ -15,12 +15,11 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { getSystemErrorName } from 'node:util';
 import { assert, attempt, failure, type Result, success } from '../../../base/index.ts';
-import { keyFileNames } from '../../../security/index.ts';
+import { keyFileNames, syncNames } from '../../../security/index.ts';
 import type { Identity } from '../../index.ts';
 import { lockCheckMs } from '../limits.ts';
 import { earlierLockName, FolderLock, lockName } from './folderLock.ts';
 import { passableFolderMode, privateFileMode } from './modes.ts';
-import { syncNames } from './names.ts';
 
 /**
  * The format of a new folder. The peer raises it when the system starts to use something that older versions cannot

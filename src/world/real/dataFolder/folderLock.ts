@@ -12,11 +12,11 @@ import {
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../base/index.ts';
+import { syncNames } from '../../../security/index.ts';
 import { type Database, EngineView, openDatabase } from '../engine.ts';
 import { holderExitMsMax, lockCheckMs, lockSpaceBytes } from '../limits.ts';
 import { notedProcess, removeNote, writeNote } from './holderNote.ts';
 import { KernelLock } from './kernelLock.ts';
-import { syncNames } from './names.ts';
 
 export const lockName = 'holder';
 /**
