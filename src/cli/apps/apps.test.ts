@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { AppReport } from '../../httpApi/index.ts';
 import { addressesWith } from './appAddress.ts';
 import { sinceMsOf } from './appLogs.ts';
-import { liveText } from './rollout.ts';
+import { isolationWarning, liveText } from './rollout.ts';
 
 test('an application with a domain has its public address', () => {
   const domain = 'shop.example.org';
@@ -27,4 +27,12 @@ test('--since takes a duration or a time in UTC', () => {
     expect(sinceMsOf(text, nowMs)).toBe(nowMs - 5_400_000);
   for (const text of ['', '5', 'yesterday', '2026-13-01'])
     expect(() => sinceMsOf(text, nowMs)).toThrow(/Invalid option --since/);
+});
+
+test('a deployment names the peers on which it has no isolation', () => {
+  const on = (peer, isolation) => ({ peer, isolation, state: 'ready' });
+  const instances = [on('c', 'none'), on('a', 'none'), on('a', 'none'), on('b', 'jail')];
+
+  expect(isolationWarning({ name: 'shop', instances })).toContain('shop runs without isolation on a, c.');
+  expect(isolationWarning({ name: 'shop', instances: [on('b', 'jail')] })).toBeUndefined();
 });

@@ -47,7 +47,7 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
 
     // Until then other peers may still send requests to the release that ends.
     if (rollout.phase === 'live' || rollout.phase === 'back') await pause(peersFollowMs);
-    if (rollout.phase === 'live') return console.log(liveText(app, await addressesOf(app, flags)));
+    if (rollout.phase === 'live') return showLive(app, flags);
     if (rollout.phase === 'back')
       throw new Exit(1, `v${release} was taken back: ${rollout.reason}.\nv${app.release} serves all requests.`);
     if (rollout.phase === 'failing') throw new Exit(1, failureText(name, rollout));
@@ -55,6 +55,25 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
   throw new Exit(
     1,
     `v${release} is not live after ${deployMsMax / 60_000} minutes. The rollout continues, and selfman apps shows it.`,
+  );
+}
+
+async function showLive(app: AppReport, flags: PeerFlags): Promise<void> {
+  const warning = isolationWarning(app);
+  if (warning !== undefined) console.error(warning);
+
+  console.log(liveText(app, await addressesOf(app, flags)));
+}
+
+/** Returns undefined if all instances are isolated from their peers. */
+export function isolationWarning({ name, instances }: AppReport): string | undefined {
+  const exposed = instances.filter(({ isolation, state }) => isolation === 'none' && state === 'ready');
+  const peers = [...new Set(exposed.map(({ peer }) => peer))].sort();
+  if (peers.length === 0) return undefined;
+
+  return (
+    `${name} runs without isolation on ${peers.join(', ')}. It can do all that the user of the peer can, such as ` +
+    'start an upgrade. Isolation needs bubblewrap, and a service without isolation: none.'
   );
 }
 
