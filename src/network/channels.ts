@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { emptyBytes } from '../base/index.ts';
-import type { PeerCredential } from '../security/index.ts';
+import type { PeerCredential, PeerKey } from '../security/index.ts';
 import { authenticate, authenticator } from './authentication.ts';
 import { Channel, refused } from './channel.ts';
 import { acceptPreamble, introduce, newToken } from './connection.ts';
@@ -54,13 +54,20 @@ const fullPadding = new Uint8Array(paddingBytes);
 export class Channels {
   readonly #table: PathTable;
   readonly #credential: PeerCredential | undefined;
+  readonly #peerKey: PeerKey | undefined;
   readonly #host: ChannelsHost;
   readonly #authenticate: (tcp: Socket) => void;
   readonly #open = new Map<string, OpenChannel>();
 
-  constructor(table: PathTable, credential: PeerCredential | undefined, host: ChannelsHost) {
+  constructor(
+    table: PathTable,
+    credential: PeerCredential | undefined,
+    peerKey: PeerKey | undefined,
+    host: ChannelsHost,
+  ) {
     this.#table = table;
     this.#credential = credential;
+    this.#peerKey = peerKey;
     this.#host = host;
     this.#authenticate = authenticator(credential, (socket) => {
       const channel = new Channel(socket);
@@ -70,6 +77,7 @@ export class Channels {
 
   /** Opens a channel on a connection to the port of a peer. `via`: the peer that forwards that connection. */
   async open(tcp: Socket, { name: peer, address }: Member, via?: string): Promise<void> {
+    if (this.#peerKey?.value !== undefined) await this.#peerKey.prove(tcp, [address]);
     await introduce(tcp, { kind: 'channel' });
     const channel = new Channel(await authenticate(tcp, this.#credential));
 
@@ -93,6 +101,10 @@ export class Channels {
   accept(tcp: Socket): void {
     acceptPreamble(tcp);
     this.#authenticate(tcp);
+  }
+
+  closeAll(): void {
+    for (const { channel } of this.#open.values()) channel.close();
   }
 
   send(path: Path, message: ChannelMessage): void {
@@ -134,7 +146,8 @@ export class Channels {
   }
 
   #onHello(channel: Channel, hello: ChannelMessage): void {
-    if (hello.kind !== 'hello') return channel.close();
+    // The key is checked only now, because it may have been made since the preamble.
+    if (hello.kind !== 'hello' || this.#peerKey?.admits(channel.socket) === false) return channel.close();
 
     const { channel: id, from: peer, via } = hello;
     const { systemId, self, others } = this.#host.members();

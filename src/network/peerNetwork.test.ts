@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { hangMs } from '../../test/hangLimit.ts';
-import { newAuthority, newKey, PeerCredential, publicKeyHashOf } from '../security/index.ts';
+import { newAuthority, newKey, newPeerKey, PeerCredential, PeerKey, publicKeyHashOf } from '../security/index.ts';
 import { authenticate } from './authentication.ts';
 import { Channel } from './channel.ts';
 import { dial, ignoreErrors, introduce, joinStreams, newToken } from './connection.ts';
@@ -38,14 +38,14 @@ async function listen(accept) {
 }
 
 /** A peer that echoes the bytes of each stream. */
-async function startPeer(name, credential) {
+async function startPeer(name, credential, peerKey) {
   const host = {
     onStream: (_service, one) => accept(one),
     onPaths: () => undefined,
     onLinkBroken: () => undefined,
     isUsedElsewhere: () => false,
   };
-  const network = new PeerNetwork(name, credential, host);
+  const network = new PeerNetwork(name, credential, host, peerKey);
   ends.push(() => network.close());
 
   const peer = { name, credential, network, served: 0, address: await listen((tcp) => network.accept(tcp)) };
@@ -210,4 +210,21 @@ describe.concurrent('paths', () => {
       await expect(channelTo(b, a.credential, hello)).rejects.toThrow('closed');
     },
   );
+});
+
+test.for([
+  ['is opened until', undefined, 'pong'],
+  ['is refused after', newPeerKey(), 'closed'],
+])('KEY-1: a channel without a proof %s the system has a peer key', async ([, key, outcome]) => {
+  const peer = await startPeer('a', undefined, new PeerKey(key));
+  peer.network.follow(systemId, [{ name: 'b', address: '127.0.0.1:1', isDialled: false }]);
+
+  const tcp = await dial(peer.address);
+  await introduce(tcp, { kind: 'channel' });
+  const channel = new Channel(tcp);
+  channel.send({ kind: 'hello', systemId, from: 'b', to: 'a', channel: newToken(), padding: new Uint8Array() });
+
+  let reply = 'closed';
+  await channel.first(({ kind }) => (reply = kind)).catch(() => undefined);
+  expect(reply).toBe(outcome);
 });

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { PeerCredential } from '../security/index.ts';
+import type { PeerCredential, PeerKey } from '../security/index.ts';
 import { BusyReceiver } from './busy/busyReceiver.ts';
 import type { SignalPlan } from './busy/busySender.ts';
 import type { Secrets } from './busy/busySignal.ts';
@@ -29,13 +29,18 @@ import {
   type PathKind,
   type Paths,
   PathTable,
+  type Preamble,
   type Query,
   type Reply,
   type Service,
 } from './protocol/index.ts';
 import { type PortConnection, type StreamOptions, Streams } from './streams.ts';
 
+export type KeyPreamble = Extract<Preamble, { readonly kind: 'proof' | 'key' }>;
+
 export interface PeerNetworkHost extends Pick<ChannelsHost, 'onLinkBroken'> {
+  /** Takes a connection that proves the peer key, or asks for it. */
+  onKeyPreamble(preamble: KeyPreamble, tcp: Socket): void;
   /** Takes a connection whose preamble asks for a stream. */
   onStream(service: Service, connection: PortConnection): void;
   /** Called after a channel was opened or closed, and at each tick. */
@@ -74,12 +79,13 @@ export class PeerNetwork {
   #undialledMs = 0;
   #isClosed = false;
 
-  constructor(self: string, credential: PeerCredential | undefined, host: PeerNetworkHost) {
+  /** `peerKey` takes the place of the credential in a system without TLS. */
+  constructor(self: string, credential: PeerCredential | undefined, host: PeerNetworkHost, peerKey?: PeerKey) {
     this.#host = host;
     this.#credential = credential;
     this.#members = { systemId: undefined, self, others: new Map() };
     this.streams = new Streams(credential);
-    this.#channels = new Channels(this.#table, credential, {
+    this.#channels = new Channels(this.#table, credential, peerKey, {
       members: () => this.#members,
       isUsed: (channel, peer) => this.#isUsed(channel, peer),
       onDialBack: (peer, ticket) => void this.#dialBack(peer, ticket),
@@ -138,6 +144,7 @@ export class PeerNetwork {
     if (preamble?.kind === 'channel') this.#channels.accept(tcp);
     else if (preamble?.kind === 'ticket') this.#connector.redeem(preamble.ticket, tcp);
     else if (preamble?.kind === 'busy') this.#busyReceiver.accept(tcp, preamble.signal);
+    else if (preamble?.kind === 'proof' || preamble?.kind === 'key') this.#host.onKeyPreamble(preamble, tcp);
     else if (preamble && this.#table.has(preamble.channel))
       this.#host.onStream(preamble.service, { tcp, channel: preamble.channel });
     else tcp.destroy();
@@ -180,6 +187,11 @@ export class PeerNetwork {
   async linksOf(peer: string): Promise<readonly LinkState[] | undefined> {
     const reply = await this.#channels.query(await this.#awaitPath(peer), { kind: 'links' });
     return reply.kind === 'links' ? reply.links : undefined;
+  }
+
+  /** Closes all channels, and with them their streams. The next tick opens new ones. */
+  disconnect(): void {
+    this.#channels.closeAll();
   }
 
   /** Closes the connections that this peer has dialled. The owner of the port closes those that it has accepted. */

@@ -55,6 +55,8 @@ const rows = {
   appManager: { name: 'hosting/manager', type: 'json', isSaved: false },
   /** Authorises deployments in a system without passwords. The passwords of applications' stores derive from it. */
   deployKey: { name: 'hosting/key', type: 'json', isSaved: false },
+  /** Keeps applications from joining a system without TLS. Missing until the first one runs. */
+  peerKey: { name: 'hosting/peer-key', type: 'json', isSaved: false },
 
   /** Databases, kept folders, and the peers' reports about their copies. */
   data: { name: 'hosting/data/', type: 'json', isSaved: false },

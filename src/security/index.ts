@@ -1,4 +1,4 @@
-/** Keys, certificates and TLS of the peers of one system. */
+/** Keys, certificates and TLS of the peers of one system, and the peer key of a system without TLS. */
 export {
   type Authorities,
   authoritiesIn,
@@ -27,5 +27,10 @@ export { readLine } from './lineSocket.ts';
 export { localLogin, localPassword, localUser } from './localLogin.ts';
 export { parseLogin, textOfLogin } from './loginLine.ts';
 export { type Admission, PeerCredential } from './peerCredential.ts';
+export { hostsAt, KeyDistribution } from './peerKey/keyDistribution.ts';
+export { answerKeyRequest, keyIn, requestKey } from './peerKey/keyRequest.ts';
+export { isOnAnyMachine, machineAddresses, plainAddress } from './peerKey/machineAddresses.ts';
+export { newPeerKey, PeerKey, targetsOf } from './peerKey/peerKey.ts';
+export { type AppHost, type PeerKeyRecord, readPeerKey, writePeerKey } from './peerKey/peerKeyFile.ts';
 export { makePassableFolder, syncNames, writePrivateFile } from './privateFile.ts';
 export { dialSecured, refusePeer, SecureAcceptor, SortedConnections, welcomePeer } from './secureSocket.ts';

@@ -3,12 +3,16 @@ import { join } from 'node:path';
 import { failure, type Result, success } from '../base/index.ts';
 import { type Authorities, listOf } from './authorities.ts';
 import { newKey } from './certificate.ts';
+import { peerKeyFileName } from './peerKey/peerKeyFile.ts';
 import { draftOf, writePrivateFile } from './privateFile.ts';
 
 export const keyFileName = 'keys.json';
 /** The private key of a machine that is redeeming an invitation. */
 const joinKeyFileName = 'join.key';
-export const keyFileNames: readonly string[] = [keyFileName, joinKeyFileName].flatMap((name) => [name, draftOf(name)]);
+export const keyFileNames: readonly string[] = [keyFileName, joinKeyFileName, peerKeyFileName].flatMap((name) => [
+  name,
+  draftOf(name),
+]);
 
 /** The peers of a system, by the hashes of their keys. */
 export interface KnownPeers {

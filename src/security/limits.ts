@@ -24,3 +24,16 @@ export const handshakeMsMax = 5_000;
 /** The maximum size of a message in the join exchange, and the timeout for the peer's reply. */
 export const joinBytesMax = 16_384;
 export const joinReplyMsMax = 15_000;
+
+/** The random bytes in the peer key, and in a nonce of its proof. */
+export const peerKeyBytes = 32;
+export const nonceBytes = 16;
+/** The maximum size of a line of that proof, and of the reply to a request for the key. */
+export const proofLineBytesMax = 1_024;
+export const keyReplyBytesMax = 131_072;
+/** The folders that such a reply names. */
+export const offeredFoldersMax = 16;
+/** The longest life of an application after the death of its peer, with a margin. The runner grants it 5 s. */
+export const orphanedMsMax = 10_000;
+/** A longer pause between two requests for the key starts that wait again. A peer repeats its request sooner. */
+export const keyRequestGapMsMax = 8_000;

@@ -1,6 +1,6 @@
 import type { StoryMutant } from './storyMutants.ts';
 
-/** Defects for the invariants of docs/internals/network.md. */
+/** Defects for the invariants of docs/internals/network.md, and for those of the peer key. */
 export const networkMutants: readonly StoryMutant[] = [
   {
     name: 'serve a stream without a certificate',
@@ -25,5 +25,29 @@ export const networkMutants: readonly StoryMutant[] = [
     find: 'count >= overtakingHeartbeats',
     replace: 'count >= overtakingHeartbeats - 1',
     story: 'network/protocol/pathTable.test.ts',
+  },
+  {
+    name: 'frames without the peer key',
+    about: 'An application joins a system without TLS (KEY-1).',
+    file: 'security/peerKey/peerKey.ts',
+    find: 'this.#proven.has(socket)',
+    replace: '!socket.destroyed',
+    story: 'world/real/tcpWire.test.ts',
+  },
+  {
+    name: 'a proof for any target',
+    about: 'An application at the port of a stopped peer passes a proof on (KEY-2).',
+    file: 'security/peerKey/peerKey.ts',
+    find: 'offer.nonce, offer.targets, ',
+    replace: 'offer.nonce, ',
+    story: 'security/peerKey/peerKey.test.ts',
+  },
+  {
+    name: 'the peer key for an orphan',
+    about: 'An application that outlives its peer gets the key (KEY-3).',
+    file: 'security/peerKey/keyDistribution.ts',
+    find: 'nowMs - sinceMs >= orphanedMsMax',
+    replace: 'nowMs >= sinceMs',
+    story: 'security/peerKey/keyDistribution.test.ts',
   },
 ];

@@ -43,11 +43,16 @@ export class TestBed {
 
   /** Starts a system whose machines share one installation of a checkout. Those after the first `peers` are spare. */
   async startSystem(checkout = root, peers = this.machines.length): Promise<void> {
+    await this.linkProgram(checkout);
+    await this.#startPeers(peers);
+  }
+
+  /** Puts one unpacked copy of the package on the path of all machines. */
+  async linkProgram(checkout = root): Promise<void> {
     const path = await pack(checkout, this.folder);
     const program = await unpack(path, checkout, this.folder);
-    for (const machine of this.machines) machine.link(program);
 
-    await this.#startPeers(peers);
+    for (const machine of this.machines) machine.link(program);
   }
 
   /** Like `startSystem`, but each machine installs the tarball by the line of the README. */

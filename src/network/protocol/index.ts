@@ -2,4 +2,4 @@
 export { type ChannelMessage, channelMessage, type LinkState, type Query, type Reply } from './channelMessages.ts';
 export { channelTickMs, pingMs } from './limits.ts';
 export { noPaths, type Path, type PathKind, type Paths, PathTable } from './pathTable.ts';
-export { formatPreamble, type Preamble, parsePreamble, preambleStart, type Service } from './preamble.ts';
+export { formatPreamble, keyDemand, type Preamble, parsePreamble, preambleStart, type Service } from './preamble.ts';

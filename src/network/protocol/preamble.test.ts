@@ -5,7 +5,8 @@ import { formatPreamble, parsePreamble, preambleStart } from './preamble.ts';
 
 const token = fc.stringMatching(/^[0-9a-f]{1,32}$/);
 const preamble = fc.oneof(
-  fc.constant({ kind: 'channel' }),
+  fc.constantFrom({ kind: 'channel' }, { kind: 'key' }),
+  token.map((nonce) => ({ kind: 'proof', nonce, targets: ['example.org:7401', '[2001:db8::1]:7401'] })),
   token.map((ticket) => ({ kind: 'ticket', ticket })),
   fc.record({ kind: fc.constant('stream'), channel: token, service: fc.constantFrom('runner', 'http', 'store') }),
 );
@@ -18,7 +19,11 @@ test('a preamble is read as it was written', () => {
 });
 
 test('no other line is a preamble', () => {
-  const word = fc.oneof(fc.constantFrom('channel', 'ticket', 'stream', 'runner', ''), token, fc.string());
+  const word = fc.oneof(
+    fc.constantFrom('channel', 'ticket', 'stream', 'runner', 'proof', 'key', ''),
+    token,
+    fc.string(),
+  );
   const property = fc.property(fc.array(word, { maxLength: 4 }), (words) => {
     const line = preambleStart + words.join(' ');
     const parsed = parsePreamble(line);

@@ -1,6 +1,9 @@
 /** The first bytes of each preamble. They are neither TLS nor the length of a valid frame of the store. */
 export const preambleStart = 'SELFMAN/1 ';
 
+/** The reply to frames of the store on a connection that has not proved the peer key. */
+export const keyDemand: string = `${preambleStart}key required\n`;
+
 const services = ['runner', 'http', 'store'] as const;
 
 /** The part of a peer at which a stream ends. */
@@ -17,7 +20,11 @@ export type Preamble =
   /** The connection was agreed on over a channel: it is dialled back, or is to be forwarded. */
   | { readonly kind: 'ticket'; readonly ticket: string }
   /** Further lines of this kind follow, and none is answered. */
-  | { readonly kind: 'busy'; readonly signal: string };
+  | { readonly kind: 'busy'; readonly signal: string }
+  /** Begins the proof of the peer key to the peer with one of these addresses. Frames or another preamble follow. */
+  | { readonly kind: 'proof'; readonly nonce: string; readonly targets: readonly string[] }
+  /** Asks for the peer key. */
+  | { readonly kind: 'key' };
 
 /** Returns the line without its line feed. */
 export function formatPreamble(preamble: Preamble): string {
@@ -30,6 +37,10 @@ export function formatPreamble(preamble: Preamble): string {
       return `${preambleStart}ticket ${preamble.ticket}`;
     case 'busy':
       return `${preambleStart}busy ${preamble.signal}`;
+    case 'proof':
+      return `${preambleStart}proof ${preamble.nonce} ${preamble.targets.join(' ')}`;
+    case 'key':
+      return `${preambleStart}key`;
   }
 }
 
@@ -39,10 +50,11 @@ export function parsePreamble(line: string): Preamble | undefined {
 
   const words = line.slice(preambleStart.length).split(' ');
   const [kind, token = '', name] = words;
-  if (kind === 'channel' && words.length === 1) return { kind };
+  if ((kind === 'channel' || kind === 'key') && words.length === 1) return { kind };
   if (!/^[0-9a-f]+$/.test(token)) return undefined;
   if (kind === 'ticket' && words.length === 2) return { kind, ticket: token };
   if (kind === 'busy' && words.length === 2) return { kind, signal: token };
+  if (kind === 'proof' && words.length > 2) return { kind, nonce: token, targets: words.slice(2) };
 
   const service = services.find((one) => one === name);
   return kind === 'stream' && words.length === 3 && service ? { kind, service, channel: token } : undefined;

@@ -202,3 +202,12 @@ export const imageUploadKeptMs = 3 * 3_600_000;
 export const endMsMax = 180_000;
 /** The additional time that a new file waits for the peers that it needs for its copies. */
 export const lateVideoPeerMsMax = 20_000;
+
+/** How often a peer without TLS reads the record of the peer key, and how long a connection waits for such a read. */
+export const peerKeyPollMs = 5_000;
+export const peerKeyReadMsMax = 1_500;
+/** The peers that this record names before it drops stopped ones, and the IP addresses of each. */
+export const appHostsMax = 500;
+export const hostAddressesMax = 256;
+/** The pause before a peer tries again to enter its addresses there. Its instances wait meanwhile. */
+export const clearanceRetryMs = 1_000;

@@ -39,6 +39,7 @@ import { MaintenanceTerm } from './records/maintenanceTerm.ts';
 import { SystemPolicy } from './records/systemPolicy.ts';
 import { RepositoryService } from './repository/repositoryService.ts';
 import { expelledText, isOpen } from './security/ownKeys.ts';
+import { PeerKeyService } from './security/peerKeyService.ts';
 import type { SecurityHost } from './security/peerSecurity.ts';
 import { type PeerParts, startPeer } from './startup/assembly.ts';
 import { folderNote, localAddress } from './startup/folderNote.ts';
@@ -73,6 +74,8 @@ export class Peer {
   readonly #fetch: PeerFetch;
   readonly #status = new CachedReport(() => this.status());
   readonly #maintenance: Maintenance;
+  /** Missing in a system with TLS. */
+  readonly #peerKey: PeerKeyService | undefined;
   readonly #startedMs = performance.now();
   /** Resolves when the peer stops, so that nothing waits for work that is no longer done. */
   readonly #stopping: Promise<undefined>;
@@ -109,17 +112,10 @@ export class Peer {
       savedImages: () => this.#apps.runner?.savedImages ?? [],
       storedVideos: () => this.#streams.stored,
     });
-    security?.open({
-      name: this.name,
-      address: this.address,
-      log,
-      records: root.records,
-      contacts: () => this.#contacts(),
-      status: () => this.status(),
-      membership: () => this.#membership(),
-      onExpelled: () => parts.startupStatus.tell(expelledText(this.data), true),
-    });
+    this.#openSecurity();
     runtime.redis = localAddress(options, options.redis, this.redis).replace(/^(0\.0\.0\.0|\[::\]):/, '127.0.0.1:');
+    this.#peerKey = parts.peerKey && new PeerKeyService(parts, parts.peerKey, () => this.#systemId);
+    if (runtime.runner !== undefined) runtime.runner.clearance = this.#peerKey?.registration;
 
     const { repository } = this.#repository;
     this.#data = new HostedData(
@@ -212,6 +208,7 @@ export class Peer {
       appLoops: new AppLoops(appStores),
       systemId: () => systemId,
       isStarted: () => parts.startupStatus.isComplete,
+      hasPeerKey: () => parts.peerKey?.key.value !== undefined,
       leave: () => peer.leave(),
     };
     return { peer, services };
@@ -317,6 +314,21 @@ export class Peer {
     this.#apps.setDrained(isDrained);
   }
 
+  #openSecurity(): void {
+    const { root, platform, security, startupStatus } = this.#parts;
+
+    security?.open({
+      name: this.name,
+      address: this.address,
+      log: platform.world.log,
+      records: root.records,
+      contacts: () => this.#contacts(),
+      status: () => this.status(),
+      membership: () => this.#membership(),
+      onExpelled: () => startupStatus.tell(expelledText(this.data), true),
+    });
+  }
+
   #createMaintenance(): Maintenance {
     const { root, platform } = this.#parts;
 
@@ -370,6 +382,7 @@ export class Peer {
     await Promise.all([seats.stop(), this.#standDown(), withTimeLimit(this.#backups.stop(), backupStopMsMax)]);
     await this.#handOn();
     if (!options.holds) await this.#leaveAtOnce();
+    this.#peerKey?.stop();
     root.stop();
     this.#parts.network.close();
     await platform.close();

@@ -83,6 +83,9 @@ export const diskPollMs = 5_000;
 /** Minimum time between two syncs that are timed, and the number of such samples that are kept. */
 export const syncSampleMs = 50;
 export const syncSamplesKept = 12;
+/** How long a connection without the peer key stays open, so that its dialler can read the demand. */
+export const keyDemandMsMax = 2_000;
+
 /** How often the log says the same about a connection that was refused, and how many refusals are remembered. */
 export const objectionEveryMs = 60_000;
 export const objectionsMax = 1_000;

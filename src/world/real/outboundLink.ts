@@ -18,8 +18,8 @@ import { probeReachable } from './reachabilityProbe.ts';
 /** The interface through which a link reaches its wire. */
 export interface LinkSurroundings {
   readonly report: (report: WireReport) => void;
-  /** Encrypts a new connection and calls back with it; missing in a system without TLS. */
-  readonly secure: ((socket: Socket, done: (encrypted: Socket) => void) => void) | undefined;
+  /** Calls back with a new connection, or with its encrypted side. Closes it if either peer refuses the other. */
+  readonly authenticate: (socket: Socket, done: (stream: Socket) => void) => void;
   /** The connection is open. The other peer may send on it too. */
   readonly opened: (socket: Socket) => void;
   /** The open connection that the peer at this address made itself, if there is one. */
@@ -187,15 +187,12 @@ export class OutboundLink {
       socket.destroy(new Error('no answer'));
     }, connectTimeoutMs);
 
-    socket.on('connect', () => {
-      const open = (stream: Socket): void => {
+    socket.on('connect', () =>
+      this.#surroundings.authenticate(socket, (stream) => {
         clearTimeout(patience);
         this.#open(stream);
-      };
-      const { secure } = this.#surroundings;
-      if (secure === undefined) open(socket);
-      else secure(socket, open);
-    });
+      }),
+    );
 
     socket.on('error', (error) => {
       reason = error.message;

@@ -1,6 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { failure, type Result, success } from '../../base/index.ts';
 import type { Scheduler } from '../../component/index.ts';
+import type { PeerKey } from '../../security/index.ts';
 import { type Address, durabilityOver, type Log, listenerOver, type Platform, transportOver } from '../index.ts';
 import { dialled } from './address.ts';
 import { realClock } from './clock.ts';
@@ -34,6 +35,8 @@ export interface PlatformOptions {
   readonly budget?: FileBudget | undefined;
   /** @internal How peers prove who they are. Missing in a system without TLS. */
   readonly security?: WireSecurity | undefined;
+  /** @internal How peers without TLS tell each other from applications. */
+  readonly peerKey?: PeerKey | undefined;
 }
 
 /** The real world for one peer: its folder, disk and sockets. */

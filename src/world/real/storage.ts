@@ -1,8 +1,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Bytes, failure, type Key, type Range, type Result, success } from '../../base/index.ts';
-import { syncNames } from '../../security/index.ts';
 import type { Ref } from '../../component/index.ts';
+import { syncNames } from '../../security/index.ts';
 import type {
   Batch,
   DiskReport,

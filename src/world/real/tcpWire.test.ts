@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from 'vitest';
 import { type Bytes, parseAddress } from '../../base/index.ts';
 import type { Ref } from '../../component/index.ts';
+import { newPeerKey, PeerKey } from '../../security/index.ts';
 import {
   bytes as bytesSchema,
   FrameWriter,
@@ -28,8 +29,8 @@ afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
 });
 
-async function wire(): Promise<{ wire: TcpWire; reports: WireReport[] }> {
-  const opened = await TcpWire.open('127.0.0.1:0', quiet);
+async function wire(peerKey?: PeerKey): Promise<{ wire: TcpWire; reports: WireReport[] }> {
+  const opened = await TcpWire.open('127.0.0.1:0', quiet, undefined, { peerKey });
   if (!opened.ok) throw new Error(opened.error);
   ends.push(() => opened.value.close());
   const reports: WireReport[] = [];
@@ -223,4 +224,29 @@ test('a peer that sends or receives a large frame is reported as busy during the
   transmit(other, peer.address, 8 * 1024 * 1024);
   await until(() => frames(reports).length === 2);
   expect(busy().length).toBeGreaterThan(1);
+});
+
+test('KEY-1: frames without a proof are dropped, and their sender is asked for the key', async () => {
+  const missing = new PeerKey(undefined);
+  const demands: string[] = [];
+  missing.onDemand = (address) => demands.push(address);
+  const a = await wire(missing);
+  const b = await wire(new PeerKey(newPeerKey()));
+
+  transmit(a.wire, b.wire.address, 200_000);
+  await until(() => demands.length > 0 || frames(b.reports).length > 0);
+
+  expect(demands).toEqual([b.wire.address]);
+  expect(frames(b.reports)).toEqual([]);
+});
+
+test('KEY-1: a peer with the key sends no frame to a listener without it', async () => {
+  const a = await wire(new PeerKey(newPeerKey()));
+  const b = await wire();
+
+  transmit(a.wire, b.wire.address, 1);
+  await until(() => a.reports.length > 0);
+
+  expect(a.reports.map(({ kind }) => kind)).toEqual(['down']);
+  expect(frames(b.reports)).toEqual([]);
 });

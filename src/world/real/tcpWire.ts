@@ -2,13 +2,15 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { type Bytes, failure, type Result, splitAddress, success } from '../../base/index.ts';
 import type { Ref } from '../../component/index.ts';
-import { preambleStart } from '../../network/protocol/index.ts';
+import { keyDemand, preambleStart } from '../../network/protocol/index.ts';
 import {
   dialSecured,
   type PeerCredential,
+  type PeerKey,
   refusePeer,
   SecureAcceptor,
   SortedConnections,
+  targetsOf,
   welcomePeer,
 } from '../../security/index.ts';
 import {
@@ -30,6 +32,7 @@ import {
   idleCheckMs,
   inboundBytesMax,
   inboundLinksMax,
+  keyDemandMsMax,
   objectionEveryMs,
   objectionsMax,
 } from './limits.ts';
@@ -47,6 +50,7 @@ export interface WireSecurity {
 interface WireOptions {
   readonly advertise?: Address | undefined;
   readonly budget?: FileBudget | undefined;
+  readonly peerKey?: PeerKey | undefined;
 }
 
 /**
@@ -59,6 +63,8 @@ export class TcpWire implements Wire {
   readonly #log: Log;
   /** Missing in a system without TLS. */
   readonly #security: WireSecurity | undefined;
+  /** Missing in a system with TLS. */
+  readonly #peerKey: PeerKey | undefined;
   readonly #connections = new SortedConnections();
   /** The reasons reported for closing connections, and when each was reported. */
   readonly #objections = new Map<string, number>();
@@ -80,13 +86,20 @@ export class TcpWire implements Wire {
   /** Called each time that the connection to a peer breaks or cannot be made. */
   onDown: (address: Address) => void = () => undefined;
 
-  private constructor(server: Server, address: Address, log: Log, security: WireSecurity | undefined) {
+  private constructor(
+    server: Server,
+    address: Address,
+    log: Log,
+    security: WireSecurity | undefined,
+    peerKey: PeerKey | undefined,
+  ) {
     this.#server = server;
     this.address = address;
     this.#log = log;
     this.#security = security;
+    this.#peerKey = peerKey;
     this.#acceptor = security && this.#secured(security);
-    server.on('connection', (socket) => this.#meet(socket));
+    server.on('connection', (socket) => this.meet(socket));
     server.on('error', (error) => log.note('error', 'network', () => error.message));
   }
 
@@ -95,14 +108,14 @@ export class TcpWire implements Wire {
     address: Address,
     log: Log,
     security?: WireSecurity,
-    { advertise, budget }: WireOptions = {},
+    { advertise, budget, peerKey }: WireOptions = {},
   ): Promise<Result<TcpWire, string>> {
     const server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: 5000 });
     server.maxConnections = Math.min(inboundLinksMax, budget?.peers ?? inboundLinksMax);
     const bound = await listenOn(server, address);
     if (!bound.ok) return failure(bound.error);
     const { port } = splitAddress(bound.value);
-    return success(new TcpWire(server, advertise?.replace(/:0$/, `:${port}`) ?? bound.value, log, security));
+    return success(new TcpWire(server, advertise?.replace(/:0$/, `:${port}`) ?? bound.value, log, security, peerKey));
   }
 
   /** Number of frames that were dropped because too many waited. */
@@ -150,11 +163,8 @@ export class TcpWire implements Wire {
   }
 
   #linkTo(to: Address): OutboundLink {
-    const credential = this.#security?.credential;
     const link = new OutboundLink(to, {
-      secure:
-        credential &&
-        ((socket, done) => dialSecured(socket, credential, done, (reason) => this.#object(`to ${to}`, reason))),
+      authenticate: (socket, done) => this.#authenticate(to, socket, done),
       report: (report) => this.#report(report),
       opened: (socket) =>
         this.#read(
@@ -172,6 +182,24 @@ export class TcpWire implements Wire {
     return link;
   }
 
+  #authenticate(to: Address, socket: Socket, done: (stream: Socket) => void): void {
+    const credential = this.#security?.credential;
+    const object = (reason: string): void => this.#object(`to ${to}`, reason);
+    if (credential !== undefined) return dialSecured(socket, credential, done, object);
+    if (this.#peerKey?.value === undefined) return done(socket);
+
+    // The link learns of a failure from the socket.
+    this.#peerKey.prove(socket, targetsOf(to, socket), object).then(
+      () => done(socket),
+      () => undefined,
+    );
+  }
+
+  /** Closes all open connections. The links dial again. */
+  disconnect(): void {
+    for (const { socket } of this.#inbound.values()) socket.destroy();
+  }
+
   taken(link: number, bytes: number): void {
     this.#inbound.get(link)?.readBackpressure.processed(bytes);
   }
@@ -184,15 +212,17 @@ export class TcpWire implements Wire {
   async close(): Promise<void> {
     clearInterval(this.#idleCheck);
     for (const link of this.#outbound.values()) link.close();
-    for (const { socket } of this.#inbound.values()) socket.destroy();
+    this.disconnect();
     this.#connections.close();
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));
   }
 
-  #meet(socket: Socket): void {
+  /** Serves an accepted connection: a new one, or one that has just proved the peer key. */
+  meet(socket: Socket): void {
     const acceptor = this.#acceptor;
     const onSorted = (isTls: boolean, start: Buffer): void => {
       if (start.toString('latin1', 0, preambleStart.length) === preambleStart) this.onPreamble(socket);
+      else if (this.#peerKey?.admits(socket) === false) this.#refusePlain(socket);
       else if (acceptor === undefined) this.#accept(socket);
       else if (isTls) acceptor.accept(socket);
       else this.#refusePlain(socket);
@@ -235,7 +265,17 @@ export class TcpWire implements Wire {
       return;
     }
 
+    if (this.#security === undefined) return this.#demandKey(socket);
     this.#refuse(socket, 'it does not use TLS, and this system does. Peers join it with the line of selfman invite');
+  }
+
+  /** Further frames are discarded, because closing with unread bytes would reset the connection before the reply. */
+  #demandKey(socket: Socket): void {
+    const text = `asked ${socket.remoteAddress} for the peer key. Versions before 0.5.0 do not know it`;
+    this.#log.note('info', 'network', () => text);
+
+    setTimeout(() => socket.destroy(), keyDemandMsMax).unref();
+    socket.resume().end(keyDemand);
   }
 
   #refuse(socket: Socket, reason: string): void {
@@ -279,6 +319,11 @@ export class TcpWire implements Wire {
    * address, because it is dialled again and again.
    */
   #refuseForeign(link: number, bytes: Bytes, dialled: Address | undefined): void {
+    if (dialled !== undefined && Buffer.from(bytes).toString('latin1') === keyDemand) {
+      this.#inbound.get(link)?.socket.destroy();
+      return this.#peerKey?.onDemand(dialled);
+    }
+
     const protocol = protocolOf(bytes);
     if (protocol === undefined) return this.reject(link, 'its frame is too long');
     if (dialled === undefined) {

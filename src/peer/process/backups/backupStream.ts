@@ -6,8 +6,8 @@ import { keyOfRecord, systemRecords } from '../../../records/index.ts';
 import { backupElementsMax, backupRowsMax } from '../limits.ts';
 import { collectionRecords } from './collectionPieces.ts';
 
-/** Without passwords every application can request this stream, and the deploy key would let it run code as the peer. */
-const withheldKey = keyOfRecord(systemRecords.deployKey.name);
+/** Without passwords every application can request this stream, and these keys would let it run code as the peer. */
+const withheldKeys = [systemRecords.deployKey, systemRecords.peerKey].map(({ name }) => keyOfRecord(name));
 
 /**
  * The backup of one pinned cell as a stream of records. The next page is read after the previous one was sent, so only
@@ -58,7 +58,7 @@ function* piecesOf(pinnedSnapshot: PinnedSnapshot): Generator<BackupRecord, void
     // The error aborts the stream. If the cell is damaged, the log of this peer says so.
     if (typeof page === 'string') throw new Error(`cell ${cell} cannot be read to its end: it is ${page}`);
 
-    const rows = page.rows.filter(({ key }) => key !== withheldKey);
+    const rows = page.rows.filter(({ key }) => !withheldKeys.includes(key));
     keys += rows.length;
     ({ last, more } = page);
 

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatAddress, splitAddress } from '../../../base/index.ts';
+import { setTimeout as pause } from 'node:timers/promises';
+import { failure, formatAddress, splitAddress } from '../../../base/index.ts';
 import {
   type Assignment,
   type InstanceReport,
@@ -24,7 +25,7 @@ import {
 } from '../../../runner/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { RunnerData } from '../data/runnerData.ts';
-import { filesAgainMs } from '../limits.ts';
+import { clearanceRetryMs, filesAgainMs } from '../limits.ts';
 import { RunnerSockets } from '../network/runnerSockets.ts';
 import type { AppStore } from './appStore.ts';
 import { InstanceLogs } from './instanceLogs.ts';
@@ -63,6 +64,15 @@ export interface HostRunnerInit {
   readonly storeUrl: (app: string, service: string) => string | undefined;
 }
 
+/** The permission to run code of applications on this machine. */
+export interface Clearance {
+  readonly isGiven: boolean;
+  /** Resolves with false if the store is unreachable. */
+  request(): Promise<boolean>;
+}
+
+const unclearedText = 'this peer cannot reach the store: try again';
+
 /** Runs instances as processes on this machine. It fetches their files, and starts with the first application. */
 export class HostRunner implements Runner {
   readonly #init: HostRunnerInit;
@@ -70,6 +80,8 @@ export class HostRunner implements Runner {
   readonly logs: InstanceLogs;
   readonly data = new RunnerData();
   readonly sockets = new RunnerSockets();
+  /** Missing if none is needed. */
+  clearance: Clearance | undefined;
   readonly #fetching = new Map<string, Promise<void>>();
   #store: AppStore | undefined;
   #log: Log | undefined;
@@ -88,6 +100,7 @@ export class HostRunner implements Runner {
   #secured: Secured = { certificates: [], challenges: {} };
   #video: VideoRoute | undefined;
   #isResuming = false;
+  #isAwaitingClearance = false;
 
   constructor(init: HostRunnerInit) {
     this.#init = init;
@@ -179,6 +192,11 @@ export class HostRunner implements Runner {
 
   /** An instance whose files or passwords are still being fetched follows later. */
   #tasksOf(assignments: readonly Assignment[]): readonly Task[] {
+    if (assignments.length > 0 && this.clearance?.isGiven === false) {
+      void this.#followWhenCleared();
+      return [];
+    }
+
     return assignments.flatMap((one) => {
       if (this.#lacksPassword(one)) return [];
 
@@ -190,6 +208,18 @@ export class HostRunner implements Runner {
       // A container that passes to the next release keeps running meanwhile.
       return this.#tasks.get(nameOf(one)) ?? [];
     });
+  }
+
+  async #followWhenCleared(): Promise<void> {
+    if (this.#isAwaitingClearance) return;
+
+    this.#isAwaitingClearance = true;
+    while (!this.#isOver && !(await this.#awaitClearance())) await pause(clearanceRetryMs, undefined, { ref: false });
+    this.followAgain();
+  }
+
+  async #awaitClearance(): Promise<boolean> {
+    return this.clearance === undefined || this.clearance.isGiven || this.clearance.request();
   }
 
   /** A process keeps its environment, so it would never get the right password. */
@@ -251,6 +281,7 @@ export class HostRunner implements Runner {
   /** Runs a command of an operator beside the instances. Returns its exit code. */
   async run(assignment: Assignment, client: Client): Promise<number> {
     if (this.#lacksPassword(assignment)) throw new Error('this peer is still starting: try again');
+    if (!(await this.#awaitClearance())) throw new Error(unclearedText);
 
     this.#commands.add(assignment);
     try {
@@ -263,8 +294,8 @@ export class HostRunner implements Runner {
     }
   }
 
-  makeImage(...request: Parameters<RunnerProcess['makeImage']>): ReturnType<RunnerProcess['makeImage']> {
-    return this.#running().makeImage(...request);
+  async makeImage(...request: Parameters<RunnerProcess['makeImage']>): ReturnType<RunnerProcess['makeImage']> {
+    return (await this.#awaitClearance()) ? this.#running().makeImage(...request) : failure(unclearedText);
   }
 
   /** The images that this peer backs up. */
@@ -282,7 +313,9 @@ export class HostRunner implements Runner {
   }
 
   /** Runs a command in a folder, which it may change. */
-  build(app: string, command: string, folder: string, client: Client): Promise<number> {
+  async build(app: string, command: string, folder: string, client: Client): Promise<number> {
+    if (!(await this.#awaitClearance())) throw new Error(unclearedText);
+
     const id = `build-${Math.random().toString(36).slice(2)}`;
     const nothing = { app, service: '', release: 0, files: '', folder: '', fallback: '', path: '', check: '' };
     const task: Task = {

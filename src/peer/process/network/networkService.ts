@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import { hasStreams, type NetworkReport } from '../../../httpApi/index.ts';
 import type { PeerInfo, View } from '../../../membership/index.ts';
-import { BusySender, PeerNetwork } from '../../../network/index.ts';
+import { BusySender, type KeyPreamble, PeerNetwork, type PeerNetworkHost } from '../../../network/index.ts';
 import type { Path, Paths } from '../../../network/protocol/index.ts';
-import type { PeerCredential } from '../../../security/index.ts';
+import type { PeerCredential, PeerKey } from '../../../security/index.ts';
 import type { RealPlatform } from '../../../world/real/index.ts';
 import type { PeerState } from '../../index.ts';
 import { linksMsMax } from '../limits.ts';
@@ -14,6 +14,8 @@ import type { RunnerSockets } from './runnerSockets.ts';
 export interface NetworkServiceInit {
   readonly platform: RealPlatform;
   readonly credential: PeerCredential | undefined;
+  /** Missing in a system with TLS. */
+  readonly peerKey: PeerKey | undefined;
   /** Missing if this peer runs no applications, or has no HTTP interface. */
   readonly runner: RunnerSockets | undefined;
   readonly serveHttp: ((stream: Socket) => void) | undefined;
@@ -22,6 +24,8 @@ export interface NetworkServiceInit {
 /** Connects the streams between peers to the parts of this one: its port, its store, its runner and its HTTP interface. */
 export class NetworkService {
   readonly peers: PeerNetwork;
+  /** Takes the connections that prove the peer key, or ask for it. */
+  onKeyPreamble = (_preamble: KeyPreamble, tcp: Socket): void => void tcp.destroy();
   readonly #init: NetworkServiceInit;
   readonly #busySender: BusySender;
   /** By the id of a peer. A peer that has just restarted keeps its last version until it announces one. */
@@ -36,7 +40,7 @@ export class NetworkService {
   #update: NodeJS.Immediate | undefined;
 
   constructor(init: NetworkServiceInit) {
-    const { platform, credential, runner, serveHttp } = init;
+    const { platform, credential, peerKey, runner, serveHttp } = init;
     const { wire, busyPeers, world } = platform;
     this.#init = init;
     this.#busySender = new BusySender(busyPeers.turnCounter, ({ message }) =>
@@ -47,7 +51,8 @@ export class NetworkService {
       ),
     );
 
-    this.peers = new PeerNetwork(platform.identity.name, credential, {
+    const host: PeerNetworkHost = {
+      onKeyPreamble: (preamble, tcp) => this.onKeyPreamble(preamble, tcp),
       onStream: (service, connection) => {
         const accept = acceptors[service];
         if (accept === undefined) connection.tcp.destroy();
@@ -62,7 +67,8 @@ export class NetworkService {
         wire.onBusySignal(address);
       },
       isUsedElsewhere: (channel) => runner?.isUsing(channel) ?? false,
-    });
+    };
+    this.peers = new PeerNetwork(platform.identity.name, credential, host, peerKey);
     const acceptors = {
       runner: runner?.accept.bind(runner),
       http: serveHttp && this.peers.streams.acceptor(serveHttp),
@@ -92,6 +98,12 @@ export class NetworkService {
     });
     const peers = await Promise.all(surveyed);
     return networkReport(peers.map((peer) => (peer.name === self ? { ...peer, links: this.peers.links } : peer)));
+  }
+
+  /** Closes all connections to other peers. New ones follow. */
+  disconnect(): void {
+    this.#init.platform.wire.disconnect();
+    this.peers.disconnect();
   }
 
   close(): void {

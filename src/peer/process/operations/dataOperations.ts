@@ -8,7 +8,7 @@ import { backupStream } from '../backups/backupStream.ts';
 import { lateStream, type WatchBegin } from '../http/lateStream.ts';
 import { pinMsMax, recordsBytesMax, watchBeginMs } from '../limits.ts';
 import { restoreRecords } from '../records/recordRestore.ts';
-import { problemOf } from '../records/savedRecord.ts';
+import { isOfApps, problemOf } from '../records/savedRecord.ts';
 import type { Root } from '../root.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 import { eventStream, type Operation, operation, type PeerServices, reply } from './operation.ts';
@@ -67,12 +67,17 @@ export const dataOperations: readonly Operation[] = [
     input: { check: flag },
     bodyBytesMax: recordsBytesMax,
     summary:
-      'Restores [records of the system](../operate/backup.md#records-of-the-system) from a piece of a backup in the body. `check` only says whether that is possible',
+      'Restores [records of the system](../operate/backup.md#records-of-the-system) from a piece of a backup in the body. `check` only says whether that is possible. Without passwords, applications need the deploy key once the system has run one',
     async run(peer, { check }, { req }) {
       const records = recordsIn(new Uint8Array(await req.arrayBuffer()));
       if (records === undefined) return reply('The body is not a piece of a backup with records.', 400);
       const problem = records.map(problemOf).find((one) => one !== undefined);
-      return problem === undefined ? restore(peer, records, check) : reply(problem, 400);
+      if (problem !== undefined) return reply(problem, 400);
+
+      // An application could restore a copy of itself without isolation. A system without a peer key has run none.
+      const needsDeployKey = peer.hasPeerKey() && records.some(isOfApps);
+      const refusal = needsDeployKey ? await peer.apps.refusalOf(req.header('x-deploy-key')) : undefined;
+      return refusal === undefined ? restore(peer, records, check) : reply(refusal.text, refusal.status);
     },
   }),
 ];

@@ -51,6 +51,8 @@ export interface PeerServices {
   systemId(): string;
   /** Whether `Peer.start` has resolved. Until then a signal ends the process without a graceful stop. */
   isStarted(): boolean;
+  /** Whether the system has no TLS, and has run an application. */
+  hasPeerKey(): boolean;
   leave(): Promise<LeaveOutcome>;
 }
 

@@ -37,6 +37,11 @@ export function isOfFiles({ name }: Pick<SystemRecord, 'name'>): boolean {
   return files.matches(name);
 }
 
+/** Whether a record says what runs on the peers. */
+export function isOfApps({ name }: Pick<SystemRecord, 'name'>): boolean {
+  return apps.matches(name) || files.matches(name);
+}
+
 function ruleOf(name: string): Omit<RecordRule, 'of'> {
   return rules.find(({ of }) => of.matches(name)) ?? { isValid: () => true, merged: replaced };
 }

@@ -18,7 +18,6 @@ import { settingsIn } from '../optionSettings.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { Peer } from '../peer.ts';
 import { machineRoot, type Root } from '../root.ts';
-import type { PeerSecurity } from '../security/peerSecurity.ts';
 import { PeerThreads } from '../threads/peerThreads.ts';
 import { type Machine, openMachine } from './machine.ts';
 import { redisPortAmong } from './redisPort.ts';
@@ -59,7 +58,7 @@ export async function startPeer(
   onProgress: ((text: string) => void) | undefined,
 ): Promise<Peer> {
   const log = makeLog(options.name);
-  const { security, platform } = await openMachine(options, budget, log);
+  const { security, peerKey, platform } = await openMachine(options, budget, log);
   const progress = onProgress ?? (() => {});
   progress(`Peer ${platform.identity.name} has opened ${options.data} and listens at ${platform.address}.`);
 
@@ -78,7 +77,7 @@ export async function startPeer(
   void seats.failed.then((reason) => startupStatus.end({ kind: 'failed', reason: sentence(reason) }));
 
   try {
-    return await assemble(create, { options, platform, security, startupStatus, seats, budget });
+    return await assemble(create, { options, platform, security, peerKey, startupStatus, seats, budget });
   } catch (thrown) {
     await seats.stop();
     await platform.close();
@@ -96,6 +95,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
   const network = new NetworkService({
     platform,
     credential: security?.credential,
+    peerKey: foundation.peerKey?.key,
     runner: runtime.runner?.sockets,
     serveHttp: http?.servePeer,
   });
@@ -134,7 +134,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     ready: () => startupStatus.becomeReady(),
     startupStatus: (reason, isFinal) => {
       if (isFinal || startupStatus.isOver) startupStatus.tell(reason, isFinal);
-      else void adviceOn(options, security).then((advice) => startupStatus.report(advice ?? reason));
+      else void adviceOn(foundation).then((advice) => startupStatus.report(advice ?? reason));
     },
     endReason: (endReason) => startupStatus.end(endReason),
   });
@@ -183,9 +183,10 @@ function metersOf(
 }
 
 /** Says meanwhile which peers are missing. If the start fails, the peer is stopped. */
-async function untilReady(peer: Peer, { security, startupStatus, seats }: Foundation): Promise<void> {
+async function untilReady(peer: Peer, foundation: Foundation): Promise<void> {
+  const { startupStatus, seats } = foundation;
   const timer = setInterval(async () => {
-    startupStatus.report(security?.credential.obstacle ?? missingPeers(await peer.status()));
+    startupStatus.report(obstacleOf(foundation) ?? missingPeers(await peer.status()));
   }, expectationMs);
   try {
     await Promise.race([Promise.all([startupStatus.ready, seats.ready]), peer.ended.then(failOnEnd)]);
@@ -198,10 +199,16 @@ async function untilReady(peer: Peer, { security, startupStatus, seats }: Founda
 }
 
 /** Why none of the contacts may have answered; undefined if nothing more is known. */
-async function adviceOn({ join }: CheckedOptions, security: PeerSecurity | undefined): Promise<string | undefined> {
-  return (
-    security?.credential.obstacle ?? (await redisPortAmong(join)) ?? (security ? undefined : securedPeerAmong(join))
-  );
+async function adviceOn(foundation: Foundation): Promise<string | undefined> {
+  const { join } = foundation.options;
+  const known = obstacleOf(foundation) ?? (await redisPortAmong(join));
+
+  return known ?? (foundation.security ? undefined : securedPeerAmong(join));
+}
+
+/** Why other peers refuse this one; undefined if none has. */
+function obstacleOf({ security, peerKey }: Foundation): string | undefined {
+  return security?.credential.obstacle ?? peerKey?.key.obstacle;
 }
 
 /** The folder of a peer thread lies in that of its process. */

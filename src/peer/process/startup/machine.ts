@@ -1,10 +1,12 @@
 import { formatAddress } from '../../../base/index.ts';
 import { checkpointsIn } from '../../../cell/index.ts';
+import { PeerKey, readPeerKey } from '../../../security/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { type FileBudget, openPlatform, type RealPlatform } from '../../../world/real/index.ts';
 import { readNote } from '../../folder/index.ts';
 import type { CheckedOptions } from '../options.ts';
 import { lostKeys } from '../security/ownKeys.ts';
+import type { StoredPeerKey } from '../security/peerKeyService.ts';
 import { PeerSecurity } from '../security/peerSecurity.ts';
 import { StartError, sentence } from './startupStatus.ts';
 
@@ -12,6 +14,8 @@ import { StartError, sentence } from './startupStatus.ts';
 export interface Machine {
   /** Missing in a system without TLS. */
   readonly security: PeerSecurity | undefined;
+  /** Missing in a system with TLS. */
+  readonly peerKey: StoredPeerKey | undefined;
   readonly platform: RealPlatform;
 }
 
@@ -22,22 +26,31 @@ export async function openMachine(options: CheckedOptions, budget: FileBudget, l
   if (!found.ok) throw new StartError(sentence(found.error), true);
 
   const security = found.value;
+  const peerKey = security === undefined ? peerKeyIn(data) : undefined;
   const opened = await openPlatform({
     data,
     name,
     log,
     budget,
     security: security?.wire,
+    peerKey: peerKey?.key,
     listen: formatAddress(listen),
     advertise: advertise && formatAddress(advertise),
     ...(redis && { clients: formatAddress(redis) }),
   });
   const misfit = opened.ok ? misfitOf(options, opened.value, security) : new StartError(sentence(opened.error));
-  if (opened.ok && misfit === undefined) return { security, platform: opened.value };
+  if (opened.ok && misfit === undefined) return { security, peerKey, platform: opened.value };
 
   if (opened.ok) await opened.value.close();
   security?.removeNewKeys();
   throw misfit;
+}
+
+function peerKeyIn(data: string): StoredPeerKey {
+  const found = readPeerKey(data);
+  if (!found.ok) throw new StartError(sentence(found.error), true);
+
+  return { key: new PeerKey(found.value?.key), record: found.value };
 }
 
 function misfitOf(

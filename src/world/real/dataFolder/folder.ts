@@ -27,7 +27,7 @@ import { passableFolderMode, privateFileMode } from './modes.ts';
  */
 const folderFormatFirst = 1;
 /** The highest format that this program reads. */
-export const folderFormat = 9;
+export const folderFormat = 10;
 
 const identityName = 'identity.json';
 const newIdentityName = 'identity.json.new';
