@@ -38,6 +38,21 @@ test.each<[string, (model: LoadModel, work: Work) => void]>([
   expect(model.summary('flood').served).toBeGreaterThan(0.6 * capacity * 12);
 });
 
+test('a steady flood is refused without a break, which would let its connections pile up', () => {
+  for (let seed = 1; seed <= 4; seed++) {
+    const model = new LoadModel(seed, 4);
+    const work: Work = () => ({ workMs: 10 + 40 * model.random.fraction() });
+    model.atRate('visitor', 30, work);
+    model.run(5_000);
+    model.atRate('flood', 1_330, work);
+    model.run(60_000);
+
+    const times = model.results.filter(({ isRefused, atMs }) => isRefused && atMs > 10_000).map(({ atMs }) => atMs);
+    const gaps = times.sort((a, b) => a - b).map((atMs, i) => atMs - (times[i - 1] ?? atMs));
+    expect(gaps.filter((ms) => ms > 500), `seed ${seed}`).toEqual([]);
+  }
+});
+
 test('a stall at the start of a flood does not make its queue look usual', () => {
   const { model, work, usualMs } = visited();
   model.inParallel('flood', 200, work);

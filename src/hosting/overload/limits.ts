@@ -58,7 +58,7 @@ export const shareStep = 1.25;
 export const boldShareStep = 1.6;
 /** The most trials between two attempts with a larger share. */
 export const restTrialsMax = 32;
-/** Saturation ends after this many larger shares in a row, or after this time without a waiting request. */
+/** Saturation ends after this many shares in a row above all that caused a queue, or after this time without a waiting request. */
 export const raisesMax = 4;
 export const relievedMs = 1_000;
 /** A request leaves its share after this multiple of the slowest recent response, as a long poll does. */

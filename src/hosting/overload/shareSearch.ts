@@ -43,6 +43,9 @@ export class ShareSearch {
   #enrolled = 0;
   #slowestMs: number;
   #raises = 0;
+  /** The largest share that has caused a queue in this saturation, and the larger ones that were tried since. */
+  #queuedShare = 0;
+  #raisesBeyond = 0;
   #step = shareStep;
   #wasQueued = false;
   #restTrials = 1;
@@ -162,6 +165,11 @@ export class ShareSearch {
     if (this.#wasQueued && !isQueued) this.isSaturated = true;
     this.#wasQueued = isQueued && !isOutdated;
 
+    if (isQueued) {
+      this.#queuedShare = Math.max(this.#queuedShare, this.share);
+      this.#raisesBeyond = 0;
+    }
+
     if (isOutdated) {
       this.#restLeft = 0;
       this.#halve();
@@ -182,9 +190,13 @@ export class ShareSearch {
     this.#step = this.isSaturated ? shareStep : boldShareStep;
     this.share = Math.ceil(this.share * this.#step);
     this.#raises++;
-    if (this.#raises <= raisesMax) return;
+
+    // The way back up after a halving says nothing new about the capacity.
+    if (this.share > this.#queuedShare) this.#raisesBeyond++;
+    if (this.#raisesBeyond <= raisesMax) return;
 
     this.isSaturated = false;
+    this.#queuedShare = 0;
     this.#restTrials = 1;
   }
 }
