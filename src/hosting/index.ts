@@ -159,6 +159,7 @@ export { ConnectionShares } from './overload/connectionShares.ts';
 export { FairShares } from './overload/fairShares.ts';
 export { overloadLevel, stuckRequestsMin } from './overload/limits.ts';
 export { PathRates } from './overload/pathRates.ts';
+export { RefusalPacer } from './overload/refusalPacer.ts';
 export { RemoteRefusals } from './overload/remoteRefusals.ts';
 export {
   hasRequestLimits,

@@ -219,3 +219,6 @@ export const longPollMsMax = 900_000;
 export const tcpConnectionsMax = 20_000;
 /** How often a public port that is in use is tried again. */
 export const publicPortRetryMs = 2_000;
+
+/** The connections that wait to be accepted at a port. The kernel drops further ones, which costs their clients a second. */
+export const listenBacklog = 4_096;

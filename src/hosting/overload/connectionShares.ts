@@ -14,6 +14,11 @@ export class ConnectionShares {
     return this.#counts.get(client) ?? 0;
   }
 
+  /** Whether the new connections of other clients come first. */
+  mustYield(client: string): boolean {
+    return this.countOf(client) >= toleratedConnections;
+  }
+
   mustRefuse(client: string): boolean {
     const share = Math.max(toleratedConnections, this.#total / this.#counts.size);
     return this.#total >= this.#scarceFrom && this.countOf(client) >= share;

@@ -49,7 +49,10 @@ test('a steady flood is refused without a break, which would let its connections
 
     const times = model.results.filter(({ isRefused, atMs }) => isRefused && atMs > 10_000).map(({ atMs }) => atMs);
     const gaps = times.sort((a, b) => a - b).map((atMs, i) => atMs - (times[i - 1] ?? atMs));
-    expect(gaps.filter((ms) => ms > 500), `seed ${seed}`).toEqual([]);
+    expect(
+      gaps.filter((ms) => ms > 500),
+      `seed ${seed}`,
+    ).toEqual([]);
   }
 });
 

@@ -90,7 +90,12 @@ export const banFirstMs = 30_000;
 export const banMsMax = 600_000;
 export const bansMax = 1_000;
 
-/** The connections of a client that are never refused. */
+/** The rate of an ingress's refusals, the burst that is sent at once, and the longest delay of the others. */
+export const refusalsPerMsMax = 3;
+export const promptRefusalsMax = 100;
+export const refusalDelayMsMax = 2_000;
+
+/** The connections of a client that are never refused, and never wait for those of other clients. */
 export const toleratedConnections = 64;
 
 /** The clients that an ingress remembers for one rate. */

@@ -93,8 +93,7 @@ export class Ingress {
       else handlers.request(request, response);
     };
 
-    const port = openPort({ ...handlers, request: onRequest }, this.certificates, timeouts);
-    return port.on('connection', (socket) => this.overload.connections.onConnection(socket));
+    return openPort({ ...handlers, request: onRequest }, this.certificates, this.overload.connections, timeouts);
   }
 
   /** Serves other services of an application. */

@@ -2,14 +2,16 @@ import type { ServerResponse } from 'node:http';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { formatAddress, IntMap } from '../../base/index.ts';
-import { closeMsMax, drainPollMs, lingerMs } from '../limits.ts';
+import { closeMsMax, drainPollMs, lingerMs, listenBacklog } from '../limits.ts';
 import { abortResponse, disableKeepAlive } from './response.ts';
 
 /** Starts listening, and returns the address. */
 export function listen(server: Server, host: string, port: number): Promise<string> {
   return new Promise((resolve, reject) => {
     server.on('error', reject);
-    server.listen(port, host, () => resolve(formatAddress({ host, port: (server.address() as AddressInfo).port })));
+    server.listen(port, host, listenBacklog, () =>
+      resolve(formatAddress({ host, port: (server.address() as AddressInfo).port })),
+    );
   });
 }
 

@@ -20,6 +20,7 @@ import {
 import type { Certificates } from './certificates.ts';
 import { hasBody } from './headers.ts';
 import { oneAtATime } from './http1Requests.ts';
+import type { ConnectionGate } from './overload/connectionGate.ts';
 
 /** TCP keep-alive detects websocket and event stream clients that have disappeared. */
 export const tcpOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: tcpProbeMs } as const;
@@ -49,8 +50,13 @@ export function openPlainPort(handlers: Handlers): Server {
   return port.on('connection', serveHttp1(port, handlers, defaultTimeouts, 2 * requestHeaderBytesMax));
 }
 
-/** One port for HTTP/1.1 and HTTP/2, each plain and with TLS. */
-export function openPort(handlers: Handlers, certificates: Certificates, timeouts = defaultTimeouts): Server {
+/** One port for HTTP/1.1 and HTTP/2, each plain and with TLS. `gate` decides when a new connection is served. */
+export function openPort(
+  handlers: Handlers,
+  certificates: Certificates,
+  gate: Pick<ConnectionGate, 'onConnection'>,
+  timeouts = defaultTimeouts,
+): Server {
   const port = createServer(tcpOptions);
   const http1 = serveHttp1(port, handlers, timeouts, requestHeaderBytesMax);
   const http2 = serveHttp2(handlers, timeouts);
@@ -74,7 +80,7 @@ export function openPort(handlers: Handlers, certificates: Certificates, timeout
       if (isTls) tls.emit('connection', tcp);
       else findVersion(tcp, timeouts, (isHttp2) => (isHttp2 ? http2 : http1)(tcp));
     };
-    connections.sort(tcp, onSorted, silentMsMax);
+    gate.onConnection(tcp, () => connections.sort(tcp, onSorted, silentMsMax));
   });
 }
 

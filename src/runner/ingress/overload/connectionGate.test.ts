@@ -1,4 +1,4 @@
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { listen } from '../listeners.ts';
@@ -16,7 +16,7 @@ test.each([
     const gate = new ConnectionGate(new TrustedProxies(proxies), new Refusals(), descriptors);
     gate.mode = 'act';
 
-    const server = createServer((socket) => gate.onConnection(socket));
+    const server = createServer((socket) => gate.onConnection(socket, () => undefined));
     await listen(server, '127.0.0.1', 0);
     onTestFinished(() => void server.close());
 
@@ -30,5 +30,24 @@ test.each([
 
     for (let i = 0; i < 90; i++) expect(await isAccepted('127.0.0.1')).toBe(i < kept);
     expect(await isAccepted('127.0.0.2')).toBe(true);
+  },
+);
+
+test.each([
+  ['act', [], false],
+  ['off', [], true],
+  ['act', ['203.0.113.1'], true],
+])(
+  'in the mode %s with the proxies %j, a flood is served before a later visitor: %s',
+  async (mode, proxies, isFirst) => {
+    const gate = new ConnectionGate(new TrustedProxies(proxies), new Refusals(), 10_000);
+    gate.mode = mode;
+
+    const served = [];
+    for (const remoteAddress of [...Array(100).fill('203.0.113.1'), '203.0.113.2'])
+      gate.onConnection(Object.assign(new EventEmitter(), { remoteAddress }), () => served.push(remoteAddress));
+
+    await expect.poll(() => served.length).toBe(101);
+    expect(served.at(-1) === '203.0.113.2').toBe(isFirst);
   },
 );

@@ -3,17 +3,19 @@ import type { Socket } from 'node:net';
 import { ConnectionShares, type Protection } from '../../../hosting/index.ts';
 import type { TrustedProxies } from '../trustedProxies.ts';
 import { clientNameOf } from './clientName.ts';
+import { ConnectionQueue } from './connectionQueue.ts';
 import { descriptorsDefault, scarceDescriptorPart } from './limits.ts';
 import type { Refusals } from './refusals.ts';
 
 const limitsFile = '/proc/self/limits';
 
-/** Keeps one client from taking all file descriptors of the ingress. */
+/** Keeps one client from taking all file descriptors of the ingress, and from delaying the new connections of others. */
 export class ConnectionGate {
   mode: Protection['mode'] = 'off';
   readonly #proxies: TrustedProxies;
   readonly #refusals: Refusals;
   readonly #shares: ConnectionShares;
+  readonly #queue = new ConnectionQueue();
 
   constructor(proxies: TrustedProxies, refusals: Refusals, descriptors = descriptorLimit()) {
     this.#proxies = proxies;
@@ -21,14 +23,21 @@ export class ConnectionGate {
     this.#shares = new ConnectionShares(scarceDescriptorPart * descriptors);
   }
 
-  /** Counts a new connection, and closes it if its client has too many. A trusted proxy has those of many clients. */
-  onConnection(socket: Socket): void {
+  /** Calls `serve` for a new connection now or soon, unless its client has too many. */
+  onConnection(socket: Socket, serve: () => void): void {
     const address = socket.remoteAddress ?? '';
     const client = clientNameOf(address);
-    if (this.#shares.mustRefuse(client) && !this.#proxies.isTrusted(address)) this.#refuse(client, socket);
+    // A trusted proxy has the connections of many clients.
+    const isHeavy = this.#shares.mustYield(client) && !this.#proxies.isTrusted(address);
+    if (isHeavy && this.#shares.mustRefuse(client)) this.#refuse(client, socket);
 
     this.#shares.add(client);
     socket.once('close', () => this.#shares.remove(client));
+    this.#queue.onAccepted();
+
+    if (socket.destroyed) return;
+    if (isHeavy && this.mode === 'act') this.#queue.defer(() => socket.destroyed || serve());
+    else serve();
   }
 
   #refuse(client: string, socket: Socket): void {

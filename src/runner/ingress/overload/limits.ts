@@ -8,10 +8,6 @@ export const bodySilenceMsMax = 60_000;
 
 /** The `Retry-After` for a request above a fair share. */
 export const shareRetryMs = 1_000;
-/** Refusals beyond this number in one window are sent after the delay, which slows clients that retry at once. */
-export const promptRefusalsMax = 300;
-export const refusalWindowMs = 100;
-export const refusalDelayMs = 500;
 /** The rest of a refused body is discarded for this time, so that its client can read the response. */
 export const discardMsMax = 5_000;
 /** The refused clients that one heartbeat names. */
@@ -26,6 +22,9 @@ export const promptStreamsMax = 48;
 export const streamGrowthMs = 1_500;
 /** The pause between two rounds of refusals, while more requests of that client wait. */
 export const refusalPauseMs = 4;
+/** The longest wait of a connection for other new ones, and how many of those that wait are served in one turn. */
+export const deferredConnectionMsMax = 1_000;
+export const deferredConnectionsPerTurn = 2;
 /** Connections are scarce from this part of the file descriptors on. Each may need another one to its instance. */
 export const scarceDescriptorPart = 0.4;
 /** The limit of file descriptors on a system that does not show it. */

@@ -1,8 +1,8 @@
 import type { ServerResponse } from 'node:http';
-import type { RefusalCount, Throttling } from '../../../hosting/index.ts';
+import { type RefusalCount, RefusalPacer, type Throttling } from '../../../hosting/index.ts';
 import { hasBody } from '../headers.ts';
 import { abortResponse, isOver } from '../response.ts';
-import { discardMsMax, promptRefusalsMax, refusalDelayMs, refusalWindowMs, throttlingsMax } from './limits.ts';
+import { discardMsMax, throttlingsMax } from './limits.ts';
 
 export type Refusal = Omit<Throttling, 'isAdvice'>;
 
@@ -15,7 +15,7 @@ const plainText = { 'content-type': 'text/plain; charset=utf-8', 'cache-control'
 export class Refusals {
   readonly #counts = new Map<string, Omit<RefusalCount, 'count'> & { count: number }>();
   readonly #recent = new Map<string, Throttling>();
-  #window = { endMs: 0, refusals: 0 };
+  readonly #pacer = new RefusalPacer();
 
   get counts(): readonly RefusalCount[] {
     return [...this.#counts.values()];
@@ -51,12 +51,10 @@ export class Refusals {
   }
 
   sendTooMany(response: ServerResponse, reason: Refusal['reason'], waitMs: number): void {
-    const nowMs = performance.now();
-    if (nowMs >= this.#window.endMs) this.#window = { endMs: nowMs + refusalWindowMs, refusals: 0 };
-    this.#window.refusals++;
+    const delayMs = this.#pacer.take(performance.now());
 
-    if (this.#window.refusals <= promptRefusalsMax) sendTooManyNow(response, reason, waitMs);
-    else setTimeout(sendTooManyNow, refusalDelayMs, response, reason, waitMs);
+    if (delayMs === 0) sendTooManyNow(response, reason, waitMs);
+    else setTimeout(sendTooManyNow, delayMs, response, reason, waitMs);
   }
 
   #note(refusal: Refusal, isAdvice: boolean): void {
