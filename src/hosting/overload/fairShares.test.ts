@@ -56,6 +56,19 @@ test('a steady flood is refused without a break, which would let its connections
   }
 });
 
+test('a false suspicion does not keep limiting a client of a fast service', () => {
+  const model = new LoadModel(1, 1);
+  const isDisturbed = () => model.nowMs > 1_000 && model.nowMs < 1_300;
+  model.inParallel('proxy', 32, () => ({ workMs: isDisturbed() ? 2 : 0.2 }));
+  model.run(1_300);
+  expect(model.longestWaitMs).toBeGreaterThan(0);
+  model.run(3_000);
+
+  model.longestWaitMs = 0;
+  model.run(1_000);
+  expect(model.longestWaitMs).toBe(0);
+});
+
 test('a stall at the start of a flood does not make its queue look usual', () => {
   const { model, work, usualMs } = visited();
   model.inParallel('flood', 200, work);

@@ -71,7 +71,7 @@ export const slowestDecay = 0.9;
 export const waitMsMax = 1_000;
 export const growingWaitMsMax = 5_000;
 /** The waiting requests of a client that one tick refuses. Thousands at once would stall the ingress. */
-export const refusalsPerTickMax = 32;
+export const refusalsPerTickMax = 16;
 /** The waiting requests of a client that are never refused, such as the parts of a page. */
 export const toleratedRequests = 32;
 /** The waiting requests at an instance from which no client gets more than those. */

@@ -12,6 +12,7 @@ import {
   restTrialsMax,
   shareStep,
   suspectFactor,
+  suspectMarginMs,
   trialErrorMax,
   trialRequestsMax,
   trialRequestsMin,
@@ -145,10 +146,16 @@ export class ShareSearch {
   #lower(trial: LatencySample): void {
     const hasHelped = trial.meanMs + trial.errorMs < helpedFactor * this.latencyMs;
     this.#unqueued = trial;
+    if (hasHelped && this.#queuedShare > 0) this.isSaturated = true;
 
     if (!hasHelped && this.phase === 'verifying') this.phase = 'refuted';
     else if (hasHelped && this.share > 1) this.#halve();
-    else this.phase = 'tracking';
+    else this.#beginTracking();
+  }
+
+  #beginTracking(): void {
+    this.phase = 'tracking';
+    this.#raise();
   }
 
   #halve(): void {
@@ -158,7 +165,8 @@ export class ShareSearch {
 
   #track(trial: LatencySample): void {
     const { meanMs, errorMs } = this.#unqueued;
-    const isQueued = trial.meanMs > queueFactor * (meanMs + errorMs) + queueMarginMs;
+    // A latency that would raise no suspicion comes from the turns of the ingress as much as from the instance.
+    const isQueued = trial.meanMs > Math.max(suspectMarginMs, queueFactor * (meanMs + errorMs) + queueMarginMs);
     const isFaster = trial.meanMs + 2 * trial.errorMs < helpedFactor * meanMs;
     // The requests or the machine have changed since the latency without a queue was measured.
     const isOutdated = isFaster || (isQueued && this.#wasQueued);

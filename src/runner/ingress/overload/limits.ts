@@ -21,7 +21,7 @@ export const lineLengthMax = 10_000;
 export const promptStreamsMax = 48;
 export const streamGrowthMs = 1_500;
 /** The pause between two rounds of refusals, while more requests of that client wait. */
-export const refusalPauseMs = 4;
+export const refusalPauseMs = 25;
 /** The longest wait of a connection for other new ones, and how many of those that wait are served in one turn. */
 export const deferredConnectionMsMax = 1_000;
 export const deferredConnectionsPerTurn = 2;

@@ -54,6 +54,7 @@ export class RelayGate {
       waiting: new Set(),
     };
     if (line.waiting.size >= lineLengthMax) return this.#refuse(passage, 'share', shareRetryMs);
+    if (line.waiting.size > 0 && !this.#admit(passage, line.sent + line.waiting.size)) return 'done';
 
     this.#lines.set(client, line);
     line.open++;
@@ -62,7 +63,7 @@ export class RelayGate {
     if (hasTurn) line.connecting++;
     else hasTurn = await this.#waitForTurn(line, passage);
 
-    const isSent = !isOver(response) && this.#admit(passage, line);
+    const isSent = !isOver(response) && this.#admit(passage, line.sent);
     if (isSent) line.sent++;
 
     const pauseMs = pauseAfter(line, isSent);
@@ -87,10 +88,10 @@ export class RelayGate {
     }
   }
 
-  /** Returns false if it has refused the request. */
-  #admit(passage: Passage, { sent }: Line): boolean {
+  /** Returns false if it has refused the request. `ahead`: the requests of its client that come before it. */
+  #admit(passage: Passage, ahead: number): boolean {
     const nowMs = performance.now();
-    const limit = this.#remoteRefusals.exceededBy(passage.client, sent, nowMs);
+    const limit = this.#remoteRefusals.exceededBy(passage.client, ahead, nowMs);
     if (limit === undefined) return true;
 
     this.#refuse(passage, limit.reason, limit.untilMs - nowMs);
