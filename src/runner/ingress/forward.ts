@@ -14,6 +14,8 @@ const repeatable = new Set(['GET', 'HEAD', 'OPTIONS']);
 export interface ExchangeGuard {
   /** Set by the exchange. The guard calls it after it has ended the response itself. */
   abort: () => void;
+  /** Its client has many open requests at the same peer. */
+  readonly isOfBusyClient: boolean;
   onConnected(): void;
   /** Counts a piece of the request body. Returns false if the guard has refused the request. */
   admitBody(bytes: number): boolean;

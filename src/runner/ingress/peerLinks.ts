@@ -19,8 +19,12 @@ export interface RemoteBackend extends Pick<Backend, 'headers' | 'tracker' | 'se
   roundTripMs: number;
 }
 
-/** The HTTP connections to a peer over one path. */
+/** Busy clients have streams of their own. They would take all idle ones, and other clients would wait for new ones. */
+type Lane = 'usual' | 'busy';
+
+/** The HTTP connections of one lane to a peer, over one path. */
 interface PeerPool {
+  readonly name: string;
   readonly peer: string;
   readonly pathId: string | undefined;
   readonly pool: Pool;
@@ -80,7 +84,7 @@ export class PeerLinks {
     const headers = { [sessionHeader]: `${nameOf(route)} ${session}` };
     const timeouts = { headersTimeout: connectMsMax, bodyTimeout: connectMsMax };
     const findAt = async (peer: string): Promise<RemoteBackend> => {
-      const { body } = await this.#poolTo(peer).request({ method: 'GET', path: '/', headers, ...timeouts });
+      const { body } = await this.#poolTo(peer, 'usual').request({ method: 'GET', path: '/', headers, ...timeouts });
       const release = Number(await body.text());
       const found = targets.find((one) => one.peer === peer && one.release === release);
       if (found === undefined) throw new Error(`${peer} does not have the session`);
@@ -114,8 +118,10 @@ export class PeerLinks {
       headers: releaseHeaders,
       affinityKeys: [],
       roundTripMs: this.#roundTripTo(peer),
-      serve: (request, response, headers, observer) =>
-        forward(this.#poolTo(peer), request, response, { ...headers, ...releaseHeaders }, tracker, observer),
+      serve: (request, response, headers, observer) => {
+        const pool = this.#poolTo(peer, observer?.guard?.isOfBusyClient ? 'busy' : 'usual');
+        return forward(pool, request, response, { ...headers, ...releaseHeaders }, tracker, observer);
+      },
       connect: () => this.#connect(peer),
     };
   }
@@ -137,8 +143,9 @@ export class PeerLinks {
     return (await this.dialer.connect({ peer, relay })) as Socket;
   }
 
-  #poolTo(peer: string): Pool {
-    const known = this.#pools.get(peer);
+  #poolTo(peer: string, lane: Lane): Pool {
+    const name = `${peer} ${lane}`;
+    const known = this.#pools.get(name);
     if (known !== undefined) return known.pool;
 
     const connect: buildConnector.connector = (_options, done) => {
@@ -153,12 +160,12 @@ export class PeerLinks {
       maxHeaderSize: 2 * responseHeaderBytesMax,
       keepAliveMaxTimeout: peerIdleMsMax,
     });
-    this.#pools.set(peer, { peer, pathId: this.#pathIdOf(peer), pool });
+    this.#pools.set(name, { name, peer, pathId: this.#pathIdOf(peer), pool });
     return pool;
   }
 
   #retire(one: PeerPool): void {
-    this.#pools.delete(one.peer);
+    this.#pools.delete(one.name);
     this.#retired.add(one);
     one.pool.close(() => this.#retired.delete(one));
   }

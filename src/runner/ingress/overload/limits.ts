@@ -13,6 +13,8 @@ export const discardMsMax = 5_000;
 /** The refused clients that one heartbeat names. */
 export const throttlingsMax = 32;
 
+/** The open requests of one client to one peer that may use the streams of all clients. */
+export const sharedStreamsMax = 8;
 /** The requests of one client that wait for a new stream to one peer. It is below `handshakesMax`. */
 export const connectingMax = 24;
 /** The requests that wait behind those. */

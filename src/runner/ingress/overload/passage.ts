@@ -18,6 +18,7 @@ export class Passage implements ExchangeGuard, Transfer {
   readonly route: Route;
   readonly response: ServerResponse;
   readonly hasBody: boolean;
+  isOfBusyClient = false;
   onConnected = ignore;
   onResponse: ExchangeGuard['onResponse'] = ignore;
   /** Ends the exchange with the target, once there is one. */

@@ -9,6 +9,7 @@ import {
   lineLengthMax,
   promptStreamsMax,
   refusalPauseMs,
+  sharedStreamsMax,
   shareRetryMs,
   streamGrowthMs,
 } from './limits.ts';
@@ -74,6 +75,7 @@ export class RelayGate {
       else if (hasTurn) passTurnOn(line);
       hasTurn = false;
     };
+    passage.isOfBusyClient = line.open > sharedStreamsMax;
     passage.onConnected = endTurn;
     passage.onResponse = (headers) => this.#learn(client, line, headers);
 
