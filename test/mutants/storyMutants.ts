@@ -196,8 +196,8 @@ export const storyMutants: readonly StoryMutant[] = [
     name: 'peers talk in the clear',
     about: 'Whoever listens on the network hears keys and values.',
     file: 'world/real/tcpWire.ts',
-    find: '      secure:\n        credential &&\n        ((socket, done)',
-    replace: '      secure:\n        undefined &&\n        ((socket, done)',
+    find: 'if (credential !== undefined) return dialSecured(',
+    replace: 'if (credential !== undefined && socket.destroyed) return dialSecured(',
     story: 'world/real/secureWire.test.ts',
   },
   {

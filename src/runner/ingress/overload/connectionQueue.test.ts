@@ -3,13 +3,15 @@ import { expect, test } from 'vitest';
 import { ConnectionQueue } from './connectionQueue.ts';
 import { deferredConnectionMsMax } from './limits.ts';
 
-/** Defers one connection in each turn while `goesOn` holds. */
+/** Defers one connection in each turn of a millisecond, while `goesOn` holds. */
 async function flood(queue, served, goesOn) {
   let count = 0;
   for (; goesOn(count); count++) {
     const number = count;
     queue.onAccepted();
     queue.defer(() => served.push(number));
+
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
     await nextTurn();
   }
 
