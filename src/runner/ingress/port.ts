@@ -1,5 +1,10 @@
 import { createServer as createHttp1Server, type IncomingMessage, type ServerResponse } from 'node:http';
-import { createServer as createHttp2Server, type ServerHttp2Session } from 'node:http2';
+import {
+  createServer as createHttp2Server,
+  type Http2ServerRequest,
+  type Http2ServerResponse,
+  type ServerHttp2Session,
+} from 'node:http2';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
@@ -42,6 +47,7 @@ export interface Timeouts {
 
 const defaultTimeouts: Timeouts = { headersMs: headersMsMax, idleMs: keepAliveMs };
 
+type Http2Listener = (request: Http2ServerRequest, response: Http2ServerResponse) => void;
 type Accept = (socket: Duplex) => void;
 
 /** A port for plain HTTP/1.1. Its requests have the headers that an ingress has added. */
@@ -103,7 +109,7 @@ function serveHttp1(port: Server, handlers: Handlers, timeouts: Timeouts, maxHea
   const limits = { requestTimeout: 0, headersTimeout: timeouts.headersMs, connectionsCheckingInterval: headersPollMs };
   const options = { ...limits, keepAliveTimeout: timeouts.idleMs, maxHeaderSize };
   const onRequest = oneAtATime((request, response) => handlers.request(inOriginForm(request), response));
-  const server = createHttp1Server(options, onRequest);
+  const server = createHttp1Server(options, onRequest).on('checkContinue', askingForBody(onRequest));
 
   // Node enforces the header timeout only on a server that listens.
   server.emit('listening');
@@ -125,6 +131,14 @@ function serveHttp1(port: Server, handlers: Handlers, timeouts: Timeouts, maxHea
   });
 
   return accept;
+}
+
+/** Handles `Expect: 100-continue`. A client whose request is refused at once need not send its body. */
+function askingForBody(onRequest: Handlers['request']): Handlers['request'] {
+  return (request, response) => {
+    onRequest(request, response);
+    if (!response.headersSent) response.writeContinue();
+  };
 }
 
 /** Changes a request for `http://HOST/PATH` into one for the path, with that host in `Host` (RFC 9112, 3.2.2). */
@@ -166,9 +180,8 @@ function serveHttp2({ request }: Handlers, { idleMs }: Timeouts): Accept {
     maxSessionMemory: connectionMegabytesMax,
     maxSendHeaderBlockLength: 2 * responseHeaderBytesMax,
   };
-  const server = createHttp2Server(options, (incoming, response) =>
-    request(incoming as unknown as IncomingMessage, response as unknown as ServerResponse),
-  );
+  const server = createHttp2Server(options).on('request', request as unknown as Http2Listener);
+  server.on('checkContinue', askingForBody(request) as unknown as Http2Listener);
   server.on('sessionError', () => undefined);
 
   server.on('session', (session) => {

@@ -166,6 +166,21 @@ describe.each(['this peer', 'another peer'])('with the instance on %s', (where) 
   });
 
   test.each([
+    [100_000, 'HTTP/1.1 100', 'continue'],
+    [100_001, 'HTTP/1.1 413', 'response'],
+  ])('a client that offers %i bytes first gets %s', async (bytes, line, event) => {
+    const { entry, port } = await start(countBody, { bodyBytesMax: 100_000 });
+    const head = `POST / HTTP/1.1\r\nHost: shop.test\r\nExpect: 100-continue\r\nContent-Length: ${bytes}\r\n\r\n`;
+    const [socket] = openSlowly(port, head, 1);
+    expect(String(await once(socket, 'data'))).toMatch(new RegExp(`^${line}`));
+
+    const headers = { ...toShop, ':method': 'POST', expect: '100-continue', 'content-length': bytes };
+    const stream = (await http2To(entry)).request(headers).on('error', () => undefined);
+    const events = ['continue', 'response'].map((name) => once(stream, name).then(() => name));
+    expect(await Promise.any(events)).toBe(event);
+  });
+
+  test.each([
     ['Content-Length: 16777216\r\n\r\n', ''],
     ['Transfer-Encoding: chunked\r\n\r\n1000000\r\n', '\r\n0\r\n\r\n'],
   ])('a client without keep-alive can send its whole body before it reads the 413 (%#)', async (head, end) => {
