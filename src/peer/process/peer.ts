@@ -370,7 +370,7 @@ export class Peer {
   }
 
   async #stop(): Promise<void> {
-    const { root, seats, options, platform, http, security } = this.#parts;
+    const { root, system, seats, options, platform, http, security } = this.#parts;
     this.#announceStop();
     root.send(root.loops.announceStop);
     this.#backupStatus.stop();
@@ -378,7 +378,7 @@ export class Peer {
     this.#maintenance.stop();
     this.#health.stop();
     this.#streams.stop();
-    await Promise.all([this.#apps.leave(), this.#parts.monitor.stop()]);
+    await Promise.all([this.#apps.leave(system.isHalted), this.#parts.monitor.stop()]);
     await Promise.all([seats.stop(), this.#standDown(), withTimeLimit(this.#backups.stop(), backupStopMsMax)]);
     await this.#handOn();
     if (!options.holds) await this.#leaveAtOnce();

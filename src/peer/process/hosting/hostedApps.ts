@@ -198,12 +198,12 @@ export class HostedApps {
     await this.#handedOver;
   }
 
-  /** Hands over, and stops the runner. */
-  async leave(): Promise<void> {
+  /** Hands over, and stops the runner. `isHalted`: a bug has stopped the components, so a hand-over would never end. */
+  async leave(isHalted: boolean): Promise<void> {
     this.#isOver = true;
     this.#certificateController?.stop();
 
-    await this.handOver();
+    if (!isHalted) await this.handOver();
     this.#data.stop();
     this.runner?.stop();
   }
