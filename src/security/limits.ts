@@ -33,7 +33,10 @@ export const proofLineBytesMax = 1_024;
 export const keyReplyBytesMax = 131_072;
 /** The folders that such a reply names. */
 export const offeredFoldersMax = 16;
-/** The longest life of an application after the death of its peer, with a margin. The runner grants it 5 s. */
-export const orphanedMsMax = 10_000;
+/**
+ * The longest life of an application after its peer has died or left, with a margin: 5 s for alerts, 4 s for open
+ * requests, and 5 s after SIGTERM.
+ */
+export const orphanedMsMax = 20_000;
 /** A longer pause between two requests for the key starts that wait again. A peer repeats its request sooner. */
 export const keyRequestGapMsMax = 8_000;

@@ -9,7 +9,9 @@ const bug = `import { TcpWire } from '${wire}';
 process.on('SIGWINCH', () => { TcpWire.prototype.transmit = () => { throw new Error('the bug'); }; });`;
 
 test('a peer that a bug has stopped exits, and its instances end', async () => {
-  const apps = await HostedApps.start({ NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(bug).replaceAll("'", '%27')}` });
+  const apps = await HostedApps.start({
+    NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(bug).replaceAll("'", '%27')}`,
+  });
   onTestFinished(() => apps.stop());
 
   const marker = `sleep 600.${process.pid}`;

@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os';
-import { isLoopback } from '../../base/index.ts';
+import { attempt, isLoopback } from '../../base/index.ts';
 
 /** Returns an IP address without its zone, and an IPv4 address without the prefix that an IPv6 socket gives it. */
 export function plainAddress(address: string): string {
@@ -11,7 +11,8 @@ export function isOnAnyMachine(address: string): boolean {
   return isLoopback(address) || /^fe[89ab].:/.test(address);
 }
 
-/** Returns the IP addresses of the interfaces of this machine. */
-export function machineAddresses(): readonly string[] {
-  return Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
+/** Returns the IP addresses of the interfaces of this machine; undefined if they cannot be listed, as without a free descriptor. */
+export function machineAddresses(): readonly string[] | undefined {
+  const interfaces = attempt(networkInterfaces);
+  return interfaces && Object.values(interfaces).flatMap((all = []) => all.map(({ address }) => address));
 }

@@ -39,6 +39,8 @@ export class HostRegistration implements Clearance {
   readonly #seenAs = new Map<string, string>();
   /** The addresses from before the start. They count until the other peers have been dialled. */
   #earlier: readonly string[];
+  /** The addresses of the interfaces, as last listed. */
+  #listed: readonly string[] = [];
   #isWanted: boolean;
   #rounds = 0;
   #renewing: Promise<boolean> | undefined;
@@ -91,7 +93,9 @@ export class HostRegistration implements Clearance {
 
   #entry(): AppHost {
     const { self, copy } = this.#init;
-    const all = new Set([...this.#seenAs.values(), ...machineAddresses(), ...this.#earlier]);
+    this.#listed = machineAddresses() ?? this.#listed;
+
+    const all = new Set([...this.#seenAs.values(), ...this.#listed, ...this.#earlier]);
     const addresses = [...all].filter((address) => !isOnAnyMachine(address)).slice(0, hostAddressesMax);
 
     return { peer: self, folder: copy.folder, addresses: addresses.sort() };
