@@ -1,18 +1,26 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { HostedApps, processesWith } from './hostedApps.ts';
+import { HostedApps, processesWith } from '../e2e/hostedApps.ts';
 
 const soon = { timeout: 30_000 };
-const wire = new URL('../../dist/world/real/tcpWire.js', import.meta.url);
 
-/** After the signal, sending a frame throws as a bug would. */
-const bug = `import { TcpWire } from '${wire}';
-process.on('SIGWINCH', () => { TcpWire.prototype.transmit = () => { throw new Error('the bug'); }; });`;
+/** After the signal, the timers of components throw as a bug would. */
+const bug = `const original = setTimeout;
+process.on('SIGWINCH', () => {
+  globalThis.setTimeout = (...words) => {
+    if (new Error().stack.includes('.after ')) throw new Error('the bug');
+    return original(...words);
+  };
+});`;
 
 test('a peer that a bug has stopped exits, and its instances end', async () => {
   const apps = await HostedApps.start({
     NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(bug).replaceAll("'", '%27')}`,
   });
-  onTestFinished(() => apps.stop());
+  onTestFinished(async () => {
+    // Without a majority, a graceful stop would wait a minute for its hand-over.
+    await Promise.all(apps.processes.peers.map((peer) => peer.kill()));
+    await apps.stop();
+  });
 
   const marker = `sleep 600.${process.pid}`;
   await apps.deploy('worker', { 'selfman.yaml': `services: { work: { command: exec ${marker}, instances: 1 } }` });
