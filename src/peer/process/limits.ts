@@ -206,6 +206,8 @@ export const lateVideoPeerMsMax = 20_000;
 /** How often a peer without TLS reads the record of the peer key, and how long a connection waits for such a read. */
 export const peerKeyPollMs = 5_000;
 export const peerKeyReadMsMax = 1_500;
+/** How long the first application on a machine waits until all peers within reach demand the key. */
+export const announcementMsMax = 15_000;
 /** The peers that this record names before it drops stopped ones, and the IP addresses of each. */
 export const appHostsMax = 500;
 export const hostAddressesMax = 256;

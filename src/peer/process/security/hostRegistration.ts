@@ -10,7 +10,7 @@ import {
   targetsOf,
 } from '../../../security/index.ts';
 import type { Clearance } from '../hosting/hostRunner.ts';
-import { appHostsMax, hostAddressesMax, levelMsMax } from '../limits.ts';
+import { announcementMsMax, appHostsMax, hostAddressesMax, levelMsMax } from '../limits.ts';
 import type { Root } from '../root.ts';
 import { poll } from '../timeLimit.ts';
 import type { PeerKeyCopy } from './peerKeyCopy.ts';
@@ -78,7 +78,8 @@ export class HostRegistration implements Clearance {
     const entry = this.#entry();
     if (view === undefined || !(await this.#record(entry, view))) return false;
 
-    await this.#announce(view);
+    // A busy peer may need longer to read the record. Another program at the address of a peer never answers.
+    await poll(async () => (await this.#announce()) || this.isGiven || undefined, announcementMsMax);
     return isSame(entry, this.#entry()) || this.#record(this.#entry(), view);
   }
 
@@ -121,21 +122,28 @@ export class HostRegistration implements Clearance {
     return written.ok;
   }
 
-  /** Proves the key to new peers, which makes them read it. One known peer is dialled again, for a changed NAT address. */
-  async #announce({ peers }: View): Promise<void> {
+  /**
+   * Proves the key to new peers, which makes them read it. One known peer is dialled again, for a changed NAT address.
+   * Returns false if a peer accepts connections, but has not answered.
+   */
+  async #announce(): Promise<boolean> {
+    const peers = (await this.#init.root.state()).view?.peers ?? [];
     const others = peers.filter((peer) => isRunning(peer) && peer.id !== this.#init.self);
     for (const id of this.#seenAs.keys()) if (!peers.some((peer) => peer.id === id)) this.#seenAs.delete(id);
 
     const repeated = others[this.#rounds++ % others.length];
     const due = others.filter((peer) => peer === repeated || !this.#seenAs.has(peer.id));
-    // The applications of this machine cannot reach a peer that fails here either.
-    await Promise.allSettled(due.map((peer) => this.#proveTo(peer)));
+    const outcomes = await Promise.allSettled(due.map((peer) => this.#proveTo(peer)));
 
     if (others.every(({ id }) => this.#seenAs.has(id))) this.#earlier = [];
+    return outcomes.every(({ status }) => status === 'fulfilled');
   }
 
+  /** Rejects if the proof fails. A peer that cannot be dialled is no failure: applications cannot reach it either. */
   async #proveTo({ id, address }: PeerInfo): Promise<void> {
-    const socket = await dial(address);
+    const socket = await dial(address).catch(() => undefined);
+    if (socket === undefined) return;
+
     this.#seenAs.set(id, await this.#init.key.prove(socket, targetsOf(address, socket)));
     socket.destroy();
   }
