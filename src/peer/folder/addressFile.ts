@@ -22,6 +22,8 @@ export interface FolderNote {
   readonly systemId?: string | undefined;
   /** Options of the last start that a start by the folder alone repeats. */
   readonly options?: RememberedOptions;
+  /** Its system has other peers. Its cells do not show that if it has no copies, or no recent checkpoint. */
+  readonly hasOtherPeers?: boolean;
   /** The peer has left its system for good, and its folder can be deleted. */
   readonly hasLeft: boolean;
 }

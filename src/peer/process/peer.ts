@@ -83,6 +83,7 @@ export class Peer {
   #stopped: Promise<void> | undefined;
   /** Empty until the peer has joined a system; undefined for a folder of an older version until then. */
   #systemId: string | undefined;
+  #hasOtherPeers: boolean;
 
   private constructor(parts: PeerParts) {
     const { options, root, platform, security, runtime } = parts;
@@ -90,6 +91,7 @@ export class Peer {
     this.#parts = parts;
     this.#health = new HealthService(parts);
     this.#systemId = (readNote(options.data) ?? { systemId: '' }).systemId;
+    this.#hasOtherPeers = readNote(options.data)?.hasOtherPeers ?? false;
     this.#policy = new SystemPolicy(root, this.name, settingsIn(options));
 
     const manager = new MaintenanceTerm(root, this.name);
@@ -178,6 +180,7 @@ export class Peer {
     const peer = new Peer(parts);
     let systemId = '';
     peer.#note({ hasLeft: false });
+    parts.network.onOthers = (count) => peer.#noteOthers(count > 0);
 
     void parts.startupStatus.joined.then(async () => {
       systemId = peer.#systemId = (await root.state()).view?.systemId ?? '';
@@ -424,11 +427,25 @@ export class Peer {
     }
   }
 
+  /** A start without `insecure` must not give TLS to one peer of several. */
+  #noteOthers(hasOtherPeers: boolean): void {
+    if (hasOtherPeers === this.#hasOtherPeers) return;
+    if (this.#stopped !== undefined || readNote(this.data)?.hasLeft) return;
+
+    this.#hasOtherPeers = hasOtherPeers;
+    this.#note({ hasLeft: false });
+  }
+
   /** Writes the addresses to the folder, for commands on this machine. */
   #note(fate: { readonly hasLeft: boolean }): void {
     writeNote(
       this.data,
-      { ...folderNote(this.#parts.options, this), systemId: this.#systemId, ...fate },
+      {
+        ...folderNote(this.#parts.options, this),
+        systemId: this.#systemId,
+        hasOtherPeers: this.#hasOtherPeers,
+        ...fate,
+      },
       this.#parts.platform.world.log,
     );
   }

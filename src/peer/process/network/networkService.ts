@@ -26,6 +26,8 @@ export class NetworkService {
   readonly peers: PeerNetwork;
   /** Takes the connections that prove the peer key, or ask for it. */
   onKeyPreamble = (_preamble: KeyPreamble, tcp: Socket): void => void tcp.destroy();
+  /** Gets the number of other peers that have not left, after each change of the members. */
+  onOthers = (_count: number): void => undefined;
   readonly #init: NetworkServiceInit;
   readonly #busySender: BusySender;
   /** By the id of a peer. A peer that has just restarted keeps its last version until it announces one. */
@@ -125,6 +127,8 @@ export class NetworkService {
     this.#versions = new Map(this.#members.map((peer) => [peer.id, versionOf(peer)]));
 
     const others = this.#members.filter(({ name }) => name !== this.#init.platform.identity.name);
+    this.onOthers(others.length);
+
     const isOlder = ({ id }: PeerInfo): boolean => !hasStreams(this.#versions.get(id));
     this.#olderPeers = others.filter((peer) => peer.status !== 'dead' && isOlder(peer)).map(({ name }) => name);
     this.peers.follow(

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { formatAddress } from '../../../base/index.ts';
 import { checkpointsIn } from '../../../cell/index.ts';
 import { PeerKey, readPeerKey } from '../../../security/index.ts';
@@ -47,7 +48,7 @@ export async function openMachine(options: CheckedOptions, budget: FileBudget, l
 }
 
 function peerKeyIn(data: string): StoredPeerKey {
-  const found = readPeerKey(data);
+  const found = readPeerKey(resolve(data));
   if (!found.ok) throw new StartError(sentence(found.error), true);
 
   return { key: new PeerKey(found.value?.key), record: found.value };
@@ -63,8 +64,8 @@ function misfitOf(
       `${data} has data of a system. Use an empty folder for a peer without data, or start this peer with data.`,
     );
 
-  const wasSecured = readNote(data)?.isSecured;
-  if (!security?.isNew || wasSecured || !hasCompanions(platform)) return undefined;
+  const { isSecured: wasSecured, hasOtherPeers } = readNote(data) ?? {};
+  if (!security?.isNew || wasSecured || !(hasOtherPeers || hasCompanions(platform))) return undefined;
 
   // Notes of version 0.3.0 do not say whether the system has TLS.
   const text =
