@@ -77,7 +77,7 @@ export class UpgradeAdmin {
 
   async #refusalOf(member: PeerReport): Promise<string | undefined> {
     const { name } = member;
-    const absent = `peer ${name} does not answer. Start it, or remove it with selfman expel`;
+    const absent = `peer ${name} does not answer. Start it, or remove it with selfman expel. Without TLS it is removed an hour after its loss`;
     const embedded = `peer ${name} is still starting, or is a part of another program and must be upgraded by hand`;
     if (member.status === 'dead') return absent;
     if (member.http === '') return embedded;
