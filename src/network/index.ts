@@ -3,6 +3,7 @@ export { authenticate, authenticator } from './authentication.ts';
 export { BusySender } from './busy/busySender.ts';
 export { dial, ignoreErrors, joinStreams } from './connection.ts';
 export type { Member } from './members.ts';
+export { isOwnAddress } from './ownAddress.ts';
 export { type KeyPreamble, PeerNetwork, type PeerNetworkHost } from './peerNetwork.ts';
 export { type HandoverMessage, SocketReceiver, SocketSender } from './socketHandover.ts';
 export { type PortConnection, type StreamOptions, Streams } from './streams.ts';

@@ -20,6 +20,7 @@ import {
   undialledMs,
 } from './limits.ts';
 import type { Member, Members } from './members.ts';
+import { isOwnAddress } from './ownAddress.ts';
 import { PathFinder } from './pathFinder.ts';
 import {
   channelTickMs,
@@ -189,6 +190,16 @@ export class PeerNetwork {
     return reply.kind === 'links' ? reply.links : undefined;
   }
 
+  /** Asks a peer whether programs on its machine can connect from an IP address. */
+  async hasAddress(peer: string, address: string): Promise<'yes' | 'no' | 'no answer' | 'no path'> {
+    const path = await this.#awaitPath(peer);
+    if (path === undefined) return 'no path';
+
+    const reply = await this.#channels.query(path, { kind: 'hasAddress', address });
+    if (reply.kind !== 'ownership') return 'no answer';
+    return reply.isOwn ? 'yes' : 'no';
+  }
+
   /** Closes all channels, and with them their streams. The next tick opens new ones. */
   disconnect(): void {
     this.#channels.closeAll();
@@ -279,6 +290,10 @@ export class PeerNetwork {
 
   async #answer(query: Query, kind: PathKind): Promise<Reply> {
     if (query.kind === 'links') return { kind: 'links', links: this.links };
+    if (query.kind === 'hasAddress') {
+      const isOwn = await isOwnAddress(query.address);
+      return isOwn === undefined ? refused : { kind: 'ownership', isOwn };
+    }
     if (kind === 'forwarded') return refused;
 
     this.demand(query.peer);

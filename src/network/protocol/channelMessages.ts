@@ -34,6 +34,8 @@ const query = union({
   forward: variant(2, { peer: text }),
   /** The reply is `links`. */
   links: variant(3, {}),
+  /** Asks whether an IP address belongs to the receiver's machine. The reply is `ownership`. */
+  hasAddress: variant(4, { address: text }),
 });
 export type Query = Infer<typeof query>;
 
@@ -42,6 +44,7 @@ const reply = union({
   reachable: variant(1, { roundTripMs: f64 }),
   ticket: variant(2, { ticket: text }),
   links: variant(3, { links: list(linkState) }),
+  ownership: variant(4, { isOwn: bool }),
 });
 export type Reply = Infer<typeof reply>;
 

@@ -208,6 +208,9 @@ export const peerKeyPollMs = 5_000;
 export const peerKeyReadMsMax = 1_500;
 /** How long the first application on a machine waits until all peers within reach demand the key. */
 export const announcementMsMax = 15_000;
+/** The addresses whose requests for the key a peer handles at once, and the silence that shows a stalled host. */
+export const keyRequestersMax = 64;
+export const stalledHostMs = 4_000;
 /** The peers that this record names before it drops stopped ones, and the IP addresses of each. */
 export const appHostsMax = 500;
 export const hostAddressesMax = 256;

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { keyRequestGapMsMax, orphanedMsMax } from '../limits.ts';
-import { KeyDistribution } from './keyDistribution.ts';
+import { hostsAt, KeyDistribution } from './keyDistribution.ts';
 
 const hosts = [{ peer: 'b#1', folder: '/b', addresses: ['203.0.113.2', '2001:db8::2'] }];
-const running = () => true;
-const stopped = () => false;
+const running = true;
+const stopped = false;
 
 /** Returns the verdicts for a request each second. */
 function requests(distribution, isRunning, fromMs, toMs) {
@@ -15,15 +15,12 @@ function requests(distribution, isRunning, fromMs, toMs) {
   return [...new Set(verdicts)];
 }
 
-test.for(['203.0.113.2', '2001:db8::2', '127.0.0.1', '127.9.9.9', '::1', 'fe80::1'])(
-  'KEY-3: %s may be an application, and does not get the key',
-  (address) => {
-    expect(new KeyDistribution().judge(address, hosts, running, 0)).toBe('refused');
-  },
-);
-
-test('another machine gets the key at once', () => {
-  expect(new KeyDistribution().judge('203.0.113.4', hosts, running, 0)).toBe('granted');
+test.for([
+  ['203.0.113.2', 'refused'],
+  ['2001:db8::2', 'refused'],
+  ['203.0.113.4', 'granted'],
+])('KEY-3: while the host runs, a request from %s is %s', ([address, verdict]) => {
+  expect(new KeyDistribution().judge(address, hostsAt(address, hosts), running, 0)).toBe(verdict);
 });
 
 test('KEY-3: a machine whose peer has stopped gets it when its applications have ended', () => {

@@ -18,7 +18,7 @@ export interface KeyReply {
   readonly folders: readonly string[];
 }
 
-interface KeyDecision extends Pick<KeyReply, 'systemId' | 'verdict' | 'folders'> {
+export interface KeyDecision extends Pick<KeyReply, 'systemId' | 'verdict' | 'folders'> {
   readonly key: string;
 }
 
@@ -55,8 +55,11 @@ export function keyIn({ key, keyHash, folders, verdict }: KeyReply, ownFolder: s
     if (found.ok && found.value !== undefined && hashOf(found.value.key) === keyHash) return success(found.value.key);
   }
 
+  const own = readPeerKey(ownFolder);
+  if (!own.ok) return own;
   if (verdict === 'postponed')
-    return failure('a stopped peer ran applications at this address. Waiting until they end');
+    return failure('applications may still run at this address. Waiting until that is known');
+
   return failure(
     'applications run at this address, and must not join. Start this peer as the user of a peer on this machine, ' +
       `or copy ${peerKeyFileName} from the folder of any peer to ${ownFolder}`,

@@ -66,7 +66,7 @@ export class PeerKey {
 
     const [mac, seenAs = ''] = (await exchange(socket, this.#mac('dialler', offer, nonce))) ?? fail();
     if (!isSame(mac, this.#mac('acceptor', offer, nonce, seenAs)))
-      object(`its ${peerKeyFileName} differs, so it belongs to another system`);
+      object(`its ${peerKeyFileName} differs, so it belongs to another system. To join that one, use an empty folder`);
 
     this.obstacle = undefined;
     return seenAs;

@@ -9,6 +9,8 @@ export const peerKeyFileName = 'peer-key.json';
 export interface AppHost {
   /** The id of the peer. */
   readonly peer: string;
+  /** Its peer port. */
+  readonly peerAddress: string;
   /** Its data folder, which has the key. */
   readonly folder: string;
   /** The IP addresses from which connections of its machine can come. */
@@ -31,7 +33,7 @@ export function readPeerKey(folder: string): Result<PeerKeyRecord | undefined, s
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'ENOTDIR') return success(undefined);
-    return failure(`${file} cannot be read (${code}): run this as the user of the peer`);
+    return failure(`${file} cannot be read (${code}): give it to the user of the peer`);
   }
 
   const record: Partial<PeerKeyRecord> | undefined = attempt(() => JSON.parse(text));

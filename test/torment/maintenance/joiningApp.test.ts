@@ -4,6 +4,7 @@ import { writeFiles } from '../../containers/projects.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';
 import { root } from '../../testBed/checkout.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
+import { configure } from '../../testBed/namespaceShell.ts';
 
 /** It starts a real peer for each contact, from its first moment on, and serves what those print. */
 const intruder = (contacts) => `
@@ -84,4 +85,42 @@ test('without TLS an application cannot join, and other machines and peers still
   await a.startPeer(startLine(a, `--join ${b.host}:7401`));
   expect(await a.selfman('redis get kept')).toContain('yes');
   expect(await namesIn(a)).toEqual(['a', 'b', 'c', 'd']);
+});
+
+/** Prints the verdict on a request for the key: ask.cjs FROM TO. */
+const asker = `const [localAddress, host] = process.argv.slice(2);
+const socket = require('net').connect({ localAddress, host, port: 7401 });
+socket.on('data', (line) => console.log(JSON.parse(line).verdict)).write('SELFMAN/1 key\\n');`;
+
+test('no address of a machine with applications gets the key, not even while its peer stalls', {
+  timeout: testMsMax,
+}, async () => {
+  const bed = bedForTest({ machines: 3, isOpen: true });
+  const [a, b, c] = bed.machines;
+  await bed.linkProgram();
+  await a.startPeer(startLine(a, '--new'));
+  for (const machine of [b, c]) await machine.startPeer(startLine(machine, `--join ${a.host}:7401`));
+  await a.selfman('status --wait');
+
+  writeFiles(join(a.home, 'app'), { 'selfman.yaml': 'services: { work: { command: sleep 900, instances: 3 } }' });
+  await a.selfman('deploy ./app');
+  writeFiles(b.home, { 'ask.cjs': asker });
+  const verdictOf = async (from, { host }) => (await b.run(`node ask.cjs ${from} ${host}`)).trim();
+
+  // No list of interfaces shows the address of a bridge that is down.
+  await b.run('ip link add idle type bridge');
+  await b.run('ip address add 198.51.100.1/32 dev idle');
+  configure(bed.network.hub, [`ip route add 198.51.100.1 via ${b.host}`]);
+  for (const peer of [a, b]) expect(await verdictOf('198.51.100.1', peer)).toBe('refused');
+
+  const { processId } = (await b.status()).self;
+  process.kill(processId, 'SIGSTOP');
+  const verdicts = new Set();
+  for (const endMs = Date.now() + 40_000; Date.now() < endMs; ) verdicts.add(await verdictOf(b.host, a));
+  process.kill(processId, 'SIGCONT');
+  expect([...verdicts]).toEqual(['refused']);
+
+  // In a young system no checkpoint names the other peers yet. A start without the option must still not add TLS.
+  for (const machine of [a, c]) await machine.stopPeer('SIGKILL');
+  for (const machine of [a, c]) await expect(machine.selfman('start')).rejects.toThrow('several peers without TLS');
 });

@@ -21,6 +21,7 @@ const peerKeyLevel = 9;
 export interface HostRegistrationInit {
   /** The id of this peer. */
   readonly self: string;
+  readonly peerAddress: string;
   readonly root: Pick<Root, 'state' | 'records'>;
   readonly key: PeerKey;
   readonly copy: PeerKeyCopy;
@@ -93,13 +94,13 @@ export class HostRegistration implements Clearance {
   }
 
   #entry(): AppHost {
-    const { self, copy } = this.#init;
+    const { self, peerAddress, copy } = this.#init;
     this.#listed = machineAddresses() ?? this.#listed;
 
     const all = new Set([...this.#seenAs.values(), ...this.#listed, ...this.#earlier]);
     const addresses = [...all].filter((address) => !isOnAnyMachine(address)).slice(0, hostAddressesMax);
 
-    return { peer: self, folder: copy.folder, addresses: addresses.sort() };
+    return { peer: self, peerAddress, folder: copy.folder, addresses: addresses.sort() };
   }
 
   /** Returns false if the store is unreachable. */

@@ -3,25 +3,28 @@ import { resolve } from 'node:path';
 import { dial, type KeyPreamble } from '../../../network/index.ts';
 import {
   answerKeyRequest,
-  hostsAt,
-  KeyDistribution,
+  type KeyDecision,
   keyIn,
   type PeerKey,
   type PeerKeyRecord,
   plainAddress,
   requestKey,
 } from '../../../security/index.ts';
-import { peerKeyPollMs, peerKeyReadMsMax } from '../limits.ts';
+import { keyRequestersMax, peerKeyPollMs, peerKeyReadMsMax } from '../limits.ts';
 import type { PeerParts } from '../startup/assembly.ts';
 import { withTimeLimit } from '../timeLimit.ts';
-import { HostRegistration, isRunning } from './hostRegistration.ts';
+import { HostRegistration } from './hostRegistration.ts';
 import { PeerKeyCopy } from './peerKeyCopy.ts';
+import { type Judgement, RequesterCheck } from './requesterCheck.ts';
 
 /** The peer key as a start finds it in the folder. */
 export interface StoredPeerKey {
   readonly key: PeerKey;
   readonly record: PeerKeyRecord | undefined;
 }
+
+/** The judgement of a peer that does not know yet which others run. */
+const undecided: Judgement = { verdict: 'postponed', suspects: [] };
 
 type Parts = Pick<PeerParts, 'options' | 'root' | 'platform' | 'network' | 'startupStatus'>;
 
@@ -32,7 +35,9 @@ export class PeerKeyService {
   readonly #key: PeerKey;
   readonly #copy: PeerKeyCopy;
   readonly #systemId: () => string | undefined;
-  readonly #distribution = new KeyDistribution();
+  readonly #check: RequesterCheck;
+  /** By the addresses of the requests that are being answered. */
+  readonly #decisions = new Map<string, Promise<KeyDecision | undefined>>();
   /** The addresses at which a request is open. */
   readonly #asked = new Set<string>();
   readonly #timer = setInterval(() => this.#tick(), peerKeyPollMs).unref();
@@ -45,6 +50,8 @@ export class PeerKeyService {
     this.#key = key;
     this.#systemId = systemId;
 
+    const self = `${identity.name}#${identity.incarnation}`;
+    this.#check = new RequesterCheck(self, key, network.peers);
     this.#copy = new PeerKeyCopy({
       records: root.records,
       key,
@@ -54,7 +61,8 @@ export class PeerKeyService {
       isStoring: options.holds || options.hosts,
     });
     this.registration = new HostRegistration({
-      self: `${identity.name}#${identity.incarnation}`,
+      self,
+      peerAddress: platform.address,
       root,
       key,
       copy: this.#copy,
@@ -91,25 +99,37 @@ export class PeerKeyService {
     else if (await this.#key.check(tcp, preamble, wire.address)) wire.meet(tcp);
   }
 
+  /** A requester that gets no reply asks again. */
   async #answer(tcp: Socket): Promise<void> {
     const address = tcp.remoteAddress && plainAddress(tcp.remoteAddress);
+    const decision = address === undefined ? undefined : await this.#decide(address);
 
+    if (decision === undefined) tcp.destroy();
+    else answerKeyRequest(tcp, decision);
+  }
+
+  /** Requests from one address share a decision, because it may take a query to each host. */
+  #decide(address: string): Promise<KeyDecision | undefined> | undefined {
+    const known = this.#decisions.get(address);
+    if (known !== undefined || this.#decisions.size >= keyRequestersMax) return known;
+
+    const deciding = this.#judge(address).finally(() => this.#decisions.delete(address));
+    this.#decisions.set(address, deciding);
+    return deciding;
+  }
+
+  async #judge(address: string): Promise<KeyDecision | undefined> {
     // Without a majority the copy must do: the requester may be the member that is missing.
     if (this.#key.value !== undefined) await this.#refresh();
+
     const { view } = await this.#parts.root.state();
     const { record, folder } = this.#copy;
     const systemId = this.#systemId();
-    if (address === undefined || record === undefined || !systemId) {
-      tcp.destroy();
-      return;
-    }
+    if (record === undefined || !systemId) return undefined;
 
-    const mayRun = (host: string): boolean => view?.peers.some((peer) => peer.id === host && isRunning(peer)) ?? true;
-    const verdict = this.#distribution.judge(address, record.hosts, mayRun, performance.now());
-
-    const newestFirst = hostsAt(address, record.hosts).toReversed();
-    const folders = [folder, ...newestFirst.map((host) => host.folder)];
-    answerKeyRequest(tcp, { systemId, verdict, key: record.key, folders });
+    const { verdict, suspects } = view === undefined ? undecided : await this.#check.judge(address, record.hosts, view);
+    const folders = [folder, ...suspects.toReversed().map((host) => host.folder)];
+    return { systemId, verdict, key: record.key, folders };
   }
 
   /** The peer at that address demands the key again at each dial, so a failure needs no retry here. */
