@@ -90,7 +90,7 @@ export class Ingress {
       const location = this.#redirectOf(request, isRedirected);
       if (challenge !== undefined) response.end(challenge);
       else if (location !== undefined) response.writeHead(308, { location }).end();
-      else handlers.request(request, response);
+      else this.overload.connections.onRequest(response, () => handlers.request(request, response));
     };
 
     return openPort({ ...handlers, request: onRequest }, this.certificates, this.overload.connections, timeouts);

@@ -51,3 +51,19 @@ test.each([
     expect(served.at(-1) === '203.0.113.2').toBe(isFirst);
   },
 );
+
+test('the requests of a heavy client wait while connections are accepted, and those of others do not', async () => {
+  const gate = new ConnectionGate(new TrustedProxies([]), new Refusals(), 10_000);
+  gate.mode = 'act';
+  const socketOf = (remoteAddress) => Object.assign(new EventEmitter(), { remoteAddress, bytesWritten: 1 });
+  for (let i = 0; i < 64; i++) gate.onConnection(socketOf('203.0.113.1'), () => undefined);
+
+  const served = [];
+  const request = (name, address, destroyed) =>
+    gate.onRequest({ req: { socket: socketOf(address) }, destroyed }, () => served.push(name));
+  request('aborted', '203.0.113.1', true);
+  request('heavy', '203.0.113.1', false);
+  request('visitor', '203.0.113.2', false);
+
+  await expect.poll(() => served).toEqual(['visitor', 'heavy']);
+});

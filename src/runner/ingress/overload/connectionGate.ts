@@ -1,6 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
+import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { ConnectionShares, type Protection } from '../../../hosting/index.ts';
+import { isOver } from '../response.ts';
 import type { TrustedProxies } from '../trustedProxies.ts';
 import { clientNameOf } from './clientName.ts';
 import { ConnectionQueue } from './connectionQueue.ts';
@@ -27,8 +29,7 @@ export class ConnectionGate {
   onConnection(socket: Socket, serve: () => void): void {
     const address = socket.remoteAddress ?? '';
     const client = clientNameOf(address);
-    // A trusted proxy has the connections of many clients.
-    const isHeavy = this.#shares.mustYield(client) && !this.#proxies.isTrusted(address);
+    const isHeavy = this.#isHeavy(address);
     if (isHeavy && this.#shares.mustRefuse(client)) this.#refuse(client, socket);
 
     this.#shares.add(client);
@@ -38,6 +39,23 @@ export class ConnectionGate {
     if (socket.destroyed) return;
     if (isHeavy && this.mode === 'act') this.#queue.defer(() => socket.destroyed || serve());
     else serve();
+  }
+
+  /** Calls `serve` for a request now, or after the connections that wait to be accepted. */
+  onRequest(response: ServerResponse, serve: () => void): void {
+    if (this.mode !== 'act' || !this.#queue.isBusy) return serve();
+
+    // The first request has already waited with its connection.
+    const { socket } = response.req;
+    const mustWait = this.#isHeavy(socket.remoteAddress ?? '') && socket.bytesWritten > 0;
+
+    if (mustWait) this.#queue.defer(() => isOver(response) || serve());
+    else serve();
+  }
+
+  /** A trusted proxy has the connections of many clients. */
+  #isHeavy(address: string): boolean {
+    return this.#shares.mustYield(clientNameOf(address)) && !this.#proxies.isTrusted(address);
   }
 
   #refuse(client: string, socket: Socket): void {

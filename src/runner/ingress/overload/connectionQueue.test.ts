@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { ConnectionQueue } from './connectionQueue.ts';
-import { deferredConnectionMsMax } from './limits.ts';
+import { deferredMsMax } from './limits.ts';
 
 /** Defers one connection in each turn of a millisecond, while `goesOn` holds. */
 async function flood(queue, served, goesOn) {
@@ -23,7 +23,7 @@ test('connections wait while others are accepted, and are then served in order',
   const beganMs = performance.now();
   await flood(new ConnectionQueue(), served, (count) => count < 20);
 
-  const wasOverdue = performance.now() - beganMs >= deferredConnectionMsMax;
+  const wasOverdue = performance.now() - beganMs >= deferredMsMax;
   expect(served.length === 0 || wasOverdue).toBe(true);
   await expect.poll(() => served).toEqual([...Array(20).keys()]);
 });

@@ -24,9 +24,10 @@ export const promptStreamsMax = 48;
 export const streamGrowthMs = 1_500;
 /** The pause between two rounds of refusals, while more requests of that client wait. */
 export const refusalPauseMs = 25;
-/** The longest wait of a connection for other new ones, and how many of those that wait are served in one turn. */
-export const deferredConnectionMsMax = 1_000;
-export const deferredConnectionsPerTurn = 2;
+/** How long a heavy client waits for new connections, and its connections or requests that one turn then serves. */
+export const deferredMsMax = 1_000;
+export const batchMin = 2;
+export const batchMax = 128;
 /** Connections are scarce from this part of the file descriptors on. Each may need another one to its instance. */
 export const scarceDescriptorPart = 0.4;
 /** The limit of file descriptors on a system that does not show it. */
