@@ -226,7 +226,7 @@ test('a peer that sends or receives a large frame is reported as busy during the
   expect(busy().length).toBeGreaterThan(1);
 });
 
-test('KEY-1: frames without a proof are dropped, and their sender is asked for the key', async () => {
+test('KEY-1: frames without a proof are dropped, and their sender gets the demand for the key', async () => {
   const missing = new PeerKey(undefined);
   const demands: string[] = [];
   missing.onDemand = (address) => demands.push(address);

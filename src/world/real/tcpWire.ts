@@ -271,7 +271,7 @@ export class TcpWire implements Wire {
 
   /** Further frames are discarded, because closing with unread bytes would reset the connection before the reply. */
   #demandKey(socket: Socket): void {
-    const text = `asked ${socket.remoteAddress} for the peer key. Versions before 0.5.0 do not know it`;
+    const text = `${socket.remoteAddress} has no peer key yet. If it runs a version before 0.5.0, upgrade it`;
     this.#log.note('info', 'network', () => text);
 
     setTimeout(() => socket.destroy(), keyDemandMsMax).unref();

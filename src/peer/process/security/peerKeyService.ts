@@ -39,7 +39,7 @@ export class PeerKeyService {
   /** By the addresses of the requests that are being answered. */
   readonly #decisions = new Map<string, Promise<KeyDecision | undefined>>();
   /** The addresses at which a request is open. */
-  readonly #asked = new Set<string>();
+  readonly #openRequests = new Set<string>();
   readonly #timer = setInterval(() => this.#tick(), peerKeyPollMs).unref();
 
   /** `systemId`: empty or undefined until this peer has joined a system. */
@@ -134,14 +134,14 @@ export class PeerKeyService {
 
   /** The peer at that address demands the key again at each dial, so a failure needs no retry here. */
   async #obtainFrom(address: string): Promise<void> {
-    if (this.#asked.has(address)) return;
-    this.#asked.add(address);
+    if (this.#openRequests.has(address)) return;
+    this.#openRequests.add(address);
 
     // A member can read the key over its open connections.
     if (this.#key.value === undefined && this.#systemId()) await this.#refresh();
     if (this.#key.value === undefined) await this.#request(address);
 
-    this.#asked.delete(address);
+    this.#openRequests.delete(address);
   }
 
   async #request(address: string): Promise<void> {
