@@ -17,6 +17,7 @@ const releases = [
   { commit: '0e9e201', level: 0, format: 1 },
   { commit: '1c2f2605', level: 2, format: 3 },
   { commit: '5f65bcea', level: 4, format: 5 },
+  { commit: '36fe1ad8', level: 9, format: 10 },
 ];
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 const clients = 6;
