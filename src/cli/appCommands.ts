@@ -34,6 +34,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
   addAppsCommand(program, add);
   addFilesCommand(program, add);
   addSecretsCommand(program, add);
+  addDomainsCommand(program, add);
   addCertificateCommand(program, add);
 }
 
@@ -106,6 +107,19 @@ function addFilesCommand(program: Command, add: Add): void {
     .action(async (name, source, path, options) =>
       (await import('./folders/files.ts')).putFiles(name, source, path, options),
     );
+}
+
+function addDomainsCommand(program: Command, add: Add): void {
+  const domains = add(program, 'domains', 'Show which application owns each domain.')
+    .option('--json', 'print them as JSON')
+    .action(async (options) => (await import('./apps/domains.ts')).listDomains(options));
+  add(
+    domains,
+    'transfer <address> <name>',
+    'give a domain, or a path such as example.org/blog, to an application',
+  ).action(async (address, name, options) =>
+    (await import('./apps/domains.ts')).transferDomain(address, name, options),
+  );
 }
 
 function addCertificateCommand(program: Command, add: Add): void {

@@ -23,6 +23,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     scale: 'set the number of instances',
     rollback: 'go back to an earlier release',
     secrets: 'set values that only an application sees',
+    domains: 'show or change which application has a domain',
     certificate: 'manage TLS for domains',
   },
   'Video:': { tv: 'publish, list, stop or remove video streams' },

@@ -97,6 +97,11 @@ const cases: [string, string, Fault][] = [
   ['saturated/shop.web', 'refused 40 requests', { interval: requests({ ended: 0, shed: 40 }) }],
   ['check/shop.web', 'but it answers 404', { instance: { checkWarning: 'it answers 404' } }],
   ['port/shop.web', 'Port 22 of shop.web', { service: { publicPorts: [{ port: 22, blockedOn: ['b'] }] } }],
+  [
+    'domain/shop',
+    'for example.org/a, which belongs to blog',
+    { app: { conflicts: [{ domain: 'example.org', path: '/a', owner: 'blog' }] } },
+  ],
   ['rollback/shop', 'Release v2 of shop was rolled back to v1: it exited.', { app: rollout('back') }],
   ['rollback/shop', 'does not start', { app: { release: 0, ...rollout('failing') } }],
   ['rollout/shop', 'after 60 minutes', { app: rollout('first', 3_600_000) }],

@@ -1,6 +1,7 @@
 import type { Container, PublicPort } from './containers/container.ts';
 import type { Replacement, StoreLogin } from './containers/replacement.ts';
 import type { PostgresOptions } from './data/postgresOptions.ts';
+import type { Claim } from './domains/owners.ts';
 import type { RequestLimits } from './overload/requestLimits.ts';
 
 /** How many instances a service may have. */
@@ -162,6 +163,8 @@ export interface App {
   readonly chosen: Readonly<Record<string, number>>;
   /** Sealed values for the next release. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** Its rights to domains and paths. Missing before version 0.6.0. */
+  readonly claims?: readonly Claim[];
 }
 
 export function newApp(name: string): App {

@@ -1,4 +1,6 @@
 import { type Allowance, type App, countOf, isRollingOut, releaseOf, type Service, wantedOf } from './app.ts';
+import { withClaims } from './domains/claims.ts';
+import { ownersOf } from './domains/owners.ts';
 import type { AppPlacements, Host } from './instance.ts';
 import { placeRuns } from './jobs/runs.ts';
 import {
@@ -92,8 +94,12 @@ export class AppController {
 
     const isScaleDue = nowMs - this.#scaledMs >= scaleMs;
     if (isScaleDue) this.#scaledMs = nowMs;
+
+    const apps = input.apps.map(({ app }) => app);
+    const owners = ownersOf(apps);
     return input.apps.flatMap((before) => {
-      const change = this.#decide(before, input, isScaleDue);
+      const decided = this.#decide(before, input, isScaleDue);
+      const change = { ...decided, app: withClaims(decided.app, apps, owners) };
       return change.app === before.app && change.placed === before.placed ? [] : [change];
     });
   }

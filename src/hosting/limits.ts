@@ -1,6 +1,8 @@
 /** Applications, and services and jobs of one. */
 export const appsMax = 200;
 export const partsMax = 50;
+/** The addresses that were transferred to an application, and that it does not serve yet. */
+export const claimsPendingMax = 100;
 /** Instances of one service. */
 export const instancesMax = 100;
 /** The packed files of a release, and the parts in which they are stored. */

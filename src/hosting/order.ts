@@ -15,7 +15,8 @@ import {
 import type { Container } from './containers/container.ts';
 import { type WantedImage, wantedImagesOf } from './containers/imageOrder.ts';
 import { isStepIn, reasonToWait } from './containers/startOrder.ts';
-import { type DataSpec, dataSpecsOf } from './data/dataOrder.ts';
+import { type DataSpec, dataNameOf, dataSpecsOf } from './data/dataOrder.ts';
+import { type Owner, recipientsOf } from './domains/owners.ts';
 import { type Endpoint, endpointsOf } from './endpoints.ts';
 import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
 import { modelOf } from './jobs/runModel.ts';
@@ -103,6 +104,8 @@ export interface RunnerOrder {
   /** Instances that this peer may have to take over: their releases are installed in advance. */
   readonly standby?: readonly Assignment[];
   readonly routes: readonly Route[];
+  /** The applications that get the requests for domains. */
+  readonly recipients?: readonly Owner[];
   readonly endpoints?: readonly Endpoint[];
   readonly images?: readonly WantedImage[];
   /** This peer has lost the store, so others will soon replace the instances that it stops. */
@@ -111,6 +114,8 @@ export interface RunnerOrder {
   readonly isLeaving?: boolean;
   /** The databases and folders of all applications. */
   readonly data?: readonly DataSpec[];
+  /** The names of the folders with a service that should run, and has no ready instance. */
+  readonly failingData?: readonly string[];
 }
 
 /** The actual state that a runner sends to its peer after each change. */
@@ -187,7 +192,20 @@ export function orderFor(
     peer,
     hosts,
   );
-  return { assignments, standby, data, routes, endpoints, images };
+  const recipients = recipientsOf(apps.map(({ app }) => app));
+  const failingData = apps.flatMap((one) => failingDataOf(one, hosts));
+  return { assignments, standby, data, failingData, routes, recipients, endpoints, images };
+}
+
+function failingDataOf({ app, placed }: PlacedApp, hosts: readonly Host[]): readonly string[] {
+  const services = app.isStopped ? [] : (releaseOf(app, baseOf(app))?.services ?? []);
+  const works = ({ name }: Service): boolean =>
+    placed.instances.some(({ service, isDone }) => service === name && isDone) ||
+    hosts.some(({ instances }) => readyIn(instances, app.name, name).length > 0);
+
+  return services
+    .filter((one) => one.keep !== undefined && !works(one))
+    .map((one) => dataNameOf(app.name, keeperOf(one)));
 }
 
 /** While a peer hands over, marks the services whose instance must end before its successor starts. */

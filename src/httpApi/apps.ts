@@ -73,6 +73,8 @@ export interface AppReport {
   }[];
   /** Names of the secrets that have a value. */
   readonly secrets: readonly string[];
+  /** The addresses of its live release whose requests go to another application; missing: none. */
+  readonly conflicts?: readonly { readonly domain: string; readonly path: string; readonly owner: string }[];
   /** Where the peers serve applications: `host:port`. */
   readonly ingresses: readonly { readonly peer: string; readonly address: string }[];
   readonly instances: readonly {
@@ -103,6 +105,15 @@ export interface LogReport {
   readonly atMs: number;
   /** The offset at which the requested last lines begin. */
   readonly from: number;
+}
+
+/** A domain, or a path on one, with its owner. */
+export interface DomainReport {
+  /** Such as `shop.example.org` or `shop.example.org/blog`. */
+  readonly address: string;
+  readonly owner: string;
+  /** The application that gets its requests; missing: none. After a transfer it is the former owner for a while. */
+  readonly servedBy?: string;
 }
 
 /** A certificate for the host name of an application. */

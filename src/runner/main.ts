@@ -230,9 +230,10 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
   if (order.kind === 'socket' || order.kind === 'handover') return streams.sockets.onMessage(order, socket);
   if (order.kind === 'paths') return followPaths(order);
   if (order.kind === 'order') {
-    if (order.routes !== undefined) ingress.follow(order.routes);
+    if (order.routes !== undefined) ingress.follow(order.routes, order.recipients);
     ingress.certificates.follow(order.certificates, order.challenges);
     if (order.images !== undefined) images.follow(order.images);
+    if (order.failingData !== undefined) data.replaced.follow(order.failingData);
     followPeers(order);
     followVideo(order);
     followed = order.tasks;

@@ -4,6 +4,7 @@ import type {
   DataOrder,
   Endpoint,
   MachineData,
+  Owner,
   PinnedImage,
   RequestCounts,
   Route,
@@ -33,6 +34,8 @@ export interface TaskOrder {
   readonly standby: readonly Task[];
   /** Missing until the peer has read them. */
   readonly routes?: readonly Route[];
+  readonly recipients?: readonly Owner[] | undefined;
+  readonly failingData?: readonly string[] | undefined;
   readonly endpoints?: readonly Endpoint[] | undefined;
   readonly images?: readonly WantedImage[];
   /** The peer has lost the store. */

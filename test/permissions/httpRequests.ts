@@ -36,6 +36,8 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'GET /recover': ['read', 'none', 'cell=1', 400],
   'GET /apps': ['read', 'none', '', 200],
   'GET /app-data': ['read', 'none', '', 200],
+  'GET /domains': ['read', 'none', '', 200],
+  'POST /domains/transfer': ['operate', 'all', 'address=example.org&to=shop', 400],
   'GET /certificates': ['read', 'none', '', 200],
   'GET /tv': ['read', 'none', '', 200],
   'GET /watch': ['read', 'named', 'prefix=K', 200],

@@ -129,7 +129,14 @@ export class Place {
     { proxies = [], isRedirected = false, timeouts }: PlaceOptions = {},
   ): Promise<Place> {
     const place = new Place(instances, links, proxies);
-    if (routes !== 'unknown') place.ingress.follow(routes.map((one) => ({ ...route, ...one })));
+    if (routes !== 'unknown') {
+      const all = routes.map((one) => ({ ...route, ...one }));
+      place.ingress.follow(
+        all,
+        all.flatMap(({ app, domains }) => domains.map((domain) => ({ app, domain, path: '/' }))),
+      );
+    }
+
     const servers = [place.ingress.open(isRedirected, timeouts), place.ingress.openRelay()];
     const [outer, relay] = await Promise.all(servers.map((one) => place.ingress.listeners.open(one, '127.0.0.1', 0)));
     place.port = portOf(outer!);

@@ -330,6 +330,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a machine cannot open a public TCP port of a service."
           description: selfman status has the cause. Stop the program that has this port, or publish another one. Ports below 1024 need root.
+      - alert: SelfmanDomainConflict
+        expr: max by (job, subject, app) (selfman_condition{kind="domain"} or (ALERTS{alertname="SelfmanDomainConflict", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: an application names a domain or a path that another one owns."
+          description: selfman status has the cause. Deploy it without that domain, or run selfman domains transfer.
       - alert: SelfmanReleaseFailed
         expr: max by (job, subject, app) (selfman_condition{kind="rollback"} or (ALERTS{alertname="SelfmanReleaseFailed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s

@@ -19,7 +19,7 @@ export async function addressesOf(app: AppReport, flags: PeerFlags): Promise<rea
 
 /** `isLocal`: a peer runs on this machine. */
 export function addressesWith(
-  { name, services, ingresses }: AppReport,
+  { name, services, ingresses, conflicts = [] }: AppReport,
   certificates: readonly Pick<CertificateReport, 'domain'>[],
   isLocal: boolean,
 ): readonly string[] {
@@ -28,12 +28,16 @@ export function addressesWith(
 
   const { host, port } = splitAddress(ingress);
   const local = `http://${name}.localhost:${port}`;
-  const service = services.filter(({ domains }) => domains.length > 0).sort((a, b) => a.path.length - b.path.length)[0];
-  if (service === undefined) return [local];
+  const named = services.flatMap(({ domains, path }) => domains.map((domain) => ({ domain, path })));
+  const owned = named.filter(
+    ({ domain, path }) => !conflicts.some((one) => one.domain === domain && one.path === path),
+  );
+  const [first] = owned.sort((a, b) => a.path.length - b.path.length);
+  if (first === undefined) return [local];
 
-  const domain = service.domains[0]!;
+  const { domain, path } = first;
   const scheme = port === 443 || certificates.some((one) => one.domain === domain) ? 'https' : 'http';
-  const own = `${scheme}://${domain}${usualPorts.includes(port) ? '' : `:${port}`}${service.path.replace(/\/$/, '')}`;
+  const own = `${scheme}://${domain}${usualPorts.includes(port) ? '' : `:${port}`}${path.replace(/\/$/, '')}`;
   // A domain does not lead to an ingress on loopback.
   return isLocal && isLoopback(host) ? [own, local] : [own];
 }

@@ -1,4 +1,4 @@
-import type { RequestCounts } from '../../hosting/index.ts';
+import { type RequestCounts, textOfAddress } from '../../hosting/index.ts';
 import { type AppReport, isRollingOut } from '../../httpApi/index.ts';
 import { lastingFailure, sumOf } from '../intervals.ts';
 import {
@@ -156,6 +156,20 @@ export const appRows: readonly Row[] = [
               cause: `Port ${blocked.port} of ${app}.${name} cannot be opened on ${blocked.blockedOn.join(', ')}`,
             };
         }
+    },
+  }),
+  row({
+    id: 'domain/APP',
+    severity: 'warning',
+    alert: { name: 'DomainConflict', afterMs: 5 * minuteMs },
+    when: 'an application names a domain or a path that [another one owns](../operate/app-requests.md#domains)',
+    nextStep: 'Deploy it without that domain, or run `selfman domains transfer`.',
+    source: 'apps',
+    *find(apps) {
+      for (const { name: app, conflicts = [] } of running(apps)) {
+        const lost = conflicts.map(({ owner, ...address }) => `${textOfAddress(address)}, which belongs to ${owner}`);
+        if (lost.length > 0) yield { app, cause: `${app} gets no requests for ${lost.join(', and for ')}` };
+      }
     },
   }),
   row({

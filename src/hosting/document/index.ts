@@ -1,5 +1,6 @@
 /** The formats that describe an application: `selfman.yaml`, a Compose file, a Dockerfile, a `Procfile`, or the usual files of its language. */
 
+export { parseAddress } from './addressText.ts';
 export { type AppFile, appNamePattern, countAdvice, newService, parseAppFile, parseCount } from './appFile.ts';
 export { composeFileNames } from './compose/composeModel.ts';
 export { readCompose } from './compose/composePlan.ts';

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Route } from '../../hosting/index.ts';
+import type { Owner, Route } from '../../hosting/index.ts';
 import { abandonedAfterMs, movingMsMax, readyMsMax, readyPollMs } from '../limits.ts';
 import type { Backend, Outcome } from './backend.ts';
 import { cookieFor } from './canaryRouting.ts';
@@ -70,9 +70,9 @@ export class Ingress {
   }
 
   /** Until the first call every request gets 503. */
-  follow(routes: readonly Route[]): void {
+  follow(routes: readonly Route[], recipients: readonly Owner[] = []): void {
     this.#hasRoutes = true;
-    this.#table.follow(routes);
+    this.#table.follow(routes, recipients);
     this.#links.follow(routes);
     this.outcomes.follow(routes);
     this.overload.follow(routes);

@@ -1,18 +1,15 @@
-import type { Route } from '../../hosting/index.ts';
+import { isBelow, type Owner, type Route } from '../../hosting/index.ts';
 
 /** Finds the service for a request by its host, then by the longest prefix of its path. */
 export class RouteTable {
   /** The routes of each application, longest path first. */
   #routesByApp = new Map<string, Route[]>();
-  #appByDomain = new Map<string, string>();
+  /** The applications that get the requests for each domain, longest path first. */
+  #recipientsByDomain = new Map<string, Owner[]>();
 
-  follow(routes: readonly Route[]): void {
-    this.#routesByApp = new Map();
-    this.#appByDomain = new Map();
-    for (const route of [...routes].sort((a, b) => b.path.length - a.path.length)) {
-      this.#routesByApp.set(route.app, [...(this.#routesByApp.get(route.app) ?? []), route]);
-      for (const domain of route.domains) if (!this.#appByDomain.has(domain)) this.#appByDomain.set(domain, route.app);
-    }
+  follow(routes: readonly Route[], recipients: readonly Owner[]): void {
+    this.#routesByApp = longestPathFirst(routes, ({ app }) => app);
+    this.#recipientsByDomain = longestPathFirst(recipients, ({ domain }) => domain);
   }
 
   /**
@@ -20,11 +17,14 @@ export class RouteTable {
    */
   find(host: string, path: string): Route | undefined {
     const name = hostNameOf(host);
-    const owner = this.#appByDomain.get(name);
+    const recipients = this.#recipientsByDomain.get(name);
+    const app = recipients === undefined ? firstLabelOf(name) : recipients.find((one) => isBelow(path, one.path))?.app;
+    if (app === undefined) return undefined;
+
     const isMeant = ({ domains }: Route): boolean =>
-      owner === undefined || domains.length === 0 || domains.includes(name);
+      recipients === undefined || domains.length === 0 || domains.includes(name);
     return this.#routesByApp
-      .get(owner ?? firstLabelOf(name))
+      .get(app)
       ?.find((route) => route.path !== '' && isMeant(route) && isBelow(path, route.path));
   }
 
@@ -37,7 +37,7 @@ export class RouteTable {
     if (!/^www\./i.test(host)) return undefined;
     const name = hostNameOf(host);
     const domain = name.slice('www.'.length);
-    return this.#appByDomain.has(domain) && !this.#appByDomain.has(name) ? domain : undefined;
+    return this.#recipientsByDomain.has(domain) && !this.#recipientsByDomain.has(name) ? domain : undefined;
   }
 }
 
@@ -53,6 +53,10 @@ function firstLabelOf(name: string): string {
   return dotAt < 0 ? name : name.slice(0, dotAt);
 }
 
-function isBelow(path: string, prefix: string): boolean {
-  return path.startsWith(prefix) && (prefix.endsWith('/') || /^([/?#]|$)/.test(path.slice(prefix.length)));
+function longestPathFirst<T extends Route | Owner>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items.toSorted((a, b) => b.path.length - a.path.length))
+    groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
+
+  return groups;
 }

@@ -60,5 +60,5 @@ test('without a file, a release gets all secrets but those that Selfman sets, al
   expect(await admin.setSecrets('chat', values)).toMatchObject({ value: { release: 2, unused: ['PORT', 'APP_NAME'] } });
   expect(await passed()).toEqual(['APP_KEY', 'REDIS_URL']);
   const listed = { ...plan, services: [{ ...web, secrets: ['APP_KEY'] }] };
-  expect(await admin.checkSecrets('chat', listed)).toMatchObject({ value: ['REDIS_URL', 'PORT', 'APP_NAME'] });
+  expect(await admin.check('chat', listed)).toMatchObject({ value: ['REDIS_URL', 'PORT', 'APP_NAME'] });
 });

@@ -5,6 +5,8 @@ import {
   type App,
   type AppPlan,
   type Assignment,
+  addressesIn,
+  addressProblem,
   type Count,
   countOf,
   entryOf,
@@ -84,13 +86,13 @@ export class AppAdmin {
 
     // Hashes outside the thread of the store.
     const files = Buffer.from(await subtle.digest('SHA-256', packed)).toString('hex');
-    const checked = await this.checkSecrets(name, plan);
+    const checked = await this.check(name, plan);
     if (!checked.ok) return checked;
 
     const sealed = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, this.#seal.seal(value)]));
     const saved = await this.#store.saveFiles(files, packed);
     const released = saved.ok
-      ? await this.#release(name, (app) => ({
+      ? await this.#release(name, addressesIn(plan).length > 0, (app) => ({
           ...plan,
           files,
           bytes: packed.length,
@@ -102,10 +104,13 @@ export class AppAdmin {
     return released;
   }
 
-  /** Fails if the plan lists a secret without a value. Returns the secrets that it does not use. */
-  async checkSecrets(name: string, plan: AppPlan): Promise<Result<readonly string[], string>> {
+  /** Fails if the plan names an address of another application, or a secret without a value. Returns the unused secrets. */
+  async check(name: string, plan: AppPlan): Promise<Result<readonly string[], string>> {
     const apps = await this.#store.apps();
     if (apps === undefined) return failure(unreachable);
+
+    const problem = addressProblem(name, plan, apps);
+    if (problem !== undefined) return failure(problem);
 
     const known = Object.keys(apps.find((app) => app.name === name)?.secrets ?? {});
     const missing = listedSecrets(plan).filter((secret) => !known.includes(secret));
@@ -118,19 +123,30 @@ export class AppAdmin {
     );
   }
 
-  /** Adds a release, and begins to replace the one that serves. Returns its number. */
-  async #release(name: string, make: (app: App) => ReleaseContent): Promise<Result<number, string>> {
+  /** Adds a release, and begins to replace the one that serves. Returns its number. `hasDomains`: it may name new ones. */
+  async #release(
+    name: string,
+    hasDomains: boolean,
+    make: (app: App) => ReleaseContent,
+  ): Promise<Result<number, string>> {
     let dropped: readonly string[] = [];
-    const done = await this.#store.change(name, (known) => {
+    const onChange = (known: App | undefined, all: readonly App[]): App => {
       const app = known ?? newApp(name);
       const content = make(app);
+      const problem = addressProblem(name, content, all);
+      if (problem !== undefined) throw new Error(problem);
+
       const services = withUnchanged(content, releaseOf(app, app.live), (a, b) => this.#seal.isSame(a, b));
       const next = withRelease(app, { ...content, services }, Date.now());
       const files = new Set(next.releases.map((release) => release.files));
       dropped = app.releases.map((release) => release.files).filter((one) => !files.has(one));
       return next;
-    });
+    };
 
+    // Only a release with a domain depends on other applications, whose changes would make it try again.
+    const done = hasDomains
+      ? await this.#store.changeAmongAll(name, onChange)
+      : await this.#store.change(name, (known) => onChange(known, []));
     if (!done.ok) return done;
 
     this.#changed();
@@ -221,7 +237,7 @@ export class AppAdmin {
     if (last === undefined) return success({});
 
     const { number: _number, atMs: _at, wasLive: _was, ...same } = last;
-    const released = await this.#release(name, ({ secrets }) => ({
+    const released = await this.#release(name, false, ({ secrets }) => ({
       ...same,
       secrets: { ...secrets, ...secretsOf(last, 'release') },
     }));

@@ -3,6 +3,7 @@ import {
   type AppPlacements,
   type AppPlan,
   baseOf,
+  conflictsIn,
   countOf,
   dataKindOf,
   type Host,
@@ -13,8 +14,10 @@ import {
   keeperOf,
   modelOf,
   noPlacements,
+  recipientsOf,
   releaseOf,
   type ServiceFigures,
+  servedBy,
   wantedOf,
 } from '../../../hosting/index.ts';
 import type { AppReport, DataReport } from '../../../httpApi/index.ts';
@@ -30,11 +33,14 @@ export interface Known {
 }
 
 export function appReports({ apps, placements, hosts, figures, data = [] }: Known): readonly AppReport[] {
+  const recipients = recipientsOf(apps);
+
   return apps.map((app) => {
     const { name, isStopped, live, rollout, releases, secrets } = app;
     const release = releaseOf(app, baseOf(app)) ?? releases.at(-1);
     const placed = placements.get(name) ?? noPlacements;
     const statuses = jobStatusesOf(app, placed);
+    const conflicts = conflictsIn(servedBy(app), name, recipients);
 
     return {
       name,
@@ -74,6 +80,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
       }),
       runs: placed.runs.map(({ id, peer, state, atMs, problem }) => ({ id, peer, state, atMs, problem })),
       secrets: Object.keys(secrets),
+      ...(conflicts.length > 0 && { conflicts }),
       ingresses: hosts.map(({ peer, ingress }) => ({ peer, address: ingress })),
       instances: hosts.flatMap(({ peer, instances }) =>
         instances.flatMap(({ app: of, ...one }) => (of === name && one.service !== '' ? [{ peer, ...one }] : [])),

@@ -4,11 +4,13 @@ import { type App, type AppPlacements, appsMax, type Host, hostsIn, partBytes } 
 import type { View } from '../../../membership/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { filesPauseMs } from '../limits.ts';
-import type { RecordStore } from '../records/recordStore.ts';
+import type { RecordStore, RecordTransaction } from '../records/recordStore.ts';
 
 const { apps, deployKey, files, hostReports, placements } = systemRecords;
 const deployKeyBytes = 24;
 const partDigits = 6;
+
+type Changed = Result<App | undefined, string>;
 
 /** The records of applications, for operators. */
 export class AppStore {
@@ -51,13 +53,25 @@ export class AppStore {
   }
 
   /** Changes an application in one transaction with reading it. `change` may throw a sentence. */
-  async change(
+  change(name: string, change: (app: App | undefined) => App | undefined): Promise<Changed> {
+    return this.#change(name, async () => change);
+  }
+
+  /** The same for a change that depends on the other applications. */
+  changeAmongAll(name: string, change: (app: App | undefined, all: readonly App[]) => App): Promise<Changed> {
+    return this.#change(name, async (tx) => {
+      const all = [...(await tx.list(apps)).values()];
+      return (app) => change(app, all);
+    });
+  }
+
+  async #change(
     name: string,
-    change: (app: App | undefined) => App | undefined,
-  ): Promise<Result<App | undefined, string>> {
+    prepare: (tx: RecordTransaction) => Promise<(app: App | undefined) => App | undefined>,
+  ): Promise<Changed> {
     const record = apps.at(name);
     const done = await this.#records.transact(async (tx) => {
-      const known = await tx.get(record);
+      const [known, change] = await Promise.all([tx.get(record), prepare(tx)]);
       let app: App | undefined;
       try {
         app = change(known);

@@ -168,7 +168,7 @@ export class HostRunner implements Runner {
   follow(order: RunnerOrder): void {
     if (this.#isOver) return;
 
-    const { assignments, standby = [], routes, endpoints, isCut, isLeaving, images = [] } = order;
+    const { assignments, standby = [], routes, recipients, endpoints, isCut, isLeaving, images = [] } = order;
     this.#followed = order;
     this.data.specs = order.data ?? [];
 
@@ -179,6 +179,8 @@ export class HostRunner implements Runner {
       kind: 'order',
       ...tasks,
       routes,
+      recipients,
+      failingData: order.failingData,
       endpoints,
       isCut,
       isLeaving,

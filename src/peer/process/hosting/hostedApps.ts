@@ -26,6 +26,7 @@ import type { AppRuntime } from './appRuntime.ts';
 import { AppStore } from './appStore.ts';
 import { CertificateController } from './certificates/certificateController.ts';
 import { CertificateRecords } from './certificates/certificateRecords.ts';
+import { DomainAdmin } from './domainAdmin.ts';
 import type { HostRunner } from './hostRunner.ts';
 import { completePlan } from './planCompletion.ts';
 import { buildRelease } from './releaseBuild.ts';
@@ -34,6 +35,7 @@ import { type Client, printLine } from './runnerProcess.ts';
 /** The applications, as one peer runs them and shows them to operators. */
 export class HostedApps {
   readonly admin: AppAdmin;
+  readonly domains: DomainAdmin;
   readonly certificates: CertificateRecords;
   /** Missing if this peer runs no applications. */
   readonly runner: HostRunner | undefined;
@@ -52,7 +54,9 @@ export class HostedApps {
     this.#runtime = runtime;
     this.#root = root;
     this.#store = new AppStore(root.records, async () => (await root.state()).view);
-    this.admin = new AppAdmin(this.#store, seal, () => root.send(root.apps.reconcile));
+    const onChange = (): void => root.send(root.apps.reconcile);
+    this.admin = new AppAdmin(this.#store, seal, onChange);
+    this.domains = new DomainAdmin(this.#store, onChange);
     this.certificates = new CertificateRecords(root.records, seal);
     if (runner === undefined) return;
 
@@ -112,7 +116,7 @@ export class HostedApps {
     { build, mayLeaveData, ...sent }: Deployment & { readonly build: string; readonly mayLeaveData: boolean },
     client: Client,
   ): Promise<Result<number, string>> {
-    const unused = await this.admin.checkSecrets(name, sent.plan);
+    const unused = await this.admin.check(name, sent.plan);
     if (!unused.ok) return unused;
 
     const parts = { root: this.#root, runtime: this.#runtime, store: this.#store, data: this.#data.admin };

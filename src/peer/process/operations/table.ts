@@ -6,6 +6,7 @@ import { cellOperations } from './cellOperations.ts';
 import { certificateOperations } from './certificateOperations.ts';
 import { consoleOperations } from './consoleOperations.ts';
 import { dataOperations } from './dataOperations.ts';
+import { domainOperations } from './domainOperations.ts';
 import { folderOperations } from './folderOperations.ts';
 import { healthOperations } from './healthOperations.ts';
 import { loopOperations } from './loopOperations.ts';
@@ -31,6 +32,7 @@ export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Applications: appOperations,
   'Callable components': callableOperations,
   'Databases and folders': [...appDataOperations, ...folderOperations],
+  Domains: domainOperations,
   Certificates: certificateOperations,
   Video: streamOperations,
 };

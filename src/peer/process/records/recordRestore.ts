@@ -1,9 +1,11 @@
 import type { SystemRecord } from '../../../backup/index.ts';
 import { failure, type Result } from '../../../base/index.ts';
 import { bytes, text } from '../../../client/index.ts';
+import type { App } from '../../../hosting/index.ts';
+import { systemRecords } from '../../../records/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { Root } from '../root.ts';
-import { isOfFiles, isOfPeers, mergedJson } from './savedRecord.ts';
+import { isOfApps, isOfFiles, isOfPeers, mergedJson } from './savedRecord.ts';
 import { hasRecordCell, noRecordCell } from './systemPolicy.ts';
 
 /** Stores valid records of a backup in one transaction. The failure says why nothing was stored. */
@@ -24,10 +26,13 @@ export async function restoreRecords(
   const others = records.filter((record) => !isOfFiles(record) && !isOfPeers(record));
   const current = others.filter(({ expiresAtMs }) => expiresAtMs === undefined || expiresAtMs > nowMs);
   const stored = await root.records.byName(text).transact(async (tx) => {
+    const presentApps = current.some(isOfApps) ? await tx.range({ prefix: systemRecords.apps.prefix }) : [];
+    const system = { apps: presentApps.map(({ value }): App => JSON.parse(value)) };
+
     const restoreOne = async (record: SystemRecord): Promise<void> => {
       const { name, expiresAtMs } = record;
       const present = await tx.get(name);
-      const json = seal.imported(mergedJson(record, present));
+      const json = seal.imported(mergedJson(record, present, system));
       if (json !== present)
         tx.put(name, json, expiresAtMs === undefined ? {} : { expiresAfterMs: expiresAtMs - nowMs });
     };

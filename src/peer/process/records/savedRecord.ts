@@ -1,10 +1,15 @@
 import { type Decision, type PolicyRecord, textOfDecision } from '../../../autopilot/index.ts';
 import type { SystemRecord } from '../../../backup/index.ts';
 import { textOfBytes } from '../../../base/index.ts';
-import type { App } from '../../../hosting/index.ts';
+import { type App, withRestoredClaims } from '../../../hosting/index.ts';
 import { isSavedRecord, systemRecords } from '../../../records/index.ts';
 
 const { policy, holds, decisions, decisionCount, apps, files, peers, invitations } = systemRecords;
+
+/** The records of the system that a restore must respect. */
+interface PresentSystem {
+  readonly apps: readonly App[];
+}
 
 /** Checks a record of a backup, and merges it with the one of the system. */
 interface RecordRule {
@@ -12,7 +17,7 @@ interface RecordRule {
   /** May throw for an invalid value. */
   readonly isValid: (value: unknown) => boolean;
   /** The JSON to store, from that of the system, if it has the record, and that of the backup. */
-  readonly merged: (present: string | undefined, saved: string) => string;
+  readonly merged: (present: string | undefined, saved: string, system: PresentSystem) => string;
 }
 
 const replaced: RecordRule['merged'] = (_present, saved) => saved;
@@ -24,7 +29,11 @@ const rules: readonly RecordRule[] = [
   { of: decisions, isValid: isDecision, merged: (present, saved) => present ?? saved },
   // The next decision gets a number that neither system has used.
   { of: decisionCount, isValid: isCount, merged: (present = '0', saved) => String(Math.max(+present, +saved)) },
-  { of: apps, isValid: isApp, merged: (_present, saved) => JSON.stringify(stopped(JSON.parse(saved) as App)) },
+  {
+    of: apps,
+    isValid: isApp,
+    merged: (_present, saved, system) => JSON.stringify(withRestoredClaims(stopped(JSON.parse(saved)), system.apps)),
+  },
 ];
 
 /** Backups of version 0.3.0 have the keys and invitations of their peers. Restoring them would undo expulsions. */
@@ -47,8 +56,8 @@ function ruleOf(name: string): Omit<RecordRule, 'of'> {
 }
 
 /** The JSON to store for a record of a backup. `present`: that of the system, if it has the record. */
-export function mergedJson({ name, value }: SystemRecord, present: string | undefined): string {
-  return ruleOf(name).merged(present, textOfBytes(value));
+export function mergedJson({ name, value }: SystemRecord, present: string | undefined, system: PresentSystem): string {
+  return ruleOf(name).merged(present, textOfBytes(value), system);
 }
 
 /** Why a record of a backup cannot be restored; undefined if it can. */
