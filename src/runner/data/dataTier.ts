@@ -15,7 +15,8 @@ import type { FolderClaim } from './folders/folderClaim.ts';
 import { FolderClaims } from './folders/folderClaims.ts';
 import { KeptFolder } from './folders/keptFolder.ts';
 import { replacedPollMs } from './folders/limits.ts';
-import { preserveSurplus, removeReplaced } from './folders/replacedFiles.ts';
+import { ReplacedExpiry } from './folders/replacedExpiry.ts';
+import { preserveSurplus } from './folders/replacedFiles.ts';
 import { Gate } from './gate/gate.ts';
 import { DatabaseBackups } from './postgres/backup/databaseBackups.ts';
 import { DatabaseCopy } from './postgres/databaseCopy.ts';
@@ -35,6 +36,7 @@ export interface DataTierInit {
 
 /** The databases and kept folders on this machine, and the gates to all databases. */
 export class DataTier {
+  readonly replaced: ReplacedExpiry;
   readonly #context: DataContext;
   readonly #onReport: DataTierInit['onReport'];
   readonly #installations = new Installations();
@@ -64,7 +66,8 @@ export class DataTier {
       [...this.#folders.values()].find((one) => one.name === name),
     );
 
-    setInterval(() => void removeReplaced(folder, []), replacedPollMs).unref();
+    this.replaced = new ReplacedExpiry(folder, performance.now());
+    setInterval(() => void this.replaced.count(performance.now()), replacedPollMs).unref();
   }
 
   /** The last order; undefined before the first one. */
@@ -148,7 +151,7 @@ export class DataTier {
       self,
     );
     removeCopies(stores, ids, withLeftovers);
-    void removeReplaced(stores, deleted);
+    void this.replaced.removeDeleted(deleted);
   }
 
   /** Returns the URL of a database. It waits for a new one and for new extensions, so that a migration finds them. */

@@ -2,10 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { replacedKeptMs } from './limits.ts';
-import { preserveSurplus, ReplacedFiles, removeReplaced } from './replacedFiles.ts';
+import { preserveSurplus, ReplacedFiles } from './replacedFiles.ts';
 
-test('a former primary that is no longer needed keeps its files for a day (KEEP-8)', async () => {
+test('a former primary that is no longer needed keeps its files (KEEP-8)', async () => {
   const stores = mkdtempSync(join(tmpdir(), 'selfman-replaced-'));
   onTestFinished(() => rmSync(stores, { recursive: true }));
   mkdirSync(join(stores, 'shop.web.x/own/files'), { recursive: true });
@@ -18,9 +17,5 @@ test('a former primary that is no longer needed keeps its files for a day (KEEP-
   expect(readdirSync(stores)).toEqual(['shop.web.x']);
 
   preserveSurplus(stores, [{ ...moved, failoverTerm: 3 }], 'a');
-  await removeReplaced(stores, ['other'], Date.now() + replacedKeptMs / 2);
   expect(readdirSync(join(stores, 'replaced'))).toHaveLength(1);
-
-  await removeReplaced(stores, [], Date.now() + replacedKeptMs + 1);
-  expect(readdirSync(join(stores, 'replaced'))).toEqual([]);
 });

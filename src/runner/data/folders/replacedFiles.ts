@@ -1,12 +1,10 @@
-import { existsSync, lchownSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, lchownSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../../base/index.ts';
 import type { Folder } from '../../../hosting/index.ts';
-import { remove, removedName } from '../../instance/removal.ts';
 import { makePassage, privateDirectoryMode } from '../../isolation/permissions.ts';
 import { replaceFile, StoreFolder } from '../storeFolder.ts';
 import { filesName } from './copier/receiving/storedUpdate.ts';
-import { replacedKeptMs } from './limits.ts';
 
 /** The folder in `stores` with entries `TIME.APP.SERVICE.ID/files`. */
 export const replacedName = 'replaced';
@@ -95,16 +93,5 @@ export function preserveSurplus(stores: string, records: readonly Folder[], self
   for (const record of records) {
     const replaced = new ReplacedFiles(stores, record);
     if (replaced.mayBeAhead(record, self)) replaced.moveAll();
-  }
-}
-
-/** Removes the replaced files that are a day old, and those of deleted folders. */
-export async function removeReplaced(stores: string, deleted: readonly string[], nowMs = Date.now()): Promise<void> {
-  const parent = join(stores, replacedName);
-
-  for (const name of attempt(() => readdirSync(parent)) ?? []) {
-    const isOld = nowMs - Number.parseInt(name, 10) > replacedKeptMs;
-    if (isOld || name.startsWith(removedName) || deleted.some((id) => name.endsWith(`.${id}`)))
-      await remove(join(parent, name));
   }
 }
