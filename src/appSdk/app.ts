@@ -178,6 +178,7 @@ function hostOf(bridge: Bridge, onError: AppHost['onError'], onRefusal: (reason:
   return {
     onError,
     nowMs: Date.now,
+    steadyMs: () => performance.now(),
     uniqueText: () => randomBytes(8).toString('hex'),
     after(delayMs, run) {
       const timer = setTimeout(run, delayMs);

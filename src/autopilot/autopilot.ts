@@ -1,7 +1,8 @@
-import { bytesOfText } from '../base/index.ts';
+import { bytesOfText, leftUntil } from '../base/index.ts';
 import type { CellDirectory, CellReport, GovernedSettings } from '../cell/index.ts';
 import { CellStatus, isReservedCell, ledRecordCell } from '../cell/index.ts';
 import { type Context, component } from '../component/index.ts';
+import { adviceMs } from '../control/index.ts';
 import { type Fact, Membership, nameOfPeer, type PeerId, PeersWithoutData, type View } from '../membership/index.ts';
 import { putOf, RecordClient, systemRecords } from '../records/index.ts';
 import { type Reply, StorePort } from '../router/index.ts';
@@ -300,7 +301,9 @@ class AutopilotPeer {
     const { settings, held, isInherited, orders } = this.#governor.rules;
     const { clock } = this.#init.world;
     const nowMs = clock.monotonicMs();
-    const now = clock.wallMs();
+    const demoted = Object.entries(orders.demoted).filter(
+      ([, untilMs]) => leftUntil(untilMs, clock.wallMs(), adviceMs) > 0,
+    );
     this.#copied = this.#copied.filter(({ atMs }) => nowMs - atMs < 3_600_000);
 
     const remembered = {
@@ -313,7 +316,7 @@ class AutopilotPeer {
       band: orders.bands[this.#init.self] ?? 1,
       isInherited: isInherited && this.#init.begunBy() === undefined,
       held,
-      demoted: new Set(Object.entries(orders.demoted).flatMap(([name, untilMs]) => (now < untilMs ? [name] : []))),
+      demoted: new Set(demoted.map(([name]) => name)),
       loadBorders: this.#loadBorders,
     };
     const quarantine = this.#quarantine.sense(view, replicas, orders.quarantines);
@@ -326,7 +329,7 @@ class AutopilotPeer {
    */
   #keepMinute(): void {
     const atMs = this.#init.world.clock.wallMs();
-    const isDue = atMs - this.#keptMs >= (minuteMs * (this.#snapshot?.allCells ?? 0)) / cellsPerMinute;
+    const isDue = Math.abs(atMs - this.#keptMs) >= (minuteMs * (this.#snapshot?.allCells ?? 0)) / cellsPerMinute;
     if (this.#snapshot === undefined || this.#published === undefined || !isDue) return;
 
     this.#keptMs = atMs;

@@ -1,3 +1,4 @@
+import { isInFuture } from '../base/index.ts';
 import { adviceMs, isOscillating, isReversal } from '../control/index.ts';
 import type { PeerId } from '../membership/index.ts';
 import { ManagerTerm, type RecordClient, systemRecords } from '../records/index.ts';
@@ -39,10 +40,10 @@ export class ManagerController {
 
     this.#records.call({ kind: 'range', from, to, ...limits }, (answer) => {
       if (answer?.kind !== 'rows') return;
-      const sinceMs = this.#wallMs() - 3_600_000;
+      const wallMs = this.#wallMs();
       this.#decisions = answer.rows
         .map(({ value }) => decisions.codec.decode(value))
-        .filter(({ atMs }) => atMs >= sinceMs);
+        .filter(({ atMs }) => atMs >= wallMs - 3_600_000 && !isInFuture(atMs, wallMs));
     });
   }
 

@@ -117,7 +117,7 @@ export class Sensors {
       isSound: replica.repairs === '',
       bytes,
       isCounted,
-      restedMs: Math.max(0, this.#clock.wallMs() - replica.epochSinceMs),
+      restedMs: this.#clock.monotonicMs() - replica.epochSinceMs,
       load: this.loadHistory.of(cell) ?? {
         slow: 0,
         fast: 0,

@@ -82,5 +82,6 @@ export {
   withoutOutboundSlab,
 } from './slab.ts';
 export { lowerBound, partitionPoint, SortedMap } from './sortedMap.ts';
+export { clockSkewMsMax, isInFuture, leftUntil } from './storedTime.ts';
 export { StringHashMap } from './stringHashMap.ts';
 export { Writer } from './writer.ts';

@@ -70,7 +70,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
     this.#hasState = status === 'whole' && (!state.isDamaged || state.applied.index === index);
     this.#isAmnesiac = status === 'damaged';
     this.#wholeUpTo = index;
-    this.epochSinceMs = context.world.clock.wallMs();
+    this.epochSinceMs = context.world.clock.monotonicMs();
     this.rows = new ReplicaRows(context, acceptor);
     this.catchUpServer = new CatchUpServer(context, acceptor);
     this.catchUp = new CatchUp(context, acceptor, this);
@@ -432,7 +432,7 @@ export class Applier implements MergeApplierHost, CatchUpHost, ScrubberHost {
     this.#host.onEpochEnd();
     this.scrubber.unpin();
     this.#acceptor.enter(config);
-    this.epochSinceMs = this.#context.world.clock.wallMs();
+    this.epochSinceMs = this.#context.world.clock.monotonicMs();
     this.#promiseRecovery.forget();
     this.#host.onEpochStart();
   }

@@ -38,7 +38,7 @@ export interface CellReport {
   readonly work: number;
   /** The part of the work that all members have. */
   readonly writeWork: number;
-  /** When the epoch began, in milliseconds since 1970; at the earliest when this peer started. */
+  /** When the epoch began, by the monotonic clock; at the earliest when this peer started. */
   readonly epochSinceMs: number;
   /** The followers that have almost all of the log. Empty on other replicas than the leader. */
   readonly current: readonly PeerId[];

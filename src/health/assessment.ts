@@ -55,12 +55,19 @@ function missingIn(observation: Observation): readonly string[] {
   return observation.status.cells.length === 0 ? ['cells', ...stored] : stored;
 }
 
-/** An ordered certificate stays after its domain is gone, and is not renewed. */
-function usedCertificates({ certificates, apps }: Observation): Observation['certificates'] {
+/** A certificate stays after its domain is gone. That is no problem, and an ordered one is not renewed. */
+function usedCertificates({ certificates, apps, streams }: Observation): Observation['certificates'] {
   const domains = new Set(apps?.flatMap(({ services }) => services.flatMap((service) => service.domains)));
 
+  // A given one may also serve video, or an application by the first label of its name.
+  const mayBeServed = (domain: string): boolean =>
+    apps === undefined ||
+    streams?.length !== 0 ||
+    domains.has(domain.replace(/^www\./, '')) ||
+    apps.some(({ name }) => domain.startsWith('*.') || domain.startsWith(`${name}.`));
+
   return certificates?.filter(
-    ({ domain, isGiven, problem }) => isGiven || problem !== undefined || domains.has(domain),
+    ({ domain, isGiven, problem }) => problem !== undefined || domains.has(domain) || (isGiven && mayBeServed(domain)),
   );
 }
 

@@ -65,3 +65,5 @@ export const machineConditionsMax = 50;
 export const savedLogMsMax = 5 * minuteMs;
 /** The size of a cell, as a share of that at which it is split even between the keys of a script. */
 export const ceilingShareMax = 0.5;
+/** A clock that differs by more from the others is wrong. Clocks that follow NTP differ by milliseconds. */
+export const clockOffsetMsMax = 10 * secondMs;

@@ -38,6 +38,10 @@ export interface MachineState {
   readonly runner: { readonly silentMs: number; readonly problem: string } | undefined;
   readonly forwarded: readonly { readonly to: string; readonly via: string }[];
   readonly surges: readonly SurgeReport[];
+  /** How far the clocks of the connected peers are ahead of its own. */
+  readonly clocks: readonly { readonly peer: string; readonly aheadMs: number }[];
+  /** How far the latest entry of its cells is ahead of its clock. */
+  readonly logAheadMs: number;
   /** The largest cell with several keys that it leads, and its size as a share of the ceiling for splits. */
   readonly largestCell: { readonly cell: string; readonly ceilingShare: number } | undefined;
   /** The cells in which scrubbing has lately found different rows. */

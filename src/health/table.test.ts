@@ -11,6 +11,7 @@ const expelled = {
   peer: { status: 'dead', isExpelled: true },
   cell: { survivesFailuresNow: 0, repairs: ['b is expelled'] },
 };
+const clocksAt = (...offsets: number[]) => offsets.map((aheadMs, i) => ({ peer: 'ac'[i], aheadMs }));
 const idle = (count: number) => Array(count).fill(interval({ requests: [] }));
 const failedOnce = interval(requests({ ended: 1, failed: 1 }));
 
@@ -43,6 +44,9 @@ const cases: [string, string, Fault][] = [
   ['overload/b', 'waits for a core 80 %', { interval: { waitMs: 4_000 } }],
   ['busy/b', '90 % of a core', { interval: { cpuMs: 4_500 } }],
   ['surge/b', '900 commands', { machine: { surges: [{ app: '', perSecond: 900, usualPerSecond: 9 }] } }],
+  ['clock/b', 'is 300 days ahead of that of a and c', { machine: { clocks: clocksAt(-300 * dayMs, -300 * dayMs) } }],
+  ['clock/b', 'is 40 seconds behind that of a.', { machine: { clocks: clocksAt(40_000), logAheadMs: dayMs } }],
+  ['store-time/b', 'is 3 hours ahead of the clock', { machine: { clocks: clocksAt(dayMs, 0), logAheadMs: dayMs / 8 } }],
   ['runner/b', 'not responded for 20 s', { machine: { runner: { silentMs: 20_000, problem: '' } } }],
   ['ingress/b', 'port in use', { machine: { runner: { silentMs: 0, problem: 'port in use' } } }],
   ['majority', 'cannot reach b', { cell: { survivesFailuresNow: -1 }, peer: { status: 'dead' } }],
@@ -202,6 +206,11 @@ test.each<[string, Fault]>([
   ['a disk that is not measured', { load: { diskUsed: 0, diskFreeBytes: 0 } }],
   ['a copy on a peer that has left', { peer: { status: 'left' }, folder: copy('absent') }],
   ['a copy on an expelled peer', { peer: { status: 'dead', isExpelled: true }, folder: copy('absent') }],
+  [
+    'a given certificate that nothing serves',
+    { sources: { streams: [] }, certificate: { domain: 'old.example.org', isGiven: true, expiresMs: 1 } },
+  ],
+  ['one other clock that is wrong', { machine: { clocks: clocksAt(dayMs, 0) } }],
   ['the certificate of a former domain', { certificate: { domain: 'old.example.org', expiresMs: 1 } }],
   ['a stream that waits for its encoder', { stream: { state: 'waiting' } }],
 ])('%s has no condition', (_, fault) => {

@@ -5,6 +5,7 @@ import { appRows } from './rows/apps.ts';
 import { backupRows } from './rows/backups.ts';
 import { cellRows } from './rows/cells.ts';
 import { certificateRows } from './rows/certificates.ts';
+import { clockRows } from './rows/clocks.ts';
 import { dataRows } from './rows/data.ts';
 import { diskRows } from './rows/disks.ts';
 import { machineRows } from './rows/machines.ts';
@@ -18,6 +19,7 @@ export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
   'Peers and links': peerRows,
   Disks: diskRows,
   Machines: machineRows,
+  Clocks: clockRows,
   'Cells and commands': cellRows,
   'Databases and folders': dataRows,
   Applications: appRows,

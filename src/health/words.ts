@@ -1,5 +1,5 @@
 import { minuteText } from '../base/index.ts';
-import { namesShownMax } from './limits.ts';
+import { dayMs, minuteMs, namesShownMax, secondMs } from './limits.ts';
 
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
@@ -27,4 +27,16 @@ export function timeOf(atMs: number): string {
 
 export function dayOf(atMs: number): string {
   return timeOf(atMs).slice(0, 10);
+}
+
+/** Returns a long time in its largest whole unit, such as `300 days`. */
+export function spanOf(ms: number): string {
+  const units = [
+    ['day', dayMs],
+    ['hour', 60 * minuteMs],
+    ['minute', minuteMs],
+  ] as const;
+  const [name, unitMs] = units.find(([, one]) => ms >= 2 * one) ?? ['second', secondMs];
+
+  return counted(Math.round(ms / unitMs), name);
 }

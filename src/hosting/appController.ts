@@ -1,6 +1,7 @@
 import { type Allowance, type App, countOf, isRollingOut, releaseOf, type Service, wantedOf } from './app.ts';
 import { withClaims } from './domains/claims.ts';
 import { ownersOf } from './domains/owners.ts';
+import { Durations } from './durations.ts';
 import type { AppPlacements, Host } from './instance.ts';
 import { placeRuns } from './jobs/runs.ts';
 import {
@@ -25,7 +26,9 @@ import type { TrafficHistory } from './scaling/trafficHistory.ts';
 
 /** The input of one pass of the controller. */
 export interface ReconcileInput {
+  /** A monotonic clock. */
   readonly nowMs: number;
+  readonly wallMs: number;
   /** How far the patient clock has fallen behind. Peers do not count that time towards stopping their workers (BUSY-4). */
   readonly busyMs?: number;
   readonly apps: readonly PlacedApp[];
@@ -65,6 +68,7 @@ export class AppController {
   readonly #seenMs = new Map<string, number>();
   readonly #failedMs = new Map<string, number>();
   readonly #leaving = new Set<string>();
+  readonly #durations = new Durations();
   #massSilenceMs = Number.NEGATIVE_INFINITY;
   #beganMs: number;
   #busyMs: number | undefined;
@@ -92,6 +96,7 @@ export class AppController {
     this.#noteFailures(hosts, nowMs);
     if (this.#mustWait(input)) return [];
 
+    this.#durations.beginPass(nowMs, true);
     const isScaleDue = nowMs - this.#scaledMs >= scaleMs;
     if (isScaleDue) this.#scaledMs = nowMs;
 
@@ -142,7 +147,7 @@ export class AppController {
     const moved = advance(seen, this.#traffic, this.#slow);
     const choices = new Map<string, Choice | BacklogChoice>();
     const app = isScaleDue && input.mayScale ? this.#scale(moved, input, choices) : moved;
-    const isNew = before.placed.instances.length === 0 && nowMs - (app.releases.at(-1)?.atMs ?? 0) < peersKnownMs;
+    const isNew = before.placed.instances.length === 0 && seen.ageMs(`empty ${app.rollout?.to}`) < peersKnownMs;
 
     // Wait until all peers have reported. Otherwise the first one would get all instances.
     const isEarly = (isNew && hosts.length < input.alive.size) || isSilent(seen, input.alive);
@@ -158,9 +163,11 @@ export class AppController {
     return { before, app, placed: placeRuns({ ...seen, app, placed }), choices };
   }
 
-  #snapshotOf({ app, placed }: PlacedApp, { nowMs, hosts, diagnoses }: ReconcileInput): AppSnapshot {
+  #snapshotOf({ app, placed }: PlacedApp, { nowMs, wallMs, hosts, diagnoses }: ReconcileInput): AppSnapshot {
     return {
       nowMs,
+      wallMs,
+      ageMs: (key) => this.#durations.ageMs(`${app.name} ${key}`),
       app,
       placed,
       hosts,

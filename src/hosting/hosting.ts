@@ -190,7 +190,7 @@ class HostingPeer {
         this.#stored = stored;
         this.#contact = new StoreContact(this.#init.world, this.#view);
         this.#reports.learn(stored.hosts, patientClockOf(this.#init.world).monotonicMs());
-        if (stored.hasFigures) this.#traffic.learn(this.#hosts(), this.#wallMs);
+        if (stored.hasFigures) this.#traffic.learn(this.#hosts(), this.#nowMs);
         this.#diagnose();
       }
 
@@ -286,7 +286,7 @@ class HostingPeer {
     return figuresOf(
       this.#placedApps.map(({ app }) => app),
       this.#traffic,
-      this.#wallMs,
+      this.#nowMs,
     );
   }
 
@@ -353,11 +353,12 @@ class HostingPeer {
     }
     this.#shared.publish(this.#nowMs, () => this.#figures());
     if (!this.#control.isInformed || this.#suspectsBusyPeer() || this.#lacksBusyReport()) return done();
-    const wallMs = this.#wallMs;
-    this.#controller ??= new AppController(wallMs, this.#traffic);
+    const nowMs = this.#nowMs;
+    this.#controller ??= new AppController(nowMs, this.#traffic);
     const { instancesMax, instanceBytesMax } = this.#control.settings;
     const input: ReconcileInput = {
-      nowMs: wallMs,
+      nowMs,
+      wallMs: this.#wallMs,
       busyMs: this.#nowMs - patientClockOf(this.#init.world).monotonicMs(),
       apps: this.#placedApps,
       hosts: this.#hosts(),

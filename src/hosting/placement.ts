@@ -22,7 +22,12 @@ import type { Suspicion } from './quarantine/diagnosis.ts';
 
 /** The input of a decision about an application. */
 export interface AppSnapshot {
+  /** The manager's monotonic clock. */
   readonly nowMs: number;
+  /** Its wall clock, for schedules and for the times in the records. */
+  readonly wallMs: number;
+  /** How long this manager has asked for a key in each pass. Stored times come from other clocks, so they give no age. */
+  readonly ageMs: (key: string) => number;
   readonly app: App;
   readonly placed: AppPlacements;
   /** The peers that are alive. */

@@ -4,7 +4,7 @@ import type { PeerCredential, PeerKey } from '../security/index.ts';
 import { authenticate, authenticator } from './authentication.ts';
 import { Channel, refused } from './channel.ts';
 import { acceptPreamble, introduce, newToken } from './connection.ts';
-import { channelsPerPeerMax, paddingBytes, pingsPerPadding, unusedMs } from './limits.ts';
+import { channelsPerPeerMax, paddingBytes, pingsPerClock, pingsPerPadding, unusedMs } from './limits.ts';
 import type { Member, Members } from './members.ts';
 import {
   type ChannelMessage,
@@ -36,6 +36,8 @@ interface OpenChannel extends Pick<Path, 'peer' | 'kind'> {
   readonly channel: Channel;
   /** Missing if the other peer opened the channel. */
   readonly heartbeat: Heartbeat | undefined;
+  /** The last two measurements of how far the other peer's clock is ahead. */
+  clockAheadMs?: readonly number[];
 }
 
 interface Heartbeat {
@@ -121,6 +123,15 @@ export class Channels {
     return new Map(accepted.map(({ peer, channel }) => [peer, channel.socket.remoteAddress]));
   }
 
+  /** How far the clock of each connected peer is ahead. A late message spoils one measurement, so the smaller one counts. */
+  get clocks(): readonly { readonly peer: string; readonly aheadMs: number }[] {
+    const byPeer = new Map<string, number[]>();
+    for (const { peer, clockAheadMs = [] } of this.#open.values())
+      if (clockAheadMs.length > 1) byPeer.set(peer, [...(byPeer.get(peer) ?? []), ...clockAheadMs]);
+
+    return [...byPeer].map(([peer, all]) => ({ peer, aheadMs: all.sort((a, b) => Math.abs(a) - Math.abs(b))[0]! }));
+  }
+
   tick(): void {
     for (const id of this.#table.tick()) {
       const broken = this.#open.get(id);
@@ -141,6 +152,7 @@ export class Channels {
         const padding = ++heartbeat.pings % pingsPerPadding === 0 ? fullPadding : emptyBytes;
         const isBlocked = this.#table.isBlockedHere(id);
         channel.send({ kind: 'ping', roundTripMs: heartbeat.roundTripMs, isBlocked, padding });
+        if (heartbeat.pings % pingsPerClock === 1) channel.send({ kind: 'clock', wallMs: Date.now() });
       }
     }
   }
@@ -176,7 +188,9 @@ export class Channels {
     });
   }
 
-  #onMessage({ id, peer, kind, channel, heartbeat }: OpenChannel, message: ChannelMessage): void {
+  #onMessage(open: OpenChannel, message: ChannelMessage): void {
+    const { id, peer, kind, channel, heartbeat } = open;
+
     switch (message.kind) {
       case 'ping':
         this.#table.onHeartbeat(id, message.roundTripMs, message.isBlocked);
@@ -193,6 +207,10 @@ export class Channels {
         heartbeat.pausedMs = 0;
         if (message.isUsed) heartbeat.unusedMs = 0;
         return this.#table.onHeartbeat(id, heartbeat.roundTripMs, message.isBlocked);
+      case 'clock':
+        open.clockAheadMs = [message.wallMs - Date.now(), ...(open.clockAheadMs ?? []).slice(0, 1)];
+        if (heartbeat === undefined) channel.send({ kind: 'clock', wallMs: Date.now() });
+        return;
       case 'dialBack':
         return this.#host.onDialBack(peer, message.ticket);
       case 'busy':

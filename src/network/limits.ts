@@ -25,6 +25,8 @@ export const undialledMs = 5_000;
 export const dialCheckMs = 10_000;
 /** The hello and one in this many pings have padding, so that a link that drops large packets counts as broken. */
 export const pingsPerPadding = 5;
+/** The two ends of a channel compare their clocks once in this many pings. */
+export const pingsPerClock = 4;
 export const paddingBytes = 1_500;
 /** The longest pause between two attempts to open a channel. It grows by one tick with each failure. */
 export const retryMsMax = 2_000;

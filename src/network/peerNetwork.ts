@@ -171,6 +171,10 @@ export class PeerNetwork {
     return slow.length > 1 && slow.length === monitored.length ? [] : slow;
   }
 
+  get clocks(): Channels['clocks'] {
+    return this.#channels.clocks;
+  }
+
   /** The state of the links that this peer monitors. */
   get links(): readonly LinkState[] {
     const { diallers } = this.#channels;

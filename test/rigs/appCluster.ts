@@ -39,6 +39,8 @@ const secondMs = 1_000;
 export class AppCluster {
   readonly stage = new Stage();
   nowMs = 1_000_000_000_000;
+  /** How far the wall clock is ahead of `nowMs`, which is the monotonic one. */
+  clockErrorMs = 0;
   app: App = newApp('shop');
   allowed: Allowance = { instances: 100, memoryBytes: 2 ** 40 };
   placed = noPlacements;
@@ -106,7 +108,7 @@ export class AppCluster {
 
   deploy(plan: Partial<AppPlan> = {}): void {
     const content = { services: [web], jobs: [], prepare: '', files: '', bytes: 0, secrets: {}, ...plan };
-    this.app = withRelease(this.app, content, this.nowMs);
+    this.app = withRelease(this.app, content, this.nowMs + this.clockErrorMs);
   }
 
   /** Lets some seconds pass. */
@@ -143,6 +145,7 @@ export class AppCluster {
     const may = { mayPlace: true, mayScale: true, isWhole: true, allowed: this.allowed };
     const changes = this.#controller.reconcile({
       nowMs,
+      wallMs: nowMs + this.clockErrorMs,
       busyMs: this.busyMs,
       apps,
       hosts,

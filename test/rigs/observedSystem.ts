@@ -109,6 +109,8 @@ function published(peer: string, fault: Fault) {
     runner: { silentMs: 0, problem: '' },
     forwarded: [],
     surges: [],
+    clocks: [],
+    logAheadMs: 0,
     differingCells: [],
     undelivered: [],
     authorityWarning: undefined,

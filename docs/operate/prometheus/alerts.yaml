@@ -122,6 +122,22 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a peer cannot open its port for applications."
           description: selfman status has the cause. Restart the peer when it can have the port.
+      - alert: SelfmanClockWrong
+        expr: max by (job, subject, app) (selfman_condition{kind="clock"})
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the clock of a peer differs by more than 10 s from those of at least half of the peers."
+          description: selfman status has the cause. Set the clock that is wrong, and check timedatectl on that machine.
+      - alert: SelfmanStoreTimeAhead
+        expr: max by (job, subject, app) (selfman_condition{kind="store-time"})
+        for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the time of the store is more than 60 s ahead, because most clocks were."
+          description: selfman status has the cause. Check the clock. If it is right and the lead is long, restore a backup into a new system.
       - alert: SelfmanMajorityLost
         expr: max by (job, subject, app) (selfman_condition{kind="majority"})
         for: 10s

@@ -129,7 +129,6 @@ function callableHostOf(host: AppHost, { listen }: Bridge): CallableHost {
     listen,
     values,
     awakeBytesMax: awakeShare * getHeapStatistics().heap_size_limit,
-    steadyMs: () => performance.now(),
     soon: (run) => void withoutContext(() => setImmediate(run)),
     fraction: Math.random,
   };

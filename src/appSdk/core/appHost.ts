@@ -11,6 +11,8 @@ export interface Refusal {
 export interface AppHost {
   /** Milliseconds since 1970. */
   nowMs(): number;
+  /** A monotonic clock, in milliseconds. */
+  steadyMs(): number;
   /** Returns a function that cancels the timer. */
   after(delayMs: number, run: () => void): () => void;
   /** `done` is called later. It gets no answer if the command was refused, or its outcome is unknown. */

@@ -37,7 +37,14 @@ function setUp() {
         done(undefined);
       });
     const instance = new AppInstance(
-      { nowMs: () => system.nowMs, uniqueText: () => `${++ids}`, after, call, onError() {} },
+      {
+        nowMs: () => system.nowMs,
+        steadyMs: () => system.nowMs,
+        uniqueText: () => `${++ids}`,
+        after,
+        call,
+        onError() {},
+      },
       name,
     );
     instance.open();

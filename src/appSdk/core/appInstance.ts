@@ -205,7 +205,7 @@ export class AppInstance {
     const view = this.#view;
     const free = [...this.#programs.keys()].filter((name) => !view.isAlive(view.recordOf(name)?.holder ?? ''));
     const share = Math.ceil(this.#programs.size / Math.max(1, view.holders.length)) - this.#runners.size;
-    const nowMs = this.#host.nowMs();
+    const nowMs = this.#host.steadyMs();
     this.#offeredMs = new Map(free.map((name) => [name, this.#offeredMs.get(name) ?? nowMs]));
 
     const taken = free.filter((name, i) => i < share || nowMs - this.#offeredMs.get(name)! >= this.#timing.pollMs);

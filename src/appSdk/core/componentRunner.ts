@@ -113,7 +113,7 @@ export class ComponentRunner implements Runner {
   #onFault(text: string): void {
     if (this.#isStopped) return;
 
-    this.#faultMs = this.#host.nowMs();
+    this.#faultMs = this.#host.steadyMs();
     this.#report('failed', text);
     this.#cancelLoad = this.#host.after(0, () => {
       this.#end();
@@ -183,7 +183,7 @@ export class ComponentRunner implements Runner {
     const note = this.#note;
     const record = this.#owner.current()?.record;
     const isLosing = this.saveProblem !== undefined || this.#loss !== undefined;
-    const isFailing = isLosing || this.#host.nowMs() - this.#faultMs < failingMs;
+    const isFailing = isLosing || this.#host.steadyMs() - this.#faultMs < failingMs;
     const isDue = unsaved !== undefined || note !== undefined || isFailing !== (record?.isFailing ?? false);
     if (record === undefined || !isDue) return this.#onSaved?.();
 

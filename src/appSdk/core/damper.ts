@@ -1,3 +1,4 @@
+import { leftUntil } from '../../base/index.ts';
 import { adviceMs, backoffFactor, cooldownLeftMs, isLasting, isOscillating, isReversal } from '../../control/index.ts';
 import type { LoopRules } from './definition.ts';
 import type { LoopState, Output } from './records.ts';
@@ -36,7 +37,7 @@ export class Damper {
     if (wanted === output || !(isSafe || isDue)) return { kind: 'wait' };
 
     const isOpposite = !isSafe && previous !== output && directionOf(output, wanted) === directionOf(output, previous);
-    const reversalsMs = state.reversalsMs.filter((atMs) => nowMs - atMs < adviceMs);
+    const reversalsMs = state.reversalsMs.filter((atMs) => Math.abs(nowMs - atMs) < adviceMs);
     if (isReversal(nowMs, isOpposite ? changedMs : undefined, reversalMs)) reversalsMs.push(nowMs);
     this.reset();
     if (isOscillating(reversalsMs.length))
@@ -54,4 +55,9 @@ export function cooldownLeftIn({ changedMs, cooldownMs }: LoopState, nowMs: numb
 
 function directionOf(from: Output, to: Output): Output {
   return typeof from === 'number' && typeof to === 'number' ? Math.sign(to - from) : to;
+}
+
+/** Returns how long a loop that has oscillated still only advises. */
+export function adviceLeftIn({ advisesUntilMs }: LoopState, nowMs: number): number {
+  return leftUntil(advisesUntilMs, nowMs, adviceMs);
 }

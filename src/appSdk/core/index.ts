@@ -35,7 +35,7 @@ export {
   storedEvents,
 } from './callable/storedValues.ts';
 export { findNodes, setAttributes } from './componentGraph.ts';
-export { cooldownLeftIn } from './damper.ts';
+export { adviceLeftIn, cooldownLeftIn } from './damper.ts';
 export {
   type Damping,
   type LoopRules,

@@ -30,12 +30,12 @@ export class Lease {
 
   /** Whether the lease still lasts by this instance's clock. Commits do not rely on it: the store checks the key. */
   get isValid(): boolean {
-    return !this.#isEnded && this.#host.nowMs() < (this.#renewedMs ?? Number.NEGATIVE_INFINITY) + this.#leaseMs;
+    return !this.#isEnded && this.#host.steadyMs() < (this.#renewedMs ?? Number.NEGATIVE_INFINITY) + this.#leaseMs;
   }
 
   /** Writes the key, and keeps renewing it. `done` is called after the first attempt. */
   renew(done: (isValid: boolean) => void = () => {}): void {
-    const sentMs = this.#host.nowMs();
+    const sentMs = this.#host.steadyMs();
     const when = { kind: this.#renewedMs === undefined ? 'always' : 'present' } as const;
     const expiry = { kind: 'after', afterMs: this.#leaseMs } as const;
     this.#host.call({ ...putJson(leaseKey(this.id), true), when, expiry }, (answer) => {

@@ -1,6 +1,6 @@
 import { failure, type Result, success } from '../../base/index.ts';
 import type { SimpleCommand } from '../../command/index.ts';
-import { Damper } from './damper.ts';
+import { adviceLeftIn, Damper } from './damper.ts';
 import type { LoopRules } from './definition.ts';
 import { shown } from './fieldChecks.ts';
 import { figuresMax } from './limits.ts';
@@ -84,7 +84,7 @@ export class LoopPasses {
 
     const { wanted, figures } = decided.value;
     const sound = { ...state, problem: '' };
-    const plan = nowMs < state.advisesUntilMs ? this.#advise(sound, wanted) : this.#change(sound, wanted, nowMs);
+    const plan = adviceLeftIn(state, nowMs) > 0 ? this.#advise(sound, wanted) : this.#change(sound, wanted, nowMs);
     if (plan !== undefined) return { ...plan, reason: [plan.reason, ...figures].filter(Boolean).join(', ') };
     if (state.isApplied && state.problem === '') return undefined;
     return { state: sound, kind: 'done', reason: state.isApplied ? 'the loop works again' : 'the loop starts' };

@@ -108,7 +108,7 @@ export class LoopRunner implements Runner {
   }
 
   #tick(): void {
-    const beganMs = this.#host.nowMs();
+    const beganMs = this.#host.steadyMs();
     const record = this.#owner.current()?.record;
     if (record === undefined) return this.#retry();
 
@@ -162,12 +162,12 @@ export class LoopRunner implements Runner {
   }
 
   #retry(): void {
-    this.#wait(this.#host.nowMs(), Math.min(retryMs, this.#program.rules.everyMs));
+    this.#wait(this.#host.steadyMs(), Math.min(retryMs, this.#program.rules.everyMs));
   }
 
   #wait(beganMs: number, everyMs = this.#program.rules.everyMs): void {
     if (this.#isStopped) return;
-    const leftMs = Math.min(everyMs, Math.max(0, beganMs + everyMs - this.#host.nowMs()));
+    const leftMs = Math.min(everyMs, Math.max(0, beganMs + everyMs - this.#host.steadyMs()));
     this.#cancel = this.#host.after(leftMs, () => this.#tick());
   }
 }

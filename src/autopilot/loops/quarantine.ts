@@ -2,7 +2,7 @@ import type { PeerId } from '../../membership/index.ts';
 import type { ActionOf } from '../action.ts';
 import { peersPerQuarantine } from '../limits.ts';
 import type { Loop, Rule } from '../loop.ts';
-import { activeIn, isQuarantined } from '../quarantine/quarantines.ts';
+import { activeIn, isPeriodOver, isQuarantined } from '../quarantine/quarantines.ts';
 import { held } from '../reasons.ts';
 import type { Snapshot } from '../snapshot.ts';
 
@@ -39,9 +39,11 @@ export const quarantineLoop: Loop<Change> = {
     if (manager === undefined || quarantine === undefined) return;
 
     const { all, members, harmful } = quarantine;
-    for (const { peer, untilMs } of activeIn(all)) {
+    for (const active of activeIn(all)) {
+      const { peer } = active;
       if (!members.has(peer)) yield { kind: 'readmit', peer, cause: 'it has left or was replaced' };
-      else if (wallMs >= untilMs && !harmful.has(peer)) yield { kind: 'readmit', peer, cause: 'its period is over' };
+      else if (isPeriodOver(active, wallMs) && !harmful.has(peer))
+        yield { kind: 'readmit', peer, cause: 'its period is over' };
     }
 
     for (const [peer, cause] of harmful)

@@ -1,3 +1,4 @@
+import { leftUntil } from '../../base/index.ts';
 import type { PeerId } from '../../membership/index.ts';
 import type { ActionOf } from '../action.ts';
 import { quarantineKeptMs, quarantinePeriodsMs } from '../limits.ts';
@@ -22,6 +23,10 @@ export function isQuarantined(all: readonly Quarantine[] | undefined, peer: Peer
   return activeIn(all).some((one) => one.peer === peer);
 }
 
+export function isPeriodOver({ untilMs }: Quarantine, wallMs: number): boolean {
+  return leftUntil(untilMs, wallMs, Math.max(...quarantinePeriodsMs)) === 0;
+}
+
 /** Returns the quarantines after an action. It may stem from an older list, so the limit is checked again (QUAR-1). */
 export function quarantinesAfter(
   action: ActionOf<'quarantine' | 'readmit'>,
@@ -29,7 +34,9 @@ export function quarantinesAfter(
   before: readonly Quarantine[] = [],
 ): readonly Quarantine[] {
   const { peer } = action;
-  const kept = before.filter(({ state, untilMs }) => state === 'active' || wallMs - untilMs < quarantineKeptMs);
+  const kept = before.filter(
+    ({ state, untilMs }) => state === 'active' || Math.abs(wallMs - untilMs) < quarantineKeptMs,
+  );
   const last = kept.find((one) => one.peer === peer);
   const others = kept.filter((one) => one !== last);
 

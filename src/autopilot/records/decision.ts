@@ -38,7 +38,7 @@ export interface Decision {
 
 /** The decision as it stands at a time: one that has been in progress for too long will get no outcome. */
 export function asOf(decision: Decision, wallMs: number): Decision {
-  const isAbandoned = decision.state === 'begun' && wallMs - decision.atMs > outcomeMsMax;
+  const isAbandoned = decision.state === 'begun' && Math.abs(wallMs - decision.atMs) > outcomeMsMax;
   return isAbandoned ? { ...decision, state: 'unknown' } : decision;
 }
 

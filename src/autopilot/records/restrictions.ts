@@ -1,7 +1,7 @@
-import { intersection, type Range } from '../../base/index.ts';
+import { intersection, leftUntil, type Range } from '../../base/index.ts';
 import { type RecordClient, systemRecords } from '../../records/index.ts';
 import type { Action } from '../action.ts';
-import { restrictionsMax } from '../limits.ts';
+import { notAgainMs, restrictionsMax } from '../limits.ts';
 
 /**
  * Forbids an action on a range of keys for a while. Cells get new names and leaders, so it is stored by range and in
@@ -24,13 +24,13 @@ export function restrictedAs(action: Action): string {
 export function restrictedForMs(all: readonly Restriction[], action: Action, range: Range, wallMs: number): number {
   const name = restrictedAs(action);
   const matching = all.filter((one) => one.action === name && intersection(one, range) !== undefined);
-  return Math.max(0, ...matching.map(({ untilMs }) => untilMs - wallMs));
+  return Math.max(0, ...matching.map(({ untilMs }) => leftUntil(untilMs, wallMs, notAgainMs)));
 }
 
 /** Stores a restriction, and removes expired ones and, beyond the limit, the oldest. */
 export function addRestriction(calls: RecordClient, added: Restriction, wallMs: number): void {
   const change = (known: readonly Restriction[] = []): readonly Restriction[] =>
-    [...known, added].filter(({ untilMs }) => untilMs > wallMs).slice(-restrictionsMax);
+    [...known, added].filter(({ untilMs }) => leftUntil(untilMs, wallMs, notAgainMs) > 0).slice(-restrictionsMax);
   calls.update(systemRecords.restrictions, change, [], () => undefined);
 }
 

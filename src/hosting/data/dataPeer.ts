@@ -6,6 +6,7 @@ import {
   type LoopReport,
 } from '../../autopilot/index.ts';
 import { putOf, RecordFamily, RecordMirror, systemRecords, type Versioned } from '../../records/index.ts';
+import { Durations } from '../durations.ts';
 import { ReportBoard } from '../reportBoard.ts';
 import { reportWaitMsFor } from './commonBuild.ts';
 import { type DataOrder, type DataSpec, partsOfDataName } from './dataOrder.ts';
@@ -34,15 +35,7 @@ import {
 } from './limits.ts';
 import { decideAsPrimary } from './primaryRules.ts';
 import { finishRestore } from './restoreRules.ts';
-import {
-  type DataHost,
-  type DataMember,
-  Durations,
-  isStaying,
-  type Note,
-  type Situation,
-  type Step,
-} from './situation.ts';
+import { type DataHost, type DataMember, isStaying, type Note, type Situation, type Step } from './situation.ts';
 
 export interface DataPeerHost extends LoopControlHost {
   newId(): string;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { Durations } from '../durations.ts';
 import { decideFolder } from './folderRules.ts';
-import { Durations } from './situation.ts';
 
 const name = 'shop.web';
 const folder = {

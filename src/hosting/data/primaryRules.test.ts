@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { Durations } from '../durations.ts';
 import { aloneAfterMs, betterStandbyMs, firstStandbyMsMax } from './limits.ts';
 import { decideAsPrimary } from './primaryRules.ts';
-import { Durations } from './situation.ts';
 import { bestStandby } from './standbyChoice.ts';
 
 const database = {

@@ -49,24 +49,3 @@ export function ifAllowed<T extends DataSet>(step: Step<T>, situation: Situation
 export function isStaying(peer: string, { hosts }: Pick<Situation, 'hosts'>): boolean {
   return hosts.get(peer)?.isLeaving === false;
 }
-
-/** Measures how long conditions have held. A condition that a pass does not check starts again. */
-export class Durations {
-  #before = new Map<string, number>();
-  #sinceMs = new Map<string, number>();
-  #nowMs = 0;
-
-  /** `isContinuous`: the last pass was recent enough to count. */
-  beginPass(nowMs: number, isContinuous: boolean): void {
-    this.#before = isContinuous ? this.#sinceMs : new Map();
-    this.#sinceMs = new Map();
-    this.#nowMs = nowMs;
-  }
-
-  hasLasted(key: string, holds: boolean, ms: number): boolean {
-    if (!holds) return false;
-    const sinceMs = this.#before.get(key) ?? this.#nowMs;
-    this.#sinceMs.set(key, sinceMs);
-    return this.#nowMs - sinceMs >= ms;
-  }
-}

@@ -160,7 +160,7 @@ test('a job follows its folder until that has arrived, and fails if it stays una
   const { app } = cluster;
   const hostOf = (peer, role) => ({ peer, hasRoom: true, instances: [], folders: { 'shop.web': role } });
   const decide = (placed, hosts, laterMs) =>
-    placeRuns({ app, placed, hosts, nowMs: cluster.nowMs + laterMs, goneMs: () => 0 });
+    placeRuns({ app, placed, hosts, wallMs: cluster.nowMs + laterMs, ageMs: () => laterMs - 300_000, goneMs: () => 0 });
   const without = [hostOf('b', 'current')];
   const returned = [hostOf('a', 'primary'), ...without];
 

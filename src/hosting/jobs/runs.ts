@@ -1,4 +1,4 @@
-import { minuteText } from '../../base/index.ts';
+import { isInFuture, minuteText } from '../../base/index.ts';
 import { type App, baseOf, isUnprepared, type Job, releaseOf } from '../app.ts';
 import { canRunOn } from '../containers/requirements.ts';
 import type { AppPlacements, Host, Run } from '../instance.ts';
@@ -15,11 +15,13 @@ import { lastDue, parseSchedule } from './schedule.ts';
  * minute, so any manager creates it only once, and one that has begun is never placed again (HOST-2).
  */
 export function placeRuns(snapshot: AppSnapshot): AppPlacements {
-  const { placed, app, nowMs } = snapshot;
-  const due = hostFor(snapshot) === undefined ? [] : [...preparation(app), ...jobs(app, placed, nowMs)];
+  const { placed, app, wallMs } = snapshot;
+  const due = hostFor(snapshot) === undefined ? [] : [...preparation(app), ...jobs(snapshot)];
   const known = placed.runs.map((run) => {
+    if (hasEnded(run)) return run;
+
     const isBlocking = due.some(({ id, blockedBy }) => blockedBy === run && id !== run.id);
-    const isStuck = isBlocking && nowMs - run.atMs >= runStuckMsMin;
+    const isStuck = ageOf(run, snapshot) >= runStuckMsMin && isBlocking;
     return follow(isStuck ? { ...run, skipped: (run.skipped ?? 0) + 1 } : run, snapshot);
   });
 
@@ -31,9 +33,9 @@ export function placeRuns(snapshot: AppSnapshot): AppPlacements {
     ...fresh,
     ...(keeper && { keeper }),
     peer: hostFor(snapshot, keeper, release)!.peer,
-    atMs: nowMs,
+    atMs: wallMs,
   }));
-  const jobsUntilMs = due.some(({ isJob }) => isJob) ? nowMs : placed.jobsUntilMs;
+  const jobsUntilMs = due.some(({ isJob }) => isJob) ? wallMs : placed.jobsUntilMs;
 
   // Write only if something changed: each write makes concurrent status updates retry.
   const isSame =
@@ -73,13 +75,19 @@ function preparation(app: App): readonly Due[] {
   return [{ id: preparationOf(number), release: number, command, keeper: keeperFor(release), isJob: false }];
 }
 
-function jobs(app: App, { runs, jobsUntilMs }: AppPlacements, nowMs: number): readonly Due[] {
+function jobs({ app, placed: { runs, jobsUntilMs }, wallMs, ageMs }: AppSnapshot): readonly Due[] {
   const release = releaseOf(app, baseOf(app));
-  if (app.isStopped || release === undefined) return [];
-  const sinceMs = Math.max(jobsUntilMs, release.atMs, nowMs - runLateMsMax);
+  if (app.isStopped || release === undefined || release.jobs.length === 0) return [];
+
+  // CLOCK-1: a time in the future comes from a wrong clock. It stands for the moment at which this manager first saw it.
+  const seenMs = (storedMs: number): number => wallMs - ageMs(`future ${storedMs}`);
+  const deployedMs = release.atMs > wallMs ? seenMs(release.atMs) : release.atMs;
+  const consideredMs = isInFuture(jobsUntilMs, wallMs) ? seenMs(jobsUntilMs) : jobsUntilMs;
+  const sinceMs = Math.max(consideredMs, deployedMs, wallMs - runLateMsMax);
+
   return release.jobs.flatMap((job) => {
     const schedule = parseSchedule(job.schedule);
-    const dueMs = schedule.ok ? lastDue(schedule.value, sinceMs, nowMs) : undefined;
+    const dueMs = schedule.ok ? lastDue(schedule.value, sinceMs, wallMs) : undefined;
     if (dueMs === undefined) return [];
     const id = `${job.name}@${minuteText(dueMs)}`;
     const blockedBy = runs.find((run) => isRunOf(job.name, run) && !hasEnded(run));
@@ -90,8 +98,6 @@ function jobs(app: App, { runs, jobsUntilMs }: AppPlacements, nowMs: number): re
 
 /** A run that was only placed on a peer that is gone begins elsewhere. One that has begun there is lost. */
 function follow(run: Run, snapshot: AppSnapshot): Run {
-  if (hasEnded(run)) return run;
-
   const { app, hosts, goneMs } = snapshot;
   if (run.state === 'placed' && awaitsFolder(app.name, run, hosts)) return followFolder(run, snapshot);
 
@@ -108,11 +114,15 @@ function follow(run: Run, snapshot: AppSnapshot): Run {
 }
 
 function followFolder(run: Run, snapshot: AppSnapshot): Run {
-  if (snapshot.nowMs - run.atMs > runLateMsMax)
+  if (ageOf(run, snapshot) > runLateMsMax)
     return { ...run, state: 'failed', problem: `the folder of ${run.keeper} was unavailable` };
 
   const peer = holderFor(snapshot, run.keeper!)?.peer ?? run.peer;
   return peer === run.peer ? run : { ...run, peer };
+}
+
+function ageOf({ id }: Run, { ageMs }: AppSnapshot): number {
+  return ageMs(`run ${id}`);
 }
 
 function hostFor(snapshot: AppSnapshot, keeper?: string, number = snapshot.app.live): Host | undefined {

@@ -25,15 +25,15 @@ export type SlowPasses = Map<string, number>;
 
 /** Takes a rollout one step further, if it is time. Returns the same application if nothing changes. */
 export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: SlowPasses): App {
-  const { app, nowMs } = snapshot;
+  const { app, wallMs } = snapshot;
   const { rollout } = app;
   const release = rollout === null ? undefined : releaseOf(app, rollout.to);
   if (rollout === null || release === undefined || app.isStopped || !isRollingOut(app)) return app;
 
   const fault = rollout.phase === 'failing' ? undefined : startFault(snapshot, release);
-  if (fault !== undefined) return end(app, rollout, fault, nowMs);
+  if (fault !== undefined) return end(app, rollout, fault, wallMs);
 
-  const to = (phase: RolloutPhase): App => enter(app, rollout, phase, nowMs);
+  const to = (phase: RolloutPhase): App => enter(app, rollout, phase, wallMs);
   if (isUnprepared(rollout)) return afterPreparation(snapshot, release, to);
 
   switch (rollout.phase) {
@@ -47,14 +47,21 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
     case 'judging': {
       const verdict = analyseCanary(snapshot, traffic, slow);
       if (verdict.kind === 'undecided') return app;
-      return verdict.kind === 'passed' ? to('replacing') : end(app, rollout, verdict.fault, nowMs);
+      return verdict.kind === 'passed' ? to('replacing') : end(app, rollout, verdict.fault, wallMs);
     }
     default: {
       const bad = app.live === 0 ? undefined : faultOf(comparison(snapshot, traffic));
-      if (bad !== undefined) return end(app, rollout, bad, nowMs);
-      return isWhole(snapshot, release) ? live(app, release, nowMs) : app;
+      if (bad !== undefined) return end(app, rollout, bad, wallMs);
+      return isWhole(snapshot, release) ? live(app, release, wallMs) : app;
     }
   }
+}
+
+/** Returns how long the phase has lasted. A manager that has just taken over knows nothing of the time before. */
+function phaseAgeMs({ app, ageMs }: AppSnapshot): number {
+  const { to, phase, sinceMs } = app.rollout!;
+
+  return ageMs(`rollout ${to} ${phase} ${sinceMs}`);
 }
 
 function needed({ kind }: { readonly kind: string }): number {
@@ -66,14 +73,14 @@ function enter(app: App, rollout: Rollout, phase: RolloutPhase, sinceMs: number,
 }
 
 /** Rolls back to the release before. Without one, the new one stays, but its prepare command is not repeated. */
-function end(app: App, rollout: Rollout, reason: string, nowMs: number): App {
-  if (app.live !== 0) return enter(app, rollout, 'back', nowMs, reason);
-  return enter(app, { ...rollout, isUnprepared: isUnprepared(rollout) }, 'failing', nowMs, reason);
+function end(app: App, rollout: Rollout, reason: string, wallMs: number): App {
+  if (app.live !== 0) return enter(app, rollout, 'back', wallMs, reason);
+  return enter(app, { ...rollout, isUnprepared: isUnprepared(rollout) }, 'failing', wallMs, reason);
 }
 
-function live(app: App, { number }: Release, nowMs: number): App {
+function live(app: App, { number }: Release, wallMs: number): App {
   const releases = app.releases.map((one) => (one.number === number ? { ...one, wasLive: true } : one));
-  return { ...enter(app, app.rollout!, 'live', nowMs, ''), live: number, releases };
+  return { ...enter(app, app.rollout!, 'live', wallMs, ''), live: number, releases };
 }
 
 function afterPreparation({ placed, app }: AppSnapshot, release: Release, to: (phase: RolloutPhase) => App): App {
@@ -122,8 +129,9 @@ function hasFailedToStart(instance: InstanceReport, all: readonly InstanceReport
 }
 
 /** Which service finds no peer that could take one more instance. */
-function capacityFault({ app, placed, hosts, nowMs }: AppSnapshot, { services, number }: Release): string | undefined {
-  if (hosts.length === 0 || nowMs - app.rollout!.sinceMs < capacityWaitMs) return undefined;
+function capacityFault(snapshot: AppSnapshot, { services, number }: Release): string | undefined {
+  const { app, placed, hosts } = snapshot;
+  if (phaseAgeMs(snapshot) < capacityWaitMs || hosts.length === 0) return undefined;
 
   const isPlaced = ({ name }: Service): boolean =>
     placed.instances.some(({ service, release }) => service === name && release === number);
@@ -156,8 +164,10 @@ function isWhole(snapshot: AppSnapshot, release: Release): boolean {
 }
 
 /** Returns the traffic of the canary and the old release since this phase began. */
-function comparison({ app }: AppSnapshot, traffic: TrafficHistory): { readonly next: Figures; readonly old: Figures } {
-  const { to, sinceMs } = app.rollout!;
+function comparison(snapshot: AppSnapshot, traffic: TrafficHistory): { readonly next: Figures; readonly old: Figures } {
+  const { app, nowMs } = snapshot;
+  const { to } = app.rollout!;
+  const sinceMs = nowMs - phaseAgeMs(snapshot);
   const sum = (number: number): Figures =>
     (releaseOf(app, number)?.services ?? [])
       .filter(({ path }) => path !== '')
@@ -173,7 +183,7 @@ type CanaryVerdict =
 
 function analyseCanary(snapshot: AppSnapshot, traffic: TrafficHistory, slow: SlowPasses): CanaryVerdict {
   const { app, nowMs } = snapshot;
-  const { to, sinceMs } = app.rollout!;
+  const { to } = app.rollout!;
   const { next, old } = comparison(snapshot, traffic);
   const fault = faultOf({ next, old });
   if (fault !== undefined) return { kind: 'failed', fault };
@@ -183,8 +193,7 @@ function analyseCanary(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Slo
   slow.set(name, slowFor);
   if (slowFor >= slowPasses) return { kind: 'failed', fault: slowness({ next, old }) };
 
-  // A manager that has just taken over knows nothing of the time before.
-  const forMs = Math.min(nowMs - sinceMs, traffic.ageMs(nowMs));
+  const forMs = Math.min(phaseAgeMs(snapshot), traffic.ageMs(nowMs));
   if (!canPromote({ next, old, forMs })) return { kind: 'undecided' };
 
   const lastFault = faultOf({ next, old }, true);

@@ -7,12 +7,12 @@ import { quantile } from './latency.ts';
 import { added, noFigures, type TrafficHistory } from './trafficHistory.ts';
 
 /** Returns the current traffic of all services. */
-export function figuresOf(apps: readonly App[], traffic: TrafficHistory, wallMs: number): readonly ServiceFigures[] {
+export function figuresOf(apps: readonly App[], traffic: TrafficHistory, nowMs: number): readonly ServiceFigures[] {
   const seconds = figuresMs / 1_000;
   return apps.flatMap((app) =>
     (releaseOf(app, baseOf(app))?.services ?? []).map(({ name: service }) => {
       const releases = [noRelease, ...app.releases.map(({ number }) => number)];
-      const all = releases.map((number) => traffic.since(app.name, service, number, wallMs - figuresMs));
+      const all = releases.map((number) => traffic.since(app.name, service, number, nowMs - figuresMs));
       const { requests, failures, latencies } = all.reduce(added, noFigures);
       const rates = { requestsPerSecond: requests / seconds, failuresPerSecond: failures / seconds };
       return { app: app.name, service, ...rates, latencyMs: quantile(latencies, 0.99) };

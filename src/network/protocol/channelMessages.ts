@@ -64,5 +64,7 @@ export const channelMessage = union({
   reply: variant(6, { id: varint, reply }),
   /** Passes on the busy signal of a third peer. */
   busy: variant(7, { peer: text, turn: u32 }),
+  /** The sender's wall clock. The peer that opened the channel sends it, and the other one replies with its own. */
+  clock: variant(8, { wallMs: f64 }),
 });
 export type ChannelMessage = Infer<typeof channelMessage>;

@@ -216,3 +216,5 @@ export const appHostsMax = 500;
 export const hostAddressesMax = 256;
 /** The pause before a peer tries again to enter its addresses there. Its instances wait meanwhile. */
 export const clearanceRetryMs = 1_000;
+/** How far an authority may date a certificate back. */
+export const backdatedMsMax = 2 * 3_600_000;

@@ -35,7 +35,7 @@ export class KeptLogs {
       const part = name.replace(/[.@][^.@]*$/, '');
       const count = newer.get(part) ?? 0;
       newer.set(part, count + 1);
-      if (count >= keptLogsMax || Date.now() - atMs > keptLogMs) void remove(join(this.#folder, name));
+      if (count >= keptLogsMax || Math.abs(Date.now() - atMs) > keptLogMs) void remove(join(this.#folder, name));
     }
   }
 

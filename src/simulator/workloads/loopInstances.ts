@@ -95,6 +95,7 @@ export class LoopInstances extends Actor {
 
     const host: AppHost = {
       nowMs: () => this.subject.nowMs,
+      steadyMs: () => this.subject.nowMs,
       onError: () => {},
       uniqueText: () => String(++this.#ids),
       after: (delayMs, run) => {

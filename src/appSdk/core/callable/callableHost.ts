@@ -15,8 +15,6 @@ export interface CallableHost extends AppHost {
   readonly values: ValueEncoding;
   /** Idle components go to sleep early when those that are awake need more memory than this. */
   readonly awakeBytesMax: number;
-  /** A monotonic clock, in milliseconds. */
-  steadyMs(): number;
   /** Calls `run` after the input that is ready now, so that its work is batched. */
   soon(run: () => void): void;
   /** Returns a random number in [0, 1). */

@@ -58,6 +58,8 @@ export class MachineSensor {
       runner: runner?.heartbeats && { silentMs: runner.heartbeats.silentMs, problem: runner.report.problem },
       forwarded: network.peers.links.flatMap(({ to, path }) => (path?.via === undefined ? [] : { to, via: path.via })),
       surges: monitor.surgeDetector.surges,
+      clocks: network.peers.clocks,
+      logAheadMs: replicas.reduce((most, { timeMs }) => Math.max(most, timeMs - Date.now()), 0),
       largestCell: largestLedCell(replicas, cellBytesMax),
       differingCells: this.#differingCells(replicas),
       undelivered,

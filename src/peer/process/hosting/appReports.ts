@@ -90,7 +90,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
 }
 
 function tookMs({ phase, sinceMs, beganMs }: NonNullable<App['rollout']>): number {
-  return (['live', 'back'].includes(phase) ? sinceMs : Date.now()) - beganMs;
+  return Math.max(0, (['live', 'back'].includes(phase) ? sinceMs : Date.now()) - beganMs);
 }
 
 type Service = App['releases'][number]['services'][number];

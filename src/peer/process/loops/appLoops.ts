@@ -1,4 +1,5 @@
 import {
+  adviceLeftIn,
   type ComponentRecord,
   componentKey,
   componentRecordIn,
@@ -128,12 +129,13 @@ function reportOf(
   isAlive: boolean,
   nowMs: number,
 ): AppLoopReport {
-  const { output, problem, advisesUntilMs } = loop;
+  const { output, problem } = loop;
+  const adviceMs = adviceLeftIn(loop, nowMs);
   const cooldownMs = cooldownLeftIn(loop, nowMs);
   const restraints = [
     ['held', record.isHeld],
     ['failing', problem !== ''],
-    ['advises', nowMs < advisesUntilMs],
+    ['advises', adviceMs > 0],
     ['cooldown', cooldownMs > 0],
   ] as const;
   const [restraint = ''] = restraints.find(([, applies]) => applies) ?? [];
@@ -145,7 +147,7 @@ function reportOf(
     restraint,
     holder: isAlive ? printable(instanceOf(record.holder)) : '',
     output: typeof output === 'string' ? printable(output) : output,
-    leftMs: restraint === 'advises' ? advisesUntilMs - nowMs : restraint === 'cooldown' ? cooldownMs : 0,
+    leftMs: restraint === 'advises' ? adviceMs : restraint === 'cooldown' ? cooldownMs : 0,
     problem: printable(problem),
   };
 }

@@ -8,13 +8,18 @@ import { listen } from '../../../../runner/ingress/listeners.ts';
 import { SecretSeal } from '../secretSeal.ts';
 import { CertificateController } from './certificateController.ts';
 import { CertificateRecords } from './certificateRecords.ts';
-import { type FailedOrders, renewalMsOf, withFailure } from './renewal.ts';
+import { type FailedOrders, isOrderDue, withFailure } from './renewal.ts';
 
 const hourMs = 3_600_000;
 
 test('a certificate is renewed when a third of its lifetime is left, also a short one that is dated back', () => {
-  expect(renewalMsOf(0, 0, 90 * 24 * hourMs)).toBe(60 * 24 * hourMs);
-  expect(renewalMsOf(-hourMs, 0, 60_000)).toBe(40_000);
+  const areDueAround = (held, atMs) => [atMs - 1, atMs].map((wallMs) => isOrderDue(held, undefined, wallMs));
+
+  expect(areDueAround({ validFromMs: 0, receivedMs: 0, expiresMs: 90 * 24 * hourMs }, 60 * 24 * hourMs)).toEqual([
+    false,
+    true,
+  ]);
+  expect(areDueAround({ validFromMs: -hourMs, receivedMs: 0, expiresMs: 60_000 }, 40_000)).toEqual([false, true]);
 });
 
 test('the pause after a failed order doubles up to a day', () => {

@@ -6,7 +6,7 @@ import type { Log } from '../../../../world/index.ts';
 import { acmeOrdersMax, certificateRefreshMs, certificateRetryMs, challengeSpreadMs } from '../../limits.ts';
 import { type OrderFailure, orderCertificate } from './acmeOrder.ts';
 import type { AcmeAccount, CertificateRecords } from './certificateRecords.ts';
-import { type FailedOrders, withFailure } from './renewal.ts';
+import { type FailedOrders, isOrderDue, withFailure } from './renewal.ts';
 
 /** The interface by which the controller reaches its peer. */
 export interface CertificateHost {
@@ -67,14 +67,23 @@ export class CertificateController {
 
     // An order that ends during the reads may be missing from them.
     const busy = new Set(this.#ordering);
-    const [apps, renewals, failed] = await Promise.all([this.#host.apps(), records.renewals(), records.failedOrders()]);
-    if (apps === undefined || renewals === undefined || failed === undefined) return;
+    const [apps, lifetimes, failed] = await Promise.all([
+      this.#host.apps(),
+      records.lifetimes(),
+      records.failedOrders(),
+    ]);
+    if (apps === undefined || lifetimes === undefined || failed === undefined) return;
 
     const domains = domainsOf(apps);
     for (const domain of failed.keys()) if (!domains.has(domain)) await records.setFailedOrders(domain, undefined);
+    for (const [domain, held] of lifetimes)
+      if (held !== 'given' && held.expiresMs < Date.now() && !domains.has(domain)) await records.remove(domain);
+
     for (const domain of domains) {
-      const dueMs = Math.max(renewals.get(domain) ?? 0, failed.get(domain)?.retryAtMs ?? 0);
-      if (dueMs > Date.now() || busy.has(domain) || this.#ordering.size >= acmeOrdersMax) continue;
+      const held = lifetimes.get(domain);
+      const isDue = held !== 'given' && isOrderDue(held, failed.get(domain), Date.now());
+      if (!isDue || busy.has(domain) || this.#ordering.size >= acmeOrdersMax) continue;
+
       this.#ordering.add(domain);
       void this.#order(records, account, domain, failed.get(domain)).finally(() => this.#ordering.delete(domain));
     }

@@ -7,7 +7,7 @@ import type { HostCertificate } from '../../../../runner/index.ts';
 import { challengeKeptMs } from '../../limits.ts';
 import { type RecordStore, readMirror, unreachable } from '../../records/recordStore.ts';
 import type { SecretSeal } from '../secretSeal.ts';
-import { type FailedOrders, renewalMsOf } from './renewal.ts';
+import type { FailedOrders, Lifetime } from './renewal.ts';
 
 /** A certificate for a host name, as its record has it. */
 interface CertificateRecord {
@@ -87,16 +87,15 @@ export class CertificateRecords {
     );
   }
 
-  /** Returns when the certificate of each domain is to be ordered again. */
-  async renewals(): Promise<ReadonlyMap<string, number> | undefined> {
-    const times = (await this.#all())?.map(({ domain, certificate, receivedMs = 0, expiresMs, isGiven }) => {
-      if (isGiven) return [domain, Number.POSITIVE_INFINITY] as const;
-      return [
-        domain,
-        renewalMsOf(Date.parse(new X509Certificate(certificate).validFrom), receivedMs, expiresMs),
-      ] as const;
+  /** Returns the lifetime of each domain's certificate, or `given` if an operator renews it. */
+  async lifetimes(): Promise<ReadonlyMap<string, Lifetime | 'given'> | undefined> {
+    const entries = (await this.#all())?.map(({ domain, certificate, receivedMs = 0, expiresMs, isGiven }) => {
+      if (isGiven) return [domain, 'given'] as const;
+
+      const validFromMs = Date.parse(new X509Certificate(certificate).validFrom);
+      return [domain, { validFromMs, receivedMs, expiresMs }] as const;
     });
-    return times && new Map(times);
+    return entries && new Map<string, Lifetime | 'given'>(entries);
   }
 
   async failedOrders(): Promise<ReadonlyMap<string, FailedOrders> | undefined> {

@@ -1,4 +1,5 @@
-import { acmeRetryFirstMs, acmeRetryMsMax, problemLengthMax } from '../../limits.ts';
+import { leftUntil } from '../../../../base/index.ts';
+import { acmeRetryFirstMs, acmeRetryMsMax, backdatedMsMax, problemLengthMax } from '../../limits.ts';
 import type { OrderFailure } from './acmeOrder.ts';
 
 /** The failed orders of a domain since its last certificate. */
@@ -9,9 +10,27 @@ export interface FailedOrders {
   readonly retryAtMs: number;
 }
 
-/** Returns when a third of the lifetime is left. Authorities date certificates back, so it counts from their receipt. */
-export function renewalMsOf(validFromMs: number, receivedMs: number, expiresMs: number): number {
-  return expiresMs - (expiresMs - Math.max(validFromMs, receivedMs)) / 3;
+/** An ordered certificate. The times of its validity come from the authority, and `receivedMs` from the clock of a peer. */
+export interface Lifetime {
+  readonly validFromMs: number;
+  readonly receivedMs: number;
+  readonly expiresMs: number;
+}
+
+/** Whether to order a certificate now. `held`: the present one of the domain. */
+export function isOrderDue(held: Lifetime | undefined, failed: FailedOrders | undefined, wallMs: number): boolean {
+  if (failed !== undefined && leftUntil(failed.retryAtMs, wallMs, acmeRetryMsMax) > 0) return false;
+  if (held === undefined) return true;
+
+  const { validFromMs, receivedMs, expiresMs } = held;
+
+  // To a clock that is far ahead each new certificate looks old. Its orders must not use up the authority's quota.
+  const wasClockAhead = receivedMs > validFromMs + backdatedMsMax;
+  if (wasClockAhead && leftUntil(receivedMs + acmeRetryMsMax, wallMs, acmeRetryMsMax) > 0) return false;
+
+  // A third of the lifetime is left. Authorities date certificates back, so it counts from their receipt.
+  const beginMs = wasClockAhead ? validFromMs : Math.max(validFromMs, receivedMs);
+  return wallMs >= expiresMs - (expiresMs - beginMs) / 3;
 }
 
 /** Adds a failure. The pause doubles with each one. */
