@@ -21,6 +21,8 @@ export interface Fault {
 }
 
 const quarantineDelayMs = 20_000;
+/** A forgotten time zone, a day, and nearly as much as TLS allows. */
+const clockErrorsMs = [7_200_000, 86_400_000, 300 * 86_400_000];
 const anyLength = [5, 80] as const;
 /** Long enough for check 2. */
 const overAMinute = [72, 80] as const;
@@ -52,6 +54,18 @@ function stopPeer(signal: NodeJS.Signals): Fault['begin'] {
     await victim!.stopPeer(signal);
 
     return () => victim!.startPeer();
+  };
+}
+
+/** In half of the cases it hits the manager, whose clock decides most. */
+function stepClock(direction: 1 | -1): Fault['begin'] {
+  return async ({ bed }, [victim], random) => {
+    const errorMs = direction * random.pick(clockErrorsMs);
+    const manager = (await victim!.status()).reservedCell?.leader;
+    const { clock } = random.chance(0.5) && manager ? bed.machine(manager) : victim!;
+    clock!.setError(errorMs);
+
+    return () => clock!.setError(0);
   };
 }
 
@@ -172,6 +186,8 @@ export const faults: readonly Fault[] = [
       return () => client.kill('SIGKILL');
     },
   },
+  { name: 'clock-ahead', victims: 1, seconds: [30, 80], begin: stepClock(1) },
+  { name: 'clock-behind', victims: 1, seconds: [30, 80], begin: stepClock(-1) },
   { name: 'crashing-program', victims: 0, seconds: overAMinute, begin: switchOn('web exits', 'files exits') },
   { name: 'crashing-worker', victims: 0, seconds: overAMinute, begin: switchOn('worker exits') },
   { name: 'failing-requests', victims: 0, seconds: overAMinute, begin: switchOn('web fails', 'files fails') },

@@ -4,6 +4,7 @@ import { bundledProgram } from '../testBed/bundledProgram.ts';
 import type { Machine } from '../testBed/machine.ts';
 import { killProcessesIn } from '../testBed/namespaceProcesses.ts';
 import { TestBed } from '../testBed/testBed.ts';
+import { WallClock } from '../testBed/wallClock.ts';
 import { FreezableDisk } from './freezableDisk.ts';
 import { Hardware } from './hardware.ts';
 import { History } from './history.ts';
@@ -37,7 +38,10 @@ export class System {
   async start(checkout: string): Promise<void> {
     const { bed, hub } = this;
 
-    for (const machine of bed.machines) this.#hardware.set(machine, new Hardware(machine));
+    for (const machine of bed.machines) {
+      this.#hardware.set(machine, new Hardware(machine));
+      machine.clock = new WallClock(join(machine.home, 'clock'));
+    }
     await bed.startSystem(checkout, membersMin);
     await hub.open(this.outside);
 

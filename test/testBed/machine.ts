@@ -10,8 +10,11 @@ import { configure } from './namespaceShell.ts';
 import type { Site } from './network.ts';
 import type { Tarball } from './tarball.ts';
 import { Terminal } from './terminal.ts';
+import type { WallClock } from './wallClock.ts';
 
 const waitMsMax = 90_000;
+/** Without the name, because the first peer of a system is `a` on any machine. */
+const readyText = 'is ready: peers';
 
 /** A machine with one peer of the same name. On every machine the data folder is `./a`, as in the README. */
 export class Machine extends Terminal {
@@ -23,6 +26,8 @@ export class Machine extends Terminal {
   log = '';
   /** When the peer last became ready; Infinity while it is down. */
   readyAtMs = Number.POSITIVE_INFINITY;
+  /** With it a test can step the clock of the peer, from its next start on. */
+  clock: WallClock | undefined;
   #peer: ChildProcess | undefined;
 
   constructor(site: Site, folder: string) {
@@ -66,14 +71,15 @@ export class Machine extends Terminal {
   async runPeer(line: string): Promise<void> {
     const logStart = this.log.length;
 
-    const peer = this.spawn(`env SELFMAN_LOG=info ${line}`);
+    const variables = Object.entries(this.clock?.environment ?? {}).map(([name, value]) => `'${name}=${value}'`);
+    const peer = this.spawn(`env SELFMAN_LOG=info ${variables.join(' ')} ${line}`);
     for (const stream of [peer.stdout, peer.stderr]) stream.on('data', (chunk) => this.#onOutput(String(chunk)));
     this.#peer = peer;
 
     const isReady = async () => {
       if (!this.isPeerRunning) throw new Error(`Peer ${this.name} has ended: ${this.log.slice(logStart)}`);
 
-      return this.log.includes(`Peer ${this.name} is ready`, logStart) || undefined;
+      return this.log.includes(readyText, logStart) || undefined;
     };
     await until(`the start of peer ${this.name}`, isReady, waitMsMax);
   }
@@ -81,7 +87,7 @@ export class Machine extends Terminal {
   #onOutput(text: string): void {
     this.log += text;
 
-    if (text.includes('is ready: peers')) this.readyAtMs = Date.now();
+    if (text.includes(readyText)) this.readyAtMs = Date.now();
     if (text.includes('restarts with another version')) this.readyAtMs = Number.POSITIVE_INFINITY;
   }
 

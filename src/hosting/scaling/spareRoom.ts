@@ -32,7 +32,14 @@ export function unplaceableWithout(peer: string, apps: readonly PlacedApp[], all
   return [...unplaceable];
 }
 
-const undisturbed = { nowMs: 0, goneMs: () => Number.POSITIVE_INFINITY, hasFailed: () => false, mayBalance: false };
+const undisturbed = {
+  nowMs: 0,
+  wallMs: 0,
+  ageMs: () => 0,
+  goneMs: () => Number.POSITIVE_INFINITY,
+  hasFailed: () => false,
+  mayBalance: false,
+};
 
 /** Returns the peer with room for everything. An instance that is not even placed there is not needed any more. */
 function emptied(peer: string, hosts: readonly Host[]): readonly Host[] {
