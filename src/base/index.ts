@@ -16,6 +16,7 @@ export {
 } from './bytes.ts';
 export { dateOf, minuteText } from './calendar.ts';
 export { checksum } from './checksum.ts';
+export { type DiskSpace, usableSpaceIn } from './diskSpace.ts';
 export { IntMap } from './intMap.ts';
 export {
   bytesOfKey,

@@ -40,6 +40,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     status: 'show peers, cells and repairs',
     alerts: 'send a test to the receivers of alerts',
     network: 'show the paths between peers, and blocked ports',
+    disk: 'show what the peers store',
     page: 'open the web page of a peer',
     decisions: 'show what the system did by itself',
     why: 'explain a cell, a peer or an application',

@@ -110,3 +110,5 @@ export const projectTextBytesMax = 1024 * 1024;
 export const delayShownMs = 10_000;
 /** Timeout for one segment of an exported video. */
 export const videoPartMsMax = 120_000;
+/** How long a peer may take to measure its folder. */
+export const diskMsMax = 300_000;

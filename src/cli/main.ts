@@ -137,6 +137,15 @@ program
   .action(async (options) => (await import('./commands/network.ts')).network(options));
 
 program
+  .command('disk')
+  .description('Show what each peer stores, by kind and by application.')
+  .argument('[name]', 'show only the files of this application')
+  .option('--json', 'print the reports of the peers as JSON')
+  .addOption(anyHttp)
+  .addOption(dataOfPeers)
+  .action(async (name, options) => (await import('./maintenance/disk.ts')).disk(name, options));
+
+program
   .command('ring')
   .description(
     'Show the ring as a peer sees it: peers in order of position, their shares of the ring, and their cells.',

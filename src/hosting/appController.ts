@@ -97,6 +97,7 @@ export class AppController {
     if (this.#mustWait(input)) return [];
 
     this.#durations.beginPass(nowMs, true);
+    this.#removeObsolete(input.apps);
     const isScaleDue = nowMs - this.#scaledMs >= scaleMs;
     if (isScaleDue) this.#scaledMs = nowMs;
 
@@ -124,6 +125,16 @@ export class AppController {
 
     if (silent.length > Math.max(1, hosts.length)) this.#massSilenceMs = nowMs;
     return nowMs - this.#massSilenceMs < massSilenceCalmMs && silent.some((peer) => used.has(peer));
+  }
+
+  /** Removes what it knows of ended rollouts and removed applications. */
+  #removeObsolete(apps: readonly PlacedApp[]): void {
+    const names = new Set(apps.map(({ app }) => app.name));
+    const canaries = new Set(apps.map(({ app }) => `${app.name} ${app.rollout?.to}`));
+
+    for (const key of this.#slow.keys()) if (!canaries.has(key)) this.#slow.delete(key);
+    for (const scalers of [this.#scalers, this.#backlogScalers])
+      for (const key of scalers.keys()) if (!names.has(key.split(' ')[0]!)) scalers.delete(key);
   }
 
   #skipBusyTime({ busyMs = 0 }: ReconcileInput): void {

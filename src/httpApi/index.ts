@@ -32,6 +32,7 @@ export {
   type PrefixesReport,
 } from './console.ts';
 export type { AppLoopReport, DecisionReport, LoadReport, LoopsReport } from './decisions.ts';
+export { type DiskReport, type StoredKind, storedKinds } from './disk.ts';
 export {
   type Condition,
   type ConditionSeverity,

@@ -13,6 +13,7 @@ export {
   tokenHeader,
   viewerPathPrefix,
 } from './ingress/videoProtocol.ts';
+export { measureBytes } from './instance/diskUsage.ts';
 export { Guard } from './instance/guard.ts';
 export { signal } from './instance/processTable.ts';
 export { remove, removedName } from './instance/removal.ts';

@@ -222,3 +222,13 @@ export const publicPortRetryMs = 2_000;
 
 /** The connections that wait to be accepted at a port. The kernel drops further ones, which costs their clients a second. */
 export const listenBacklog = 4_096;
+/** A cache of packages is emptied when it is larger, or when no build has used it for this long. */
+export const packageCacheBytesMax = 2 * 1024 * 1024 * 1024;
+export const packageCacheIdleMsMax = 14 * 86_400_000;
+/** With less free space all caches are emptied. It lies above every limit at which work is refused. */
+export const cacheReserveBytes = 2 * freeDiskBytesMin;
+/** How often caches are checked, and the ports of ended applications are closed. */
+export const cleanUpMs = 10_000;
+/** The time and the output of one measurement of folders. */
+export const measureMsMax = 280_000;
+export const measureOutputBytesMax = 16 * 1024 * 1024;

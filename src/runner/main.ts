@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { shortDigest, type Throttling, type UsedService } from '../hosting/index.ts';
+import { shortDigest, type Throttling } from '../hosting/index.ts';
 import { authenticator, keepTickShape } from '../network/index.ts';
 import { idOfAuthority, PeerCredential, readKeys } from '../security/index.ts';
 import { Containers } from './containers/containers.ts';
@@ -9,15 +9,23 @@ import { type ImageJob, ImageJobs } from './containers/images/imageJobs.ts';
 import { Images } from './containers/images/images.ts';
 import { containerSupport } from './containers/tools.ts';
 import { DataTier } from './data/dataTier.ts';
+import { spaceOf } from './data/storeFolder.ts';
 import { Ingress } from './ingress/ingress.ts';
-import { listen } from './ingress/listeners.ts';
 import { PeerLinks } from './ingress/peerLinks.ts';
 import { RequestLog } from './ingress/requestLog.ts';
 import { TrustedProxies } from './ingress/trustedProxies.ts';
 import { Machine } from './instance/machine.ts';
 import { closeInheritedFiles } from './isolation/inheritedFiles.ts';
 import { imagesName, storesName } from './isolation/permissions.ts';
-import { drainMsMax, faultLogMs, heartbeatMs, orphanMsMax, patientDrainMsMax } from './limits.ts';
+import {
+  cacheReserveBytes,
+  cleanUpMs,
+  drainMsMax,
+  faultLogMs,
+  heartbeatMs,
+  orphanMsMax,
+  patientDrainMsMax,
+} from './limits.ts';
 import type {
   ImageReport,
   PathOrder,
@@ -29,6 +37,7 @@ import type {
 } from './messages.ts';
 import { OlderPeerPort } from './peers/olderPeerPort.ts';
 import { RunnerStreams } from './peers/runnerStreams.ts';
+import { ServicePorts } from './servicePorts.ts';
 import { TaskList } from './taskList.ts';
 import { TcpPorts } from './tcp/tcpPorts.ts';
 import { TcpRouter } from './tcp/tcpRouter.ts';
@@ -104,18 +113,10 @@ function sendHeartbeat(): void {
   if (requests.length > 0 || throttled.length > 0 || hadThrottled) scheduleReport();
 }
 
-const services = new Map<string, Promise<string>>();
-
 /** Other services of an application are reached at ports of this ingress, which balances over their instances. */
-function addressOf(app: string, { service, protocol }: UsedService): Promise<string> {
-  const scheme = protocol ?? 'http';
-  const name = `${app} ${service} ${scheme}`;
-  const open = () => (scheme === 'tcp' ? tcpPorts.serverFor(() => ({ app, service })) : ingress.openFor(app, service));
-
-  const known = services.get(name) ?? listen(open(), '127.0.0.1', 0).then((at) => `${scheme}://${at}`);
-  services.set(name, known);
-  return known;
-}
+const servicePorts: ServicePorts = new ServicePorts((app, service, scheme) =>
+  scheme === 'tcp' ? tcpPorts.serverFor(() => ({ app, service })) : ingress.openFor(app, service),
+);
 
 const machine = new Machine(
   { data: join(settings.folder, '..'), folder, isSecured: credential !== undefined },
@@ -125,7 +126,7 @@ const machine = new Machine(
       .filter(({ isStore }) => !isStore)
       .map(async (used) => {
         const { service, isDatabase, extensions } = used;
-        const url = await (isDatabase ? data.urlOf(app, service, extensions) : addressOf(app, used));
+        const url = await (isDatabase ? data.urlOf(app, service, extensions) : servicePorts.urlOf(app, used));
         return [service, url] as const;
       });
     return new Map(await Promise.all(urls));
@@ -260,6 +261,16 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
   void tasks.run(order, print).then((code) => send({ kind: 'command', id, code }));
 }
 
+/** Caches go before any write fails. */
+function cleanUp(): void {
+  const isDiskShort = spaceOf(folder).free < cacheReserveBytes;
+  void machine.packageCaches.trim(isDiskShort);
+  if (isDiskShort) images.buildCaches.clear();
+
+  servicePorts.retain(tasks.apps);
+  data.closeUnusedGates(tasks.apps);
+}
+
 /**
  * Graceful shutdown after the peer has exited. Open requests complete, then the instances stop. Workers serve no
  * requests and stop at once, because their replacements may start soon.
@@ -281,6 +292,7 @@ function shutDownGracefully(): void {
 }
 
 setInterval(sendHeartbeat, heartbeatMs).unref();
+setInterval(cleanUp, cleanUpMs).unref();
 process.on('message', (order, socket) => follow(order as PeerMessage, socket as Socket | undefined));
 process.on('disconnect', shutDownGracefully);
 process.once('exit', () => requests.flush());

@@ -1,8 +1,9 @@
-import { readdirSync, statfsSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Duplex, PassThrough } from 'node:stream';
 import type { RunnerReport, Traffic } from '../hosting/index.ts';
 import type { FolderClaim } from './data/folders/folderClaim.ts';
+import { spaceOf } from './data/storeFolder.ts';
 import { Command } from './instance/command.ts';
 import { Files } from './instance/files.ts';
 import type { Instance } from './instance/instance.ts';
@@ -68,8 +69,17 @@ export class TaskList {
 
   /** The digests of the images that instances and commands use. */
   get images(): readonly string[] {
+    return this.#tasks.flatMap((task) => task.container?.image?.digest ?? []);
+  }
+
+  /** The applications with an instance or a command on this machine. */
+  get apps(): ReadonlySet<string> {
+    return new Set(this.#tasks.map(({ app }) => app));
+  }
+
+  get #tasks(): readonly Task[] {
     const all = [...this.#instances.values(), ...[...this.#commands.values()].map(({ command }) => command)];
-    return all.flatMap(({ task }) => task.container?.image?.digest ?? []);
+    return all.map(({ task }) => task);
   }
 
   backendsOf(app: string): readonly (Program | Files)[] {
@@ -226,18 +236,8 @@ export class TaskList {
       traffic: [...traffic.values()],
       memory: all.flatMap((one) => (one instanceof Program ? [{ app: one.task.app, bytes: one.memoryBytes }] : [])),
       freeBytes: Math.round(Math.max(free / 2, total * promisedShare - requestedBytes)),
-      hasRoom: this.#hasDiskSpace,
+      hasRoom: spaceOf(this.#folder).free > freeDiskBytesMin,
     };
-  }
-
-  get #hasDiskSpace(): boolean {
-    try {
-      const { bavail, bsize } = statfsSync(this.#folder);
-      return bavail * bsize > freeDiskBytesMin;
-    } catch {
-      // The folder or its disk is gone.
-      return false;
-    }
   }
 }
 

@@ -13,6 +13,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'GET /status': ['read', 'none', 'all', 200],
   'GET /metrics': ['read', 'none', '', 200],
   'GET /network': ['read', 'none', '', 200],
+  'GET /disk': ['operate', 'none', '', 200],
   'GET /conditions': ['read', 'none', '', 200],
   'POST /alerts/test': ['operate', 'all', '', 409],
   'GET /drain': ['read', 'none', '', 200],

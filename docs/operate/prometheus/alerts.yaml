@@ -73,15 +73,15 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.subject }}: a disk has less than 256 MiB free, or a cell refuses writes for lack of space."
-          description: selfman status has the cause. Free some space on it. Writes continue by themselves.
+          description: "selfman status has the cause. Free some space on it: selfman disk shows what takes it. Writes continue by themselves."
       - alert: SelfmanDiskFilling
         expr: max by (job, subject, app) (selfman_condition{kind="disk-filling"})
         for: 120s
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: a disk is more than 90 % full, or has less than 1.0 GiB free."
-          description: selfman status has the cause. Free some space on it, or enlarge it.
+          summary: "{{ $labels.subject }}: a disk is more than 90 % full, or has less than 1.0 GiB free. Inodes count as space."
+          description: selfman status has the cause. Free some space on it, or enlarge it. selfman disk shows what takes it.
       - alert: SelfmanDiskSlow
         expr: max by (job, subject, app) (selfman_condition{kind="disk-slow"})
         for: 300s

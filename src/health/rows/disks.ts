@@ -18,7 +18,7 @@ export const diskRows: readonly Row[] = [
     severity: 'critical',
     alert: { name: 'DiskFull', afterMs: 10 * secondMs },
     when: `a disk has less than ${size(fullDiskBytes)} free, or a cell refuses writes for lack of space`,
-    nextStep: 'Free some space on it. Writes continue by themselves.',
+    nextStep: 'Free some space on it: `selfman disk` shows what takes it. Writes continue by themselves.',
     source: 'peers',
     *find(peers, context) {
       for (const { name } of peers.filter((peer) => fillOf(peer, context) === 'full'))
@@ -29,8 +29,8 @@ export const diskRows: readonly Row[] = [
     id: 'disk-filling/PEER',
     severity: 'warning',
     alert: { name: 'DiskFilling', afterMs: 2 * minuteMs },
-    when: `a disk is more than ${percent(fillingDiskShare)} full, or has less than ${size(fillingDiskBytes)} free`,
-    nextStep: 'Free some space on it, or enlarge it.',
+    when: `a disk is more than ${percent(fillingDiskShare)} full, or has less than ${size(fillingDiskBytes)} free. Inodes count as space`,
+    nextStep: 'Free some space on it, or enlarge it. `selfman disk` shows what takes it.',
     source: 'peers',
     *find(peers, context) {
       // It lasts while the disk is full, so that its alert is not resolved when things get worse.

@@ -10,6 +10,7 @@ import { backupHost } from './backups/backupHost.ts';
 import { BackupSchedule } from './backups/backupSchedule.ts';
 import { BackupStatus } from './backups/backupStatus.ts';
 import { HostedData } from './data/hostedData.ts';
+import { DiskSurvey } from './disk/diskSurvey.ts';
 import { HealthService } from './health/healthService.ts';
 import { HostedApps } from './hosting/hostedApps.ts';
 import { isLastPeer, type LeaveOutcome } from './leaveOutcome.ts';
@@ -203,6 +204,7 @@ export class Peer {
       backups: peer.#backupStatus,
       repository: peer.#repository,
       seal: parts.runtime.seal,
+      disk: new DiskSurvey(peer.name, resolve(parts.options.data), () => peer.#apps.owners()),
       health: peer.#health,
       monitor: parts.monitor,
       network: parts.network,

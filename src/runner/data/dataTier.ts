@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { dataNameOf, isReadyWith, type MachineData } from '../../hosting/index.ts';
+import { dataNameOf, isReadyWith, type MachineData, partsOfDataName } from '../../hosting/index.ts';
 import { containerSupport } from '../containers/tools.ts';
 import type { Handlers } from '../ingress/port.ts';
 import type { Machine } from '../instance/machine.ts';
@@ -42,7 +42,7 @@ export class DataTier {
   readonly #installations = new Installations();
   readonly #databaseBackups = new DatabaseBackups((name) => this.#partsOf(name));
   readonly #claims: FolderClaims;
-  /** By name. A gate keeps its port while the runner lives. */
+  /** By name. A gate keeps its port while its database exists or its application runs here. */
   readonly #gates = new Map<string, Gate>();
   /** By id. */
   readonly #databases = new Map<string, DatabaseCopy>();
@@ -189,6 +189,17 @@ export class DataTier {
   /** Called after all instances have ended. Their last writes still reach the copies. */
   async stopFolders(): Promise<void> {
     await Promise.all([...this.#folders.values()].map((folder) => folder.stop(lastUpdateMsMax)));
+  }
+
+  /** `apps`: those that run something here, and may still have the address of a gate. */
+  closeUnusedGates(apps: ReadonlySet<string>): void {
+    for (const [name, gate] of this.#gates) {
+      const hasDatabase = this.#order?.databases.some(({ record }) => record.name === name) ?? true;
+      if (hasDatabase || apps.has(partsOfDataName(name).app)) continue;
+
+      this.#gates.delete(name);
+      gate.close();
+    }
   }
 
   #gateOf(name: string): Gate {

@@ -1,7 +1,7 @@
 import { lchownSync, lstatSync, mkdirSync, readdirSync, statfsSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { attempt } from '../../base/index.ts';
+import { attempt, usableSpaceIn } from '../../base/index.ts';
 import { remove, removedName } from '../instance/removal.ts';
 import { handOver, makePassage, makePrivate, privateDirectoryMode } from '../isolation/permissions.ts';
 
@@ -37,8 +37,8 @@ export function removeCopies(stores: string, ids: readonly string[], withLeftove
 
 /** Returns the free and the total bytes of the disk with a folder; 0 if that is gone. */
 export function spaceOf(folder: string): { readonly free: number; readonly total: number } {
-  const { bavail = 0, blocks = 0, bsize = 0 } = attempt(() => statfsSync(folder)) ?? {};
-  return { free: bavail * bsize, total: blocks * bsize };
+  const { freeBytes = 0, totalBytes = 0 } = attempt(() => usableSpaceIn(statfsSync(folder))) ?? {};
+  return { free: freeBytes, total: totalBytes };
 }
 
 /** Renames a file or a folder, and waits until that is on the disk. */

@@ -17,6 +17,7 @@ import { installErrorLengthMax, installMsMax } from '../limits.ts';
 import type { Task } from '../messages.ts';
 import { installClientPackage } from '../release/clientPackage.ts';
 import { installCommand } from '../release/installCommand.ts';
+import { PackageCaches } from '../release/packageCaches.ts';
 import { ReleaseFolders, type ReleaseFoldersHost } from '../release/releaseFolders.ts';
 import { baseEnvironment } from './environment.ts';
 import { Guard } from './guard.ts';
@@ -62,6 +63,7 @@ export class Machine implements ReleaseFoldersHost {
   /** The addresses of the services that an instance uses. */
   readonly servicesFor: (task: Task) => Promise<ReadonlyMap<string, string>>;
   readonly releases = new ReleaseFolders(this);
+  readonly packageCaches: PackageCaches;
   /** Undefined if the peer has no delegated cgroup. */
   readonly memoryGroups = MemoryGroups.open();
   readonly #launcher: Launcher;
@@ -84,6 +86,7 @@ export class Machine implements ReleaseFoldersHost {
     this.#apps = dirname(folder);
     restrictAppsFolder(this.#apps);
     this.provided = installClientPackage(this.#apps);
+    this.packageCaches = new PackageCaches(this.#apps);
     this.#launcher = new Launcher(data, this.#apps);
     this.#guard = new Guard(folder);
     this.changed = changed;
@@ -205,7 +208,7 @@ export class Machine implements ReleaseFoldersHost {
         `this machine cannot keep it apart from its peer: ${this.#launcher.advice}, or write isolation: none in selfman.yaml`,
       );
 
-    const packages = isBuilding ? this.#cacheOf(task) : undefined;
+    const packages = isBuilding ? this.packageCaches.folderOf(this.uidOf(task)) : undefined;
     const authorities = join(home, authoritiesName);
     const { env: launchEnv, ...launch } = this.#launcher.launch({
       app,
@@ -235,6 +238,7 @@ export class Machine implements ReleaseFoldersHost {
     });
     const group = this.spawn(launch, { cwd: release, env: launchEnv, input }, print, request.isForData);
     if (isBuilding) group.lowerPriority();
+    if (packages !== undefined) void this.packageCaches.keepUntil(packages, group.isGone);
     return group;
   }
 
@@ -254,15 +258,5 @@ export class Machine implements ReleaseFoldersHost {
   /** Kills all processes that are left. */
   async endAll(): Promise<void> {
     await Promise.all([...this.#groups.keys()].map((group) => group.kill()));
-  }
-
-  /** Returns the folder for downloaded packages. Users cannot share one. */
-  #cacheOf(task: Owner): string {
-    const uid = this.uidOf(task);
-    if (uid === undefined) return join(this.#apps, 'npm');
-    const cache = join(this.#apps, `npm-${uid}`);
-    mkdirSync(cache, { recursive: true, mode: privateDirectoryMode });
-    lchownSync(cache, uid, uid);
-    return cache;
   }
 }

@@ -3,6 +3,7 @@ import { statfsSync } from 'node:fs';
 import { type FileHandle, open, rename, rm, statfs } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
+import { type DiskSpace, usableSpaceIn } from '../../base/index.ts';
 
 const probeName = 'room';
 const probeBytes = 1024 * 1024;
@@ -16,16 +17,9 @@ export interface FreeSpace {
   isGiven(bytes: number): Promise<boolean>;
 }
 
-/** The space of a disk as `df` shows it. Blocks that are reserved for root are neither used nor free. */
-export interface DiskSpace {
-  readonly totalBytes: number;
-  readonly freeBytes: number;
-}
-
 /** Throws the platform's errors. */
 export function diskSpaceOf(folder: string): DiskSpace {
-  const { blocks, bfree, bavail, bsize } = statfsSync(folder);
-  return { totalBytes: (blocks - bfree + bavail) * bsize, freeBytes: bavail * bsize };
+  return usableSpaceIn(statfsSync(folder));
 }
 
 /** Creates a file that takes this much space, whole or not at all. False if there is no room; throws other errors. */

@@ -16,10 +16,12 @@ import type { AppReport } from '../../../httpApi/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
 import type { HostedData } from '../data/hostedData.ts';
-import { deployKeyRetryMs } from '../limits.ts';
+import type { Owners } from '../disk/storedPaths.ts';
+import { deployKeyRetryMs, orphanSweepMs, reportMsMax } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
-import { unreachable } from '../records/recordStore.ts';
+import { recordClientOf, unreachable } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
+import { withTimeLimit } from '../timeLimit.ts';
 import { AppAdmin, type CommandRequest, type Deployment } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
 import type { AppRuntime } from './appRuntime.ts';
@@ -28,6 +30,7 @@ import { CertificateController } from './certificates/certificateController.ts';
 import { CertificateRecords } from './certificates/certificateRecords.ts';
 import { DomainAdmin } from './domainAdmin.ts';
 import type { HostRunner } from './hostRunner.ts';
+import { OrphanedFiles } from './orphanedFiles.ts';
 import { completePlan } from './planCompletion.ts';
 import { buildRelease } from './releaseBuild.ts';
 import { type Client, printLine } from './runnerProcess.ts';
@@ -44,6 +47,7 @@ export class HostedApps {
   readonly #store: AppStore;
   readonly #certificateController: CertificateController | undefined;
   readonly #data: HostedData;
+  readonly #sweepTimer: NodeJS.Timeout | undefined;
   #handedOver: Promise<void> | undefined;
   #isOver = false;
 
@@ -62,6 +66,13 @@ export class HostedApps {
 
     runner.open(this.#store, log);
     void this.#learnKey();
+
+    const orphans = new OrphanedFiles(recordClientOf(root.recordBridge));
+    const sweep = async (): Promise<void> => {
+      if ((await manager.acquire()) !== undefined) await orphans.sweep(() => this.#store.apps());
+    };
+    this.#sweepTimer = setInterval(sweep, orphanSweepMs).unref();
+
     this.#certificateController = new CertificateController({
       records: this.certificates,
       log,
@@ -96,6 +107,14 @@ export class HostedApps {
     ]);
     if (apps === undefined || placements === undefined || hosts === undefined || !data.ok) return failure(unreachable);
     return success(appReports({ apps, placements, hosts, figures, data: data.value }));
+  }
+
+  /** Returns what is known of the owners of files; nothing while the store is unreachable. */
+  async owners(): Promise<Owners> {
+    const found = await withTimeLimit(Promise.all([this.#store.apps(), this.#data.admin.list()]), reportMsMax);
+    const [apps = [], data] = found ?? [];
+
+    return { apps, data: data?.ok ? data.value : [] };
   }
 
   /** Returns the input of a placement; undefined if the store is unreachable. */
@@ -206,6 +225,7 @@ export class HostedApps {
   async leave(isHalted: boolean): Promise<void> {
     this.#isOver = true;
     this.#certificateController?.stop();
+    clearInterval(this.#sweepTimer);
 
     if (!isHalted) await this.handOver();
     this.#data.stop();

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { attempt, failure, type Result, success } from '../../../base/index.ts';
+import { attempt, failure, type Result, success, usableSpaceIn } from '../../../base/index.ts';
 import { roomBytesMin } from '../../../hosting/index.ts';
 import { makePassage, makePrivate, privateFileMode, remove } from '../../../runner/index.ts';
 import { imageUploadKeptMs } from '../limits.ts';
@@ -32,8 +32,7 @@ export class ImageUploads {
     if (offset !== 0 && offset !== size)
       return failure(`this peer has ${size} bytes of it, not ${offset}. Deploy again`);
 
-    const { bavail, bsize } = statfsSync(this.#folder);
-    if (bavail * bsize < part.length + roomBytesMin) {
+    if (usableSpaceIn(statfsSync(this.#folder)).freeBytes < part.length + roomBytesMin) {
       await remove(path);
       return failure('the disk of the peer has no room for it');
     }

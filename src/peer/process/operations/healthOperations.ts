@@ -11,6 +11,17 @@ export const healthOperations: readonly Operation[] = [
     run: async ({ health }) => Response.json(await health.report('current')),
   }),
   operation({
+    route: 'GET /disk',
+    isForwardable: true,
+    role: 'operate',
+    summary: 'JSON: what this peer [stores](../operate/disk.md), by kind and application (type `DiskReport`)',
+    run: ({ disk }) =>
+      disk.report().then(
+        (report) => Response.json(report),
+        ({ message }: Error) => reply(`The disk cannot be measured: ${message}.`, 503),
+      ),
+  }),
+  operation({
     route: 'POST /alerts/test',
     role: 'operate',
     keys: 'all',

@@ -6,6 +6,7 @@ import type { Permission } from '../../../gateway/index.ts';
 import type { PeerFetch } from '../../../httpApi/client/index.ts';
 import type { BackupStatus } from '../backups/backupStatus.ts';
 import type { HostedData } from '../data/hostedData.ts';
+import type { DiskSurvey } from '../disk/diskSurvey.ts';
 import type { HealthService } from '../health/healthService.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
@@ -40,6 +41,7 @@ export interface PeerServices {
   readonly backups: BackupStatus;
   readonly repository: RepositoryService;
   readonly seal: SecretSeal;
+  readonly disk: DiskSurvey;
   readonly health: HealthService;
   readonly maintenance: Maintenance;
   readonly monitor: Monitor;

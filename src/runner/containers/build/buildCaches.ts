@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { attempt } from '../../../base/index.ts';
 import { spaceOf, syncPath } from '../../data/storeFolder.ts';
-import { remove } from '../../instance/removal.ts';
+import { remove, removedName } from '../../instance/removal.ts';
 import { containerRoot } from '../../isolation/containerUsers.ts';
 import { makePrivate } from '../../isolation/permissions.ts';
 import { reserveBytes, unclaimedMs } from '../images/limits.ts';
@@ -48,7 +48,7 @@ export class BuildCaches {
   retain(apps: readonly string[]): void {
     for (const name of attempt(() => readdirSync(this.#folder)) ?? []) {
       const folder = join(this.#folder, name);
-      const idleMs = Date.now() - (statSync(folder, { throwIfNoEntry: false })?.ctimeMs ?? 0);
+      const idleMs = Math.abs(Date.now() - (statSync(folder, { throwIfNoEntry: false })?.ctimeMs ?? 0));
       const isUnused = apps.includes(name)
         ? idleMs > cacheIdleMsMax
         : this.#apps.includes(name) || idleMs > unclaimedMs;
@@ -57,6 +57,12 @@ export class BuildCaches {
     }
 
     this.#apps = apps;
+  }
+
+  /** Removes the caches that no build is using. */
+  clear(): void {
+    for (const name of attempt(() => readdirSync(this.#folder)) ?? [])
+      if (!this.#queues.has(name) && !name.startsWith(removedName)) void remove(join(this.#folder, name));
   }
 }
 

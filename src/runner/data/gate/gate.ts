@@ -1,4 +1,4 @@
-import { createServer, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { splitAddress } from '../../../base/index.ts';
@@ -34,6 +34,7 @@ export class Gate {
   readonly #sessions = new Set<Session>();
   /** The links of standbys and backups, with their terms. */
   readonly #adminLinks = new Map<Duplex, number>();
+  #server: Server | undefined;
   #address: Promise<string> | undefined;
   /** The names in the URL that the application has got. */
   #owner: Database['owner'];
@@ -77,6 +78,10 @@ export class Gate {
     }
   }
 
+  close(): void {
+    this.#server?.close();
+  }
+
   #purposeOf(user: string): string {
     return `database ${this.#name} ${user}`;
   }
@@ -85,6 +90,7 @@ export class Gate {
     if (this.#address !== undefined) return this.#address;
     const server = createServer(tcpOptions, (client) => void this.#accept(client));
     server.maxConnections = gateSessionsMax;
+    this.#server = server;
     return (this.#address = listen(server, host, 0));
   }
 

@@ -1,5 +1,6 @@
 import { readdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
+import { usableSpaceIn } from '../../../base/index.ts';
 import { makePassage, makePrivate, remove, removedName } from '../../../runner/index.ts';
 import { reservedDiskBytes } from '../limits.ts';
 
@@ -28,8 +29,7 @@ export function removeLeftovers(apps: string): void {
 
 /** Returns the space that video may still use on the disk of a folder. */
 export function freeBytesIn(folder: string, reserveBytes = reservedDiskBytes): number {
-  const { bavail, bsize } = statfsSync(folder);
-  return Math.max(0, bavail * bsize - reserveBytes);
+  return Math.max(0, usableSpaceIn(statfsSync(folder)).freeBytes - reserveBytes);
 }
 
 /** Returns the reason for an error of the file system. */

@@ -1,6 +1,7 @@
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type DiskSpace, diskSpaceOf, freeSpaceIn, writeFiller } from '../freeSpace.ts';
+import type { DiskSpace } from '../../../base/index.ts';
+import { diskSpaceOf, freeSpaceIn, writeFiller } from '../freeSpace.ts';
 import { reserveBytesMax, reserveCheckMs, reserveShareMax } from '../limits.ts';
 
 const reserveName = 'reserve';

@@ -1,0 +1,77 @@
+import { failure, type Result, success } from '../../base/index.ts';
+import { refusalIn } from '../../httpApi/client/index.ts';
+import { type DiskReport, type PeerReport, size, storedKinds } from '../../httpApi/index.ts';
+import { Exit } from '../exit.ts';
+import { printJson, table } from '../format.ts';
+import type { PeerFlags } from '../httpClient.ts';
+import { diskMsMax } from '../limits.ts';
+import { SystemClient } from '../systemClient.ts';
+
+type Use = DiskReport['uses'][number];
+
+/** Prints what each running peer stores, by kind and by application. */
+export async function disk(app: string | undefined, flags: PeerFlags & { readonly json?: boolean }): Promise<void> {
+  const client = new SystemClient(flags);
+  const peers = (await client.status()).peers.filter(({ status }) => status === 'alive' || status === 'suspected');
+  const results = await Promise.all(peers.map((peer) => reportOf(client, peer)));
+
+  const isWanted = (use: Use): boolean => app === undefined || use.app === app;
+  const reports = results
+    .flatMap((result) => (result.ok ? [{ ...result.value, uses: result.value.uses.filter(isWanted) }] : []))
+    .sort((a, b) => a.peer.localeCompare(b.peer));
+  const problems = results.flatMap((result) => (result.ok ? [] : result.error));
+
+  const isEmpty = reports.every(({ uses }) => uses.length === 0);
+  if (flags.json) printJson(reports);
+  else if (!isEmpty) console.log(tablesOf(reports, app === undefined).join('\n\n'));
+
+  if (problems.length > 0) throw new Exit(1, problems.join('\n'));
+  if (isEmpty && !flags.json) throw new Exit(1, `No peer has files of ${app}. selfman disk lists the applications.`);
+}
+
+async function reportOf(client: SystemClient, peer: PeerReport): Promise<Result<DiskReport, string>> {
+  const response = await client.fetch(peer, '/disk', { signal: AbortSignal.timeout(diskMsMax) }).catch(() => undefined);
+  if (response === undefined) return failure(`Peer ${peer.name} does not answer. See selfman network.`);
+  if (response.ok) return success((await response.json()) as DiskReport);
+  if (response.status === 403) throw new Exit(1, await refusalIn(response));
+
+  const reason = response.status === 404 ? 'it needs version 0.6.0.' : await refusalIn(response);
+  return failure(`Peer ${peer.name} is missing: ${reason}`);
+}
+
+function tablesOf(reports: readonly DiskReport[], isWhole: boolean): readonly string[] {
+  const peers = reports.map(({ peer }) => peer);
+  const uses = reports.flatMap((report) => report.uses);
+  const rowOf = (title: string, counts: (use: Use) => boolean): readonly string[] => [
+    title,
+    ...reports.map((report) => sizeOf(report.uses.filter(counts))),
+  ];
+
+  const kinds = storedKinds.filter((kind) => uses.some((use) => use.kind === kind));
+  const byKind = [...kinds.map((kind) => rowOf(kind, (use) => use.kind === kind)), rowOf('total', () => true)];
+  if (!isWhole) return [table(['KIND', ...peers], byKind)];
+
+  const apps = [...new Set(uses.flatMap(({ app }) => app ?? []))].sort();
+  const byApp = apps.map((app) => rowOf(app, (use) => use.app === app));
+  const disks = reports.map(({ peer, totalBytes, freeBytes, inodes, freeInodes }) => [
+    peer,
+    size(totalBytes),
+    size(freeBytes),
+    usedShareOf(freeBytes, totalBytes),
+    usedShareOf(freeInodes, inodes),
+  ]);
+
+  return [
+    table(['PEER', 'DISK', 'FREE', 'USED', 'INODES USED'], disks),
+    table(['KIND', ...peers], byKind),
+    ...(apps.length > 0 ? [table(['APPLICATION', ...peers], byApp)] : []),
+  ];
+}
+
+function sizeOf(uses: readonly Use[]): string {
+  return uses.length === 0 ? '-' : size(uses.reduce((sum, { bytes }) => sum + bytes, 0));
+}
+
+function usedShareOf(free: number, total: number): string {
+  return total === 0 ? '-' : `${Math.round(100 * (1 - free / total))} %`;
+}

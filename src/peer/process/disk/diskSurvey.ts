@@ -1,0 +1,44 @@
+import { statfs } from 'node:fs/promises';
+import { usableSpaceIn } from '../../../base/index.ts';
+import type { DiskReport } from '../../../httpApi/index.ts';
+import { measureBytes } from '../../../runner/index.ts';
+import { type Owners, storedPathsIn } from './storedPaths.ts';
+
+/** Measures what the folder of a peer holds. */
+export class DiskSurvey {
+  readonly #peer: string;
+  readonly #folder: string;
+  readonly #owners: () => Promise<Owners>;
+  #running: Promise<DiskReport> | undefined;
+
+  constructor(peer: string, folder: string, owners: () => Promise<Owners>) {
+    this.#peer = peer;
+    this.#folder = folder;
+    this.#owners = owners;
+  }
+
+  /** It reads every folder, so concurrent calls share one result. */
+  report(): Promise<DiskReport> {
+    this.#running ??= this.#measure().finally(() => {
+      this.#running = undefined;
+    });
+
+    return this.#running;
+  }
+
+  async #measure(): Promise<DiskReport> {
+    const paths = storedPathsIn(this.#folder, await this.#owners());
+    const sizes = await measureBytes(paths.map(({ path }) => path));
+    if (sizes.size === 0) throw new Error('the program du has given no result');
+
+    const uses = new Map<string, DiskReport['uses'][number]>();
+    for (const { path, kind, app } of paths) {
+      const bytes = (uses.get(`${kind} ${app}`)?.bytes ?? 0) + (sizes.get(path) ?? 0);
+      uses.set(`${kind} ${app}`, { kind, ...(app !== undefined && { app }), bytes });
+    }
+
+    const counts = await statfs(this.#folder);
+    const space = { totalBytes: usableSpaceIn(counts).totalBytes, freeBytes: counts.bavail * counts.bsize };
+    return { peer: this.#peer, ...space, inodes: counts.files, freeInodes: counts.ffree, uses: [...uses.values()] };
+  }
+}

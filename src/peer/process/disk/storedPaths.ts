@@ -1,0 +1,96 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { attempt } from '../../../base/index.ts';
+import type { App } from '../../../hosting/index.ts';
+import type { DataReport, StoredKind } from '../../../httpApi/index.ts';
+
+/** A file or a tree in the folder of a peer. */
+export interface StoredPath {
+  readonly path: string;
+  readonly kind: StoredKind;
+  readonly app: string | undefined;
+}
+
+/** The records that say whose files these are. */
+export interface Owners {
+  readonly apps: readonly App[];
+  readonly data: readonly Pick<DataReport, 'app' | 'service' | 'kind'>[];
+}
+
+type Use = readonly [kind: StoredKind, app?: string | undefined];
+
+/** The folders whose entries are of different kinds or applications. */
+const splitFolders =
+  /^(apps(\/(run|releases|video|images(\/(complete|unpacked|builds))?))?|stores(\/replaced)?|repository)$/;
+
+/** The first pattern that matches a path decides. Its group names the owner. */
+const rules: readonly (readonly [RegExp, (name: string, owners: Owners) => Use])[] = [
+  [/(^|\/)\.removed-/, () => ['temporary']],
+  [/^(journal|state)$/, () => ['store']],
+  [/^stores\/replaced\/\d+\.([^.]+)/, (app) => ['replaced', app]],
+  [/^stores\/([^./]+\.[^./]+)\./, useOfCopy],
+  [
+    /^apps\/releases\/([0-9a-f]{64})/,
+    (hash, { apps }) => ['releases', soleUserOf(apps, ({ files }) => files === hash)],
+  ],
+  [/^apps\/images\/(?:complete|unpacked)\/(.*)/, useOfImage],
+  [/^apps\/images\/blobs$/, () => ['images']],
+  [/^apps\/images\/builds\/(.*)/, (app) => ['caches', app]],
+  [/^apps\/npm(-\d+)?$|^repository\/cache$/, () => ['caches']],
+  [/^apps\/video\/media$/, () => ['video']],
+  [/^apps\/run\/([^./]+)\./, (app) => ['logs', app]],
+  [/^apps\/(video|images|build-|uploads)|^repository\//, () => ['temporary']],
+  [/^history$/, () => ['history']],
+  [/^(program|apps\/node_modules)$/, () => ['program']],
+];
+
+/** Lists all that the folder of a peer has. Further peers of the process list their own folders. */
+export function storedPathsIn(folder: string, owners: Owners): readonly StoredPath[] {
+  const paths = entriesBelow(folder, '').filter((path) => path !== 'seats');
+
+  // Each image has links to its blobs, and gets their size if it comes first.
+  const isBlobs = (path: string): number => Number(path === 'apps/images/blobs');
+  return paths
+    .sort((a, b) => isBlobs(a) - isBlobs(b))
+    .map((path) => {
+      const [kind, app] = useOf(path, owners);
+      return { path: join(folder, path), kind, app };
+    });
+}
+
+function entriesBelow(folder: string, parent: string): string[] {
+  const paths = (attempt(() => readdirSync(join(folder, parent))) ?? []).map((name) => join(parent, name));
+
+  return paths.flatMap((path) => (splitFolders.test(path) ? entriesBelow(folder, path) : path));
+}
+
+function useOf(path: string, owners: Owners): Use {
+  for (const [pattern, use] of rules) {
+    const match = pattern.exec(path);
+    if (match !== null) return use(match[1] ?? '', owners);
+  }
+
+  return ['other'];
+}
+
+function useOfCopy(name: string, { data }: Owners): Use {
+  const [app] = name.split('.');
+  const kind = data.find((one) => `${one.app}.${one.service}` === name)?.kind;
+
+  return [kind === undefined ? 'other' : kind === 'database' ? 'databases' : 'folders', app];
+}
+
+function useOfImage(hex: string, { apps }: Owners): Use {
+  const digest = `sha256:${hex}`;
+
+  return [
+    'images',
+    soleUserOf(apps, ({ services }) => services.some(({ container }) => container?.image?.digest === digest)),
+  ];
+}
+
+function soleUserOf(apps: readonly App[], isUser: (release: App['releases'][number]) => boolean): string | undefined {
+  const users = apps.filter(({ releases }) => releases.some(isUser));
+
+  return users.length === 1 ? users[0]!.name : undefined;
+}

@@ -1,0 +1,122 @@
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { attempt } from '../../src/base/index.ts';
+import type { DiskReport } from '../../src/httpApi/index.ts';
+import { writeFiles } from '../containers/projects.ts';
+import { pause } from '../e2e/processes.ts';
+import { bedForTest, testMsMax } from '../testBed/bedForTest.ts';
+import { eventually } from '../testBed/dataChecks.ts';
+import type { Machine } from '../testBed/machine.ts';
+import { processesIn } from '../testBed/namespaceProcesses.ts';
+import { commandMsMax } from '../testBed/terminal.ts';
+
+/* Nothing grows with the number of deployments. A round has ten, and removes one application. */
+
+const rounds = 20;
+const firstRounds = 4;
+const growthMax = 1.2;
+/** The clean-up of images and ports runs more often. */
+const settleMs = 25_000;
+/** Each peer keeps logs and history for a time, and for a number of applications that this test does not reach. */
+const keptByTime = ['logs', 'history'];
+
+const server = `require('node:http').createServer((_, response) => response.end('ok')).listen(process.env.PORT, process.env.HOST);
+process.on('SIGTERM', () => process.exit());`;
+
+/** Each release has files of its own. A service with a kept folder has no canary, so its deployments are quick. */
+function filesOf(kind: 'process' | 'container' | 'temporary', number: number) {
+  const own = { [`release-${number}`]: String(number).repeat(20_000) };
+  const keeper = { command: 'node server.cjs', keep: 'data' };
+
+  if (kind === 'process')
+    return { ...own, 'server.cjs': server, 'selfman.yaml': JSON.stringify({ services: { web: keeper } }) };
+  if (kind === 'container')
+    return {
+      ...own,
+      'selfman.yaml': JSON.stringify({ services: { web: { dockerfile: 'Dockerfile', keep: ['/data'] } } }),
+      Dockerfile: `FROM scratch
+COPY busybox /bin/busybox
+COPY release-${number} /www/index.html
+EXPOSE 80
+CMD ["/bin/busybox", "sh", "-c", "trap exit TERM; /bin/busybox httpd -f -h /www & wait"]`,
+    };
+
+  const services = {
+    web: { ...keeper, depends_on: ['api', 'db'] },
+    api: { command: 'node server.cjs', instances: 1 },
+    db: { store: 'postgres' },
+  };
+  return { ...own, 'server.cjs': server, 'selfman.yaml': JSON.stringify({ services }) };
+}
+
+async function deploy(machine: Machine, app: string, files: Record<string, string>): Promise<void> {
+  await machine.run(`rm -rf ${app}`);
+  writeFiles(join(machine.home, app), files);
+  if ('Dockerfile' in files) cpSync('/bin/busybox', join(machine.home, app, 'busybox'));
+
+  await machine.selfman(`deploy ./${app}`, commandMsMax);
+}
+
+async function runRound(machines: readonly Machine[], round: number): Promise<void> {
+  const [a, b, c] = machines as [Machine, Machine, Machine];
+  const repeat = async (machine: Machine, app: string, kind: 'process' | 'container', times: number) => {
+    for (let i = 0; i < times; i++) await deploy(machine, app, filesOf(kind, 1_000 * app.length + 10 * round + i));
+  };
+  const comeAndGo = async (app: string) => {
+    await deploy(c, app, filesOf('temporary', round));
+    await c.request(app, '/');
+    await c.selfman(`apps remove ${app}`);
+    for (const service of ['web', 'db']) await eventually(() => c.selfman(`apps delete-data ${app} ${service}`));
+  };
+
+  await Promise.all([
+    repeat(a, 'shop', 'process', 4),
+    repeat(b, 'forum', 'process', 3),
+    repeat(a, 'box', 'container', 2),
+    comeAndGo(`preview${round}`),
+  ]);
+}
+
+/** Returns the sums over all machines, because instances move between them. */
+async function measure(machines: readonly Machine[]): Promise<Record<string, number>> {
+  await pause(settleMs);
+
+  const pids = machines.flatMap(({ namespace }) => [...processesIn(namespace)]);
+  const read = (pid: number, file: string): string => attempt(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? '';
+  const sum = (count: (pid: number) => number): number => pids.reduce((total, pid) => total + count(pid), 0);
+
+  const reports: DiskReport[] = JSON.parse(await machines[0]!.selfman('disk --json'));
+  const uses = reports.flatMap((report) => report.uses);
+  console.log(await machines[0]!.selfman('disk'));
+
+  return {
+    processes: pids.length,
+    memoryKiB: sum((pid) => Number(/^Pss_Anon:\s+(\d+)/m.exec(read(pid, 'smaps_rollup'))?.[1] ?? 0)),
+    openFiles: sum((pid) => attempt(() => readdirSync(`/proc/${pid}/fd`).length) ?? 0),
+    mounts: sum(
+      (pid) =>
+        read(pid, 'mountinfo')
+          .split('\n')
+          .filter((line) => line.includes('selfman-bed-')).length,
+    ),
+    diskBytes: uses.filter(({ kind }) => !keptByTime.includes(kind)).reduce((total, { bytes }) => total + bytes, 0),
+  };
+}
+
+test('200 deployments and 20 removed applications leave no more than the first 40', {
+  timeout: 2 * testMsMax,
+}, async () => {
+  const bed = bedForTest();
+  await bed.startSystem();
+
+  for (let round = 0; round < firstRounds; round++) await runRound(bed.machines, round);
+  const first = await measure(bed.machines);
+
+  for (let round = firstRounds; round < rounds; round++) await runRound(bed.machines, round);
+  const last = await measure(bed.machines);
+
+  console.log({ first, last });
+  for (const [name, value] of Object.entries(last))
+    expect.soft(value, name).toBeLessThanOrEqual(growthMax * first[name]!);
+});
