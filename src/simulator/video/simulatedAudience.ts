@@ -21,6 +21,7 @@ export interface AudienceOptions {
 export type Misconduct = 'corrupts' | 'withholds';
 
 export interface JoinOptions {
+  readonly socketDelayMs?: number;
   readonly rendition?: PlaybackOptions['rendition'];
   /** Default: the one that the peers name. */
   readonly latencyMs?: number;
@@ -85,9 +86,10 @@ export class SimulatedAudience {
     return new Site(this.universe, `site${++this.#sites}`, rates, access);
   }
 
-  join(site: Site, { rendition = 0, mayUpload = true, latencyMs, httpLosses, misconduct }: JoinOptions = {}): Watcher {
+  join(site: Site, { rendition = 0, mayUpload = true, latencyMs, httpLosses, misconduct, socketDelayMs = 0 }: JoinOptions = {}): Watcher {
     const host = new SimulatedViewer(this.universe, this.peers, this.switchboard, site);
     host.httpLosses = httpLosses;
+    host.socketDelayMs = socketDelayMs;
     if (misconduct !== undefined) host.tamper = (message) => tampered(message, misconduct);
 
     const info = this.peers.info(this.#knownSites());

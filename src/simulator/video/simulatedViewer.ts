@@ -47,6 +47,8 @@ export class SimulatedViewer implements ViewerHost, Endpoint {
   readonly #switchboard: Switchboard;
   /** The peer of the URL that this viewer was given. */
   readonly #firstPeer: number;
+  /** How much later than the network allows its sockets open. */
+  socketDelayMs = 0;
   readonly #sockets = new Set<() => void>();
   readonly #httpFlows = new Map<SimulatedPeer, Flows>();
 
@@ -134,7 +136,7 @@ export class SimulatedViewer implements ViewerHost, Endpoint {
     let hub: SocketListener | undefined;
     for (const sockets of [this.#sockets, peer.sockets]) sockets.add(closeAtPeer);
 
-    const openMs = socketRoundTrips * this.site.line.roundTripMs(peer.line);
+    const openMs = this.socketDelayMs + socketRoundTrips * this.site.line.roundTripMs(peer.line);
     this.after(openMs, () => {
       if (!peer.isAlive || !isOpen) return closeAtPeer();
       hub = peer.hub.accept(this.network, { send, close: closeAtPeer, queuedBytes: 0 });

@@ -41,6 +41,8 @@ export const remotePullMs = 1_200;
 export const pullRetryMs = 600;
 /** How long a segment of a file that is due at once may wait for other viewers. */
 export const sourceWaitMs = 2_500;
+/** How long segments of a file that are not due yet wait for the first answer of the coordinator. */
+export const firstSourcesMsMax = 5_000;
 /** A viewer that was too slow for a segment is not asked for this time. */
 export const slowSourceMs = 20_000;
 /** Time after which a missing announcement is fetched by HTTP, counted from when it was expected. */

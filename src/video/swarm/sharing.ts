@@ -6,7 +6,7 @@ import { Gate } from './gate.ts';
 import type { ViewerHost } from './host.ts';
 import { HubSocket } from './hubSocket.ts';
 import type { Latency } from './latency.ts';
-import { fallbackMs, reportDelayMs, reportEveryMs, runsMax, socketLingerMs, sourceQueryMs } from './limits.ts';
+import { fallbackMs, firstSourcesMsMax, reportDelayMs, reportEveryMs, runsMax, socketLingerMs, sourceQueryMs } from './limits.ts';
 import { type Link, Links } from './links.ts';
 import { LiveSession, type Mechanisms } from './live/liveSession.ts';
 import {
@@ -61,6 +61,7 @@ export class Sharing {
   #selected: { readonly rendition: number; readonly position: number; readonly sinceMs: number } | undefined;
   #socketNeededMs = 0;
   #isReportDue = false;
+  #hasSources = false;
   #reported = { atMs: 0, slots: 0, hasNewSegments: false };
 
   constructor(world: ViewerHost, host: SharingHost) {
@@ -95,6 +96,11 @@ export class Sharing {
     return this.#session?.expectsSources ?? this.#world.nowMs() - (this.#selected?.sinceMs ?? 0) < fallbackMs;
   }
 
+  /** Whether the coordinator has yet to name the first sources of a file. */
+  get awaitsFirstSources(): boolean {
+    return !this.#hasSources && this.#world.nowMs() - (this.#selected?.sinceMs ?? 0) < firstSourcesMsMax;
+  }
+
   /** Whether other viewers get this stripe from this one. */
   feeds(stripe: number): boolean {
     return this.#member?.uploads.feeds(stripe) === true || this.#session?.fetchesForSite(stripe) === true;
@@ -103,6 +109,7 @@ export class Sharing {
   select(rendition: number | undefined, position: number): void {
     this.#session?.stop();
     this.#session = undefined;
+    this.#hasSources = false;
     this.#socketNeededMs = this.#world.nowMs();
     this.#selected = rendition === undefined ? undefined : { rendition, position, sinceMs: this.#socketNeededMs };
     this.#socket.setWanted(rendition !== undefined);
@@ -230,6 +237,8 @@ export class Sharing {
   }
 
   #onHubMessage(message: HubMessage): void {
+    if (message.kind === 'sources') this.#hasSources = true;
+
     if (message.kind === 'announce' || message.kind === 'piece') this.#host.receive(message, 'socket');
     else if (message.kind === 'signal')
       this.#member?.router.route({ ...message, kind: 'relay', leg: 'down', visited: [] });

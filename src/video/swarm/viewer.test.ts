@@ -141,6 +141,20 @@ test.each(layouts)('a second viewer of a file in %s seeks, and gets most of it f
   expect(playback.stalls).toBe(0);
 });
 
+test('a viewer of a file whose socket opens late starts at once, and fills its buffer from another viewer', () => {
+  const { audience, site, universe } = audienceOf(1, true, { segments: 60 });
+  universe.runFor(60_000);
+
+  // A busy browser takes this long. Meanwhile HTTP could deliver the whole buffer.
+  const { playback } = audience.join(site, { socketDelayMs: 2_500 });
+  universe.runFor(10_000);
+
+  const { originBytes, siteBytes } = playback.viewer.stats;
+  expect(siteBytes / (originBytes + siteBytes)).toBeGreaterThan(0.8);
+  expect(playback.startupMs).toBeLessThan(1_500);
+  expect(playback.stalls).toBe(0);
+});
+
 test('viewers of a file in other sites get at most 13 copies from one viewer (TV-7)', () => {
   const { audience, universe } = audienceOf(1, true, { segments: 200 });
   universe.runFor(100_000);

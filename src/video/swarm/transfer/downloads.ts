@@ -65,6 +65,7 @@ export interface SharingState {
   readonly links: Links | undefined;
   readonly session: Feeding | undefined;
   readonly expectsSources: boolean;
+  readonly awaitsFirstSources: boolean;
   feeds(stripe: number): boolean;
 }
 
@@ -228,7 +229,7 @@ export class Downloads {
     if (sharing === undefined || isProbe) return missing;
 
     if (!this.#host.isLive) {
-      const isShared = holder !== undefined || sharing.expectsSources;
+      const isShared = holder !== undefined || sharing.expectsSources || (sharing.awaitsFirstSources && !isDueAtOnce);
       const isLate = leftMs < fallbackMs + fetchMs && (!isDueAtOnce || nowMs - startMs > sourceWaitMs);
       return !isShared || isLate ? missing : [];
     }
