@@ -48,6 +48,27 @@ const needed = [
   { file: '/usr/bin/gunicorn', debian: 'gunicorn' },
 ];
 
+/** With `--torment`: the job queues, the languages, and the firewall of the chaos runs. */
+const neededForTorments = [
+  'ruby-sidekiq',
+  'python3-celery',
+  'mosquitto',
+  'python3-venv',
+  'ruby-bundler',
+  'golang-go',
+  'composer',
+  'r-base-core',
+  'maven',
+  'default-jdk-headless',
+  'libsurefire-java',
+  'libmaven-compiler-plugin-java',
+  'libmaven-jar-plugin-java',
+  'libmaven-resources-plugin-java',
+  'iptables',
+];
+if (process.argv.includes('--torment'))
+  needed.push(...neededForTorments.map((debian) => ({ file: `/var/lib/dpkg/info/${debian}[.:]*list`, debian })));
+
 function isInstalled({ program, file }) {
   const check = file === undefined ? `command -v ${program}` : `ls -d ${file}`;
   return spawnSync('sh', ['-c', check], { stdio: 'ignore' }).status === 0;
