@@ -334,6 +334,11 @@ export class StreamAdmin {
     const needsOthers = source.kind === 'file' || source.kind === 'srt' || isRecorded;
     if (needsOthers) await poll(() => hasEnoughPeers() || undefined, lateVideoPeerMsMax);
 
+    // It may also be the only one with ffmpeg.
+    const hasEncoder = (): boolean =>
+      peer.isComplete || peer.snapshot.peers.some(({ ffmpegProblem }) => ffmpegProblem === '');
+    if (source.kind !== 'file') await poll(() => hasEncoder() || undefined, lateVideoPeerMsMax);
+
     const outcome = (isLate: boolean): Result<StreamReport, string> | undefined =>
       publishOutcome(id, peer.snapshot, name, isLate);
     const late = 'the peers did not serve it in time. Check selfman status';
