@@ -1,19 +1,34 @@
 /** The format of backups: the content of a store as a stream of pieces with checksums. */
 export { type Amount, amountIn } from './amount.ts';
+export { FolderTimer } from './folderTimer.ts';
 export {
   archiveMagic,
   archiveMagics,
   archiveMagicWithRecords,
   archiveMagicWithStreams,
+  folderKeepFactorMax,
   pieceBytesGoal,
+  trialBytesDefault,
 } from './limits.ts';
+export {
+  extendSeries,
+  isOfRound,
+  type Round,
+  type SeriesStart,
+  singleSnapshot,
+  startSeries,
+  uploadPauseMs,
+} from './newSeries.ts';
 export { type ArchivedCell, type BackupRecord, PieceWriter } from './piece.ts';
 export { PieceReader } from './pieceReader.ts';
 export { inheritedSnapshot, lastWriters, otherWriter, roundTimes, snapshotAt } from './recoveryChoice.ts';
-export { addressForms, locationOf, type RepositoryAccess } from './repositoryAddress.ts';
-export { expiredImages, expiredSnapshots } from './retention.ts';
+export { addressForms, locationOf, pathStyleOf, type RepositoryAccess } from './repositoryAddress.ts';
+export { expiredImages, expiredSnapshots, keptCount, removalBatches } from './retention.ts';
+export { isPruningDue, isRoundDue, type LastPruning, nextRound, type RoundTimes, RunClock } from './schedule.ts';
+export { newestFirst, nextSequence, type Sequenced, sequenceOf } from './sequence.ts';
 export {
   type BackupPart,
+  beginningOf,
   currentSnapshots,
   formatTag,
   labelIn,
@@ -26,3 +41,4 @@ export {
   tagsOf,
 } from './snapshot.ts';
 export { type SystemRecord, savedRecordsIn } from './systemRecord.ts';
+export { countTrials, deferredTrials, isChecked, type TrialAccounts } from './trials.ts';

@@ -22,3 +22,28 @@ export const pieceBytesGoal = 256 * 1024;
 export const pieceBytesMax = 16 * 1024 * 1024;
 /** Maximum length of the address of a repository. */
 export const addressLengthMax = 2_048;
+/** The difference between the clocks of two peers that counts as normal. */
+export const clockSkewMsMax = 60_000;
+/** How often the running time is stored: after this time, or after this share of the interval of backups. */
+export const runTimeSaveMsMax = 5 * 60_000;
+export const runTimeSaveShare = 0.01;
+/** The share of an interval by which a backup may go before its time. It absorbs the jitter of regular backups. */
+export const retentionJitterShare = 0.05;
+/** A backup folder has at most this many times `keep` backups of the store, however often its clock is wrong. */
+export const folderKeepFactorMax = 2;
+/** The longest time between two prunings. Busy databases add a snapshot every minute. */
+export const pruneMsMax = 6 * 3_600_000;
+/** After this time a pruning no longer waits for a round, which may take longer than its interval. */
+export const pruneDelayMsMax = 24 * 3_600_000;
+/** Maximum number of snapshots on one command line of restic. */
+export const forgottenMax = 2_000;
+/** The least time between two uploads of the log of a database. With the upload itself that is about a minute. */
+export const changedUploadMs = 50_000;
+/** The time between two uploads of the log of an idle database. Each costs about 30 requests, with its removal. */
+export const idleUploadMs = 2 * 3_600_000;
+/** The period of the budget of trial restores. Each part gets one in this time, whatever that costs. */
+export const trialPeriodMs = 30 * 24 * 3_600_000;
+/** The budget if the policy names none. */
+export const trialBytesDefault = 100 * 2 ** 30;
+/** How far trial restores may be ahead of their budget. So those of a small system are retried at once. */
+export const trialAdvanceMsMax = 12 * 3_600_000;

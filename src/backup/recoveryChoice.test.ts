@@ -39,3 +39,12 @@ test('a system that is lost before its first backup of a part leaves that of the
   expect(inheritedSnapshot(snapshots, 'next', restored)?.fromMs).toBe(2);
   expect(inheritedSnapshot([...snapshots, snapshot(5, { system: 'next' })], 'next', restored)).toBeUndefined();
 });
+
+test('a date in the future makes neither a snapshot nor a system the newest (BACKUP-6)', () => {
+  const old = [snapshot(9_000, { kind: 'system' }), snapshot(2, { kind: 'system', sequence: 9_001 })];
+  const all = [...old, snapshot(3, { kind: 'system', system: 'next', sequence: 9_002 })];
+
+  expect(snapshotAt(all, 'old', { ...database, kind: 'system' }, Infinity)?.fromMs).toBe(2);
+  expect(writersAt(all, Infinity)).toEqual(['next']);
+  expect(otherWriter(all, 'next', 0)).toBeUndefined();
+});

@@ -1,7 +1,11 @@
+import { newestFirst, sequenceOf } from './sequence.ts';
 import { type BackupPart, currentSnapshots, type Snapshot, snapshotsOf } from './snapshot.ts';
 
-/** A system, and the time in which it has written to a repository. */
-export type Writer = Pick<Snapshot, 'system' | 'fromMs' | 'toMs'>;
+/** A system, with the times and the sequence numbers of its first and its last snapshot. */
+export interface Writer extends Pick<Snapshot, 'system' | 'fromMs' | 'toMs'> {
+  readonly first: number;
+  readonly last: number;
+}
 
 /**
  * Returns the system that began last before a time, and then those that have written since it began. BACKUP-5: with
@@ -10,15 +14,15 @@ export type Writer = Pick<Snapshot, 'system' | 'fromMs' | 'toMs'>;
 export function lastWriters(snapshots: readonly Snapshot[], atMs: number): readonly Writer[] {
   const begun = snapshots.filter(({ fromMs }) => fromMs <= atMs);
   const systems = new Set(begun.filter(({ kind }) => kind === 'system').map(({ system }) => system));
-  const writers = [...systems].map((system) => writerOf(begun, system)).sort((a, b) => b.fromMs - a.fromMs);
+  const writers = [...systems].map((system) => writerOf(begun, system)).sort((a, b) => b.first - a.first);
 
-  return writers.filter(({ toMs }) => toMs >= writers[0]!.fromMs);
+  return writers.filter(({ last }) => last >= writers[0]!.first);
 }
 
-/** Returns another system that has written beside this one since a time. */
-export function otherWriter(snapshots: readonly Snapshot[], system: string, sinceMs: number): string | undefined {
-  const afterMs = Math.max(sinceMs, writerOf(snapshots, system).fromMs);
-  return snapshots.find((one) => one.system !== system && one.toMs > afterMs)?.system;
+/** Returns another system that has written beside this one after a sequence number. */
+export function otherWriter(snapshots: readonly Snapshot[], system: string, since: number): string | undefined {
+  const after = Math.max(since, writerOf(snapshots, system).first);
+  return snapshots.find((one) => one.system !== system && sequenceOf(one) > after)?.system;
 }
 
 function writerOf(snapshots: readonly Snapshot[], system: string): Writer {
@@ -26,7 +30,10 @@ function writerOf(snapshots: readonly Snapshot[], system: string): Writer {
   const fromMs = own.reduce((ms, one) => Math.min(ms, one.fromMs), Infinity);
   const toMs = own.reduce((ms, one) => Math.max(ms, one.toMs), 0);
 
-  return { system, fromMs, toMs };
+  const first = own.reduce((least, one) => Math.min(least, one.seriesSequence ?? one.sequence ?? one.fromMs), Infinity);
+  const last = own.reduce((most, one) => Math.max(most, sequenceOf(one)), 0);
+
+  return { system, fromMs, toMs, first, last };
 }
 
 /** Returns, for each round of a system, the first time that selects its backups of all parts. The newest comes first. */
@@ -34,20 +41,20 @@ export function roundTimes(snapshots: readonly Snapshot[], system: string): read
   const own = currentSnapshots(snapshots).filter(
     (one) => one.system === system && one.kind !== 'video' && one.kind !== 'image',
   );
-  const newestFirst = own.sort((a, b) => b.fromMs - a.fromMs);
-  const beginnings = newestFirst.filter(({ kind }) => kind === 'store').map(({ fromMs }) => fromMs);
+  const latestFirst = own.sort((a, b) => b.fromMs - a.fromMs);
+  const beginnings = latestFirst.filter(({ kind }) => kind === 'store').map(({ fromMs }) => fromMs);
 
   return beginnings.map((beganMs, i) => {
     // Another part may begin the next round shortly before the store does.
     const endMs = (beganMs + (beginnings[i - 1] ?? Infinity)) / 2;
-    const within = newestFirst.filter(({ fromMs }) => fromMs >= beganMs && fromMs <= endMs);
+    const within = latestFirst.filter(({ fromMs }) => fromMs >= beganMs && fromMs <= endMs);
     const firstByPart = new Map(within.map(({ data, fromMs }) => [data, fromMs]));
 
     return Math.max(...firstByPart.values());
   });
 }
 
-/** Returns the snapshot of a part that comes closest to a time without passing it. */
+/** Returns the snapshot of a part that comes closest to a time without passing it. Infinity: the newest. */
 export function snapshotAt(
   snapshots: readonly Snapshot[],
   system: string,
@@ -55,6 +62,8 @@ export function snapshotAt(
   atMs: number,
 ): Snapshot | undefined {
   const begun = currentSnapshots(snapshotsOf(snapshots, system, part)).filter(({ fromMs }) => fromMs <= atMs);
+  if (atMs === Infinity) return begun[0];
+
   const reach = ({ toMs }: Snapshot): number => Math.min(toMs, atMs);
 
   return begun.sort((a, b) => reach(b) - reach(a) || b.fromMs - a.fromMs)[0];
@@ -72,6 +81,6 @@ export function inheritedSnapshot(
   const named = snapshots.filter(({ kind, name }) => kind === part.kind && name === part.name);
   if (named.some((one) => one.system === system)) return undefined;
 
-  const beganMs = writerOf(snapshots, system).fromMs;
-  return named.filter(({ toMs }) => toMs < beganMs).sort((a, b) => b.toMs - a.toMs)[0];
+  const { first } = writerOf(snapshots, system);
+  return named.filter((one) => sequenceOf(one) < first).sort(newestFirst)[0];
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Random } from '../base/index.ts';
-import { locationOf } from './repositoryAddress.ts';
+import { locationOf, pathStyleOf } from './repositoryAddress.ts';
 
 test.each([
   ['/mnt/my backups', '/mnt/my backups', undefined],
@@ -35,4 +35,14 @@ test('any secret is read with and without escapes, and is no part of the name', 
       login: { key: 'K', secret },
     });
   }
+});
+
+test.each([
+  ['shop.s3.eu-west-1.amazonaws.com/production', 's3.eu-west-1.amazonaws.com/shop/production'],
+  ['my.shop.s3.amazonaws.com/a/b', 's3.amazonaws.com/my.shop/a/b'],
+  ['s3.eu-west-1.amazonaws.com/shop/production', undefined],
+  ['fra1.digitaloceanspaces.com/shop', undefined],
+  ['eu.s3.example.org/shop', undefined],
+])('a bucket in the host name of %s is recognized, if there is one', (rest, pathStyle) => {
+  expect(pathStyleOf(locationOf(`https://K:S@${rest}`))).toBe(pathStyle);
 });

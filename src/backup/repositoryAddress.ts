@@ -35,6 +35,16 @@ export function locationOf(address: string): RepositoryLocation | undefined {
   return /^[!-~]+$/.test(login.key + login.secret) ? { name: `s3:${scheme}://${bucket}`, login } : undefined;
 }
 
+/** Hosts of providers with the bucket in front. restic would take the first part of the path for the bucket. */
+const bucketHostPattern =
+  /^s3:https?:\/\/([^/]+?)\.(s3(?:[.-][\w.-]+)?\.(?:amazonaws|backblazeb2|wasabisys)\.com|\w+\.digitaloceanspaces\.com)(\/.*)$/;
+
+/** Returns the host and path that restic needs, if a location has the bucket in its host name. */
+export function pathStyleOf({ name }: RepositoryLocation): string | undefined {
+  const [, bucket, host, path] = bucketHostPattern.exec(name) ?? [];
+  return bucket === undefined || bucket.endsWith('.vpce') ? undefined : `${host}/${bucket}${path}`;
+}
+
 function decoded(text: string): string {
   return attempt(() => decodeURIComponent(text)) ?? text;
 }

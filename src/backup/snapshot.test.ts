@@ -8,5 +8,7 @@ test('a label is read from its tags, and only from all of them', () => {
 
   expect(labelIn(['mine', ...tags.toReversed()])).toEqual(label);
   expect(labelIn(tagsOf({ ...label, major: 15 }))).toEqual({ ...label, major: 15 });
+  const placed = { ...label, sequence: 3, seriesSequence: 2, round: 1, runMs: 0, markXid: 731 };
+  expect(labelIn(tagsOf(placed))).toEqual(placed);
   for (const tag of tags) expect(labelIn(tags.filter((one) => one !== tag)), tag).toBeUndefined();
 });

@@ -1,3 +1,5 @@
+import { newestFirst } from './sequence.ts';
+
 /** `system` has the records of the system, with the releases of applications. `store` has the keys of users. */
 const snapshotKinds = ['system', 'store', 'database', 'folder', 'video', 'image'] as const;
 
@@ -10,7 +12,7 @@ export interface SnapshotLabel {
   readonly name: string;
   /** The id of the data, which tells it apart from other data of that name. */
   readonly data: string;
-  /** Names one full backup. The snapshot of a series with the highest `toMs` supersedes the others. */
+  /** Names one full backup. The newest snapshot of a series supersedes the others. */
   readonly series: string;
   /** The first and the last time to which it can be restored. They differ only for a database. */
   readonly fromMs: number;
@@ -23,6 +25,15 @@ export interface SnapshotLabel {
   readonly segment?: string | undefined;
   /** The series whose log it continues. It has no base backup, and is restored together with that series. */
   readonly continues?: string | undefined;
+  /** See `Sequenced`. Earlier versions write neither these two fields nor the next three. */
+  readonly sequence?: number | undefined;
+  readonly seriesSequence?: number | undefined;
+  /** The `dueMs` of the round in which its series began. */
+  readonly round?: number | undefined;
+  /** The running time of its system when its series began. */
+  readonly runMs?: number | undefined;
+  /** The transaction of the mark at `toMs`. */
+  readonly markXid?: number | undefined;
 }
 
 /** A part of a system that has snapshots of its own. */
@@ -43,13 +54,27 @@ export interface RepositoryState {
   readonly fullMs?: number | undefined;
   /** The repository has all that was written before this time. */
   readonly savedMs?: number | undefined;
+  /** Of the last snapshot. Earlier versions report none of these three. */
+  readonly sequence?: number | undefined;
+  readonly round?: number | undefined;
+  readonly bytes?: number | undefined;
   /** The files of the last backup are from different moments. */
   readonly isSpread?: boolean;
   /** Why the last attempt has failed. */
   readonly problem?: string | undefined;
   /** The last trial restore. It has succeeded unless it has a problem. */
-  readonly check?: { readonly atMs: number; readonly series: string; readonly problem?: string } | undefined;
+  readonly check?: TrialOutcome | undefined;
 }
+
+export interface TrialOutcome {
+  readonly atMs: number;
+  readonly series: string;
+  readonly problem?: string;
+  /** The running time of the system; only for a part that a peer saves itself. */
+  readonly runMs?: number | undefined;
+}
+
+const optionalNumbers = ['sequence', 'seriesSequence', 'round', 'runMs', 'markXid'] as const;
 
 /** The tag of all snapshots in format 1. Others in the same repository are left alone. */
 export const formatTag = 'selfman=1';
@@ -58,7 +83,8 @@ export const formatTag = 'selfman=1';
 export function tagsOf(label: SnapshotLabel): string[] {
   const { system, kind, name, data, series, fromMs, toMs, bytes, major, segment, continues } = label;
   const fields = Object.entries({ system, kind, name, data, series, fromMs, toMs, bytes, major, segment, continues });
-  return [formatTag, ...fields.flatMap(([field, value]) => (value === undefined ? [] : `${field}=${value}`))];
+  const all = [...fields, ...optionalNumbers.map((field) => [field, label[field]] as const)];
+  return [formatTag, ...all.flatMap(([field, value]) => (value === undefined ? [] : `${field}=${value}`))];
 }
 
 /** Returns undefined for the tags of a foreign snapshot. */
@@ -76,13 +102,16 @@ export function labelIn(tags: readonly string[]): SnapshotLabel | undefined {
   const major = Number(textOf('major'));
   const [segment, continues] = ['segment', 'continues'].map(textOf);
   const ofDatabase = { ...(major > 0 && { major }), ...(segment && { segment }), ...(continues && { continues }) };
-  return { system, kind, name, data, series, ...numbers, ...ofDatabase };
+
+  const optional = optionalNumbers.map((field) => [field, Number(textOf(field))] as const);
+  const present = Object.fromEntries(optional.filter(([, value]) => Number.isSafeInteger(value)));
+  return { system, kind, name, data, series, ...numbers, ...ofDatabase, ...present };
 }
 
 /** Returns the snapshots that no other supersedes, the newest first. */
 export function currentSnapshots(snapshots: readonly Snapshot[]): Snapshot[] {
   const bySeries = new Map<string, Snapshot>();
-  for (const snapshot of [...snapshots].sort((a, b) => b.toMs - a.toMs || b.fromMs - a.fromMs)) {
+  for (const snapshot of [...snapshots].sort(newestFirst)) {
     const key = `${snapshot.system} ${snapshot.kind} ${snapshot.data} ${snapshot.series}`;
     if (!bySeries.has(key)) bySeries.set(key, snapshot);
   }
@@ -92,4 +121,10 @@ export function currentSnapshots(snapshots: readonly Snapshot[]): Snapshot[] {
 /** Returns the snapshots that a system has made of a part, in their order. */
 export function snapshotsOf(snapshots: readonly Snapshot[], system: string, { kind, data }: BackupPart): Snapshot[] {
   return snapshots.filter((one) => one.system === system && one.kind === kind && one.data === data);
+}
+
+/** Returns when the full backup of a series began. Its name is that time, for a database after its lineage. */
+export function beginningOf(series: string): number {
+  const [first, second = first] = series.split('-');
+  return Number(second);
 }

@@ -11,6 +11,8 @@ export interface RepositoryReport {
   readonly problem?: string | undefined;
   /** The id of another system that has recently written there. */
   readonly otherWriter?: string | undefined;
+  /** The number of expired snapshots, if their removal has been pending for more than an hour. */
+  readonly backlog?: number | undefined;
   readonly parts: readonly BackupPartReport[];
 }
 
@@ -20,6 +22,12 @@ export interface BackupPartReport {
   readonly name: string;
   /** When the last full backup began; missing without one. */
   readonly fullMs?: number | undefined;
+  /** The `dueMs` of the round in which it began. Missing if an earlier version has made it. */
+  readonly round?: number | undefined;
+  /** The state of its trial restore. `deferred`: that waits for the budget of downloads. */
+  readonly trial?: 'due' | 'deferred' | 'done';
+  /** How long the budget has made the next trial restore wait after the last one. */
+  readonly trialWaitMs?: number | undefined;
   /** The repository has all that was written before this time. */
   readonly savedMs?: number | undefined;
   /** Why the last attempt has failed. */
@@ -35,9 +43,13 @@ export function neverChanges(kind: BackupPartReport['kind']): boolean {
   return kind === 'video' || kind === 'image';
 }
 
-/** Whether a part has a backup of the round that began at `dueMs`, and has tried to restore it. */
-export function hasFinishedRound({ kind, fullMs, check }: BackupPartReport, dueMs: number): boolean {
-  return fullMs !== undefined && (neverChanges(kind) || fullMs >= dueMs) && check !== undefined && check.atMs >= fullMs;
+/** Whether a part has a backup of the round that began at `dueMs`, and no trial restore of it is due. */
+export function hasFinishedRound({ kind, fullMs, round, trial, check }: BackupPartReport, dueMs: number): boolean {
+  if (fullMs === undefined || check === undefined) return false;
+
+  // Earlier versions report only times.
+  const isSaved = neverChanges(kind) || (round === undefined ? fullMs >= dueMs : round === dueMs);
+  return isSaved && (trial === undefined ? check.atMs >= fullMs : trial !== 'due');
 }
 
 /** How far a recovery was before a request. `serving`: all data is restored, and applications may have changed it. */

@@ -134,6 +134,11 @@ export const connectionsMax = 200;
 /** The log that a primary keeps for absent standbys, at most, and its share of the disk. */
 export const keptLogBytesMax = 1024 * 1024 * 1024;
 export const keptLogShareMax = 0.1;
+/** While all follow, a copy keeps as much log as its database is large, and at least this much. */
+export const followedLogBytesMin = 64 * 1024 * 1024;
+/** How often a primary releases the log that all have, and how often it may remove that by a checkpoint of its own. */
+export const logReleaseMs = 1_000;
+export const logCheckpointMs = 30_000;
 /** With less free space a primary accepts only reads. With half as much a standby stops. */
 export const diskReserveBytes = 256 * 1024 * 1024;
 /** The interval at which a server is polled: during a change, and otherwise. */
@@ -163,9 +168,16 @@ export const baseBackupPollMs = 1_000;
 /** The first and the longest pause after a failed base backup. Each attempt reads the whole database. */
 export const baseRetryMs = 15_000;
 export const baseRetryMsMax = 3_600_000;
-/** The interval between two marks in the backup folder, and between two uploads of the log to the repository. */
+/** The interval between two marks in the backup folder, and the time in which a change reaches the repository. */
 export const folderMarkMs = 10_000;
 export const logUploadMs = 60_000;
+/** How often an archiver asks whether an idle database has changed, and how many marks it remembers for that. */
+export const changePollMs = 10_000;
+export const knownMarksMax = 256;
+/** A clock of a primary that goes back by more than this needs a new base backup. */
+export const clockSetBackMsMax = 1_000;
+/** Maximum number of base backups beyond `keep` in the backup folder. Failovers and wrong clocks add them. */
+export const extraBasesMax = 50;
 /** How long a large step of one backup may hold up that of another. */
 export const backupTurnMsMax = 180_000;
 /** How long a mark may take to reach its archiver, and how often that checks. */

@@ -410,6 +410,14 @@ groups:
         annotations:
           summary: "Selfman: the repository cannot be opened, or old backups cannot be removed."
           description: selfman status has the cause. Check backup.repository in the policy, and the bucket.
+      - alert: SelfmanRepositoryBacklog
+        expr: max by (job, subject, app) (selfman_condition{kind="repository-backlog"} or (ALERTS{alertname="SelfmanRepositoryBacklog", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: expired snapshots have been waiting for their removal for more than an hour."
+          description: "selfman status has the cause. Check the speed of the bucket, and whether another program holds a lock: restic list locks."
       - alert: SelfmanRepositoryShared
         expr: max by (job, subject, app) (selfman_condition{kind="repository-shared"} or (ALERTS{alertname="SelfmanRepositoryShared", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 30s

@@ -167,6 +167,12 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     about: 'number of backups that are kept; 7 with a repository if it is missing',
     alsoCalled: ['retention'],
   },
+  'backup.trialBytes': {
+    name: 'backup.downloads',
+    notation: size({ min: sizeLeast, max: copiedMost }),
+    about: 'how much trial restores download from the repository in 30 days; 100 GB if it is missing',
+    alsoCalled: ['verify', 'egress'],
+  },
   alertWebhook: {
     name: 'alerts.webhook',
     notation: webAddress,

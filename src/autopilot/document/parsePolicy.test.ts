@@ -154,6 +154,7 @@ test('the template sets nothing, and is valid when every line is used', () => {
     folder: '/srv/backups',
     everyMs: 86_400_000,
     keep: 7,
+    trialBytes: 100 * 2 ** 30,
   };
   const receivers = ['Webhook', 'Slack', 'Discord', 'Ntfy', 'Manager', 'Heartbeat'];
   const urls = Object.fromEntries(receivers.map((name) => [`alert${name}`, 'https://example.org/a']));

@@ -1,3 +1,4 @@
+import { trialBytesDefault } from '../../backup/index.ts';
 import { defaultSettings, flatten, type SettingPath } from '../index.ts';
 import { fields } from './fields.ts';
 import { backupEveryMs, backupsKept } from './limits.ts';
@@ -11,6 +12,7 @@ const examples = flatten({
     repository: 'https://KEY:SECRET@s3.example.org/BUCKET',
     everyMs: backupEveryMs,
     keep: backupsKept,
+    trialBytes: trialBytesDefault,
   },
 });
 

@@ -1,4 +1,4 @@
-/** How long restic may take to open or list a repository. Newer versions would retry for a quarter of an hour. */
+/** How long restic may take to open a repository, or for the next snapshot of a listing. Newer versions would retry for a quarter of an hour. */
 export const listMsMax = 90_000;
 /** How long a backup may be without progress. */
 export const stallMsMax = 10 * 60_000;
@@ -14,9 +14,13 @@ export const outputLengthMax = 128 * 2 ** 20;
 export const errorsLengthMax = 16_384;
 /** Maximum length of an error of restic in a message. */
 export const reasonLengthMax = 300;
-/** Maximum number of snapshots on one command line. */
-export const forgottenMax = 2_000;
 /** How much one pruning may rewrite. Backups wait meanwhile. */
 export const repackedMax = '500M';
 /** How often a read begins before a missing file counts as damage. One pruning can break two attempts. */
 export const readAttemptsMax = 3;
+/** A lock that has not been renewed for this long belongs to no running program. restic renews its own every 5 minutes. */
+export const deadLockMs = 30 * 60_000;
+/** Maximum number of notes of runs that may have left a lock. */
+export const unfinishedRunsMax = 64;
+/** The first version of restic with compression, and with the format of repositories that later versions create. */
+export const resticVersionMin = { major: 0, minor: 14 } as const;

@@ -2,9 +2,19 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { attempt } from '../../base/index.ts';
-import { formatTag, labelIn, type RepositoryAccess, type Snapshot, type SnapshotLabel, tagsOf } from '../index.ts';
 import {
-  forgottenMax,
+  labelIn,
+  locationOf,
+  newestFirst,
+  pathStyleOf,
+  type RepositoryAccess,
+  removalBatches,
+  type Snapshot,
+  type SnapshotLabel,
+  tagsOf,
+} from '../index.ts';
+import { removeDeadLocks } from './deadLocks.ts';
+import {
   listMsMax,
   lockMsMax,
   lockRetryMs,
@@ -13,8 +23,17 @@ import {
   stallMsMax,
   transferMsMax,
 } from './limits.ts';
-import { RepositoryError, reasonIn } from './repositoryError.ts';
+import { isLockGone, RepositoryError, reasonIn, versionErrorOf } from './repositoryError.ts';
 import { type ResticOutput, type ResticRequest, runRestic } from './resticProcess.ts';
+import { cachedSnapshots, trimCache, withTemporaryCache } from './snapshotCache.ts';
+import { UnfinishedRuns } from './unfinishedRuns.ts';
+
+type Request = Omit<ResticRequest, 'access' | 'words'>;
+
+interface Listing {
+  readonly snapshots: readonly Snapshot[];
+  readonly damage: string | undefined;
+}
 
 export interface RepositoryOptions {
   /** A folder for the cache of restic; missing: it has none. */
@@ -34,34 +53,67 @@ interface Progress {
 export class Repository {
   readonly #access: RepositoryAccess;
   readonly #signal: AbortSignal | undefined;
+  readonly #cache: string | undefined;
   readonly #cacheWords: readonly string[];
+  readonly #runs: UnfinishedRuns | undefined;
 
   constructor(access: RepositoryAccess, { cache, signal }: RepositoryOptions = {}) {
     this.#access = access;
     this.#signal = signal;
+    this.#cache = cache;
+    this.#runs = cache === undefined ? undefined : new UnfinishedRuns(cache);
     this.#cacheWords = cache === undefined ? ['--no-cache'] : ['--cache-dir', cache];
   }
 
-  /** Creates the repository, unless it exists. */
+  /** Creates the repository, unless it exists. Its bucket must exist: one that restic creates has no versioning. */
   async prepare(): Promise<void> {
     try {
       await this.#run(['cat', 'config', '--no-lock', '--no-cache'], { msMax: listMsMax });
     } catch (error) {
+      const pathStyle = pathStyleOf(locationOf(this.#access.address)!);
+      if (pathStyle !== undefined && !isOfKind(error, 'wrong key') && !this.#signal?.aborted)
+        throw new RepositoryError('other', `the bucket must follow the host. End the address with @${pathStyle}`);
+
       if (!isOfKind(error, 'no repository')) throw error;
-      await this.#run(['init', '--no-cache'], { msMax: listMsMax });
+      await this.#create();
     }
+  }
+
+  async #create(): Promise<void> {
+    const { output } = await this.#run(['version'], { msMax: listMsMax });
+    const error = versionErrorOf(output);
+    if (error !== undefined) throw error;
+
+    await this.#run(['init', '--no-cache'], { msMax: listMsMax });
   }
 
   /**
    * Returns the snapshots of all systems, the newest first. `damage` says why one is unreadable. It may be the newest, so
-   * a restore must not choose by itself then.
+   * a restore must not choose by itself then. It fails if no snapshot arrives for `silentMsMax`.
    */
-  async list(): Promise<{ readonly snapshots: readonly Snapshot[]; readonly damage: string | undefined }> {
-    const words = ['snapshots', '--json', '--no-lock', '--tag', formatTag, ...this.#cacheWords];
-    const { output, warnings } = await this.#run(words, { msMax: listMsMax });
+  list(silentMsMax = listMsMax): Promise<Listing> {
+    const list = (cache: string): Promise<Listing> => this.#listThrough(cache, silentMsMax);
+    return this.#cache === undefined ? withTemporaryCache(list) : list(this.#cache);
+  }
 
-    const found: readonly { id: string; tags: string[] }[] = JSON.parse(output) ?? [];
-    const snapshots = found.flatMap(({ id, tags }) => {
+  /** restic prints nothing before it has read all snapshots, so only the cache shows its progress. */
+  async #listThrough(cache: string, msMax: number): Promise<Listing> {
+    let cached = (await cachedSnapshots(cache)).length;
+    const hasProgressed = async (): Promise<boolean> => {
+      const before = cached;
+      cached = (await cachedSnapshots(cache)).length;
+      return cached !== before;
+    };
+
+    const words = ['snapshots', '--json', '--no-lock', '--cache-dir', cache, '--cleanup-cache'];
+    const { output, warnings } = await this.#run(words, { msMax, hasProgressed });
+
+    // Some versions first say that they remove the caches of former repositories.
+    const json = output.trimEnd().split('\n').at(-1)!;
+    const found: readonly { id: string; tags?: string[] }[] = JSON.parse(json) ?? [];
+    await trimCache(cache, new Set(found.map(({ id }) => id)));
+
+    const snapshots = found.flatMap(({ id, tags = [] }) => {
       const label = labelIn(tags);
       return label === undefined ? [] : { ...label, id };
     });
@@ -69,7 +121,7 @@ export class Repository {
     // A pruning may remove a snapshot while it is listed.
     const skipped = warnings.split('\n').filter((line) => /load snapshot|^Ignoring/.test(line));
     const damaged = skipped.filter((line) => !/does not exist|no such file/.test(line));
-    return { snapshots: snapshots.sort((a, b) => b.toMs - a.toMs), damage: reasonIn(damaged.join('\n')) };
+    return { snapshots: snapshots.sort(newestFirst), damage: reasonIn(damaged.join('\n')) };
   }
 
   /**
@@ -119,11 +171,17 @@ export class Repository {
     await besidePruning(() => this.#run(words, { msMax: transferMsMax, dropsOutput: true }));
   }
 
-  /** Removes snapshots and the data that only they have. Returns false if a backup runs, which has priority. */
+  /**
+   * Removes snapshots and the data that only they have. Returns false if a backup runs, which has priority. Then some
+   * snapshots are left. The data goes with the last ones, so that the next attempt finds work.
+   */
   async remove(ids: readonly string[]): Promise<boolean> {
-    const words = ['forget', '--quiet', '--prune', '--max-repack-size', repackedMax, ...ids.slice(0, forgottenMax)];
+    const batches = removalBatches(ids);
     try {
-      await this.#write(words, { msMax: transferMsMax }, lockRetryMs);
+      for (const batch of batches) {
+        const pruning = batch === batches.at(-1) ? ['--prune', '--max-repack-size', repackedMax] : [];
+        await this.#write(['forget', '--quiet', ...pruning, ...batch], { msMax: transferMsMax }, lockRetryMs);
+      }
       return true;
     } catch (error) {
       if (isOfKind(error, 'locked')) return false;
@@ -131,23 +189,48 @@ export class Repository {
     }
   }
 
+  /** Removes the locks if all of them are dead at this time of the monotonic clock. */
+  removeDeadLocks(monotonicMs: number): Promise<void> {
+    const restic = async (words: readonly string[]): Promise<string> => {
+      const request = { msMax: listMsMax, ...(words[0] === 'cat' && { isHopeless: isLockGone }) };
+      return (await this.#run([...words, '--no-lock', '--no-cache'], request)).output;
+    };
+    return removeDeadLocks(restic, this.#access.address, this.#runs, monotonicMs);
+  }
+
   /** Waits up to `waitMs` for the lock. */
-  async #write(words: readonly string[], request: Omit<ResticRequest, 'access' | 'words'>, waitMs: number) {
+  async #write(words: readonly string[], request: Request, waitMs: number): Promise<ResticOutput> {
     const endMs = performance.now() + waitMs;
     for (let isFirst = true; ; isFirst = false) {
       try {
-        return await this.#run([...this.#cacheWords, ...words], request);
+        return await this.#runWithLock(words, request);
       } catch (error) {
         if (!isOfKind(error, 'locked') || (!isFirst && performance.now() > endMs)) throw error;
       }
 
-      // This removes only the locks of programs that have ended.
-      await this.#run(['unlock', '--no-cache'], { msMax: listMsMax });
+      await this.removeDeadLocks(performance.now());
       await pause(lockRetryMs, undefined, { signal: this.#signal });
     }
   }
 
-  #run(words: readonly string[], request: Omit<ResticRequest, 'access' | 'words'>): Promise<ResticOutput> {
+  async #runWithLock(words: readonly string[], request: Request): Promise<ResticOutput> {
+    let pid = 0;
+    const onStart = (started: number): void => {
+      pid = started;
+      this.#runs?.add(pid);
+    };
+
+    try {
+      const output = await this.#run([...this.#cacheWords, ...words], { ...request, onStart });
+      if (!output.warnings.includes('error while unlocking')) this.#runs?.remove(pid);
+      return output;
+    } catch (error) {
+      if (isOfKind(error, 'locked')) this.#runs?.remove(pid);
+      throw error;
+    }
+  }
+
+  #run(words: readonly string[], request: Request): Promise<ResticOutput> {
     return runRestic({ ...request, access: this.#access, words, signal: this.#signal });
   }
 }

@@ -1,7 +1,15 @@
-import { reasonLengthMax } from './limits.ts';
+import { reasonLengthMax, resticVersionMin } from './limits.ts';
 
 /** `incomplete`: restic could not read some files, but has made a snapshot. */
-type Kind = 'no program' | 'no repository' | 'wrong key' | 'locked' | 'incomplete' | 'missing file' | 'other';
+type Kind =
+  | 'no program'
+  | 'no bucket'
+  | 'no repository'
+  | 'wrong key'
+  | 'locked'
+  | 'incomplete'
+  | 'missing file'
+  | 'other';
 
 /** A failure of restic. The message is a clause without a full stop, and has no secret. */
 export class RepositoryError extends Error {
@@ -15,12 +23,31 @@ export class RepositoryError extends Error {
 
 const noBucket = 'The specified bucket does not exist';
 const missingFile = /(?:Load\(<(?:data|index)\/|pack )([\da-f]{8}).*(?:no such file|does not exist)/;
+const missingLock = /Load\(<lock\/.*(?:no such file|does not exist)/;
 const notFoundCode = 127;
 const incompleteCode = 3;
 
 /** Whether the retries of restic are in vain. Newer versions would go on for a quarter of an hour. */
 export function isFinal(errors: string): boolean {
   return errors.includes(noBucket) || missingFile.test(errors);
+}
+
+/** Whether restic tries to read a lock that is gone. */
+export function isLockGone(errors: string): boolean {
+  return missingLock.test(errors);
+}
+
+/** Returns an error unless the output of `restic version` names a version that is recent enough, or none. */
+export function versionErrorOf(output: string): RepositoryError | undefined {
+  const [text, major, minor] = /^restic (\d+)\.(\d+)\S*/.exec(output) ?? [];
+  const difference = Number(major) - resticVersionMin.major || Number(minor) - resticVersionMin.minor;
+
+  return text !== undefined && difference < 0 ? tooOld(text) : undefined;
+}
+
+function tooOld(program: string): RepositoryError {
+  const { major, minor } = resticVersionMin;
+  return new RepositoryError('no program', `${program} is too old. Install version ${major}.${minor} or later`);
 }
 
 /** Version 0.14 ends with code 1 for most failures, so the text decides. */
@@ -31,10 +58,13 @@ export function errorOf(code: number | null, errors: string, repository: string)
     return new RepositoryError('wrong key', `the key does not open the repository ${repository}`);
   if (errors.includes('repository is already locked'))
     return new RepositoryError('locked', `another program has locked the repository ${repository}`);
-  if (
-    errors.includes(noBucket) ||
-    /unable to open config file.*(does not exist|no such file)|repository does not exist/.test(errors)
-  )
+  if (errors.includes('unsupported repository version')) return tooOld('restic');
+  if (errors.includes(noBucket))
+    return new RepositoryError(
+      'no bucket',
+      `there is no repository at ${repository}, because its bucket does not exist. Check the name, or create the bucket`,
+    );
+  if (/unable to open config file.*(does not exist|no such file)|repository does not exist/.test(errors))
     return new RepositoryError('no repository', `there is no repository at ${repository}`);
 
   const file = missingFile.exec(errors)?.[1];

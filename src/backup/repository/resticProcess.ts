@@ -16,6 +16,11 @@ export interface ResticRequest {
   readonly dropsOutput?: true;
   /** Gets each line of the output, and returns whether it shows progress. */
   readonly onLine?: (line: string) => boolean;
+  /** Called at the time limit. Returns whether there was progress since the last call. */
+  readonly hasProgressed?: () => Promise<boolean>;
+  /** Returns whether the errors so far show that further retries are in vain. */
+  readonly isHopeless?: (errors: string) => boolean;
+  readonly onStart?: (pid: number) => void;
 }
 
 export interface ResticOutput {
@@ -32,7 +37,7 @@ const inheritedPattern = /^(PATH|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY)$/
 
 /** Runs restic to its end. Rejects with a `RepositoryError`, or with the reason of the signal. */
 export async function runRestic(request: ResticRequest): Promise<ResticOutput> {
-  const { access, words, cwd, signal, msMax, dropsOutput, onLine } = request;
+  const { access, words, cwd, signal, msMax, dropsOutput, onLine, hasProgressed, isHopeless } = request;
   signal?.throwIfAborted();
   const env = environmentOf(access);
   const child = spawn('/bin/sh', ['-c', supervisor, 'restic', ...words], {
@@ -45,6 +50,8 @@ export async function runRestic(request: ResticRequest): Promise<ResticOutput> {
   let output = '';
   let warnings = '';
   let interruption: unknown;
+  let isOver = false;
+  if (child.pid !== undefined) request.onStart?.(child.pid);
 
   const interrupt = (reason: unknown): void => {
     interruption ??= reason;
@@ -53,15 +60,20 @@ export async function runRestic(request: ResticRequest): Promise<ResticOutput> {
     setTimeout(() => child.emit('close', null), 2_000 * cleanUpSeconds).unref();
   };
   const onAbort = (): void => interrupt(signal?.reason);
-  const late = setTimeout(() => {
+  const onTimeLimit = async (): Promise<void> => {
+    const isWorking = await hasProgressed?.();
+    if (isOver) return;
+
     const reason = reasonIn(warnings) ?? `no progress for ${msMax / 1000} s`;
-    interrupt(new RepositoryError('other', `the repository ${env.RESTIC_REPOSITORY} does not answer: ${reason}`));
-  }, msMax);
+    if (isWorking) late.refresh();
+    else interrupt(new RepositoryError('other', `the repository ${env.RESTIC_REPOSITORY} does not answer: ${reason}`));
+  };
+  const late = setTimeout(() => void onTimeLimit(), msMax);
   signal?.addEventListener('abort', onAbort);
 
   child.stderr!.setEncoding('utf8').on('data', (text: string) => {
     if (warnings.length < errorsLengthMax) warnings += text;
-    if (isFinal(warnings)) interrupt(errorOf(null, warnings, env.RESTIC_REPOSITORY));
+    if (isFinal(warnings) || isHopeless?.(warnings)) interrupt(errorOf(null, warnings, env.RESTIC_REPOSITORY));
   });
   child.stdout?.setEncoding('utf8').on('data', (text: string) => {
     if (output.length > outputLengthMax) return interrupt(new RepositoryError('other', 'restic printed too much'));
@@ -80,6 +92,7 @@ export async function runRestic(request: ResticRequest): Promise<ResticOutput> {
     if (code !== 0) throw errorOf(code, warnings, env.RESTIC_REPOSITORY);
     return { output, warnings };
   } finally {
+    isOver = true;
     clearTimeout(late);
     signal?.removeEventListener('abort', onAbort);
   }

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { attempt } from '../../base/index.ts';
 import { partsOfDataName, shellWord } from '../../hosting/index.ts';
-import type { AppReport, DataReport } from '../../httpApi/index.ts';
+import type { AppReport, DataReport, RepositoryReport } from '../../httpApi/index.ts';
 import { openRepository } from '../backups/openRepository.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
@@ -122,11 +122,13 @@ async function writeDirectory(
   const repository = await openRepository(flags);
   const { backupOwners: ids = [], owner } = (await findReport(name, new PatientReader(flags))) ?? {};
   const source = { name, owners: ids.slice(0, 1), ancestors: ids.slice(1), snapshot: flags.snapshot };
+  const backups = await new PatientReader(flags).read<RepositoryReport | null>('/backups');
+  const { savedMs } = backups?.parts.find((part) => part.kind === 'database' && part.name === name) ?? {};
   const { writeLocalCopy } = await import('../../runner/index.ts');
 
   try {
     mkdirSync(dirname(directory), { recursive: true });
-    const copy = await writeLocalCopy(repository, source, atMs ?? 'end', directory);
+    const copy = await writeLocalCopy(repository, source, atMs ?? 'end', directory, savedMs);
 
     const path = shellWord(directory);
     console.log(`${directory} has ${name} as of ${new Date(copy.atMs).toISOString()}.`);

@@ -13,14 +13,18 @@ export async function backUpNow(flags: PeerFlags): Promise<void> {
   await waitFor(reader, ({ dueMs, problem }) => (dueMs === undefined ? [{ text: 'the repository', problem }] : []));
 
   const dueMs = (await (await fetchText('/backups', flags, 'POST')).json()) as number;
-  const isOpen = (part: BackupPartReport): boolean =>
-    !hasFinishedRound(part, dueMs) || part.check?.problem !== undefined;
-  const problemOf = (part: BackupPartReport): string | undefined =>
-    hasFinishedRound(part, dueMs) ? part.check?.problem : part.problem;
 
-  const report = await waitFor(reader, ({ parts }) =>
-    parts.filter(isOpen).map((part) => ({ text: partText(part), problem: problemOf(part) })),
-  );
+  // A round that begins later will do too.
+  const rounds = new Set([dueMs]);
+  const hasFinished = (part: BackupPartReport): boolean => [...rounds].some((round) => hasFinishedRound(part, round));
+  const isOpen = (part: BackupPartReport): boolean => !hasFinished(part) || part.check?.problem !== undefined;
+  const problemOf = (part: BackupPartReport): string | undefined =>
+    hasFinished(part) ? part.check?.problem : part.problem;
+
+  const report = await waitFor(reader, ({ parts, dueMs: current = dueMs }) => {
+    rounds.add(current);
+    return parts.filter(isOpen).map((part) => ({ text: partText(part), problem: problemOf(part) }));
+  });
   console.log(reportText(report));
 }
 

@@ -1,5 +1,5 @@
-/** How long a peer may take to list the repository. */
-export const snapshotListMsMax = 120_000;
+/** How long a peer may take to list the repository. It goes on afterwards, so the next request is faster. */
+export const snapshotListMsMax = 290_000;
 /** How often `backups now` asks for the state. */
 export const roundPollMs = 1_000;
 /** How long a problem must last until `backups now` gives up. It may be left from an earlier attempt. */

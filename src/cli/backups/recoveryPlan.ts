@@ -5,6 +5,7 @@ import {
   inheritedSnapshot,
   lastWriters,
   type Snapshot,
+  sequenceOf,
   snapshotAt,
   storePart,
   systemPart,
@@ -46,7 +47,7 @@ export class RecoveryPlan {
 
   static async choose(request: RecoveryRequest): Promise<RecoveryPlan> {
     const { file, atMs, allowsMissing } = request;
-    const { snapshots, damage } = await new Repository(file).list().catch(refuse);
+    const { snapshots, damage } = await listOnce(request).catch(refuse);
     if (damage !== undefined && !allowsMissing)
       refuse({
         message: `a snapshot cannot be read, and it may be the newest: ${damage}. To use the others, add --allow-missing`,
@@ -66,7 +67,7 @@ export class RecoveryPlan {
 
   /** Whether it has the last records that were saved. */
   get isLatest(): boolean {
-    return this.#snapshots.every(({ kind, toMs }) => kind !== 'system' || toMs <= this.system.toMs);
+    return this.#snapshots.every((one) => one.kind !== 'system' || sequenceOf(one) <= sequenceOf(this.system));
   }
 
   /** Returns the folder with the files of the records or of the store. */
@@ -81,7 +82,7 @@ export class RecoveryPlan {
 
   /** During a rehearsal the running system may replace the snapshot of a database by one with more log. */
   async stillStored(snapshot: Snapshot): Promise<Snapshot> {
-    const listing = await new Repository(this.#request.file).list().catch(() => undefined);
+    const listing = await listOnce(this.#request).catch(() => undefined);
     const ofSeries = listing?.snapshots.filter(({ series }) => series === snapshot.series) ?? [];
 
     return ofSeries.find(({ id }) => id === snapshot.id) ?? ofSeries[0] ?? snapshot;
@@ -142,6 +143,11 @@ export class RecoveryPlan {
 
     return snapshotAt(this.#snapshots, system, part, atMs) ?? inheritedSnapshot(this.#snapshots, system, part);
   }
+}
+
+/** Downloads each snapshot once, however often a recovery lists them. */
+function listOnce({ file, scratch }: RecoveryRequest): ReturnType<Repository['list']> {
+  return new Repository(file, { cache: join(scratch, 'cache') }).list();
 }
 
 function onlyWriter(snapshots: readonly Snapshot[], atMs: number): string | undefined {

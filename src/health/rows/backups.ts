@@ -35,7 +35,7 @@ export const backupRows: readonly Row[] = [
           const last = backupAtMs === undefined ? 'yet' : `since ${timeOf(backupAtMs)}`;
 
           if (backupProblem !== undefined) yield about(data, `has a problem with its backups: ${backupProblem}`);
-          else if (nowMs - (backupAtMs ?? app.releases[0]!.atMs) > ageMsMax)
+          else if (Math.abs(nowMs - (backupAtMs ?? app.releases[0]!.atMs)) > ageMsMax)
             yield about(data, `has had no backup ${last}`);
         }
     },

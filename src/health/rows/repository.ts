@@ -17,6 +17,18 @@ export const repositoryRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'repository-backlog',
+    severity: 'warning',
+    alert: { name: 'RepositoryBacklog', afterMs: 30 * secondMs },
+    when: 'expired snapshots have been waiting for their removal for more than an hour',
+    nextStep: 'Check the speed of the bucket, and whether another program holds a lock: `restic list locks`.',
+    source: 'repository',
+    *find(report) {
+      if (report?.backlog !== undefined)
+        yield { cause: `The repository has ${report.backlog} expired snapshots that are not removed yet` };
+    },
+  }),
+  row({
     id: 'repository-shared',
     severity: 'warning',
     alert: { name: 'RepositoryShared', afterMs: 30 * secondMs },
@@ -38,7 +50,7 @@ export const repositoryRows: readonly Row[] = [
     *find(report, { nowMs }) {
       for (const part of report?.parts ?? []) {
         const { kind, problem, fullMs, savedMs } = part;
-        const isLogLate = kind === 'database' && savedMs !== undefined && nowMs - savedMs > savedLogMsMax;
+        const isLogLate = kind === 'database' && savedMs !== undefined && Math.abs(nowMs - savedMs) > savedLogMsMax;
 
         if (problem !== undefined) yield about(part, `has failed: ${problem}`);
         else if (isLogLate) yield about(part, `has no commits after ${timeOf(savedMs)}`);
@@ -56,7 +68,7 @@ export const repositoryRows: readonly Row[] = [
     *find(report, { nowMs }) {
       for (const part of report?.parts ?? []) {
         const { atMs, problem } = part.check ?? {};
-        const isLate = isOverdue(part, atMs, report!, nowMs) && !isOverdue(part, part.fullMs, report!, nowMs);
+        const isLate = isCheckLate(part, report!, nowMs);
 
         if (problem !== undefined) yield about(part, `has failed its trial restore: ${problem}`);
         else if (isLate) yield about(part, `was last verified at ${timeOf(atMs!)}`);
@@ -113,14 +125,22 @@ export const repositoryRows: readonly Row[] = [
   }),
 ];
 
-/** A video is saved once. */
+/** The budget may put trial restores weeks apart. */
+function isCheckLate(part: BackupPartReport, report: RepositoryReport, nowMs: number): boolean {
+  const { trial, check, fullMs } = part;
+  if (trial === 'deferred' || trial === 'done' || isOverdue(part, fullMs, report, nowMs)) return false;
+
+  return isOverdue(part, check && check.atMs + (part.trialWaitMs ?? 0), report, nowMs);
+}
+
+/** A video is saved once. A time in the future comes from a wrong clock, and proves no recent backup. */
 function isOverdue(
   { kind }: BackupPartReport,
   atMs: number | undefined,
   { everyMs }: RepositoryReport,
   nowMs: number,
 ): boolean {
-  return !neverChanges(kind) && atMs !== undefined && nowMs - atMs > 2 * everyMs + backupGraceMs;
+  return !neverChanges(kind) && atMs !== undefined && Math.abs(nowMs - atMs) > 2 * everyMs + backupGraceMs;
 }
 
 function about(part: BackupPartReport, predicate: string): Occurrence {

@@ -49,8 +49,12 @@ export interface RepositoryOrder {
   readonly cache: string;
   /** The id of this system. */
   readonly system: string;
-  /** Data whose last full backup began before this time needs a new one. Missing: the repository is only read. */
+  /** Names the round. Data without a full backup of this round needs one. Missing: the repository is only read. */
   readonly dueMs?: number | undefined;
+  /** The running time of the system, by which backups expire. */
+  readonly runMs?: number | undefined;
+  /** The ids of the data whose next trial restore waits for the budget of downloads. */
+  readonly deferred?: readonly string[] | undefined;
 }
 
 export function dataNameOf(app: string, service: string): string {

@@ -42,7 +42,10 @@ export function chooseFolderBackup(
   const own = owners.flatMap((owner) => folders.filter(({ data }) => data === owner));
   if (own.length === 0) return failure(`${name} has no backups of its own. ${advice}`);
 
-  const found = own.find(({ toMs }) => toMs <= atMs);
+  // A wrong clock may have given a newer backup an earlier date.
+  const earlier = own.filter(({ toMs }) => toMs <= atMs);
+  const ofOwner = earlier.filter(({ data }) => data === earlier[0]!.data);
+  const [found] = atMs === Number.POSITIVE_INFINITY ? ofOwner : ofOwner.sort((a, b) => b.toMs - a.toMs);
   const firstMs = Math.min(...own.map(({ toMs }) => toMs));
   return found === undefined ? failure(`the backups of ${name} begin at ${minuteText(firstMs)}`) : success(found);
 }

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
-import { readdir, rm, stat } from 'node:fs/promises';
+import { readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { folderKeepFactorMax, keptCount, newestFirst, type Sequenced } from '../../../backup/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { backupPartMs, backupProbeMsMax } from '../limits.ts';
 import { withTimeLimit } from '../timeLimit.ts';
@@ -10,9 +11,20 @@ const backupName = /^selfman-(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)Z\.backup$/;
 /** The end that `FileSink` gives the name of an unfinished file. */
 const partEnd = /\.[0-9a-f]{8}\.part$/;
 
+/** The file with the places of the backups: a line `NAME SEQUENCE RUNNING-TIME` for each, the newest first. */
+const orderName = 'selfman-order.txt';
+
+/** A complete backup. Those of earlier versions have neither a sequence number nor a running time. */
+export interface FolderBackup {
+  /** When it began, in milliseconds since 1970. */
+  readonly atMs: number;
+  readonly sequence?: number | undefined;
+  readonly runMs?: number | undefined;
+}
+
 export interface FolderState {
-  /** When the complete backups began, in milliseconds since 1970, the latest first. */
-  readonly times: readonly number[];
+  /** The newest first. */
+  readonly backups: readonly FolderBackup[];
   /** Whether a peer is writing a backup. */
   readonly isBusy: boolean;
 }
@@ -20,9 +32,15 @@ export interface FolderState {
 /** The folder of the regular backups. Only files with exactly their names are removed. */
 export class BackupFolder {
   readonly #path: string;
+  /** The last change of each unfinished backup, and when that was first seen on the monotonic clock. */
+  #parts = new Map<string, { readonly mtimeMs: number; readonly seenMs: number }>();
 
   constructor(path: string) {
     this.#path = path;
+  }
+
+  get path(): string {
+    return this.#path;
   }
 
   /** The path of a backup that begins at this time. */
@@ -31,17 +49,16 @@ export class BackupFolder {
   }
 
   /** Removes unfinished backups of peers that ended while they wrote. The failure is a sentence. */
-  async read(): Promise<Result<FolderState, string>> {
+  async read(monotonicMs: number): Promise<Result<FolderState, string>> {
     if (!(await answers(this.#path)))
       return failure(`The folder ${this.#path} has not answered for ${backupProbeMsMax / 1000} s. Check its disk.`);
 
     try {
       const names = await this.#names();
       const parts = names.filter((name) => partEnd.test(name) && timeIn(name.replace(partEnd, '')) !== undefined);
-      const areGrowing: boolean[] = [];
-      for (const name of parts) areGrowing.push(await this.#isGrowing(name));
+      await this.#watchParts(parts, monotonicMs);
 
-      return success({ times: timesIn(names), isBusy: areGrowing.includes(true) });
+      return success({ backups: await this.#backupsIn(names), isBusy: this.#parts.size > 0 });
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       return failure(
@@ -52,10 +69,36 @@ export class BackupFolder {
     }
   }
 
-  /** Keeps the backup that began at `savedMs` and the latest others, `keep` in all, and removes the rest. */
-  async tidy(savedMs: number, keep: number): Promise<void> {
-    const others = timesIn(await this.#names()).filter((atMs) => atMs !== savedMs);
-    for (const atMs of others.slice(keep - 1)) await rm(this.pathAt(atMs));
+  /** Notes the place of a new backup, and removes those that it replaces. */
+  async add(saved: FolderBackup, retention: { readonly keep: number; readonly everyMs: number }): Promise<void> {
+    const others = (await this.#backupsIn(await this.#names())).filter(({ atMs }) => atMs !== saved.atMs);
+    const all = [saved, ...others];
+    const count = Math.min(keptCount(all.map(asSequenced), retention), folderKeepFactorMax * retention.keep);
+
+    // A backup without its line would be sorted by its date, so the line of a removed one stays until the next time.
+    await this.#writeOrder(all);
+    for (const { atMs } of all.slice(count)) await rm(this.pathAt(atMs));
+  }
+
+  async #writeOrder(backups: readonly FolderBackup[]): Promise<void> {
+    const lines = backups.filter(({ sequence }) => sequence !== undefined).map(lineOf);
+    const path = join(this.#path, orderName);
+    await writeFile(`${path}.new`, lines.join(''), { flush: true });
+    await rename(`${path}.new`, path);
+  }
+
+  async #backupsIn(names: readonly string[]): Promise<readonly FolderBackup[]> {
+    const text = names.includes(orderName) ? await readFile(join(this.#path, orderName), 'utf8') : '';
+    const lines = [...text.matchAll(/^(\S+) (\d{1,15}) (\d{1,15})$/gm)];
+    const places = new Map(
+      lines.map(([, name, sequence, runMs]) => [name, { sequence: Number(sequence), runMs: Number(runMs) }]),
+    );
+
+    const backups = names.flatMap((name) => {
+      const atMs = timeIn(name);
+      return atMs === undefined ? [] : { atMs, ...places.get(name) };
+    });
+    return backups.sort((a, b) => newestFirst(asSequenced(a), asSequenced(b)));
   }
 
   async #names(): Promise<readonly string[]> {
@@ -63,14 +106,32 @@ export class BackupFolder {
     return entries.filter((entry) => entry.isFile()).map(({ name }) => name);
   }
 
-  async #isGrowing(part: string): Promise<boolean> {
-    const path = join(this.#path, part);
-    // A part that is gone was completed meanwhile.
-    const found = await stat(path).catch(() => undefined);
-    if (found === undefined || Date.now() - found.mtimeMs < backupPartMs) return found !== undefined;
-    await rm(path, { force: true });
-    return false;
+  /** The times of files are on the clock of another machine, so only their changes count. */
+  async #watchParts(names: readonly string[], monotonicMs: number): Promise<void> {
+    const before = this.#parts;
+    this.#parts = new Map();
+
+    for (const name of names) {
+      const path = join(this.#path, name);
+
+      // A part that is gone was completed meanwhile.
+      const found = await stat(path).catch(() => undefined);
+      if (found === undefined) continue;
+
+      const known = before.get(name);
+      const part = known?.mtimeMs === found.mtimeMs ? known : { mtimeMs: found.mtimeMs, seenMs: monotonicMs };
+      if (monotonicMs - part.seenMs < backupPartMs) this.#parts.set(name, part);
+      else await rm(path, { force: true });
+    }
   }
+}
+
+export function asSequenced(backup: FolderBackup): FolderBackup & Sequenced {
+  return { ...backup, fromMs: backup.atMs, toMs: backup.atMs };
+}
+
+function lineOf({ atMs, sequence, runMs }: FolderBackup): string {
+  return `${nameAt(atMs)} ${sequence} ${runMs}\n`;
 }
 
 /** The probes that have not ended, by their paths. One that waits for a disk may not even be killed. */
@@ -94,10 +155,6 @@ async function answers(path: string): Promise<boolean> {
 
 function nameAt(atMs: number): string {
   return `selfman-${new Date(atMs).toISOString().slice(0, 19).replaceAll(':', '-')}Z.backup`;
-}
-
-function timesIn(names: readonly string[]): readonly number[] {
-  return names.flatMap((name) => timeIn(name) ?? []).sort((a, b) => b - a);
 }
 
 /** When a backup with this name began; undefined for any other file. */

@@ -1,10 +1,11 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { BackupSettings } from '../../../autopilot/index.ts';
 import { orThrow } from '../../../base/index.ts';
 import { Peer } from '../index.ts';
+import { BackupFolder } from './backupFolder.ts';
 import { type BackupHost, BackupSchedule } from './backupSchedule.ts';
 
 let data: string;
@@ -28,6 +29,8 @@ beforeEach(() => {
 });
 
 afterEach(() => Promise.all(schedules.splice(0).map((schedule) => schedule.stop())));
+
+const backupsIn = (path: string) => readdirSync(path).filter((name) => name.endsWith('.backup'));
 
 /** Starts a schedule as on the manager, and collects its outcomes. */
 function begin(settings: Partial<BackupSettings>, status: BackupHost['status'] = () => peer.status()): unknown[] {
@@ -53,7 +56,7 @@ test('the last backups are kept', async () => {
   const told = begin({ everyMs: 1_000 });
   await expect.poll(() => told.length).toBeGreaterThan(2);
   await schedules[0]!.stop();
-  const names = readdirSync(folder).sort();
+  const names = backupsIn(folder).sort();
   expect(names).toHaveLength(2);
   expect(told.at(-1)).toMatchObject({ file: join(folder, names[1]!), keys: 2, bytes: 23, warnings: [] });
 });
@@ -66,6 +69,15 @@ test('a new manager continues the schedule', async () => {
   expect([first, second]).toEqual([[expect.anything()], []]);
 });
 
+test('a backup with a date in the future delays none, and the next one follows it', async () => {
+  writeFileSync(join(folder, 'selfman-2096-12-04T11-00-00Z.backup'), '');
+  const told = begin({});
+  await expect.poll(() => told).toHaveLength(1);
+
+  const { backups } = orThrow(await new BackupFolder(folder).read(0));
+  expect(backups.map(({ atMs }) => atMs < Date.now())).toEqual([true, false]);
+});
+
 test('a missing folder is reported once, and used as soon as it is there', async () => {
   const later = join(folder, 'later');
   const told = begin({ folder: later });
@@ -74,7 +86,7 @@ test('a missing folder is reported once, and used as soon as it is there', async
   expect(told).toEqual([expect.stringMatching(/^There is no folder/)]);
   mkdirSync(later);
   await expect.poll(() => told).toHaveLength(2);
-  expect(readdirSync(later)).toHaveLength(1);
+  expect(backupsIn(later)).toHaveLength(1);
 });
 
 test('a backup that fails leaves no file, and is tried again at the next time', async () => {

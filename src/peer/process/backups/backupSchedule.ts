@@ -1,9 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BackupSettings } from '../../../autopilot/index.ts';
+import { FolderTimer, nextSequence } from '../../../backup/index.ts';
 import { FileSink, writeBackup } from '../../../backup/writer/index.ts';
 import type { PeerFetch } from '../../../httpApi/client/index.ts';
 import type { StatusReport } from '../../../httpApi/index.ts';
-import { BackupFolder } from './backupFolder.ts';
+import { asSequenced, BackupFolder, type FolderBackup } from './backupFolder.ts';
 import { backupPace } from './backupPace.ts';
 
 /** A complete backup. */
@@ -31,6 +32,15 @@ export interface BackupHost {
   onFailure(reason: string): Promise<void>;
 }
 
+/** The schedule of one folder. */
+interface Target {
+  readonly folder: BackupFolder;
+  readonly timer: FolderTimer;
+  backups: readonly FolderBackup[];
+  /** When the last backup that failed began, on the monotonic clock. The next one is due after the usual time. */
+  failedMs: number;
+}
+
 /**
  * Writes regular backups, one at a time. The names in the folder say when the last one began, so a new manager
  * continues the schedule.
@@ -40,8 +50,7 @@ export class BackupSchedule {
   readonly #stopping = new AbortController();
   /** Resolves when no backup is being written. */
   #saving: Promise<void> = Promise.resolve();
-  /** The last backup that failed. The next one in that folder is due after the usual time. */
-  #failed = { folder: '', atMs: 0 };
+  #target: Target | undefined;
   /** Why the folder could not be read last time. It is reported once. */
   #unreadable = '';
 
@@ -69,8 +78,15 @@ export class BackupSchedule {
     }
   }
 
+  #targetOf(path: string): Target {
+    if (this.#target?.folder.path !== path)
+      this.#target = { folder: new BackupFolder(path), timer: new FolderTimer(), backups: [], failedMs: -Infinity };
+    return this.#target;
+  }
+
   async #isDue({ folder, everyMs }: BackupSettings): Promise<boolean> {
-    const found = await new BackupFolder(folder).read();
+    const target = this.#targetOf(folder);
+    const found = await target.folder.read(performance.now());
     if (!found.ok) {
       if (found.error !== this.#unreadable) await this.#host.onFailure(found.error);
       this.#unreadable = found.error;
@@ -82,23 +98,28 @@ export class BackupSchedule {
     if (found.value.isBusy) return false;
 
     this.#unreadable = '';
-    const nowMs = Date.now();
-    // A time in the far future comes from a clock that was wrong.
-    const savedMs = found.value.times.find((atMs) => atMs < nowMs + everyMs) ?? 0;
-    const failedMs = this.#failed.folder === folder ? this.#failed.atMs : 0;
-    return wasUnreadable || nowMs >= Math.max(savedMs, failedMs) + everyMs;
+    target.backups = found.value.backups;
+
+    const monotonicMs = performance.now();
+    const isDue = target.timer.isDue(target.backups[0], everyMs, { nowMs: Date.now(), monotonicMs });
+    return wasUnreadable || (isDue && monotonicMs - target.failedMs >= everyMs);
   }
 
-  async #save({ folder, keep }: BackupSettings): Promise<void> {
-    const backups = new BackupFolder(folder);
+  async #save(settings: BackupSettings): Promise<void> {
+    const target = this.#targetOf(settings.folder);
+    const { folder, timer, backups } = target;
+    const beganMs = performance.now();
+
     // Names have whole seconds.
     const atMs = Math.floor(Date.now() / 1000) * 1000;
+    const backup = { atMs, sequence: nextSequence(backups.map(asSequenced), atMs), runMs: timer.runMsAt(beganMs) };
     try {
-      const saved = await this.#write(backups.pathAt(atMs));
-      await backups.tidy(atMs, keep);
-      await this.#host.onSaved({ ...saved, atMs, tookMs: Date.now() - atMs });
+      const saved = await this.#write(folder.pathAt(atMs));
+      timer.onSaved(backup, beganMs);
+      await folder.add(backup, settings);
+      await this.#host.onSaved({ ...saved, atMs, tookMs: Math.round(performance.now() - beganMs) });
     } catch (error) {
-      this.#failed = { folder, atMs };
+      target.failedMs = beganMs;
       if (!this.#stopping.signal.aborted) await this.#host.onFailure((error as Error).message);
     }
   }

@@ -38,7 +38,10 @@ export class BackupStatus {
     if (!found.ok) return undefined;
 
     const { saved, failed } = found.value ?? {};
-    const isOverdue = Date.now() - (saved?.atMs ?? policy.value!.atMs) > 2 * everyMs + (saved?.tookMs ?? 0);
+
+    // A time in the future comes from a wrong clock, and proves no recent backup.
+    const ageMs = Math.abs(Date.now() - (saved?.atMs ?? policy.value!.atMs));
+    const isOverdue = ageMs > 2 * everyMs + (saved?.tookMs ?? 0);
     this.report = { ...(saved && { savedAtMs: saved.atMs }), ...(failed && { failed }), isOverdue };
     return this.report;
   }

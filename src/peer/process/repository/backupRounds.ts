@@ -1,5 +1,5 @@
 import type { BackupPolicy, PolicyRecord } from '../../../autopilot/index.ts';
-import { type BackupPart, expiredImages, expiredSnapshots, otherWriter } from '../../../backup/index.ts';
+import { countTrials, isPruningDue, isRoundDue, nextRound, RunClock } from '../../../backup/index.ts';
 import { Repository, RepositoryError } from '../../../backup/repository/index.ts';
 import type { SystemEntry } from '../../../backup/writer/index.ts';
 import type { RepositoryOrder } from '../../../hosting/index.ts';
@@ -8,10 +8,10 @@ import { systemRecords } from '../../../records/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { fingerprintOf, type Inventory, newChecks, partStates, readInventory } from './inventory.ts';
-import { pruneDelayMsMax, pruneMsMax, recordsCheckMs } from './limits.ts';
+import { recordsCheckMs } from './limits.ts';
 import { localStore, localSystem } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
-import type { RepositoryRecord } from './repositoryRecord.ts';
+import { prune } from './pruning.ts';
 import { RetriedTask } from './retriedTask.ts';
 import type { Scratch } from './scratch.ts';
 import type { SystemRepository } from './systemRepository.ts';
@@ -37,6 +37,7 @@ export class BackupRounds {
   readonly #init: BackupRoundsInit;
   readonly #opening = new RetriedTask();
   readonly #pruning = new RetriedTask();
+  readonly #clock = new RunClock();
   readonly #system: PartBackups;
   readonly #store: PartBackups;
   #seen: { readonly atMs: number; readonly dueMs: number; readonly fingerprint: string } | undefined;
@@ -66,9 +67,23 @@ export class BackupRounds {
     // The policy has returned to this address.
     if (record?.problem !== undefined) await repository.update(() => ({ problem: undefined }));
 
-    // A time in the future comes from a clock that was wrong.
-    if (Math.abs(Date.now() - order.dueMs) >= settings.everyMs) await repository.beginRound();
+    await this.#advanceClock(settings);
+    if (isRoundDue(repository.record!, settings.everyMs, Date.now()))
+      await repository.update((stored) => (stored.dueMs === order.dueMs ? nextRound(stored, Date.now()) : {}));
     else await this.#runRound({ ...order, dueMs: order.dueMs }, settings, policy!.version);
+  }
+
+  /** A former manager that still runs must not count the same time again. */
+  async #advanceClock({ everyMs }: BackupPolicy): Promise<void> {
+    const { repository } = this.#init;
+    const before = repository.record?.runMs ?? 0;
+    const runMs = this.#clock.advance(before, performance.now(), everyMs);
+    if (runMs === undefined) return;
+
+    await repository.update((stored) => ((stored.runMs ?? 0) === before ? { runMs } : {}));
+
+    // The next step is measured from here, and not from the next tick.
+    this.#clock.advance(repository.record?.runMs ?? 0, performance.now(), everyMs);
   }
 
   /** A repository is created only here. One that vanishes later is a failure, such as a disk that is not mounted. */
@@ -82,8 +97,18 @@ export class BackupRounds {
       throw error instanceof RepositoryError && error.kind === 'wrong key' ? new Error(foreignRepository) : error;
     });
 
-    const fresh = { problem: undefined, parts: undefined, otherWriter: undefined, pruned: { atMs: Date.now() } };
-    await repository.update(() => ({ ...fresh, address: seal.seal(address), openedMs: Date.now(), dueMs: Date.now() }));
+    const fresh = {
+      problem: undefined,
+      parts: undefined,
+      otherWriter: undefined,
+      trials: undefined,
+      expired: undefined,
+    };
+    await repository.update((stored) => {
+      const round = nextRound(stored, Date.now());
+      const pruned = { atMs: round.dueMs, round: round.dueMs, runMs: stored.runMs };
+      return { ...fresh, ...round, pruned, address: seal.seal(address), openedMs: round.dueMs };
+    });
   }
 
   async #runRound(order: RepositoryOrder & { dueMs: number }, settings: BackupPolicy, policyVersion: number) {
@@ -98,6 +123,7 @@ export class BackupRounds {
       const fingerprint = fingerprintOf(inventory.value, [dueMs, policyVersion, [...users.value], authority()]);
       this.#seen = { atMs: performance.now(), dueMs, fingerprint };
       await this.#storeChecks(inventory.value);
+      await this.#countTrials(inventory.value, settings);
       this.#pruneIfDue(inventory.value, order, settings);
     }
 
@@ -111,40 +137,23 @@ export class BackupRounds {
     if (Object.keys(checks).length > 0) await repository.update(({ parts }) => ({ parts: { ...parts, ...checks } }));
   }
 
-  /** A pruning moves data, which would break a trial restore. So it waits for the end of the round. */
+  async #countTrials(inventory: Inventory, { trialBytes }: BackupPolicy): Promise<void> {
+    const { repository } = this.#init;
+    const { trials: before = {}, runMs = 0 } = repository.record ?? {};
+
+    const trials = countTrials(before, partStates(inventory, repository.record), runMs, trialBytes);
+    if (JSON.stringify(trials) !== JSON.stringify(before)) await repository.update(() => ({ trials }));
+  }
+
   #pruneIfDue(inventory: Inventory, order: RepositoryOrder & { dueMs: number }, settings: BackupPolicy): void {
     const { repository, signal } = this.#init;
-    const { atMs = 0, problem } = repository.record?.pruned ?? {};
-    const parts = partStates(inventory, repository.record);
-    const isDue = problem !== undefined || atMs < order.dueMs || Date.now() - atMs > pruneMsMax;
+    const record = repository.record!;
+    const parts = partStates(inventory, record);
     const isRoundOver = parts.every((part) => part.problem !== undefined || hasFinishedRound(part, order.dueMs));
-    if (!isDue || (!isRoundOver && Date.now() - atMs < pruneDelayMsMax)) return;
+    if (!isPruningDue(record, record.pruned ?? {}, isRoundOver)) return;
 
-    const prune = async (): Promise<void> => {
-      const restic = new Repository(order.access, { cache: order.cache, signal });
-      const { snapshots, damage } = await restic.list();
-      if (damage !== undefined) throw new Error(damage);
-
-      await repository.update(() => ({ otherWriter: otherWriter(snapshots, order.system, atMs) }));
-
-      const own = snapshots.filter(({ system }) => system === order.system);
-      const images = expiredImages(own, parts, repository.record?.unusedImages ?? {}, Date.now());
-      const expired = [...expiredSnapshots(snapshots, parts, { ...settings, system: order.system }), ...images.expired];
-      if (expired.length > 0 && !(await restic.remove(expired.map(({ id }) => id)))) return;
-
-      await repository.update((record) => ({
-        pruned: { atMs: Date.now() },
-        parts: presentStates(record, parts),
-        unusedImages: images.unusedMs,
-      }));
-    };
-    const onFailure = (reason: string) => repository.update(() => ({ pruned: { atMs, problem: reason } }));
-    this.#pruning.start(String(order.dueMs), prune, onFailure);
+    const onFailure = (problem: string) =>
+      repository.update(({ pruned }) => ({ pruned: { atMs: 0, ...pruned, problem } }));
+    this.#pruning.start(String(order.dueMs), () => prune({ repository, order, parts, settings, signal }), onFailure);
   }
-}
-
-/** Leaves out the states of removed videos. */
-function presentStates(record: RepositoryRecord, present: readonly BackupPart[]): RepositoryRecord['parts'] {
-  const states = Object.entries(record.parts ?? {});
-  return Object.fromEntries(states.filter(([id]) => present.some(({ data }) => data === id)));
 }

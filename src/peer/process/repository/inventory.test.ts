@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { AppCluster, web } from '../../../../test/rigs/appCluster.ts';
+import { hasFinishedRound } from '../../../httpApi/index.ts';
 import { newChecks, partStates } from './inventory.ts';
 
 function inventoryWith(repository) {
@@ -17,4 +18,20 @@ test('a folder that has moved keeps its verified backup, but not that of a forme
   expect(partStates(inventoryWith({}), { parts }).at(-1)).toMatchObject(verified);
   expect(newChecks(inventoryWith(verified), { parts })).toEqual({});
   expect(newChecks(inventoryWith(verified), { openedMs: 7 })).toEqual({});
+});
+
+test('only a backup of the round itself finishes it, whatever its date (BACKUP-7)', () => {
+  const inventory = inventoryWith({ fullMs: 9_000, round: 1, check: { atMs: 6, series: '9000' } });
+  const part = partStates(inventory, {}).at(-1);
+
+  expect([1, 2].map((dueMs) => hasFinishedRound(part, dueMs))).toEqual([true, false]);
+  expect([1, 2].map((dueMs) => Object.keys(newChecks(inventory, { dueMs, openedMs: 7 })))).toEqual([['x'], []]);
+});
+
+test('a round does not wait for a trial restore that waits for the budget', () => {
+  const inventory = inventoryWith({ fullMs: 7, round: 2, check: { atMs: 6, series: '5' } });
+  const record = { dueMs: 2, trials: { x: { round: 1, paidRunMs: 10 ** 9 } } };
+  const hasFinished = (stored) => hasFinishedRound(partStates(inventory, stored).at(-1), 2);
+
+  expect([record, { ...record, requestedRound: 2 }].map(hasFinished)).toEqual([true, false]);
 });

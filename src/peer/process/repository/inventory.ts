@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
 import { partsOf } from '../../../backup/files/index.ts';
-import { type BackupPart, type RepositoryState, systemPart } from '../../../backup/index.ts';
+import { type BackupPart, isChecked, type RepositoryState, systemPart } from '../../../backup/index.ts';
 import { type Result, success } from '../../../base/index.ts';
 import type { App, DataRecord, Stream } from '../../../hosting/index.ts';
+import type { BackupPartReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import type { RecordStore } from '../records/recordStore.ts';
-import type { RepositoryRecord } from './repositoryRecord.ts';
+import { deferredIn, type PartState, type RepositoryRecord } from './repositoryRecord.ts';
 
 /** The records that say what a backup must have. */
 export interface Inventory {
@@ -31,31 +32,47 @@ export async function readInventory(records: RecordStore): Promise<Result<Invent
   });
 }
 
+export type PartReport = BackupPart & RepositoryState & Pick<BackupPartReport, 'trial' | 'trialWaitMs'>;
+
 /** Returns all parts with the states of their backups. */
 export function partStates(
   { apps, data, streams }: Inventory,
   record: RepositoryRecord | undefined,
-): readonly (BackupPart & RepositoryState)[] {
+): readonly PartReport[] {
   const reports = data.filter((one) => one.kind === 'peer');
+  const deferred = new Set(record && deferredIn(record));
 
   return [systemPart, ...partsOf(apps, data, streams)].map((part) => {
     const reported = reports.flatMap(
       ({ databases, folders }) => (databases[part.data] ?? folders[part.data])?.repository ?? [],
     );
     // The report of a peer that had the job before may still exist.
-    const [latest] = reported.sort((a, b) => (b.savedMs ?? 0) - (a.savedMs ?? 0));
-    const stored = record?.parts?.[part.data];
-    const { fullMs = stored?.fullMs, check = stored?.check, savedMs, problem, isSpread } = latest ?? stored ?? {};
-    return { ...part, fullMs, savedMs, problem, check, ...(isSpread && { isSpread }) };
+    const [latest] = reported.sort((a, b) => (b.sequence ?? b.savedMs ?? 0) - (a.sequence ?? a.savedMs ?? 0));
+    const state = stateOf(latest, record?.parts?.[part.data]);
+
+    const trial = isChecked(state) ? 'done' : deferred.has(part.data) ? 'deferred' : 'due';
+    return { ...part, ...state, trial, trialWaitMs: record?.trials?.[part.data]?.waitMs };
   });
+}
+
+function stateOf(reported: RepositoryState | undefined, stored: PartState = {}): RepositoryState {
+  const { fullMs = stored.fullMs, check = stored.check, savedMs, problem, isSpread } = reported ?? stored;
+  const { round, bytes } = reported ?? stored.snapshot ?? {};
+
+  return { fullMs, savedMs, problem, check, round, bytes, ...(isSpread && { isSpread }) };
 }
 
 /** Returns the new trial restores of databases and folders. Stored, they outlast the report of their peer. */
 export function newChecks(inventory: Inventory, record: RepositoryRecord | undefined): Record<string, RepositoryState> {
-  // Just after a change of the address, reports are still about the former repository.
-  const knownMs = (data: string): number => record?.parts?.[data]?.check?.atMs ?? record?.openedMs ?? 0;
-  const checked = partStates(inventory, record).filter(({ data, check }) => (check?.atMs ?? 0) > knownMs(data));
+  const isNew = ({ data, check, round }: PartReport): boolean => {
+    const known = record?.parts?.[data]?.check;
 
+    // Just after a change of the address, reports are still about the former repository.
+    if (round === undefined) return (check?.atMs ?? 0) > (known?.atMs ?? record?.openedMs ?? 0);
+    return round === record?.dueMs && check !== undefined && check.atMs !== known?.atMs;
+  };
+
+  const checked = partStates(inventory, record).filter(isNew);
   return Object.fromEntries(checked.map(({ data, fullMs, check }) => [data, { fullMs, check }]));
 }
 

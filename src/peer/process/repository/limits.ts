@@ -9,10 +9,8 @@ export const retryMsMax = 15 * 60_000;
 export const recordsCheckMs = 20_000;
 /** The least time between two trial restores of a video or an image. Its files never change, and are large. */
 export const unchangedCheckMs = 7 * 24 * 3_600_000;
-/** The longest time between two prunings. Databases add a snapshot every minute. */
-export const pruneMsMax = 6 * 3_600_000;
-/** After this time a pruning no longer waits for a round, which may take longer than its interval. */
-export const pruneDelayMsMax = 24 * 3_600_000;
+/** Expired snapshots that wait longer than this for their removal are a backlog. */
+export const backlogMs = 3_600_000;
 /** The space that scratch files leave to the store. */
 export const scratchReserveBytes = 512 * 2 ** 20;
 /** Maximum size of a request of a recovery. */

@@ -1,4 +1,4 @@
-import type { BackupPart } from '../../../backup/index.ts';
+import { type BackupPart, isOfRound, singleSnapshot, startSeries } from '../../../backup/index.ts';
 import { Repository } from '../../../backup/repository/index.ts';
 import type { RepositoryOrder } from '../../../hosting/index.ts';
 import type { PartState } from './repositoryRecord.ts';
@@ -50,38 +50,47 @@ export class PartBackups {
   #startIfDue(task: RetriedTask, part: LocalPart, order: RepositoryOrder): void {
     const { peer, repository } = this.#init;
     const state = repository.record?.parts?.[part.data] ?? {};
-    const { check, version, fullMs = 0 } = state;
+    const { check, version, snapshot, fullMs = 0 } = state;
+    const { runMs = 0, deferred = [] } = order;
     const goal = `${order.dueMs} ${part.version}`;
     const hasFailed = check?.problem !== undefined;
+    const isDeferred = deferred.includes(part.data);
 
     // Each backup gets its trial restore, even if the next one is due.
     const series = String(fullMs);
-    const isUnchecked = state.snapshot !== undefined && check?.series !== series;
-    const isOutdated = version !== part.version || (hasFailed && fullMs < order.dueMs!);
+    const isUnchecked = snapshot !== undefined && check?.series !== series && !isDeferred;
+    const isOutdated = version !== part.version || (hasFailed && !isOfRound(snapshot, { dueMs: order.dueMs! }));
     if (isOutdated && !isUnchecked) {
       const onFailure = (reason: string) => this.#update(part, order, { problem: `on peer ${peer}, ${reason}` });
       return task.start(goal, () => this.#save(part, order), onFailure);
     }
 
-    if (check?.series === series && !hasFailed && Date.now() - check.atMs < (part.checkMs ?? Infinity)) return;
+    const isVerified =
+      check?.series === series && !hasFailed && runMs - (check.runMs ?? 0) < (part.checkMs ?? Infinity);
+    if (isVerified || isDeferred) return;
 
     const onEnd = (reason?: string) => {
       const problem = reason === undefined ? {} : { problem: `on peer ${peer}, ${reason}` };
-      return this.#update(part, order, { check: { atMs: Date.now(), series, ...problem } });
+      return this.#update(part, order, { check: { atMs: Date.now(), runMs, series, ...problem } });
     };
     task.start(goal, () => this.#check(part, order, state).then(() => onEnd()), onEnd);
   }
 
   async #save(part: LocalPart, order: RepositoryOrder): Promise<void> {
-    // The clock of the peer that has begun the round may be ahead.
-    const atMs = Math.max(Date.now(), order.dueMs!);
+    const repository = this.#open(order);
+    const { snapshots } = await repository.list();
+    const start = startSeries(snapshots, { ...order, dueMs: order.dueMs! }, Date.now());
+    const { atMs, sequence, round } = start;
+    const former = this.#init.repository.record?.parts?.[part.data]?.snapshot?.id;
 
     await part.provide(async (directory, bytes) => {
-      const label = { ...part, system: order.system, series: String(atMs), fromMs: atMs, toMs: atMs, bytes };
-      const { id } = await this.#open(order).save(label, directory);
+      const { id } = await repository.save(
+        { ...part, ...singleSnapshot(start), system: order.system, bytes },
+        directory,
+      );
 
-      const times = { fullMs: atMs, savedMs: atMs };
-      await this.#update(part, order, { ...times, snapshot: { id, bytes }, version: part.version, problem: undefined });
+      const saved = { fullMs: atMs, savedMs: atMs, snapshot: { id, bytes, sequence, round } };
+      await this.#update(part, order, { ...saved, version: part.version, problem: undefined }, former);
     });
   }
 
@@ -96,13 +105,14 @@ export class PartBackups {
     return new Repository(access, { cache, signal: this.#init.signal });
   }
 
-  async #update({ data }: LocalPart, order: RepositoryOrder, change: PartState): Promise<void> {
+  /** `former`: the id of the snapshot that the record had when a backup began. */
+  async #update({ data }: LocalPart, order: RepositoryOrder, change: PartState, former?: string): Promise<void> {
     const { repository } = this.#init;
     await repository.update((record) => {
       const { parts } = record;
       // A former manager may finish after its successor.
-      const { fullMs = 0 } = parts?.[data] ?? {};
-      const isOvertaken = change.fullMs !== undefined && change.fullMs < fullMs && fullMs <= Date.now();
+      const { id, sequence = 0 } = parts?.[data]?.snapshot ?? {};
+      const isOvertaken = id !== former && (change.snapshot?.sequence ?? Infinity) < sequence;
 
       return !isOvertaken && repository.isAt(record, order.access.address)
         ? { parts: { ...parts, [data]: { ...parts?.[data], ...change } } }

@@ -1,15 +1,22 @@
 import { createHash } from 'node:crypto';
-import type { RepositoryState, Snapshot } from '../../../backup/index.ts';
+import {
+  deferredTrials,
+  type LastPruning,
+  type RepositoryState,
+  type RoundTimes,
+  type Snapshot,
+  type TrialAccounts,
+} from '../../../backup/index.ts';
 
 /** The backups of a part that a peer saves itself: the records, the store, or a video. */
 export interface PartState extends RepositoryState {
   /** The last snapshot, and the `version` of its part. */
-  readonly snapshot?: Pick<Snapshot, 'id' | 'bytes'>;
+  readonly snapshot?: Pick<Snapshot, 'id' | 'bytes' | 'sequence' | 'round'>;
   readonly version?: string;
 }
 
 /** The repository of a system. Times are in milliseconds since 1970. */
-export interface RepositoryRecord {
+export interface RepositoryRecord extends RoundTimes {
   /** Sealed. It is random, and outlasts each key of the system. */
   readonly password: string;
   /** The hash of the address in the last recovery file that an operator has fetched. */
@@ -18,20 +25,28 @@ export interface RepositoryRecord {
   readonly address?: string | undefined;
   /** When this system began to write there. */
   readonly openedMs?: number;
-  /** When the current round of backups began. Missing: this system does not write there (BACKUP-2). */
-  readonly dueMs?: number | undefined;
+  /** The `dueMs` of the last round that an operator has begun. Its trial restores do not wait for the budget. */
+  readonly requestedRound?: number | undefined;
+  readonly trials?: TrialAccounts | undefined;
   /** Why the repository of the policy cannot be opened. */
   readonly problem?: string | undefined;
   /** By the id of the data. Of databases and folders it has the last trial restore, and peers report the rest. */
   readonly parts?: Readonly<Record<string, PartState>> | undefined;
   /** A recovery that has not ended. The id names its snapshots. `hasData`: it has restored them all. */
   readonly recovery?: { readonly id: string; readonly hasData: boolean } | undefined;
-  /** By digest: when a pruning first found that no release has an image. */
+  /** By digest: the next sequence number when a pruning first found that no release has an image. */
   readonly unusedImages?: Readonly<Record<string, number>>;
   /** Another system that has written there before the last pruning, and after the one before. */
   readonly otherWriter?: string | undefined;
-  /** The last attempt to remove old backups. */
-  readonly pruned?: { readonly atMs: number; readonly problem?: string | undefined } | undefined;
+  /** The last pruning. `sequence` is the highest one that it has found. */
+  readonly pruned?: (LastPruning & { readonly atMs: number; readonly sequence?: number | undefined }) | undefined;
+  /** The expired snapshots that the last attempt has found, and the running time since which some have been waiting. */
+  readonly expired?: { readonly count: number; readonly runMs: number } | undefined;
+}
+
+/** Returns the ids of the data whose next trial restore waits for the budget. */
+export function deferredIn({ trials = {}, runMs = 0, dueMs, requestedRound }: RepositoryRecord): readonly string[] {
+  return deferredTrials(trials, runMs, requestedRound === dueMs ? dueMs : undefined);
 }
 
 export function hashOfAddress(address: string): string {

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { locationOf, type RepositoryAccess } from '../../../backup/index.ts';
@@ -13,6 +14,7 @@ import { partStates, readInventory } from './inventory.ts';
 import { repositoryTickMs } from './limits.ts';
 import { localImage, localVideo } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
+import { backlogIn } from './pruning.ts';
 import { Recovery } from './recovery.ts';
 import { hashOfAddress } from './repositoryRecord.ts';
 import { Scratch } from './scratch.ts';
@@ -35,6 +37,8 @@ export class RepositoryService {
   readonly #stopping = new AbortController();
   readonly #rounds: BackupRounds;
   readonly #storedParts: PartBackups;
+  /** The time of the last pruning that the cache of this peer has followed. */
+  #trimmedMs: number | undefined;
 
   constructor(init: RepositoryServiceInit) {
     this.#init = init;
@@ -87,6 +91,7 @@ export class RepositoryService {
       isKeySaved: record?.savedAddress === hashOfAddress(settings.repository),
       problem: record?.problem ?? (pruning && `old backups cannot be removed: ${pruning}`),
       otherWriter: isOpen ? record.otherWriter : undefined,
+      backlog: isOpen ? backlogIn(record) : undefined,
       parts: isOpen ? partStates(inventory.value, record) : [],
     });
   }
@@ -102,11 +107,23 @@ export class RepositoryService {
     }
   }
 
+  /** A listing removes from the cache what a pruning has removed. If it fails, the next one does. */
+  #trimCache(): void {
+    const { order, record } = this.repository;
+    const prunedMs = record?.pruned?.atMs;
+    if (order?.dueMs === undefined || prunedMs === this.#trimmedMs) return;
+
+    this.#trimmedMs = prunedMs;
+    if (existsSync(order.cache)) void this.repository.list();
+  }
+
   async #reconcile(): Promise<void> {
     const { manager, policy, storedVideos, savedImages } = this.#init;
     const { order } = this.repository;
     if (order?.dueMs !== undefined)
       this.#storedParts.follow([...storedVideos().map(localVideo), ...savedImages().map(localImage)], order);
+
+    this.#trimCache();
 
     const isUnused = order?.dueMs === undefined && policy.lastValues?.backup?.repository === undefined;
     if (isUnused || (await manager.acquire()) === undefined) return;

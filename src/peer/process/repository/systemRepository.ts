@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { nextRound } from '../../../backup/index.ts';
 import { Repository } from '../../../backup/repository/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import type { RepositoryOrder } from '../../../hosting/index.ts';
@@ -7,7 +8,7 @@ import { systemRecords } from '../../../records/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { passwordBytes } from './limits.ts';
-import type { RepositoryRecord } from './repositoryRecord.ts';
+import { deferredIn, type RepositoryRecord } from './repositoryRecord.ts';
 
 export interface SystemRepositoryInit {
   readonly records: RecordStore;
@@ -55,9 +56,12 @@ export class SystemRepository {
     return stored;
   }
 
-  /** Begins a round of backups, and returns its time. */
+  /** Begins a round of backups for an operator, and returns its time. */
   async beginRound(): Promise<Result<number, string>> {
-    const stored = await this.update(({ dueMs }) => (dueMs === undefined ? {} : { dueMs: Date.now() }));
+    const stored = await this.update((record) => {
+      const round = nextRound(record, Date.now());
+      return record.dueMs === undefined ? {} : { ...round, requestedRound: round.dueMs };
+    });
     if (!stored.ok) return stored;
 
     const { dueMs, problem = noRepository } = stored.value;
@@ -98,6 +102,7 @@ export class SystemRepository {
     if (!seal.canOpen(record.address) || !seal.canOpen(record.password)) return;
 
     const access = { address: seal.open(record.address), password: seal.open(record.password) };
-    this.order = { access, cache: join(folder, 'cache'), system: systemId(), dueMs: record.dueMs };
+    const round = { dueMs: record.dueMs, runMs: record.runMs, deferred: deferredIn(record) };
+    this.order = { access, cache: join(folder, 'cache'), system: systemId(), ...round };
   }
 }

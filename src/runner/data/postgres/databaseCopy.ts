@@ -44,6 +44,7 @@ import {
   removeExpired,
   retireOthers,
 } from './dataDirectories.ts';
+import { limitLogOfStandby } from './logRetention.ts';
 import { type DatabaseParts, PostgresHome } from './postgresHome.ts';
 import { PostgresServer } from './postgresServer.ts';
 import { PrimaryControl } from './primaryControl.ts';
@@ -327,6 +328,7 @@ export class DatabaseCopy {
 
     if (timeline === primaryTimeline) this.#followedTerm = record.term;
     this.#onHealthy(run, record);
+    await limitLogOfStandby(run.server, this.#order.bytes);
     return serverPollMs;
   }
 
@@ -355,7 +357,9 @@ export class DatabaseCopy {
     const { record } = order;
     assert(record.primary === this.#self && record.term === term, 'PG-2: only the primary of the record leads');
 
-    await control.step(order, spaceOf(this.#folder.base).free);
+    const { folder, repository } = this.#parts.places;
+    const archivers = Number(folder !== undefined) + Number(repository?.dueMs !== undefined);
+    await control.step(order, spaceOf(this.#folder.base).free, archivers);
 
     if (this.#isCutOff(control)) this.#closeClients();
     if (control.state.isOpen && run.server.ending === undefined) this.#onHealthy(run, record);

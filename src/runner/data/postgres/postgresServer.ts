@@ -10,7 +10,15 @@ import { hardMemoryFactor, queryMsMax, serverSilentMs, shutdownMsMax } from '../
 import { int32, message, requestCodes } from '../gate/wireMessages.ts';
 import { replaceFile, spaceOf } from '../storeFolder.ts';
 import type { PostgresHome } from './postgresHome.ts';
-import { accessRules, commonSettings, type Settings, sessionOptions, superuser, textOfSettings } from './settings.ts';
+import {
+  accessRules,
+  commonSettings,
+  logSettings,
+  type Settings,
+  sessionOptions,
+  superuser,
+  textOfSettings,
+} from './settings.ts';
 
 /** The shortest limit of the path of a socket on the supported systems. */
 const socketPathBytesMax = 103;
@@ -26,7 +34,11 @@ export class PostgresServer {
   readonly #common: Settings;
   #group: ProcessGroup | undefined;
   #client: Client | undefined;
-  #settings = '';
+  /** The settings of its role, and the text of its file. */
+  #ofRole: Settings = {};
+  #text = '';
+  readonly #diskBytes: number;
+  #ofLog: Settings = {};
   /** Why it has exited; undefined while it runs. */
   ending: string | undefined;
   /** When it last answered a query, and a new connection. */
@@ -38,7 +50,9 @@ export class PostgresServer {
     this.#home = home;
     this.#directory = directory;
     const { base } = home.folder;
-    const common = commonSettings(home.memoryBytes, spaceOf(base).total, home.extensions);
+    this.#diskBytes = spaceOf(base).total;
+
+    const common = commonSettings(home.memoryBytes, this.#diskBytes, home.extensions);
     this.#common = { ...common, port, hba_file: join(base, 'hba.conf') };
   }
 
@@ -62,14 +76,27 @@ export class PostgresServer {
   /** Changes the settings of the running server. They take effect a moment later. */
   async configure(settings: Settings): Promise<void> {
     // The signal would end a server that has only just started.
-    if (textOfSettings(settings) === this.#settings || !this.isResponding) return;
+    if (this.#textOf(settings) === this.#text || !this.isResponding) return;
     await this.#write(settings);
     this.#signal('SIGHUP');
   }
 
+  /** Changes how much log the running server keeps. It starts with the maximum, which Infinity stands for. */
+  keepLog(bytes: number): Promise<void> {
+    this.#ofLog = logSettings(this.#diskBytes, bytes);
+    return this.configure(this.#ofRole);
+  }
+
   async #write(settings: Settings): Promise<void> {
-    await replaceFile(this.#settingsPath, textOfSettings({ ...this.#common, ...settings }), this.#home.uid);
-    this.#settings = textOfSettings(settings);
+    const text = this.#textOf(settings);
+    await replaceFile(this.#settingsPath, text, this.#home.uid);
+
+    this.#ofRole = settings;
+    this.#text = text;
+  }
+
+  #textOf(settings: Settings): string {
+    return textOfSettings({ ...this.#common, ...this.#ofLog, ...settings });
   }
 
   get #settingsPath(): string {

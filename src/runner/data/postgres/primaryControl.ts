@@ -11,6 +11,7 @@ import {
 import { databaseSizeMs, diskReserveBytes, standbyReplyMsMax } from '../../limits.ts';
 import { CollationRepair } from './collationRepair.ts';
 import { ExtensionInstaller } from './extensions.ts';
+import { followedPosition, LogRetention } from './logRetention.ts';
 import type { PostgresServer } from './postgresServer.ts';
 import { applicationSettings, standbyNameOf, synchronousNames } from './settings.ts';
 
@@ -52,6 +53,7 @@ const nudge = "select pg_logical_emit_message(true, 'selfman', '')";
 export class PrimaryControl {
   readonly #server: PostgresServer;
   readonly #collations: CollationRepair;
+  readonly #log: LogRetention;
   readonly installer: ExtensionInstaller;
   /** The standbys in its settings, and whether all of its processes act on them. */
   #names: readonly string[];
@@ -79,6 +81,7 @@ export class PrimaryControl {
   constructor(server: PostgresServer, names: readonly string[]) {
     this.#server = server;
     this.#collations = new CollationRepair(server);
+    this.#log = new LogRetention(server);
     this.installer = new ExtensionInstaller(server);
     this.#names = names;
   }
@@ -88,7 +91,8 @@ export class PrimaryControl {
     return !this.#isInEffect || !this.state.isOpen || record.next !== noPeer || record.isMoving;
   }
 
-  async step(order: DatabaseOrder, freeBytes: number): Promise<void> {
+  /** `archivers`: the number of places of backups. */
+  async step(order: DatabaseOrder, freeBytes: number, archivers: number): Promise<void> {
     const { record, version } = order;
     this.#followNames(record);
 
@@ -123,6 +127,9 @@ export class PrimaryControl {
     if (this.state.isOpen) this.installer.follow(order);
     await this.#endDuplicates(status);
     await this.#measure();
+
+    const standbys = record.copies.filter((peer) => peer !== record.primary);
+    await this.#log.step(followedPosition({ standbys, archivers }, status.senders, status.position), this.#bytes);
   }
 
   #followNames(record: Database): void {

@@ -1,12 +1,15 @@
 import { createHash } from 'node:crypto';
 import { noPeer, type PostgresOptions, partsOfDataName } from '../../../hosting/index.ts';
-import { connectionsMax, keptLogBytesMax, keptLogShareMax } from '../../limits.ts';
+import { connectionsMax, followedLogBytesMin, keptLogBytesMax, keptLogShareMax } from '../../limits.ts';
 
 /** No application can have this name. */
 export const superuser = '_selfman';
 
 /** Servers listen only on a socket in their folder, which other users cannot enter. */
 export const accessRules = 'local all all trust\nlocal replication all trust\n';
+
+/** The start of the `application_name` with which an archiver receives the log. */
+export const archiverPrefix = 'archiver-';
 
 export type Settings = Readonly<Record<string, string | number>>;
 
@@ -37,8 +40,6 @@ export function synchronousNames(peers: readonly string[]): string {
 
 /** Returns the settings that a server has in any role. */
 export function commonSettings(memoryBytes: number, diskBytes: number, installed: readonly string[]): Settings {
-  const megabytes = (bytes: number, least: number): string => `${Math.max(least, Math.floor(bytes / 2 ** 20))}MB`;
-  const keptBytes = Math.min(keptLogBytesMax, diskBytes * keptLogShareMax);
   return {
     // The path of a socket is limited to about 100 bytes, so it is given relative to the data.
     listen_addresses: '',
@@ -46,9 +47,7 @@ export function commonSettings(memoryBytes: number, diskBytes: number, installed
     ident_file: '/dev/null',
     max_connections: connectionsMax,
     shared_buffers: megabytes(memoryBytes / 4, 8),
-    wal_keep_size: megabytes(keptBytes, 32),
-    max_slot_wal_keep_size: megabytes(keptBytes, 32),
-    max_wal_size: megabytes(keptBytes / 3, 32),
+    ...logSettings(diskBytes, Number.POSITIVE_INFINITY),
     min_wal_size: '32MB',
     checkpoint_warning: 0,
     wal_receiver_status_interval: '1s',
@@ -67,6 +66,28 @@ export function commonSettings(memoryBytes: number, diskBytes: number, installed
     shared_preload_libraries: installed.includes('pg_stat_statements') ? 'pg_stat_statements' : '',
     'pg_stat_statements.track': 'none',
   };
+}
+
+/** Returns how much log a copy keeps while all follow. One that is further behind is copied again at less cost. */
+export function followedLogBytes(databaseBytes: number): number {
+  return Math.max(followedLogBytesMin, databaseBytes);
+}
+
+/** Returns the settings with which a server keeps `wantedBytes` of log, and as much again between two checkpoints. */
+export function logSettings(diskBytes: number, wantedBytes: number): Settings {
+  const bytesMax = Math.min(keptLogBytesMax, diskBytes * keptLogShareMax);
+
+  // Whole segments, so that a growing database changes them rarely.
+  const bytes = Math.floor(wantedBytes / 2 ** 24) * 2 ** 24;
+  return {
+    wal_keep_size: megabytes(Math.min(bytes, bytesMax), 32),
+    max_slot_wal_keep_size: megabytes(bytesMax, 32),
+    max_wal_size: megabytes(Math.min(bytes, bytesMax / 3), 32),
+  };
+}
+
+function megabytes(bytes: number, least: number): string {
+  return `${Math.max(least, Math.floor(bytes / 2 ** 20))}MB`;
 }
 
 /** Returns the settings that a primary has from the application file. */

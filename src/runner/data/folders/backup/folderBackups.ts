@@ -1,5 +1,12 @@
 import { Duplex, PassThrough } from 'node:stream';
-import type { RepositoryState, Snapshot } from '../../../../backup/index.ts';
+import {
+  isOfRound,
+  type RepositoryState,
+  type SeriesStart,
+  type Snapshot,
+  singleSnapshot,
+  startSeries,
+} from '../../../../backup/index.ts';
 import { Repository } from '../../../../backup/repository/index.ts';
 import type { Folder, RepositoryOrder } from '../../../../hosting/index.ts';
 import type { Owner } from '../../../instance/machine.ts';
@@ -36,6 +43,10 @@ export class FolderBackups {
   #running: { readonly abort: AbortController; readonly ended: Promise<void> } | undefined;
   /** The last attempt, and the number of those that have failed in a row. */
   #last: { readonly order: BackupOrder; readonly failures: number; readonly endMs: number } | undefined;
+  /** The newest order. A backup may outlast the one with which it began. */
+  #order: BackupOrder | undefined;
+  /** The last backup has not had its trial restore, because that waits for the budget. */
+  #isWaiting = false;
   state: RepositoryState | undefined;
   /** The size of the folder in its last backup. */
   bytes = 0;
@@ -50,6 +61,7 @@ export class FolderBackups {
 
   /** Begins a backup or a verification if one is due. */
   reconcile(order: BackupOrder): void {
+    this.#order = order;
     if (this.#running !== undefined || !this.#isDue(order)) return;
     if (order.access.address !== this.#last?.order.access.address) this.state = {};
 
@@ -82,25 +94,35 @@ export class FolderBackups {
     const { order, failures, endMs } = this.#last;
     if (dueMs !== order.dueMs || access.address !== order.access.address) return true;
 
+    if (this.#isWaiting) return !this.#isDeferred;
+
     return failures > 0 && performance.now() - endMs > Math.min(backupRetryMsMax, backupRetryMs * 2 ** (failures - 1));
   }
 
-  /** Returns whether there is a recent and verified backup now. */
+  get #isDeferred(): boolean {
+    return this.#order?.deferred?.includes(this.#record.id) ?? false;
+  }
+
+  /** Returns whether there is a recent backup now, whose trial restore has passed or must wait. */
   async #attempt(order: BackupOrder, signal: AbortSignal): Promise<boolean> {
     const { backupQueue } = this.#context;
     const repository = new Repository(order.access, { cache: order.cache, signal });
+    this.#isWaiting = false;
 
     try {
       const { snapshots } = await repository.list();
       const newest = snapshots.find(
         ({ kind, data, system }) => kind === 'folder' && data === this.#record.id && system === order.system,
       );
-      this.#report({ fullMs: newest?.fromMs, savedMs: newest?.toMs }, signal);
+      this.#report(stateOf(newest), signal);
 
-      const isRecent = newest !== undefined && newest.fromMs >= order.dueMs;
-      const snapshot = isRecent ? newest : await backupQueue.run(signal, () => this.#save(repository, order, signal));
+      const save = () => this.#save(repository, order.system, startSeries(snapshots, order, Date.now()), signal);
+      const snapshot = newest !== undefined && isOfRound(newest, order) ? newest : await backupQueue.run(signal, save);
       this.bytes = snapshot.bytes;
-      this.#report({ fullMs: snapshot.fromMs, savedMs: snapshot.toMs, problem: undefined }, signal);
+      this.#report({ ...stateOf(snapshot), problem: undefined }, signal);
+
+      this.#isWaiting = this.#isDeferred;
+      if (this.#isWaiting) return true;
 
       return await backupQueue.run(signal, () => this.#verify(repository, snapshot, signal));
     } catch (error) {
@@ -109,22 +131,11 @@ export class FolderBackups {
     }
   }
 
-  async #save(repository: Repository, { system, dueMs }: BackupOrder, signal: AbortSignal): Promise<Snapshot> {
-    // The clock of the peer that has set the due time may be ahead.
-    const atMs = Math.max(Date.now(), dueMs);
+  async #save(repository: Repository, system: string, start: SeriesStart, signal: AbortSignal): Promise<Snapshot> {
     const bytes = await this.#fillMirror(signal);
 
     const { name, id: data } = this.#record;
-    const label = {
-      system,
-      kind: 'folder',
-      name,
-      data,
-      series: String(atMs),
-      fromMs: atMs,
-      toMs: atMs,
-      bytes,
-    } as const;
+    const label = { system, kind: 'folder', name, data, ...singleSnapshot(start), bytes } as const;
     return repository.save(label, this.#mirror.folder.own, [filesName]);
   }
 
@@ -193,6 +204,11 @@ export class FolderBackups {
     this.state = { ...this.state, ...change };
     this.#context.changed();
   }
+}
+
+function stateOf(snapshot: Snapshot | undefined): RepositoryState {
+  const { fromMs, toMs, sequence, round, bytes } = snapshot ?? {};
+  return { fullMs: fromMs, savedMs: toMs, sequence, round, bytes };
 }
 
 /** Returns the two ends of a link within this process. */

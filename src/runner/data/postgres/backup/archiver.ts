@@ -8,6 +8,19 @@ export interface ArchiveOrder extends DatabaseOrder {
   readonly wantedMs: number;
 }
 
+/** The last mark of an archiver, and the `wantedMs` that it had when it began that. */
+export interface Reach {
+  readonly toMs: number;
+  readonly wantedMs: number;
+}
+
+export const noReach: Reach = { toMs: Number.NEGATIVE_INFINITY, wantedMs: Number.NEGATIVE_INFINITY };
+
+/** Whether a restore waits for another mark. An earlier one does not do, whatever its clock has shown. */
+export function isAwaited({ wantedMs }: ArchiveOrder, reach: Reach): boolean {
+  return Number.isFinite(wantedMs) && (reach.wantedMs !== wantedMs || reach.toMs < wantedMs);
+}
+
 /** Runs `step` again and again until the signal ends. Rejects if a step does. */
 export async function repeat(signal: AbortSignal, step: () => Promise<unknown>): Promise<void> {
   while (!signal.aborted) {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { type Database, shellWord } from '../../../../hosting/index.ts';
 import { ErrorTail } from '../../../instance/errorTail.ts';
+import type { BasePlace } from '../chains/backupChains.ts';
 import type { ChainFiles } from '../chains/chainFiles.ts';
 import { type DatabaseParts, outcomeOf } from '../postgresHome.ts';
 
@@ -11,6 +12,8 @@ export interface BackupJob {
   readonly files: ChainFiles;
   readonly chain: string;
   readonly signal: AbortSignal;
+  /** Returns the place of a base backup that ends now. Missing in a spool, whose snapshots have theirs. */
+  readonly placeBase?: () => BasePlace;
 }
 
 interface ProgramOptions {

@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { baseBackupPollMs, lastSegmentMsMax } from '../../../limits.ts';
-import { type BaseBackup, baseNameAt, firstSegmentName } from '../chains/backupChains.ts';
+import { type BaseBackup, baseNameAt, firstSegmentName, placeName } from '../chains/backupChains.ts';
 import { backupNameOf } from '../settings.ts';
 import { type BackupJob, runBackupProgram } from './backupProgram.ts';
 import { withPrimarySession } from './primarySession.ts';
 
 const damagePattern = /checksum verification failed in file "(?:\.\/)?([\w/.]{1,100})"/;
+const timeQuery = 'select ceil(extract(epoch from now()) * 1000)::float8 as "atMs"';
 
 /** Adds a base backup to the chain. `firstSegment`: the chain's newest one. */
 export function backUpPrimary(job: BackupJob, firstSegment: string): Promise<BaseBackup> {
@@ -40,16 +41,21 @@ function commandFor(draft: string): readonly string[] {
 }
 
 /** `write` fills the folder, and returns the first segment that the backup needs from its chain. */
-async function addBase({ files, chain }: BackupJob, write: (draft: string) => Promise<string>): Promise<BaseBackup> {
+async function addBase(job: BackupJob, write: (draft: string) => Promise<string>): Promise<BaseBackup> {
+  const { files, chain } = job;
   const draft = join(chain, 'draft');
   await files.rm(draft, { recursive: true, force: true });
   try {
     await files.writeNote(join(draft, firstSegmentName), await write(draft));
 
-    const atMs = Date.now();
+    // The times of commits are on the clock of the primary too.
+    const [{ atMs }] = (await withPrimarySession(job, (client) => client.query(timeQuery))).rows;
+    const place = job.placeBase?.();
+    if (place !== undefined) await files.writeNote(join(draft, placeName), `${place.sequence} ${place.runMs}`);
+
     const path = join(chain, baseNameAt(atMs));
     await files.renameDurably(draft, path);
-    return { chain, path, atMs };
+    return { chain, path, atMs, ...place };
   } finally {
     await files.rm(draft, { recursive: true, force: true });
   }

@@ -1,15 +1,27 @@
 import { basename, join } from 'node:path';
 import type { BackupSettings } from '../../../../autopilot/index.ts';
+import { FolderTimer, nextSequence } from '../../../../backup/index.ts';
 import type { DatabaseState } from '../../../../hosting/index.ts';
 import { privateDirectoryMode } from '../../../isolation/permissions.ts';
 import { baseRetryMs, baseRetryMsMax, dataRetryMs, dataRetryMsMax, folderMarkMs } from '../../../limits.ts';
-import { type BaseBackup, chainsOf, logFolderName, markName, ownerName, verifiedName } from '../chains/backupChains.ts';
+import {
+  asSequenced,
+  type BaseBackup,
+  type BasePlace,
+  chainsOf,
+  logFolderName,
+  markName,
+  newestBaseFirst,
+  nextChainNumber,
+  ownerName,
+  verifiedName,
+} from '../chains/backupChains.ts';
 import type { BackupFolder } from '../chains/backupFolder.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import { folderSource } from '../restore/backupSources.ts';
 import { verifyBackup } from '../restore/verification.ts';
 import { standbyNameOf } from '../settings.ts';
-import { type ArchiveOrder, joinProblems, repeat } from './archiver.ts';
+import { type ArchiveOrder, isAwaited, joinProblems, noReach, repeat } from './archiver.ts';
 import { Backoff } from './backoff.ts';
 import type { BackupJob } from './backupProgram.ts';
 import { BaseAttempts } from './baseAttempts.ts';
@@ -30,14 +42,15 @@ export class FolderArchiver {
   readonly #marking = new Backoff(dataRetryMs, dataRetryMsMax);
   readonly #verifying = new Backoff(baseRetryMs, baseRetryMsMax);
   readonly #bases: BaseAttempts;
+  readonly #timer = new FolderTimer();
   #order: ArchiveOrder;
   #stream: LogStream | undefined;
-  /** When the last base backup of this database ended; 0: never. */
-  #baseMs = 0;
-  /** The newest base backup of the chain. */
-  #newest: { readonly base: BaseBackup; isVerified: boolean } | undefined;
-  /** The time of the last mark, and when the next one is due on the monotonic clock. */
-  #markMs = Number.NEGATIVE_INFINITY;
+  /** The newest base backup of this database, in any chain. */
+  #last: BaseBackup | undefined;
+  /** The newest base backup of the chain, and the `setBacks` of the stream when it began. */
+  #newest: { readonly base: BaseBackup; readonly setBacks: number; isVerified: boolean } | undefined;
+  /** The last mark in the chain, and when the next one is due on the monotonic clock. */
+  #reach = noReach;
   #nextMarkMs = 0;
 
   constructor(parts: DatabaseParts, order: ArchiveOrder, folder: BackupFolder, settings: BackupSettings) {
@@ -58,12 +71,12 @@ export class FolderArchiver {
       this.#bases.problem,
       this.#verifying.problem && `the trial restore has failed, so older backups stay: ${this.#verifying.problem}`,
     );
-    return { atMs: this.#baseMs, problem: problem ?? '' };
+    return { atMs: this.#last?.atMs ?? 0, problem: problem ?? '' };
   }
 
   /** Whether it is about to reach the time for which a restore waits. */
   get isCatchingUp(): boolean {
-    return this.state.problem === '' && this.#markMs < this.#order.wantedMs;
+    return this.state.problem === '' && isAwaited(this.#order, this.#reach);
   }
 
   follow(order: ArchiveOrder): void {
@@ -87,16 +100,19 @@ export class FolderArchiver {
         throw new Error(`there is no folder ${path}`);
       });
 
-      const chain = await this.#openChain(signal);
-      const job = { parts: this.#parts, record: this.#order.record, files, chain, signal };
+      const { chain, markMs } = await this.#openChain(signal);
+      const placeBase = () => this.#nextPlace();
+      const job = { parts: this.#parts, record: this.#order.record, files, chain, signal, placeBase };
       const stream = new LogStream(job);
+      stream.noteTime(Math.max(markMs ?? 0, this.#newest?.base.atMs ?? 0));
+      this.#reach = noReach;
       this.#stream = stream;
       this.#nextMarkMs = 0;
 
       await Promise.race([
         stream.receive(),
         repeat(signal, () => this.#marking.attempt(signal, () => this.#markIfDue(job, stream))),
-        repeat(signal, () => this.#maintainBases(job)),
+        repeat(signal, () => this.#maintainBases(job, stream)),
       ]);
     } catch (error) {
       this.#bases.onInterruption((error as Error).message);
@@ -107,11 +123,11 @@ export class FolderArchiver {
   }
 
   /** Continues the newest chain if it is that of this peer, also across failovers. Two peers never write the same files. */
-  async #openChain(signal: AbortSignal): Promise<string> {
+  async #openChain(signal: AbortSignal): Promise<{ chain: string; markMs: number | undefined }> {
     const { files } = this.#folder;
     const { id, lineage, archiver } = this.#order.record;
     const chains = chainsOf([id, lineage], await files.chainsIn(this.#path));
-    this.#baseMs = Math.max(0, ...chains.map(({ bases }) => bases[0]?.atMs ?? 0));
+    this.#last = chains.flatMap(({ bases }) => bases).sort(newestBaseFirst)[0];
     this.#bases.problem ??= await files.readNote(join(this.#path, problemName));
     await this.#parts.gate.whenReachable(signal);
 
@@ -123,32 +139,38 @@ export class FolderArchiver {
     for (const one of chains)
       if (one !== continued && one.bases.length === 0) await files.rm(one.path, { recursive: true, force: true });
 
-    const chain = continued?.path ?? join(this.#path, prefix + Date.now());
+    const chain = continued?.path ?? join(this.#path, prefix + nextChainNumber(chains, Date.now()));
     await files.mkdir(join(chain, logFolderName), { recursive: true, mode: privateDirectoryMode });
     await files.writeNote(join(chain, ownerName), id);
 
     const base = continued?.bases[0];
-    this.#newest = base && { base, isVerified: (await files.readNote(join(base.path, verifiedName))) !== undefined };
-    return chain;
+    const isVerified = base !== undefined && (await files.readNote(join(base.path, verifiedName))) !== undefined;
+    this.#newest = base && { base, setBacks: 0, isVerified };
+    return { chain, markMs: continued?.markMs };
   }
 
   async #markIfDue({ files, chain }: BackupJob, stream: LogStream): Promise<void> {
-    const neededMs = Math.max(this.#order.wantedMs, this.#newest?.base.atMs ?? 0);
-    if (performance.now() < this.#nextMarkMs && this.#markMs >= neededMs) return;
+    const newest = this.#newest;
+    const isBaseWaiting = newest?.setBacks === stream.setBacks && this.#reach.toMs < newest.base.atMs;
+    if (performance.now() < this.#nextMarkMs && !isBaseWaiting && !isAwaited(this.#order, this.#reach)) return;
 
-    const markMs = await stream.mark();
-    await files.writeNote(join(chain, markName), new Date(markMs).toISOString());
+    const { wantedMs } = this.#order;
+    const { atMs } = await stream.mark();
+    await files.writeNote(join(chain, markName), new Date(atMs).toISOString());
 
-    this.#markMs = markMs;
+    this.#reach = { toMs: atMs, wantedMs };
     this.#nextMarkMs = performance.now() + folderMarkMs;
     this.#streaming.reset();
   }
 
   /** The trial restore comes first, so that a short interval cannot starve it. */
-  async #maintainBases(job: BackupJob): Promise<void> {
-    const newest = this.#newest;
+  async #maintainBases(job: BackupJob, stream: LogStream): Promise<void> {
+    if (this.#reach === noReach) return;
+
+    // A base backup from before the clock was set back cannot be restored to the present time.
+    const newest = this.#newest?.setBacks === stream.setBacks ? this.#newest : undefined;
     if (newest?.isVerified === false) {
-      if (this.#markMs < newest.base.atMs) return;
+      if (this.#reach.toMs < newest.base.atMs) return;
 
       await this.#verifying.attempt(job.signal, async () => {
         await this.#replaceOlder(job, newest.base);
@@ -156,16 +178,26 @@ export class FolderArchiver {
       });
     }
 
-    const isDue = newest === undefined || Date.now() - newest.base.atMs >= this.#settings.everyMs;
-    if (!job.signal.aborted && this.#bases.mustTry(isDue)) await this.#addBase(job, isDue);
+    // Base backups have the time of the primary, as marks do.
+    const clocks = { nowMs: this.#reach.toMs, monotonicMs: performance.now() };
+    const isDue = this.#timer.isDue(this.#last, this.#settings.everyMs, clocks) || newest === undefined;
+    if (!job.signal.aborted && this.#bases.mustTry(isDue)) await this.#addBase(job, stream, isDue);
   }
 
-  async #addBase(job: BackupJob, isDue: boolean): Promise<void> {
+  #nextPlace(): BasePlace {
+    const earlier = this.#last === undefined ? [] : [asSequenced(this.#last)];
+    return { sequence: nextSequence(earlier, Date.now()), runMs: this.#timer.runMsAt(performance.now()) };
+  }
+
+  async #addBase(job: BackupJob, stream: LogStream, isDue: boolean): Promise<void> {
+    const { setBacks } = stream;
     const base = await this.#bases.take(job, isDue);
     job.signal.throwIfAborted();
     if (base !== undefined) {
-      this.#newest = { base, isVerified: false };
-      this.#baseMs = base.atMs;
+      this.#newest = { base, setBacks, isVerified: false };
+      this.#last = base;
+      this.#timer.onSaved(base, performance.now());
+      stream.noteTime(base.atMs);
     }
 
     const { problem } = this.#bases;
@@ -175,11 +207,11 @@ export class FolderArchiver {
 
   /** PG-9: older backups go only after this one has been restored. */
   async #replaceOlder({ files, record, signal }: BackupJob, base: BaseBackup): Promise<void> {
-    const source = folderSource(this.#folder, base, { owner: record.id, markMs: this.#markMs });
+    const source = folderSource(this.#folder, base, { owner: record.id, markMs: this.#reach.toMs });
     await verifyBackup(this.#parts, this.#order, source, signal);
 
     const { keep, everyMs } = this.#settings;
-    await files.removeOldBackups(this.#path, [record.id, record.lineage], keep, base.atMs - (keep - 1) * everyMs);
+    await files.removeOldBackups(this.#path, [record.id, record.lineage], { keep, everyMs });
     await files.writeNote(join(base.path, verifiedName), new Date().toISOString());
   }
 }

@@ -1,10 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { markMsMax, markPollMs } from '../../../limits.ts';
+import type { Client } from 'pg';
+import { clockSetBackMsMax, knownMarksMax, markMsMax, markPollMs } from '../../../limits.ts';
+import type { Gate } from '../../gate/gate.ts';
 import { logFolderName } from '../chains/backupChains.ts';
+import { archiverPrefix } from '../settings.ts';
 import { type BackupJob, runBackupProgram } from './backupProgram.ts';
 import { withPrimarySession } from './primarySession.ts';
+import { type EndedTransactions, endedTransactionsIn, hasChanged } from './transactions.ts';
 
 /** The messages by which `pg_receivewal` says that it cannot continue its chain. */
 const brokenChainPattern =
@@ -16,17 +20,35 @@ export function isChainBroken(output: string): boolean {
   return brokenChainPattern.test(output) || endedTimelinePattern.test(output);
 }
 
+const timeColumn = 'floor(extract(epoch from now()) * 1000)::float8 as "atMs"';
+const readingQuery = `select ${timeColumn}, pg_current_snapshot()::text as snapshot`;
 /** Commits a transaction that changes no table. Its commit time is later than the result. */
-const markQuery = `select floor(extract(epoch from now()) * 1000)::float8 as "atMs",
-  pg_logical_emit_message(true, 'selfman', '')`;
+const markQuery = `select ${timeColumn}, pg_current_xact_id()::text as xid, pg_logical_emit_message(true, 'selfman', '')`;
 const arrivalQuery = 'select from pg_stat_replication where application_name = $1 and flush_lsn >= $2';
+
+/** The transactions that had ended at a time on the clock of the primary. */
+export interface Reading {
+  readonly atMs: number;
+  readonly ended: EndedTransactions;
+}
+
+/** A commit that the chain has, with all of the reading before it. */
+export interface Mark extends Reading {
+  readonly xid: number;
+}
+
+/** The last marks of each database. Its two archivers run in one process, and must not take them for changes. */
+const knownMarks = new WeakMap<Gate, readonly number[]>();
 
 /** The stream of a database's log into one chain. */
 export class LogStream {
   /** The primary no longer has the log that would continue the chain. */
   isBroken = false;
+  /** How often the clock of the primary was set back. A recovery to a time cannot pass such a point in the log. */
+  setBacks = 0;
+  #lastMs = Number.NEGATIVE_INFINITY;
   readonly #job: BackupJob;
-  readonly #name = `archiver-${randomBytes(6).toString('hex')}`;
+  readonly #name = archiverPrefix + randomBytes(6).toString('hex');
 
   constructor(job: BackupJob) {
     this.#job = job;
@@ -43,13 +65,44 @@ export class LogStream {
     throw new Error('the primary has ended the stream of its log');
   }
 
+  /** Notes a time that the clock of the primary has shown. */
+  noteTime(atMs: number): void {
+    this.#lastMs = Math.max(this.#lastMs, atMs);
+  }
+
+  /** Returns a new reading; undefined if the database has changed since `before`. */
+  async readIfIdle(before: Reading): Promise<Reading | undefined> {
+    const { setBacks } = this;
+    const reading = await withPrimarySession(this.#job, (client) => this.#read(client));
+    const marks = knownMarks.get(this.#job.parts.gate) ?? [];
+
+    return setBacks !== this.setBacks || hasChanged(before.ended, reading.ended, marks) ? undefined : reading;
+  }
+
+  async #read(client: Client): Promise<Reading> {
+    const lastMs = this.#lastMs;
+    const [{ atMs, snapshot }] = (await client.query(readingQuery)).rows;
+
+    if (atMs < lastMs - clockSetBackMsMax) this.setBacks++;
+    if (this.#lastMs === lastMs) this.#lastMs = atMs;
+    return { atMs, ended: endedTransactionsIn(snapshot) };
+  }
+
   /**
    * Returns the present time, once the chain has a commit after it. So a recovery to that time must reach its target,
    * and a log that ends earlier is damaged, not idle (PG-8).
    */
-  mark(): Promise<number> {
+  mark(): Promise<Mark> {
+    const { gate } = this.#job.parts;
+
     return withPrimarySession(this.#job, async (client) => {
-      const [{ atMs }] = (await client.query(markQuery)).rows;
+      // The time of the mark is rounded down, and must be later than each commit of the reading.
+      const { ended } = await this.#read(client);
+      await pause(2);
+
+      const [{ atMs, xid }] = (await client.query(markQuery)).rows;
+      knownMarks.set(gate, [...(knownMarks.get(gate) ?? []), Number(xid)].slice(-knownMarksMax));
+
       const [{ position }] = (await client.query('select pg_current_wal_flush_lsn() as position')).rows;
 
       const endMs = performance.now() + markMsMax;
@@ -58,7 +111,7 @@ export class LogStream {
         await pause(markPollMs);
       }
 
-      return atMs;
+      return { atMs, ended, xid: Number(xid) };
     });
   }
 }

@@ -1,12 +1,21 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { RepositoryState, Snapshot } from '../../../../backup/index.ts';
+import {
+  beginningOf,
+  extendSeries,
+  isOfRound,
+  type RepositoryState,
+  type Snapshot,
+  startSeries,
+  uploadPauseMs,
+} from '../../../../backup/index.ts';
 import { Repository } from '../../../../backup/repository/index.ts';
 import type { RepositoryOrder } from '../../../../hosting/index.ts';
 import { remove } from '../../../instance/removal.ts';
 import {
   baseRetryMs,
   baseRetryMsMax,
+  changePollMs,
   dataRetryMs,
   dataRetryMsMax,
   logUploadMs,
@@ -22,25 +31,41 @@ import type { DatabaseParts } from '../postgresHome.ts';
 import { repositorySource } from '../restore/backupSources.ts';
 import { verifyBackup } from '../restore/verification.ts';
 import { withScratchFolder } from '../scratchFolder.ts';
-import { type ArchiveOrder, joinProblems, repeat } from './archiver.ts';
+import { type ArchiveOrder, isAwaited, joinProblems, noReach, repeat } from './archiver.ts';
 import { Backoff } from './backoff.ts';
 import type { BackupJob } from './backupProgram.ts';
 import { BaseAttempts } from './baseAttempts.ts';
-import { LogStream } from './logStream.ts';
-import { beginningOf, continueSeries, directoryOf, fullSeries, type Series, updateDirectory } from './series.ts';
+import { LogStream, type Reading } from './logStream.ts';
+import { continueSeries, directoryOf, fullSeries, type Series, updateDirectory } from './series.ts';
 
 export type WritableRepository = RepositoryOrder & { readonly dueMs: number };
+
+/** A series, and how far the repository has it. */
+interface OpenSeries extends Series {
+  /** The `setBacks` of the stream when it began. */
+  readonly setBacks: number;
+  upload?: Upload;
+}
+
+/** The last upload of a series. */
+interface Upload {
+  readonly snapshot: Snapshot;
+  /** When it began, on the monotonic clock. */
+  readonly beganMs: number;
+  /** The last reading that has no change beyond the snapshot. */
+  reading: Reading;
+}
 
 /** A chain on the disk of this peer, from which the snapshots are taken. */
 interface Spool {
   readonly job: BackupJob;
   readonly stream: LogStream;
   /** The series that gets the log. At first that continues the series of the previous archiver. */
-  current: Series | undefined;
+  current: OpenSeries | undefined;
   /** Its successor, until the repository has the first snapshot of that. */
-  next?: Series | undefined;
+  next?: OpenSeries | undefined;
   /** Its predecessor, until no upload reads the files of that. */
-  former?: Series | undefined;
+  former?: OpenSeries | undefined;
 }
 
 /**
@@ -61,8 +86,13 @@ export class RepositoryArchiver {
   /** The last snapshot of the newest series of this database. */
   #newest: Snapshot | undefined;
   #check: RepositoryState['check'];
-  /** When the next upload of the log is due, on the monotonic clock. */
-  #nextUploadMs = 0;
+  #reach = noReach;
+  /** The database has had no change between the newest snapshot and this time. */
+  #idleMs: number | undefined;
+  /** When it next asks for changes, on the monotonic clock. */
+  #nextPollMs = 0;
+  /** The stream has begun again, and an upload must show that it works. */
+  #isUnproven = true;
   /** A series is continued once. If that spool is given up, the primary may no longer have the log for it. */
   #mayContinue = true;
 
@@ -86,7 +116,10 @@ export class RepositoryArchiver {
 
     return {
       fullMs,
-      savedMs: this.#newest?.toMs,
+      savedMs: this.#idleMs ?? this.#newest?.toMs,
+      sequence: this.#newest?.sequence,
+      round: this.#newest?.round,
+      bytes: this.#newest?.bytes,
       problem: joinProblems(logProblem, this.#savingBase.problem, this.#bases.problem),
       check: isOlder ? { ...check, atMs: Math.min(check.atMs, fullMs - 1) } : check,
     };
@@ -98,7 +131,7 @@ export class RepositoryArchiver {
   }
 
   get #isAwaited(): boolean {
-    return (this.#newest?.toMs ?? 0) < this.#order.wantedMs;
+    return isAwaited(this.#order, this.#reach);
   }
 
   /** With more log than this, a new base backup is smaller, and faster to restore. */
@@ -122,6 +155,7 @@ export class RepositoryArchiver {
     const { signal } = this.#stopping;
     const { snapshots } = await this.#repository(signal).list();
     this.#newest = snapshots.find(({ kind, data }) => kind === 'database' && data === this.#order.record.id);
+    this.#idleMs = undefined;
 
     await this.#parts.gate.whenReachable(signal);
     await withScratchFolder(this.#parts.context, ({ own }) => this.#useSpool(own, snapshots));
@@ -138,7 +172,7 @@ export class RepositoryArchiver {
     const attempt = new AbortController();
     const signal = AbortSignal.any([this.#stopping.signal, attempt.signal]);
     const job = { parts: this.#parts, record: this.#order.record, files: chainFiles, chain, signal };
-    const spool: Spool = { job, stream: new LogStream(job), current };
+    const spool: Spool = { job, stream: new LogStream(job), current: current && { ...current, setBacks: 0 } };
 
     const loops = [
       repeat(signal, () => this.#checkSpool(spool)),
@@ -164,8 +198,7 @@ export class RepositoryArchiver {
   }
 
   async #receiveLog({ stream }: Spool): Promise<void> {
-    // An upload shows that the stream works again.
-    this.#nextUploadMs = 0;
+    this.#isUnproven = true;
     await stream.receive();
   }
 
@@ -175,17 +208,45 @@ export class RepositoryArchiver {
 
     if (former !== undefined) {
       // The times between its last upload and the new base backup are in no other series.
-      await this.#save(spool, former, current.label.fromMs);
+      const { fromMs } = current.label;
+      if (fromMs > (former.upload?.snapshot.toMs ?? 0)) await this.#save(spool, former, fromMs);
       await remove(directoryOf(former));
       if (former.base !== undefined) await remove(former.base.path);
       await removeLogBefore(current.base!);
       spool.former = undefined;
     }
 
-    if (performance.now() < this.#nextUploadMs && !this.#isAwaited) return;
+    if (!(await this.#isUploadDue(spool, current))) return;
 
+    const { wantedMs } = this.#order;
     const snapshot = await this.#save(spool, current);
-    if (spool.current === current) this.#newest = snapshot;
+    if (spool.current === current) this.#onSaved(snapshot, wantedMs);
+  }
+
+  /** PG-12: an idle database makes few requests to the bucket, because only its primary is asked for changes. */
+  async #isUploadDue({ stream }: Spool, { upload }: OpenSeries): Promise<boolean> {
+    if (upload === undefined || this.#isUnproven || this.#isAwaited) return true;
+
+    const ageMs = performance.now() - upload.beganMs;
+    if (ageMs >= uploadPauseMs(false)) return true;
+    if (ageMs < uploadPauseMs(true) || performance.now() < this.#nextPollMs) return false;
+
+    const reading = await stream.readIfIdle(upload.reading);
+    if (reading === undefined) return true;
+
+    upload.reading = reading;
+    this.#nextPollMs = performance.now() + changePollMs;
+
+    // Each new value is a write to the store.
+    const isLate = Math.abs(reading.atMs - (this.#idleMs ?? upload.snapshot.toMs)) >= logUploadMs;
+    if (isLate && upload.snapshot === this.#newest) this.#idleMs = reading.atMs;
+    return false;
+  }
+
+  #onSaved(snapshot: Snapshot, wantedMs: number): void {
+    this.#newest = snapshot;
+    this.#reach = { toMs: snapshot.toMs, wantedMs };
+    this.#idleMs = undefined;
   }
 
   async #saveBaseIfDue(spool: Spool): Promise<void> {
@@ -195,7 +256,10 @@ export class RepositoryArchiver {
     const { next, current } = spool;
     if (next === undefined) return;
 
-    this.#newest = await this.#parts.context.backupQueue.run(spool.job.signal, () => this.#save(spool, next));
+    const { wantedMs } = this.#order;
+    const snapshot = await this.#parts.context.backupQueue.run(spool.job.signal, () => this.#save(spool, next));
+    this.#onSaved(snapshot, wantedMs);
+
     spool.former = current;
     spool.current = next;
     spool.next = undefined;
@@ -205,10 +269,10 @@ export class RepositoryArchiver {
     this.#verifying.reset();
   }
 
-  async #takeBaseIfDue({ job, stream, current }: Spool): Promise<Series | undefined> {
-    const { dueMs } = this.#target;
-    const lastMs = current?.base === undefined ? Number.NEGATIVE_INFINITY : beginningOf(current.label.series);
-    const isDue = lastMs < dueMs || (await logBytesIn(job.chain)) > this.#seriesLogBytes;
+  async #takeBaseIfDue({ job, stream, current }: Spool): Promise<OpenSeries | undefined> {
+    const isRecent = current?.base !== undefined && isOfRound(current.label, this.#target);
+    const isDue =
+      !isRecent || current.setBacks !== stream.setBacks || (await logBytesIn(job.chain)) > this.#seriesLogBytes;
     if (!this.#bases.mustTry(isDue)) return undefined;
 
     checkRoom(job.chain, this.#order.bytes);
@@ -216,31 +280,40 @@ export class RepositoryArchiver {
     // A base backup is of no use before the stream has reached the present.
     await stream.mark();
 
-    // The round was begun by another clock.
-    const beganMs = Math.max(Date.now(), dueMs, lastMs + 1);
+    const { snapshots } = await this.#repository(job.signal).list();
+    const start = startSeries(snapshots, this.#target, Date.now());
+    const { setBacks } = stream;
+
     const base = await this.#bases.take(job, isDue);
-    return base && fullSeries(job.record.lineage, beganMs, base);
+    if (base === undefined) return undefined;
+
+    stream.noteTime(base.atMs);
+    return { ...(await fullSeries(job.record.lineage, start, base)), setBacks };
   }
 
   /** Saves a series with the log up to the present. Its label ends at `endMs` at the latest. */
-  async #save({ job, stream, former }: Spool, series: Series, endMs = Infinity): Promise<Snapshot> {
+  async #save({ job, stream }: Spool, series: OpenSeries, endMs = Infinity): Promise<Snapshot> {
     const beganMs = performance.now();
-    const toMs = Math.min(await stream.mark(), endMs);
+    const mark = await stream.mark();
     this.#streaming.reset();
 
     const { name, id, major } = job.record;
     const identity = { system: this.#target.system, kind: 'database', name, data: id, major } as const;
-    const times = { fromMs: Math.min(series.label.fromMs, toMs), toMs };
-    const label = { ...identity, ...series.label, ...times, ...(await updateDirectory(series)) };
+    const last = series.upload?.snapshot ?? { ...series.label, sequence: series.label.seriesSequence, toMs: 0 };
+    const extended = extendSeries(last, Math.min(mark.atMs, endMs), Date.now());
+    const markXid = extended.toMs === mark.atMs ? mark.xid : undefined;
+
+    const label = { ...identity, ...extended, markXid, ...(await updateDirectory(series)) };
     const snapshot = await this.#repository(job.signal).save(label, directoryOf(series));
 
-    if (series !== former) this.#nextUploadMs = beganMs + logUploadMs;
+    series.upload = { snapshot, beganMs, reading: mark };
+    if (endMs === Infinity) this.#isUnproven = false;
     return snapshot;
   }
 
-  async #verifyIfDue({ job: { signal }, current }: Spool): Promise<void> {
-    const snapshot = this.#newest;
-    if (current?.base === undefined || snapshot?.series !== current.label.series) return;
+  async #verifyIfDue({ job: { signal, record }, current }: Spool): Promise<void> {
+    const snapshot = current?.upload?.snapshot;
+    if (current?.base === undefined || snapshot === undefined || this.#target.deferred?.includes(record.id)) return;
 
     const { series } = snapshot;
     if (this.#check?.series === series && this.#check.problem === undefined) return;

@@ -1,6 +1,6 @@
 import { link, mkdir, readFile, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Snapshot, SnapshotLabel } from '../../../../backup/index.ts';
+import { nextSequence, type SeriesStart, type Snapshot, type SnapshotLabel } from '../../../../backup/index.ts';
 import {
   type BaseBackup,
   finalNameOf,
@@ -24,7 +24,7 @@ const segmentsPerId = 2 ** 32 / segmentBytes;
 /** Snapshots that share their start, and differ in the length of their log. */
 export interface Series {
   /** `series` is `LINEAGE-TIME`, with the time at which the base backup began. A continuation adds `-log`. */
-  readonly label: Pick<SnapshotLabel, 'series' | 'fromMs' | 'continues'>;
+  readonly label: Pick<SnapshotLabel, 'series' | 'fromMs' | 'continues' | 'seriesSequence' | 'round' | 'runMs'>;
   readonly chain: string;
   readonly firstSegment: string;
   /** Missing in a continuation. */
@@ -32,9 +32,10 @@ export interface Series {
   readonly baseBytes: number;
 }
 
-export async function fullSeries(lineage: string, beganMs: number, base: BaseBackup): Promise<Series> {
+export async function fullSeries(lineage: string, start: SeriesStart, base: BaseBackup): Promise<Series> {
+  const { atMs, sequence, round, runMs } = start;
   const firstSegment = await readFile(join(base.path, firstSegmentName), 'utf8');
-  const label = { series: `${lineage}-${beganMs}`, fromMs: base.atMs };
+  const label = { series: `${lineage}-${atMs}`, fromMs: base.atMs, seriesSequence: sequence, round, runMs };
   const directory = directoryOf({ chain: base.chain, label });
 
   const tar = join(base.path, 'base.tar');
@@ -59,7 +60,8 @@ export async function continueSeries(
   await writeFile(placeholder, '');
   await truncate(placeholder, segmentBytes);
 
-  const label = { series: `${last.series}-log`, fromMs: last.toMs, continues: last.series };
+  const place = { seriesSequence: nextSequence(snapshots, Date.now()), round: last.round, runMs: last.runMs };
+  const label = { series: `${last.series}-log`, fromMs: last.toMs, continues: last.series, ...place };
   return { label, chain, firstSegment: last.segment, baseBytes: 0 };
 }
 
@@ -84,11 +86,6 @@ export async function updateDirectory(series: Series): Promise<Pick<SnapshotLabe
 
   const logBytes = await linkFiles(join(chain, logFolderName), join(directory, logFolderName), isNeeded);
   return { bytes: baseBytes + logBytes, segment: (await segmentsIn(directory)).at(-1) };
-}
-
-/** Returns when the base backup of a series began. */
-export function beginningOf(series: string): number {
-  return Number(series.split('-')[1]);
 }
 
 /** An incomplete segment gets its final name. It only grows at the end of the log, so restic may read it meanwhile. */

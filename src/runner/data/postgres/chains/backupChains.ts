@@ -3,6 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { list } from 'tar';
+import { newestFirst, type Sequenced } from '../../../../backup/index.ts';
 import { errorTailBytesMax } from '../../../limits.ts';
 import { replaceFile } from '../../storeFolder.ts';
 
@@ -18,8 +19,14 @@ export interface Chain {
   readonly bases: readonly BaseBackup[];
 }
 
-/** A complete base backup. */
-export interface BaseBackup {
+/** The sequence number of a base backup, and the running time of the backups of its database. */
+export interface BasePlace {
+  readonly sequence: number;
+  readonly runMs: number;
+}
+
+/** A complete base backup. Those of earlier versions have no place. */
+export interface BaseBackup extends Partial<BasePlace> {
   readonly chain: string;
   readonly path: string;
   /** When it ended, in milliseconds since 1970. It can be restored to any later time of its chain. */
@@ -30,8 +37,9 @@ export const logFolderName = 'wal';
 /** The notes in a chain. */
 export const ownerName = 'owner';
 export const markName = 'mark';
-/** The notes in a base backup: the first segment that it needs from its chain, and the time of its trial restore. */
+/** The notes in a base backup: the first segment that it needs from its chain, its place, and the time of its trial restore. */
 export const firstSegmentName = 'first-segment';
+export const placeName = 'place';
 export const verifiedName = 'verified';
 
 export const segmentBytes = 16 * 2 ** 20;
@@ -39,7 +47,7 @@ export const segmentPattern = /^[0-9A-F]{24}(\.partial)?$/;
 export const historyPattern = /^[0-9A-F]{8}\.history$/;
 const basePattern = /^base-(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-([\d.]+)Z$/;
 
-/** Returns the chains of all databases with one name, the newest first. Their names end in the time of their start. */
+/** Returns the chains of all databases with one name, the newest first. Their names end in a sequence number. */
 export async function chainsIn(folder: string): Promise<readonly Chain[]> {
   const names = (await namesIn(folder)).filter((name) => /^\w+-\w+-\d{13}$/.test(name));
   names.sort((a, b) => Number(b.slice(-13)) - Number(a.slice(-13)));
@@ -73,7 +81,28 @@ async function baseBackupsIn(chain: string): Promise<readonly BaseBackup[]> {
     const atMs = Date.parse(`${day}T${hour}:${minute}:${second}Z`);
     return Number.isNaN(atMs) ? [] : { chain, path: join(chain, name), atMs };
   });
-  return found.sort((a, b) => b.atMs - a.atMs);
+
+  const bases = await Promise.all(found.map(async (base) => ({ ...base, ...(await placeOf(base.path)) })));
+  return bases.sort(newestBaseFirst);
+}
+
+async function placeOf(base: string): Promise<BasePlace | undefined> {
+  const [, sequence, runMs] = /^(\d{1,15}) (\d{1,15})$/.exec((await readNote(join(base, placeName))) ?? '') ?? [];
+  return sequence === undefined ? undefined : { sequence: Number(sequence), runMs: Number(runMs) };
+}
+
+export function asSequenced({ sequence, runMs, atMs }: BaseBackup): Sequenced & { readonly runMs: number | undefined } {
+  return { sequence, runMs, fromMs: atMs, toMs: atMs };
+}
+
+export function newestBaseFirst(a: BaseBackup, b: BaseBackup): number {
+  return newestFirst(asSequenced(a), asSequenced(b));
+}
+
+/** Returns the end of the name of a chain that begins after these: the time, unless that is not later than theirs. */
+export function nextChainNumber(chains: readonly Chain[], nowMs: number): string {
+  const number = Math.max(nowMs, ...chains.map(({ path }) => Number(path.slice(-13)) + 1));
+  return String(number).padStart(13, '0');
 }
 
 /** Returns the names of the segments in the log of a chain, the oldest first. */

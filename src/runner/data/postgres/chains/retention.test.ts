@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { create } from 'tar';
 import { expect, onTestFinished, test } from 'vitest';
-import { baseNameAt, chainsIn, firstSegmentName, ownerName } from './backupChains.ts';
+import { baseNameAt, chainsIn, firstSegmentName, ownerName, placeName } from './backupChains.ts';
 import { removeOldBackups } from './retention.ts';
 
 const segment = (number: number) => String(number).padStart(24, '0');
@@ -39,7 +39,7 @@ test('old base backups go with the log that only they need', async () => {
   addChain(folder, 'a', 'own', [1, 2]);
   const chain = addChain(folder, 'b', 'own', [3, 4, 5]);
 
-  await removeOldBackups(folder, ['own'], 2, 4);
+  await removeOldBackups(folder, ['own'], { keep: 2, everyMs: 1 });
 
   expect(readdirSync(folder)).toHaveLength(1);
   expect(await timesIn(folder)).toEqual([5, 4]);
@@ -50,9 +50,21 @@ test('the base backups of failovers do not shorten the time that can be restored
   const folder = newFolder();
   for (const times of [[1, 10], [97], [98], [99]]) addChain(folder, 'a', 'own', times);
 
-  await removeOldBackups(folder, ['own'], 2, 50);
+  await removeOldBackups(folder, ['own'], { keep: 2, everyMs: 8 });
 
   expect(await timesIn(folder)).toEqual([99, 98, 97, 10]);
+});
+
+test('base backups with a wrong date keep their place, and replace no regular one (BACKUP-8)', async () => {
+  const folder = newFolder();
+  const times = [100, 200, 900, 5];
+  const chain = addChain(folder, 'a', 'own', times);
+  for (const [i, runMs] of [100, 200, 201, 202].entries())
+    writeFileSync(join(chain, baseNameAt(times[i]), placeName), `${i} ${runMs}`);
+
+  await removeOldBackups(folder, ['own'], { keep: 2, everyMs: 100 });
+
+  expect(await timesIn(folder)).toEqual(times.toReversed());
 });
 
 test('PG-7: the chains of another database stay, and so do those whose database is unknown', async () => {
@@ -63,7 +75,7 @@ test('PG-7: the chains of another database stay, and so do those whose database 
   addChain(folder, 'c', 'own', [4]);
   addChain(folder, 'd', 'other', [5]);
 
-  await removeOldBackups(folder, ['own'], 1, 9);
+  await removeOldBackups(folder, ['own'], { keep: 1, everyMs: 1 });
 
   expect(await timesIn(folder)).toEqual([5, 4, 2, 1]);
 });
@@ -73,7 +85,7 @@ test('an altered note of the first segment removes no log that is needed', async
   const chain = addChain(folder, 'a', 'own', [1, 2, 3]);
   writeFileSync(join(chain, baseNameAt(2), firstSegmentName), segment(9));
 
-  await removeOldBackups(folder, ['own'], 2, 9);
+  await removeOldBackups(folder, ['own'], { keep: 2, everyMs: 1 });
 
   expect(readdirSync(join(chain, 'wal'))).toEqual([segment(2), segment(3)]);
 });

@@ -1,30 +1,33 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { keptCount } from '../../../../backup/index.ts';
+import { extraBasesMax } from '../../../limits.ts';
 import {
+  asSequenced,
   type BaseBackup,
   chainsIn,
   chainsOf,
   firstSegmentName,
   lastSegmentOf,
   logFolderName,
+  newestBaseFirst,
   readNote,
   segmentsIn,
 } from './backupChains.ts';
 
 /**
- * Keeps the last `keep` base backups of `owners`, and those that the time since `sinceMs` needs: each new chain adds
+ * Keeps the last `keep` base backups of `owners`, and those that `keep` intervals need: each new chain adds
  * one. Removes their others with their log. The chains of other databases stay (PG-7).
  */
 export async function removeOldBackups(
   folder: string,
   owners: readonly string[],
-  keep: number,
-  sinceMs: number,
+  retention: { readonly keep: number; readonly everyMs: number },
 ): Promise<void> {
   const all = chainsOf(owners, await chainsIn(folder)).flatMap(({ bases }) => bases);
-  all.sort((a, b) => b.atMs - a.atMs);
+  all.sort(newestBaseFirst);
 
-  const kept = all.filter((_, i) => i < keep || all[i - 1]!.atMs > sinceMs);
+  const kept = all.slice(0, Math.min(keptCount(all.map(asSequenced), retention), retention.keep + extraBasesMax));
   for (const { chain, path } of all.slice(kept.length)) {
     const oldest = kept.findLast((one) => one.chain === chain);
     await rm(oldest === undefined ? chain : path, { recursive: true, force: true });

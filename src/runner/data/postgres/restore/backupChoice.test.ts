@@ -9,3 +9,20 @@ test('a restore to the end passes over a base backup without a mark only for one
 
   expect([2_000, 3_600_000].map(choose)).toEqual(['marked', 'new']);
 });
+
+test.each([
+  ['ahead', 9_000_000, 2_000],
+  ['behind', 2_000, 1_000],
+])('a restore to the end takes the newest backup after a clock was %s (BACKUP-6)', (_, olderMs, newerMs) => {
+  const backups = [olderMs, newerMs].map((ms, sequence) => ({
+    id: `${sequence}`,
+    owner: 'x',
+    fromMs: ms,
+    toMs: ms,
+    sequence,
+  }));
+
+  const chosen = chooseBackups({ backups }, { name: 'shop.db', owners: ['x'], ancestors: [] }, 'end');
+
+  expect(chosen.map(({ id }) => id)).toEqual(['1']);
+});

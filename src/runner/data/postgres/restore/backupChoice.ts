@@ -1,8 +1,11 @@
+import { newestFirst, type Sequenced } from '../../../../backup/index.ts';
 import type { RestoreSource } from '../../../../hosting/index.ts';
 import { logUploadMs, namedBackupsMax } from '../../../limits.ts';
 
 /** The times to which a backup can be restored, in milliseconds since 1970. */
-export interface BackupRange {
+export interface BackupRange extends Pick<Sequenced, 'sequence' | 'seriesSequence'> {
+  /** Only the sequence numbers of one place can be compared. */
+  readonly place: 'folder' | 'repository';
   /** The id of a snapshot, or the name of a chain, which its base backups share. */
   readonly id: string;
   /** The id of its database. */
@@ -39,7 +42,10 @@ export function chooseBackups<Backup extends BackupRange>(
 
   const groups = permittedGroups(backups, source);
   for (const group of groups) {
-    const begun = group.filter((one) => (target === 'end' ? !awaitsMark(one, group) : one.fromMs <= target));
+    const begun =
+      target === 'end'
+        ? withoutMisdated(group.filter((one) => !awaitsMark(one, group)))
+        : group.filter(({ fromMs }) => fromMs <= target);
     const [newest] = begun.sort((a, b) => b.fromMs - a.fromMs || endOf(b) - endOf(a));
     if (newest === undefined) continue;
 
@@ -63,6 +69,24 @@ export function permittedGroups<Backup extends BackupRange>(
   if (named.some(({ id }) => id !== named[0]!.id))
     throw new Error(`several backups begin with ${snapshot}. Write more of the id`);
   return [named];
+}
+
+/** BACKUP-6: leaves out the backups that claim a later end than a newer one, which a wrong clock causes. */
+export function withoutMisdated<Backup extends BackupRange>(backups: readonly Backup[]): Backup[] {
+  const sequenced = (one: BackupRange): Sequenced => ({
+    ...one,
+    toMs: one.place === 'folder' ? one.fromMs : endOf(one),
+  });
+  const marked = backups
+    .filter(({ toMs }) => toMs !== undefined)
+    .sort((a, b) => newestFirst(sequenced(a), sequenced(b)));
+
+  return backups.filter((one) => {
+    const newest = marked.find(({ place }) => place === one.place);
+    if (newest?.sequence === undefined) return true;
+
+    return endOf(one) <= endOf(newest) || newestFirst(sequenced(one), sequenced(newest)) < 0;
+  });
 }
 
 /** A base backup gets its first mark a moment after its end. Until then the last marked backup is the newest. */

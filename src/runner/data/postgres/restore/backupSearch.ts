@@ -6,7 +6,7 @@ import type { RepositoryOrder, RestoreSource } from '../../../../hosting/index.t
 import { baseBackupPollMs, logUploadMs } from '../../../limits.ts';
 import { chainsOf } from '../chains/backupChains.ts';
 import type { BackupFolder } from '../chains/backupFolder.ts';
-import { type BackupList, permittedGroups, type Target } from './backupChoice.ts';
+import { type BackupList, permittedGroups, type Target, withoutMisdated } from './backupChoice.ts';
 import {
   type BackupSource,
   folderSource,
@@ -23,7 +23,7 @@ export interface BackupPlaces {
 
 type Found = BackupList<BackupSource>;
 
-/** Lists the backups in all places. For a time in the last moments it waits until the archiver has saved it. */
+/** Lists the backups in all places. For a time after their end it waits until the archiver has saved it. */
 export async function searchBackups(
   places: BackupPlaces,
   source: RestoreSource,
@@ -58,10 +58,10 @@ export function pairsFor(all: readonly Snapshot[], source: RestoreSource): reado
 }
 
 function isArriving({ backups }: Found, source: RestoreSource, target: Target): boolean {
-  if (target === 'end' || source.snapshot !== undefined || Date.now() - target > 2 * logUploadMs) return false;
+  if (target === 'end' || source.snapshot !== undefined) return false;
 
   const [own = []] = permittedGroups(backups, source);
-  return own.length > 0 && own.every(({ fromMs, toMs = fromMs }) => toMs < target);
+  return own.length > 0 && withoutMisdated(own).every(({ fromMs, toMs = fromMs }) => toMs < target);
 }
 
 /** One place is enough if the other one fails. */

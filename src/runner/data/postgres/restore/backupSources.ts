@@ -19,12 +19,14 @@ export interface BackupSource extends BackupRange {
 
 export function folderSource(
   folder: BackupFolder,
-  { chain, path, atMs }: BaseBackup,
+  { chain, path, atMs, sequence }: BaseBackup,
   { owner, markMs }: Pick<Chain, 'owner' | 'markMs'>,
 ): BackupSource {
   return {
     id: basename(chain),
     owner,
+    place: 'folder',
+    sequence,
     fromMs: atMs,
     toMs: markMs !== undefined && markMs >= atMs ? markMs : undefined,
     unpack: (directory, signal) =>
@@ -43,7 +45,8 @@ export function repositorySource(access: RepositoryAccess, pair: SnapshotPair): 
 }
 
 export function rangeOf([full, last = full]: SnapshotPair): BackupRange & { readonly toMs: number } {
-  return { id: last.id, owner: last.data, fromMs: full.fromMs, toMs: last.toMs };
+  const { id, data, toMs, sequence, seriesSequence } = last;
+  return { id, owner: data, place: 'repository', fromMs: full.fromMs, toMs, sequence, seriesSequence };
 }
 
 /** Like `BackupSource.unpack`. */

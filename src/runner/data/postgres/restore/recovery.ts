@@ -48,6 +48,15 @@ export function recoverySettings(timeline: number, target: Target): Settings {
   return { ...common, recovery_target_time: time, recovery_target_action: 'promote' };
 }
 
+/** Like `recoverySettings`, up to the commit of a mark. It passes commits to which a wrong clock gave a later time. */
+export function settingsUpToMark(timeline: number, xid: number): Settings {
+  return {
+    ...recoverySettings(timeline, 'end'),
+    recovery_target_xid: xid % 2 ** 32,
+    recovery_target_action: 'promote',
+  };
+}
+
 /**
  * Restores a backup with the version of PostgreSQL that wrote it, calls `use` with its server, and shuts that down.
  * PG-8: it throws unless the files match their manifest and the log reaches the target.

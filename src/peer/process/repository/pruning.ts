@@ -1,0 +1,53 @@
+import type { BackupPolicy } from '../../../autopilot/index.ts';
+import { type BackupPart, expiredImages, expiredSnapshots, nextSequence, otherWriter } from '../../../backup/index.ts';
+import { Repository } from '../../../backup/repository/index.ts';
+import type { RepositoryOrder } from '../../../hosting/index.ts';
+import type { PartReport } from './inventory.ts';
+import { backlogMs } from './limits.ts';
+import type { RepositoryRecord } from './repositoryRecord.ts';
+import type { SystemRepository } from './systemRepository.ts';
+
+interface PruningRequest {
+  readonly repository: SystemRepository;
+  readonly order: RepositoryOrder;
+  readonly parts: readonly PartReport[];
+  readonly settings: BackupPolicy;
+  readonly signal: AbortSignal;
+}
+
+/** Removes all expired snapshots. BACKUP-9: the record counts it as done only if none is left, so it is repeated. */
+export async function prune({ repository, order, parts, settings, signal }: PruningRequest): Promise<void> {
+  const { system, dueMs } = order;
+  const { pruned, trials, unusedImages = {} } = repository.record ?? {};
+  const restic = new Repository(order.access, { cache: order.cache, signal });
+  const { snapshots, damage } = await restic.list();
+  if (damage !== undefined) throw new Error(damage);
+
+  const own = snapshots.filter((one) => one.system === system);
+  const images = expiredImages(own, parts, unusedImages, Date.now());
+  const expired = [...expiredSnapshots(snapshots, parts, { ...settings, system, trials }), ...images.expired];
+
+  await repository.update((record) => ({
+    otherWriter: otherWriter(snapshots, system, pruned?.sequence ?? pruned?.atMs ?? 0),
+    expired: { count: expired.length, runMs: record.expired?.runMs ?? record.runMs ?? 0 },
+  }));
+  if (!(await restic.remove(expired.map(({ id }) => id)))) return;
+
+  await repository.update((record) => ({
+    pruned: { atMs: Date.now(), round: dueMs, runMs: record.runMs, sequence: nextSequence(snapshots, 1) - 1 },
+    expired: undefined,
+    parts: presentStates(record, parts),
+    unusedImages: images.unusedMs,
+  }));
+}
+
+/** Returns the number of expired snapshots, if their removal is late. */
+export function backlogIn({ expired, runMs = 0 }: RepositoryRecord): number | undefined {
+  return expired !== undefined && runMs - expired.runMs > backlogMs ? expired.count : undefined;
+}
+
+/** Leaves out the states of removed videos. */
+function presentStates(record: RepositoryRecord, present: readonly BackupPart[]): RepositoryRecord['parts'] {
+  const states = Object.entries(record.parts ?? {});
+  return Object.fromEntries(states.filter(([id]) => present.some(({ data }) => data === id)));
+}
