@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { attempt } from '../../base/index.ts';
 import { deadLockMs } from './limits.ts';
 import type { UnfinishedRuns } from './unfinishedRuns.ts';
@@ -18,14 +19,20 @@ export async function removeDeadLocks(
   runs: UnfinishedRuns | undefined,
   monotonicMs: number,
 ): Promise<void> {
+  const ended = runs?.ended() ?? [];
   const ids = await listLocks(restic);
   const before = firstSeen.get(address);
   const seen = new Map(ids.map((id) => [id, before?.get(id) ?? monotonicMs]));
   firstSeen.set(address, seen);
-  if (ids.length === 0) return;
+
+  // An old note could match the lock of another machine by chance.
+  if (ids.length === 0) {
+    for (const pid of ended) runs?.remove(pid);
+    return;
+  }
 
   const recent = ids.filter((id) => monotonicMs - seen.get(id)! < deadLockMs);
-  for (const id of recent) if (!(await isLeftBy(runs, id, restic))) return;
+  for (const id of recent) if (!(await isLeftBy(ended, id, restic))) return;
 
   // This form spares most locks that were taken since the listing. It also spares a dead one with a date in the future.
   await restic(['unlock']);
@@ -39,10 +46,11 @@ async function listLocks(restic: Restic): Promise<readonly string[]> {
   return (await restic(['list', 'locks'])).match(/^[0-9a-f]{64}$/gm) ?? [];
 }
 
-async function isLeftBy(runs: UnfinishedRuns | undefined, id: string, restic: Restic): Promise<boolean> {
-  if (runs === undefined || runs.isEmpty) return false;
+async function isLeftBy(pids: readonly number[], id: string, restic: Restic): Promise<boolean> {
+  if (pids.length === 0) return false;
 
   // A lock that has vanished meanwhile had a running owner.
   const text = await restic(['cat', 'lock', id]).catch(() => '');
-  return runs.hasLeft(attempt(() => JSON.parse(text)) ?? {});
+  const lock: { readonly hostname: string; readonly pid: number } | undefined = attempt(() => JSON.parse(text));
+  return lock?.hostname === hostname() && pids.includes(lock.pid);
 }

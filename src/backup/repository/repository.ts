@@ -189,6 +189,12 @@ export class Repository {
     }
   }
 
+  /** Removes what this peer no longer needs: the locks of its killed runs, and pruned snapshots in its cache. */
+  async tidy(): Promise<void> {
+    if (this.#runs?.ended().length) await this.removeDeadLocks(performance.now());
+    await this.list();
+  }
+
   /** Removes the locks if all of them are dead at this time of the monotonic clock. */
   removeDeadLocks(monotonicMs: number): Promise<void> {
     const restic = async (words: readonly string[]): Promise<string> => {

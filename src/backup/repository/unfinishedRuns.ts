@@ -1,14 +1,7 @@
 import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { attempt } from '../../base/index.ts';
 import { unfinishedRunsMax } from './limits.ts';
-
-/** The program that holds a lock, as `restic cat lock` prints it. */
-export interface LockOwner {
-  readonly hostname?: string;
-  readonly pid?: number;
-}
 
 /**
  * Notes the runs of restic on this peer that may have left a lock, as files with their process ids for names. The host
@@ -19,10 +12,6 @@ export class UnfinishedRuns {
 
   constructor(cache: string) {
     this.#folder = join(cache, 'unfinished');
-  }
-
-  get isEmpty(): boolean {
-    return this.#endedPids().length === 0;
   }
 
   add(pid: number): void {
@@ -37,18 +26,14 @@ export class UnfinishedRuns {
     attempt(() => rmSync(join(this.#folder, String(pid))));
   }
 
-  /** Whether a lock is that of a run of this peer which has ended. */
-  hasLeft(owner: LockOwner): boolean {
-    return owner.hostname === hostname() && this.#endedPids().some((pid) => pid === owner.pid);
-  }
-
-  #endedPids(): readonly number[] {
+  /** Returns the process ids of the runs that have ended. */
+  ended(): readonly number[] {
     const pids = (attempt(() => readdirSync(this.#folder)) ?? []).map(Number);
     return pids.filter((pid) => pid > 0 && !attempt(() => process.kill(pid, 0)));
   }
 
   #trim(): void {
-    const notes = this.#endedPids().map((pid) => ({ pid, atMs: statSync(join(this.#folder, String(pid))).mtimeMs }));
+    const notes = this.ended().map((pid) => ({ pid, atMs: statSync(join(this.#folder, String(pid))).mtimeMs }));
     notes.sort((a, b) => b.atMs - a.atMs);
 
     for (const { pid } of notes.slice(unfinishedRunsMax - 1)) this.remove(pid);

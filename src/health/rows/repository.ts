@@ -130,7 +130,7 @@ function isCheckLate(part: BackupPartReport, report: RepositoryReport, nowMs: nu
   const { trial, check, fullMs } = part;
   if (trial === 'deferred' || trial === 'done' || isOverdue(part, fullMs, report, nowMs)) return false;
 
-  return isOverdue(part, check && check.atMs + (part.trialWaitMs ?? 0), report, nowMs);
+  return isOverdue(part, check && Math.min(nowMs, check.atMs + (part.trialWaitMs ?? 0)), report, nowMs);
 }
 
 /** A video is saved once. A time in the future comes from a wrong clock, and proves no recent backup. */

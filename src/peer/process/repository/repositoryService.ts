@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { locationOf, type RepositoryAccess } from '../../../backup/index.ts';
+import { Repository } from '../../../backup/repository/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import type { RepositoryReport } from '../../../httpApi/index.ts';
 import type { SavedImage } from '../hosting/hostRunner.ts';
@@ -17,6 +18,7 @@ import { PartBackups } from './partBackups.ts';
 import { backlogIn } from './pruning.ts';
 import { Recovery } from './recovery.ts';
 import { hashOfAddress } from './repositoryRecord.ts';
+import { RetriedTask } from './retriedTask.ts';
 import { Scratch } from './scratch.ts';
 import { noRepository, SystemRepository, type SystemRepositoryInit } from './systemRepository.ts';
 
@@ -37,8 +39,9 @@ export class RepositoryService {
   readonly #stopping = new AbortController();
   readonly #rounds: BackupRounds;
   readonly #storedParts: PartBackups;
-  /** The time of the last pruning that the cache of this peer has followed. */
-  #trimmedMs: number | undefined;
+  readonly #tidying = new RetriedTask();
+  /** The time of the last pruning after which this peer has tidied up. */
+  #tidiedMs: number | undefined;
 
   constructor(init: RepositoryServiceInit) {
     this.#init = init;
@@ -107,14 +110,17 @@ export class RepositoryService {
     }
   }
 
-  /** A listing removes from the cache what a pruning has removed. If it fails, the next one does. */
-  #trimCache(): void {
+  /** Runs after the start, and after each pruning. The backups themselves report a repository that fails. */
+  #tidyIfDue(): void {
     const { order, record } = this.repository;
     const prunedMs = record?.pruned?.atMs;
-    if (order?.dueMs === undefined || prunedMs === this.#trimmedMs) return;
+    if (order?.dueMs === undefined || prunedMs === this.#tidiedMs || !existsSync(order.cache)) return;
 
-    this.#trimmedMs = prunedMs;
-    if (existsSync(order.cache)) void this.repository.list();
+    const tidy = async (): Promise<void> => {
+      await new Repository(order.access, { cache: order.cache, signal: this.#stopping.signal }).tidy();
+      this.#tidiedMs = prunedMs;
+    };
+    this.#tidying.start(String(prunedMs), tidy, async () => undefined);
   }
 
   async #reconcile(): Promise<void> {
@@ -123,7 +129,7 @@ export class RepositoryService {
     if (order?.dueMs !== undefined)
       this.#storedParts.follow([...storedVideos().map(localVideo), ...savedImages().map(localImage)], order);
 
-    this.#trimCache();
+    this.#tidyIfDue();
 
     const isUnused = order?.dueMs === undefined && policy.lastValues?.backup?.repository === undefined;
     if (isUnused || (await manager.acquire()) === undefined) return;
