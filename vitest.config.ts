@@ -26,7 +26,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
-          include: ['src/**/*.test.ts', 'test/*.test.ts'],
+          include: ['src/**/*.test.ts', 'test/*.test.ts', 'test/years/*.test.ts'],
           exclude: [...defaultExclude, ...isolated, ...slowTests],
           // Loading the modules anew for each file would take a quarter of the time.
           isolate: false,

@@ -1,3 +1,4 @@
+import { backupMutants } from './backupMutants.ts';
 import { clientMutants } from './clientMutants.ts';
 import { folderMutants } from './dataMutants.ts';
 import { maintenanceMutants } from './maintenanceMutants.ts';
@@ -12,7 +13,7 @@ import type { Mutation } from './workshop.ts';
 export interface StoryMutant extends Mutation {
   /** The defect that it introduces. */
   readonly about: string;
-  /** The file in `src/` that holds the tests. */
+  /** The file that holds the tests, from `src/`. */
   readonly story: string;
 }
 
@@ -23,6 +24,7 @@ export const storyMutants: readonly StoryMutant[] = [
   ...pubsubMutants,
   ...quarantineMutants,
   ...folderMutants,
+  ...backupMutants,
   ...networkMutants,
   ...overloadMutants,
   {

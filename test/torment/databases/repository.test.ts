@@ -160,7 +160,11 @@ test('the log reaches the repository while a base backup lasts', async () => {
   await apps.system.ask('/backups', 'POST');
   await hold('pg_basebackup');
 
-  await untilSaved(await moment());
+  // An idle database uploads nothing.
+  const before = await moment();
+  await apps.sql('create table changed ()');
+
+  await untilSaved(before);
   expect(await newest()).toMatchObject({ series });
 });
 

@@ -1,0 +1,47 @@
+import type { StoryMutant } from './storyMutants.ts';
+
+const story = '../test/years/backups.test.ts';
+
+/** Defects that show only after weeks, or with a wrong clock. */
+export const backupMutants: readonly StoryMutant[] = [
+  {
+    name: 'a pruning stops after one command line',
+    about: 'Busy databases add more snapshots than a pruning removes (BACKUP-9).',
+    file: 'backup/retention.ts',
+    find: 'Math.ceil(ids.length / forgottenMax)',
+    replace: 'Math.min(1, ids.length)',
+    story,
+  },
+  {
+    name: 'all unverified backups stay',
+    about: 'Snapshots pile up while a trial restore fails (BACKUP-9).',
+    file: 'backup/retention.ts',
+    find: '...unverified.slice(-retention.keep),',
+    replace: '...unverified,',
+    story,
+  },
+  {
+    name: 'a later date satisfies a round',
+    about: 'A backup from a clock that was ahead stops all others until its date (BACKUP-7).',
+    file: 'backup/newSeries.ts',
+    find: 'backup?.round === dueMs',
+    replace: '(backup?.round ?? 0) >= dueMs',
+    story,
+  },
+  {
+    name: 'the latest date is the newest backup',
+    about: 'A restore takes the backup from a clock that was ahead (BACKUP-6).',
+    file: 'backup/sequence.ts',
+    find: 'Math.max(next, sequenceOf(one) + 1), nowMs)',
+    replace: 'next, nowMs)',
+    story,
+  },
+  {
+    name: 'backups expire by their dates',
+    about: 'A clock that is ahead removes the backups of the last week (BACKUP-8).',
+    file: 'backup/retention.ts',
+    find: 'Math.max(0, newer.runMs - older.runMs)',
+    replace: 'Math.max(0, newer.fromMs - older.fromMs)',
+    story,
+  },
+];

@@ -1,0 +1,52 @@
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { DataRunners, patience } from '../../rigs/dataRunners.ts';
+import { bytesIn, pathsIn } from './databaseSystem.ts';
+
+/* A small database on two runners, with a backup folder. Each test continues with what the previous one left. */
+const runners = new DataRunners(['a', 'b']);
+const backups = join(runners.folder, 'backups');
+const logBytesMax = 200_000_000;
+
+vi.setConfig({ testTimeout: 900_000, hookTimeout: 600_000 });
+
+const logBytesOn = (name: string): number => bytesIn(join(runners.ownOf(name), runners.record.lineage, 'pg_wal'));
+const serviceLogOn = (name: string): string => readFileSync(join(runners.folder, name, 'apps/run/shop.db/log'), 'utf8');
+
+/** Each turn fills a segment. */
+async function writeLog(segments: number): Promise<void> {
+  for (let i = 0; i < segments; i++)
+    await runners.sql("select pg_logical_emit_message(true, 'a', repeat('x', 16000000))");
+}
+
+beforeAll(async () => {
+  mkdirSync(backups);
+  runners.places = { backup: { folder: backups, everyMs: 86_400_000, keep: 2 } };
+  await runners.untilWhole();
+
+  const isVerified = (chain: string) => pathsIn(chain, /^base-/).some((base) => existsSync(join(base, 'verified')));
+  await vi.waitUntil(() => pathsIn(join(backups, 'shop.db'), /\d$/).some(isVerified), patience);
+});
+
+afterAll(() => runners.stop());
+
+test('a small database keeps at most 200 MB of log while its standby and its archive follow (PG-11)', async () => {
+  await writeLog(24);
+
+  await expect.poll(() => Math.max(logBytesOn('a'), logBytesOn('b')), patience).toBeLessThan(logBytesMax);
+  expect(pathsIn(join(backups, 'shop.db'), /\d$/)).toHaveLength(1);
+});
+
+test('a standby that was away catches up from the log, which then goes', async () => {
+  runners.stopped = ['b'];
+  await vi.waitUntil(() => runners.state()?.standbys.length === 0, patience);
+  await writeLog(20);
+  expect(logBytesOn('a')).toBeGreaterThan(logBytesMax);
+
+  runners.stopped = [];
+  await runners.untilWhole();
+
+  await expect.poll(() => logBytesOn('a'), patience).toBeLessThan(logBytesMax);
+  expect(serviceLogOn('b').match(/Copying the database/g)).toHaveLength(1);
+});
