@@ -3,9 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { attempt } from '../../base/index.ts';
 import {
-  labelIn,
   locationOf,
-  newestFirst,
   pathStyleOf,
   type RepositoryAccess,
   removalBatches,
@@ -23,17 +21,13 @@ import {
   stallMsMax,
   transferMsMax,
 } from './limits.ts';
-import { isLockGone, RepositoryError, reasonIn, versionErrorOf } from './repositoryError.ts';
+import { entriesIn, type Listing, listingOf, listWords } from './listing.ts';
+import { isLockGone, RepositoryError, versionErrorOf } from './repositoryError.ts';
 import { type ResticOutput, type ResticRequest, runRestic } from './resticProcess.ts';
 import { cachedSnapshots, trimCache, withTemporaryCache } from './snapshotCache.ts';
 import { UnfinishedRuns } from './unfinishedRuns.ts';
 
 type Request = Omit<ResticRequest, 'access' | 'words'>;
-
-interface Listing {
-  readonly snapshots: readonly Snapshot[];
-  readonly damage: string | undefined;
-}
 
 export interface RepositoryOptions {
   /** A folder for the cache of restic; missing: it has none. */
@@ -91,13 +85,18 @@ export class Repository {
    * Returns the snapshots of all systems, the newest first. `damage` says why one is unreadable. It may be the newest, so
    * a restore must not choose by itself then. It fails if no snapshot arrives for `silentMsMax`.
    */
-  list(silentMsMax = listMsMax): Promise<Listing> {
-    const list = (cache: string): Promise<Listing> => this.#listThrough(cache, silentMsMax);
-    return this.#cache === undefined ? withTemporaryCache(list) : list(this.#cache);
+  async list(silentMsMax = listMsMax): Promise<Listing> {
+    const list = (cache: string) => this.#listThrough(cache, silentMsMax);
+    const listing = await (this.#cache === undefined ? withTemporaryCache(list) : list(this.#cache));
+
+    return listing ?? listingOf(await this.#run([...listWords, '--no-cache'], { msMax: silentMsMax }));
   }
 
-  /** restic prints nothing before it has read all snapshots, so only the cache shows its progress. */
-  async #listThrough(cache: string, msMax: number): Promise<Listing> {
+  /**
+   * restic prints nothing before it has read all snapshots, so only the cache shows its progress. Returns undefined if
+   * the disk of the cache is full, where restic would retry each snapshot for a minute.
+   */
+  async #listThrough(cache: string, msMax: number): Promise<Listing | undefined> {
     let cached = (await cachedSnapshots(cache)).length;
     const hasProgressed = async (): Promise<boolean> => {
       const before = cached;
@@ -105,23 +104,19 @@ export class Repository {
       return cached !== before;
     };
 
-    const words = ['snapshots', '--json', '--no-lock', '--cache-dir', cache, '--cleanup-cache'];
-    const { output, warnings } = await this.#run(words, { msMax, hasProgressed });
+    let isFull = false;
+    const isHopeless = (errors: string): boolean => (isFull = errors.includes('no space left on device'));
 
-    // Some versions first say that they remove the caches of former repositories.
-    const json = output.trimEnd().split('\n').at(-1)!;
-    const found: readonly { id: string; tags?: string[] }[] = JSON.parse(json) ?? [];
-    await trimCache(cache, new Set(found.map(({ id }) => id)));
+    try {
+      const words = [...listWords, '--cache-dir', cache, '--cleanup-cache'];
+      const output = await this.#run(words, { msMax, hasProgressed, isHopeless });
 
-    const snapshots = found.flatMap(({ id, tags = [] }) => {
-      const label = labelIn(tags);
-      return label === undefined ? [] : { ...label, id };
-    });
-
-    // A pruning may remove a snapshot while it is listed.
-    const skipped = warnings.split('\n').filter((line) => /load snapshot|^Ignoring/.test(line));
-    const damaged = skipped.filter((line) => !/does not exist|no such file/.test(line));
-    return { snapshots: snapshots.sort(newestFirst), damage: reasonIn(damaged.join('\n')) };
+      await trimCache(cache, new Set(entriesIn(output).map(({ id }) => id)));
+      return listingOf(output);
+    } catch (error) {
+      if (isFull) return undefined;
+      throw error;
+    }
   }
 
   /**

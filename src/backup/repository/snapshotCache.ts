@@ -18,9 +18,11 @@ export async function trimCache(cache: string, present: ReadonlySet<string>): Pr
   for (const path of await cachedSnapshots(cache)) if (!present.has(basename(path))) await rm(path, { force: true });
 }
 
-/** Runs `use` with an empty cache, and removes that afterwards. Its files are encrypted. */
-export async function withTemporaryCache<T>(use: (cache: string) => Promise<T>): Promise<T> {
-  const cache = await mkdtemp(join(tmpdir(), 'selfman-cache-'));
+/** Runs `use` with an empty cache, and removes that afterwards. Its files are encrypted. Undefined if it cannot be made. */
+export async function withTemporaryCache<T>(use: (cache: string) => Promise<T>): Promise<T | undefined> {
+  const cache = await mkdtemp(join(tmpdir(), 'selfman-cache-')).catch(() => undefined);
+  if (cache === undefined) return undefined;
+
   return use(cache).finally(() => rm(cache, { recursive: true, force: true }));
 }
 
