@@ -105,6 +105,18 @@ test('a repository with 10,000 expired snapshots restores, is pruned, and leaves
   expect(restic('check')).toContain('no errors');
 });
 
+test('a listing needs no room for its cache', async () => {
+  await peer('a').save(snapshot(1), source);
+  mkdirSync(join(folder, 'full'));
+  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=8k', 'tmpfs', join(folder, 'full')]);
+
+  const listing = await peer('full')
+    .list(30_000)
+    .finally(() => execFileSync('umount', [join(folder, 'full')]));
+
+  expect(listing).toMatchObject({ snapshots: [{ series: '1' }], damage: undefined });
+});
+
 test('the lock of another machine with this host name stays, whatever its date (BACKUP-10)', async () => {
   const { id } = await peer('a').save(snapshot(1), source);
   const { child, ended } = await holdLock();

@@ -50,3 +50,12 @@ test('a standby that was away catches up from the log, which then goes', async (
   await expect.poll(() => logBytesOn('a'), patience).toBeLessThan(logBytesMax);
   expect(serviceLogOn('b').match(/Copying the database/g)).toHaveLength(1);
 });
+
+test('after a failover the former primary has no slot, and both keep little log', async () => {
+  runners.change({ primary: 'b', term: 2, origin: '' });
+  await runners.untilWhole();
+  await writeLog(24);
+
+  await expect.poll(() => Math.max(logBytesOn('a'), logBytesOn('b')), patience).toBeLessThan(logBytesMax);
+  expect(pathsIn(join(runners.ownOf('a'), runners.record.lineage, 'pg_replslot'))).toEqual([]);
+});
