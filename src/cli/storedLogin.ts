@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { publishFileSync } from '../disk/index.ts';
 import type { PeerLogin } from '../httpApi/client/index.ts';
 
 /** A login for commands on a machine without a peer of the system. */
@@ -18,7 +19,7 @@ function fileOfLogin(): string {
 export function storeLogin(login: StoredLogin): string {
   const file = fileOfLogin();
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-  writeFileSync(file, `${JSON.stringify(login, undefined, 2)}\n`, { mode: 0o600 });
+  publishFileSync(file, `${JSON.stringify(login, undefined, 2)}\n`, 0o600);
   return file;
 }
 

@@ -32,5 +32,5 @@ export { answerKeyRequest, type KeyDecision, keyIn, requestKey } from './peerKey
 export { isOnAnyMachine, machineAddresses, plainAddress } from './peerKey/machineAddresses.ts';
 export { newPeerKey, PeerKey, targetsOf } from './peerKey/peerKey.ts';
 export { type AppHost, type PeerKeyRecord, readPeerKey, writePeerKey } from './peerKey/peerKeyFile.ts';
-export { makePassableFolder, syncNames, writePrivateFile } from './privateFile.ts';
+export { makePassableFolder, writePrivateFile } from './privateFile.ts';
 export { dialSecured, refusePeer, SecureAcceptor, SortedConnections, welcomePeer } from './secureSocket.ts';

@@ -1,10 +1,11 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { failure, type Result, success } from '../base/index.ts';
+import { draftOf } from '../disk/index.ts';
 import { type Authorities, listOf } from './authorities.ts';
 import { newKey } from './certificate.ts';
 import { peerKeyFileName } from './peerKey/peerKeyFile.ts';
-import { draftOf, writePrivateFile } from './privateFile.ts';
+import { writePrivateFile } from './privateFile.ts';
 
 export const keyFileName = 'keys.json';
 /** The private key of a machine that is redeeming an invitation. */

@@ -1,7 +1,7 @@
 /** The layers of packages, the lowest first. A package may import only from lower layers. */
 export const layers: readonly (readonly string[])[] = [
   ['base'],
-  ['component', 'control', 'lua', 'network/protocol', 'resp'],
+  ['component', 'control', 'disk', 'lua', 'network/protocol', 'resp'],
   ['world', 'component/testing', 'component/async', 'component/worker'],
   ['overlay/ring', 'security', 'video/stream'],
   [
@@ -42,6 +42,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   'autopilot/document': 'node',
   'hosting/document': 'node',
   'world/real': 'node',
+  disk: 'node',
   security: 'node',
   network: 'node',
   'httpApi/client': 'node',

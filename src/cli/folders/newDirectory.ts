@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { attempt } from '../../base/index.ts';
+import { publish } from '../../disk/index.ts';
 import { Exit } from '../exit.ts';
 
 /** Makes a directory appear whole or not at all. `fill` gets a scratch directory, and must create `files` in it. */
@@ -15,7 +16,7 @@ export async function writeNewDirectory(directory: string, fill: (scratch: strin
     scratch = mkdtempSync(`${target}.partial-`);
 
     await fill(scratch);
-    renameSync(join(scratch, 'files'), target);
+    await publish(join(scratch, 'files'), target);
   } catch (error) {
     throw error instanceof Exit ? error : new Exit(1, `Nothing was written: ${(error as Error).message}.`);
   } finally {

@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { appendFile, rename } from 'node:fs/promises';
+import { appendFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { publish } from '../../disk/index.ts';
 import { refusalIn } from '../../httpApi/client/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
@@ -25,7 +26,7 @@ export async function exportVideo(name: string, file: string, flags: PeerFlags):
 
     if (process.stderr.isTTY) console.error(`Exporting ${name} ...`);
     const takes = await download(playlist, folder, (part) => fetchPart(name, part, flags));
-    await rename(await joinTakes(folder, takes), file);
+    await publish(await joinTakes(folder, takes), file);
   } catch (error) {
     throw error instanceof Exit ? error : new Exit(1, `Nothing was exported: ${(error as Error).message}.`);
   }

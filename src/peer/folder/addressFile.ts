@@ -1,10 +1,10 @@
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../base/index.ts';
+import { publishFileSync } from '../../disk/index.ts';
 import type { Log } from '../../world/index.ts';
 
 const noteName = 'addresses.json';
-const newNoteName = 'addresses.json.new';
 const seatsName = 'seats';
 
 /** The addresses of a peer, written to its folder for commands on the same machine. */
@@ -48,8 +48,7 @@ export interface RememberedOptions {
  */
 export function writeNote(folder: string, note: FolderNote, log: Log): void {
   try {
-    writeFileSync(join(folder, newNoteName), `${JSON.stringify(note, undefined, 2)}\n`, { mode: 0o600 });
-    renameSync(join(folder, newNoteName), join(folder, noteName));
+    publishFileSync(join(folder, noteName), `${JSON.stringify(note, undefined, 2)}\n`, 0o600);
   } catch (error) {
     log.note(
       'warn',

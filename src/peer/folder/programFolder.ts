@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { makePassableFolder, syncNames, writePrivateFile } from '../../security/index.ts';
+import { syncPathSync } from '../../disk/index.ts';
+import { makePassableFolder, writePrivateFile } from '../../security/index.ts';
 
 /** The package that a peer starts instead of the global installation. */
 export interface CommittedProgram {
@@ -62,7 +63,7 @@ export class ProgramFolder {
   create(): void {
     // Some processes of a peer load their code as other users.
     makePassableFolder(this.path);
-    syncNames(join(this.path, '..'));
+    syncPathSync(join(this.path, '..'));
   }
 
   commit(program: CommittedProgram | undefined): void {
@@ -93,6 +94,6 @@ export class ProgramFolder {
     if (value !== undefined) return writePrivateFile(file, `${JSON.stringify(value, undefined, 2)}\n`);
 
     rmSync(file);
-    syncNames(this.path);
+    syncPathSync(this.path);
   }
 }

@@ -31,9 +31,6 @@ function installIn(folder: string, mayFetch: boolean): void {
   if (missing.length > 0) fetchDependencies(folder);
 
   checkFirstRun(folder);
-
-  // The peer may start these files after a power loss.
-  if (spawnSync('sync', ['-f', folder]).status !== 0) throw new Error('its files could not be synced to the disk');
 }
 
 function checkNodeVersion(folder: string): void {

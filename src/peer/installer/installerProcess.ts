@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, mkdtemp, rename, rm, statfs, writeFile } from 'node:fs/promises';
+import { chmod, mkdtemp, rm, statfs, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { failure, type Result, success } from '../../base/index.ts';
+import { publish } from '../../disk/index.ts';
 import { packageArchive } from '../folder/index.ts';
 import { errorLineIn } from './errorLine.ts';
 import { freeBytesMin, installMsMax } from './limits.ts';
@@ -37,7 +38,7 @@ export async function install(
     if (!installed.ok) return installed;
 
     await chmod(draft, 0o755);
-    await rename(draft, target);
+    await publish(draft, target);
     return installed;
   } finally {
     await rm(draft, { recursive: true, force: true, maxRetries: 3 });

@@ -1,9 +1,12 @@
 import { lchownSync, lstatSync, mkdirSync, readdirSync, statfsSync } from 'node:fs';
-import { open, rename } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { attempt, usableSpaceIn } from '../../base/index.ts';
+import { draftOf, publish } from '../../disk/index.ts';
 import { remove, removedName } from '../instance/removal.ts';
 import { handOver, makePassage, makePrivate, privateDirectoryMode } from '../isolation/permissions.ts';
+
+export { publish as renameDurably, syncPath } from '../../disk/index.ts';
 
 /** The place of one copy: `base` belongs to the peer, and `own` in it to the user of the data. */
 export class StoreFolder {
@@ -41,27 +44,13 @@ export function spaceOf(folder: string): { readonly free: number; readonly total
   return { free: freeBytes, total: totalBytes };
 }
 
-/** Renames a file or a folder, and waits until that is on the disk. */
-export async function renameDurably(from: string, to: string): Promise<void> {
-  await rename(from, to);
-  await syncPath(dirname(to));
-}
-
-export async function syncPath(path: string): Promise<void> {
-  const handle = await open(path);
-  await handle.sync().finally(() => handle.close());
-}
-
 /** Creates a file that the user `uid` can read, in place of any other. It never writes through a link. */
 export async function replaceFile(path: string, text: string, uid: number | undefined): Promise<void> {
-  const draft = `${path}.new`;
+  const draft = draftOf(path);
   await remove(draft);
 
   const handle = await open(draft, 'wx', 0o640);
-  await handle
-    .writeFile(text)
-    .then(() => handle.sync())
-    .finally(() => handle.close());
+  await handle.writeFile(text).finally(() => handle.close());
   if (uid !== undefined) lchownSync(draft, 0, uid);
-  await renameDurably(draft, path);
+  await publish(draft, path);
 }

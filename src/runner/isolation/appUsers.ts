@@ -1,6 +1,7 @@
 import { createHash, randomInt } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { publishFileSync } from '../../disk/index.ts';
 import { isMarkInUse, readProcFile } from '../instance/processTable.ts';
 import { makePrivate, privateFileMode } from './permissions.ts';
 
@@ -36,7 +37,7 @@ export class AppUsers {
     for (let i = 0; i < count; i++) {
       const uid = this.#range.first + ((start + i) % count);
       const file = join(this.#folder, String(uid));
-      if (!existsSync(file)) writeFileSync(file, app, { mode: privateFileMode });
+      if (!existsSync(file)) publishFileSync(file, app, privateFileMode);
       if (readFileSync(file, 'utf8') === app) return uid;
     }
 

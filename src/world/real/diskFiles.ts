@@ -3,6 +3,7 @@ import { mkdir, readdir, readFile, rename, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Bytes } from '../../base/index.ts';
+import { syncPath } from '../../disk/index.ts';
 import { privateFileMode, privateFolderMode } from './dataFolder/modes.ts';
 
 /** A file that is open for writing. */
@@ -110,18 +111,8 @@ export async function platformFiles(folder: string): Promise<DiskFiles> {
     open: (name) => openPlatformFile(name, syncedWrites),
     rename: async (from, to) => {
       await rename(join(folder, from), join(folder, to));
-      await syncFolder(folder);
+      await syncPath(folder);
     },
     remove: (name) => unlink(join(folder, name)),
   };
-}
-
-/** Makes the names in a folder survive a power loss. */
-export async function syncFolder(folder: string): Promise<void> {
-  const file = await openFile(folder, 'r');
-  try {
-    await syncAll(file);
-  } finally {
-    await closeFile(file);
-  }
 }

@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { statfsSync } from 'node:fs';
-import { type FileHandle, open, rename, rm, statfs } from 'node:fs/promises';
+import { type FileHandle, open, rm, statfs } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { type DiskSpace, usableSpaceIn } from '../../base/index.ts';
+import { draftOf, publish } from '../../disk/index.ts';
 
 const probeName = 'room';
 const probeBytes = 1024 * 1024;
@@ -24,11 +25,11 @@ export function diskSpaceOf(folder: string): DiskSpace {
 
 /** Creates a file that takes this much space, whole or not at all. False if there is no room; throws other errors. */
 export async function writeFiller(path: string, bytes: number): Promise<boolean> {
-  const partial = `${path}.new`;
+  const partial = draftOf(path);
   try {
     const file = await open(partial, 'w', 0o600);
     await fill(file, bytes).finally(() => file.close());
-    await rename(partial, path);
+    await publish(partial, path);
     return true;
   } catch (error) {
     await rm(partial, { force: true });

@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Bytes, failure, type Key, type Range, type Result, success } from '../../base/index.ts';
 import type { Ref } from '../../component/index.ts';
-import { syncNames } from '../../security/index.ts';
+import { syncPathSync } from '../../disk/index.ts';
 import type {
   Batch,
   DiskReport,
@@ -63,7 +63,7 @@ export class RealStorage implements Storage, ReportingDisk {
       }
 
       storage = new RealStorage(journal, stateFolder, report);
-      for (const made of [stateFolder, folder]) syncNames(made);
+      for (const made of [stateFolder, folder]) syncPathSync(made);
       return success(storage);
     } catch (error) {
       return failure(`${folder} cannot be opened: ${(error as Error).message}`);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { rename, writeFile } from 'node:fs/promises';
 import { attempt } from '../../../base/index.ts';
+import { publishFile } from '../../../disk/index.ts';
 import { type Alert, rowOf } from '../../../health/index.ts';
 
 /** By the name of a receiver: its URL, because the policy needs a majority, and the alerts that it has accepted. */
@@ -39,16 +39,11 @@ export class AlertStateFile {
     if (text === this.#written || this.#isWriting) return;
 
     this.#isWriting = true;
-    this.#written = await this.#replace(text).then(
+    this.#written = await publishFile(this.#path, text, 0o600).then(
       () => text,
       () => undefined,
     );
     this.#isWriting = false;
-  }
-
-  async #replace(text: string): Promise<void> {
-    await writeFile(`${this.#path}.new`, text, { mode: 0o600 });
-    await rename(`${this.#path}.new`, this.#path);
   }
 }
 

@@ -3,8 +3,9 @@ import { existsSync, lchownSync, linkSync, mkdirSync, readdirSync, rmSync, statS
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { attempt } from '../../../base/index.ts';
-import { spaceOf, syncPath } from '../../data/storeFolder.ts';
 import { remove, removedName } from '../../instance/removal.ts';
+import { syncPath, syncTree } from '../../../disk/index.ts';
+import { spaceOf } from '../../data/storeFolder.ts';
 import { containerRoot } from '../../isolation/containerUsers.ts';
 import { makePrivate } from '../../isolation/permissions.ts';
 import { reserveBytes, unclaimedMs } from '../images/limits.ts';
@@ -93,6 +94,6 @@ async function seal(folder: string): Promise<void> {
   const bytes = 1024 * Number.parseInt((await run('du', ['-sk', folder])).stdout, 10);
   if (bytes > Math.min(cacheBytesMax, spaceOf(folder).free - reserveBytes)) return remove(folder);
 
-  await run('sync', ['-f', folder]);
+  await syncTree(folder);
   writeFileSync(join(folder, intactName), '');
 }

@@ -1,13 +1,13 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { createReadStream, createWriteStream, existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
-import { chmod, lchown, link, mkdir, readFile, rename, rm } from 'node:fs/promises';
+import { chmod, lchown, link, mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { attempt } from '../../../base/index.ts';
+import { publish, syncPath } from '../../../disk/index.ts';
 import type { PinnedImage } from '../../../hosting/index.ts';
-import { renameDurably, syncPath } from '../../data/storeFolder.ts';
 import { remove } from '../../instance/removal.ts';
 import { makePassage, makePrivate } from '../../isolation/permissions.ts';
 import { documentBytesMax } from './limits.ts';
@@ -135,8 +135,7 @@ export class ImageStore {
 
     await checkBlob(path, digest);
     await lchown(path, process.getuid!(), process.getgid!());
-    await syncPath(path);
-    if (!existsSync(this.pathOfBlob(digest))) await rename(path, this.pathOfBlob(digest));
+    if (!existsSync(this.pathOfBlob(digest))) await publish(path, this.pathOfBlob(digest));
   }
 
   /** Takes an image that `skopeo` or `buildah` has written in the format `dir:`. Returns its digest. */
@@ -178,8 +177,8 @@ export class ImageStore {
         await link(this.pathOfBlob(blob), join(draft, hexOf(blob)));
       }
 
-      for (const path of [draft, join(this.sharedBlobs, 'sha256')]) await syncPath(path);
-      await renameDurably(draft, blobFolderOf(this.folder, digest)).catch((error) => {
+      await syncPath(join(this.sharedBlobs, 'sha256'));
+      await publish(draft, blobFolderOf(this.folder, digest)).catch((error) => {
         if (!this.has(digest)) throw error;
       });
     });

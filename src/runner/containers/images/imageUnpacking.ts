@@ -1,8 +1,6 @@
-import { execFile } from 'node:child_process';
 import { chmodSync, lstatSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { promisify } from 'node:util';
-import { renameDurably } from '../../data/storeFolder.ts';
+import { publish } from '../../../disk/index.ts';
 import { makePassage, makePrivate } from '../../isolation/permissions.ts';
 import { blobFolderOf, hexOf } from './imageStore.ts';
 import { type ImageWork, jailHomeOf, runInJail } from './imageWork.ts';
@@ -21,9 +19,8 @@ export async function unpackImage(work: ImageWork, digest: string, rootfs: strin
   await runInJail(work, 'umoci', words, [blobFolderOf(work.store.folder, digest)]);
   if (!lstatSync(draft).isDirectory()) throw new Error('its root is no folder');
 
-  await promisify(execFile)('sync', ['-f', draft]);
   makePrivate(dirname(rootfs));
-  await renameDurably(draft, rootfs);
+  await publish(draft, rootfs);
 }
 
 /** Writes an OCI layout that links to the blobs of an image. Returns `PATH:TAG`, relative to the scratch folder. */

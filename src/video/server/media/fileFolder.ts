@@ -3,6 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Bytes } from '../../../base/index.ts';
+import { syncPath } from '../../../disk/index.ts';
 import { remove } from '../../../runner/index.ts';
 import { freeBytesIn } from './folders.ts';
 import { hashOf } from './media.ts';
@@ -45,9 +46,9 @@ export class FileFolder {
   }
 
   async markComplete(): Promise<void> {
-    await syncFolder(this.#path);
+    await syncPath(this.#path);
     await this.write(completeName, new Uint8Array());
-    for (const folder of [this.#path, dirname(this.#path)]) await syncFolder(folder);
+    for (const folder of [this.#path, dirname(this.#path)]) await syncPath(folder);
     this.isComplete = true;
   }
 
@@ -64,9 +65,4 @@ export class FileFolder {
     this.isComplete = false;
     void remove(this.#path);
   }
-}
-
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, 'r');
-  await folder.sync().finally(() => folder.close());
 }

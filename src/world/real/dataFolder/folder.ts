@@ -2,12 +2,10 @@ import { randomBytes } from 'node:crypto';
 import {
   closeSync,
   existsSync,
-  fsyncSync,
   mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
-  renameSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -15,7 +13,8 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { getSystemErrorName } from 'node:util';
 import { assert, attempt, failure, type Result, success } from '../../../base/index.ts';
-import { keyFileNames, syncNames } from '../../../security/index.ts';
+import { publishSync, syncPathSync } from '../../../disk/index.ts';
+import { keyFileNames } from '../../../security/index.ts';
 import type { Identity } from '../../index.ts';
 import { lockCheckMs } from '../limits.ts';
 import { earlierLockName, FolderLock, lockName } from './folderLock.ts';
@@ -153,7 +152,7 @@ function makeFolder(folder: string): void {
   makeFolder(dirname(folder));
   try {
     mkdirSync(folder, passableFolderMode);
-    syncNames(dirname(folder));
+    syncPathSync(dirname(folder));
   } catch (error) {
     // Peers that start at the same time often have folders side by side: another peer may have created the parent
     // folder.
@@ -231,13 +230,11 @@ export function writeIdentity(folder: string, record: IdentityRecord): IdentityR
   const kept = { ...record, inode: statSync(written).ino };
   try {
     writeFileSync(file, `${JSON.stringify(kept, undefined, 2)}\n`);
-    fsyncSync(file);
   } finally {
     closeSync(file);
   }
 
-  renameSync(written, join(folder, identityName));
-  syncNames(folder);
+  publishSync(written, join(folder, identityName));
   return kept;
 }
 

@@ -1,18 +1,8 @@
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../base/index.ts';
-import { syncNames } from '../../../security/index.ts';
+import { syncPathSync } from '../../../disk/index.ts';
 import { type Database, EngineView, openDatabase } from '../engine.ts';
 import { holderExitMsMax, lockCheckMs, lockSpaceBytes } from '../limits.ts';
 import { notedProcess, removeNote, writeNote } from './holderNote.ts';
@@ -205,13 +195,8 @@ function isSound(path: string): boolean {
 
 /** Without this, the file could be empty after a power loss. */
 function syncAll(path: string): void {
-  const file = openSync(join(path, 'data.mdb'), 'r+');
-  try {
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  syncNames(path);
+  syncPathSync(join(path, 'data.mdb'));
+  syncPathSync(path);
 }
 
 /**

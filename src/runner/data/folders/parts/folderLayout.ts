@@ -1,15 +1,6 @@
-import {
-  closeSync,
-  constants,
-  existsSync,
-  lchownSync,
-  openSync,
-  readdirSync,
-  readSync,
-  renameSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, constants, existsSync, lchownSync, openSync, readdirSync, readSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { publishSync } from '../../../../disk/index.ts';
 import type { Task } from '../../../messages.ts';
 import { layoutBytesMax } from '../limits.ts';
 import { withHeldFolder } from './heldFolder.ts';
@@ -40,9 +31,9 @@ export function recordLayout({ files, keepList, uid }: LayoutRequest, draft: str
       'its files are those of a single folder. Deploy once with only that folder under keep, then with the list',
     );
 
-  writeFileSync(draft, keepList?.former ?? '', { flush: true });
+  writeFileSync(draft, keepList?.former ?? '');
   if (uid !== undefined) lchownSync(draft, uid, uid);
-  withHeldFolder(files, [], uid, (held) => renameSync(draft, join(held, layoutName)));
+  withHeldFolder(files, [], uid, (held) => publishSync(draft, join(held, layoutName)));
 }
 
 /** Returns the names that lead from the top of the kept folder to the files of a path under `keep`. */

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { renameSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
+import { publishSync, syncTree } from '../../../../disk/index.ts';
 import { keptPathsOf } from '../../../../hosting/index.ts';
 import { remove } from '../../../instance/removal.ts';
 import type { KeptPart } from '../../../isolation/jail.ts';
@@ -42,11 +43,12 @@ async function beginWith(seed: string, names: readonly string[], { files, uid }:
   try {
     await cp(seed, draft, { recursive: true, verbatimSymlinks: true });
     if (uid !== undefined) await handOver(draft, uid);
+    await syncTree(draft);
 
     withHeldFolder(files, names.slice(0, -1), uid, (parent) => {
       const place = join(parent, names.at(-1)!);
       // Another task may have been faster.
-      if (isMissing(place)) renameSync(draft, place);
+      if (isMissing(place)) publishSync(draft, place);
     });
   } finally {
     await remove(draft);

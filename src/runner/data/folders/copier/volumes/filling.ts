@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { syncPath } from '../fileTree.ts';
 import { type FileOwner, setOwner } from '../owners.ts';
 import { followRelease, placeDeployed } from './deployedFiles.ts';
 
@@ -52,9 +53,12 @@ function beginWith(source: string, target: string): void {
   if (readdirSync(target).length > 0 && !existsSync(mark)) return;
 
   writeFileSync(mark, '', { flush: true });
+  syncPath(dirname(mark));
   execFileSync('cp', ['-a', '--remove-destination', `${source}/.`, target]);
   if (readdirSync(target).length > 0) execFileSync('sync', ['-f', target]);
   rmSync(mark);
+  // A mark that returns after a power loss would have the files of the image replace those of the application.
+  syncPath(dirname(mark));
 }
 
 function copyDeployed(source: string, target: string, owner: FileOwner): void {
