@@ -17,6 +17,7 @@ export function installClientPackage(apps: string): string {
   const packages = join(apps, 'node_modules');
   const target = join(packages, name);
   const files = readdirSync(compiled).filter((file) => /\.js(on)?$/.test(file));
+  // The comparison also finds code that a power loss has emptied.
   const isCurrent = files.every((file) => textAt(join(target, file)) === textAt(join(compiled, file)));
 
   // On a full disk applications that do not import it must still run. The next start tries again.

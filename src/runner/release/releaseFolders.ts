@@ -1,9 +1,11 @@
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { publish, syncTree } from '../../disk/index.ts';
 import { remove } from '../instance/removal.ts';
 import { makePrivate } from '../isolation/permissions.ts';
 import type { Task } from '../messages.ts';
 import { unpack } from './archive.ts';
+import { findEarlierFolder, folderForNode, isBeyondDoubt } from './earlierFolders.ts';
 
 /** The services of the machine that release folders need. */
 export interface ReleaseFoldersHost {
@@ -16,11 +18,13 @@ export interface ReleaseFoldersHost {
   changed(): void;
 }
 
-/** The folders with the files and packages of releases. Each is complete or absent. */
+/** The folders with the files and packages of releases. Each is complete or absent, also after a power loss. */
 export class ReleaseFolders {
   readonly #host: ReleaseFoldersHost;
   /** By folder, so that two instances of a release install it once. */
   readonly #installing = new Map<string, { readonly files: string; readonly done: Promise<string> }>();
+  /** The folders of earlier versions that stay in use. */
+  readonly #adopted = new Set<string>();
 
   constructor(host: ReleaseFoldersHost) {
     this.#host = host;
@@ -34,12 +38,15 @@ export class ReleaseFolders {
   /** Returns the folder of a release. An application with a user of its own has a folder of its own. */
   async folderOf(task: Task): Promise<string> {
     const uid = this.#host.uidOf(task);
-    const folder = task.archive.replace(/\.tgz$/, uid === undefined ? '' : `.${uid}`);
+    const base = task.archive.replace(/\.tgz$/, uid === undefined ? '' : `.${uid}`);
+    const folder = folderForNode(base);
+
     const known = this.#installing.get(folder);
     if (known !== undefined) return known.done;
     if (existsSync(folder)) return folder;
+    if (this.#adopted.has(base) && existsSync(base)) return base;
 
-    const done = this.#install(task, folder).finally(() => {
+    const done = this.#provide(task, base).finally(() => {
       this.#installing.delete(folder);
       this.#host.changed();
     });
@@ -47,6 +54,24 @@ export class ReleaseFolders {
     this.#installing.set(folder, { files: task.files, done });
     this.#host.changed();
     return done;
+  }
+
+  async #provide(task: Task, base: string): Promise<string> {
+    // A folder that cannot be read is in doubt too.
+    if (existsSync(base) && (await isBeyondDoubt(base).catch(() => false))) {
+      await syncTree(base);
+      this.#adopted.add(base);
+      return base;
+    }
+
+    try {
+      return await this.#install(task, folderForNode(base));
+    } catch (error) {
+      // A registry that is down must not stop an application that ran before. Its next start tries again.
+      const earlier = findEarlierFolder(base);
+      if (earlier === undefined) throw error;
+      return earlier;
+    }
   }
 
   async #install(task: Task, folder: string): Promise<string> {
@@ -60,7 +85,7 @@ export class ReleaseFolders {
     try {
       await unpack(task.archive, release);
       await this.#host.install(task, release, scratch);
-      renameSync(release, folder);
+      await publish(release, folder);
       return folder;
     } finally {
       await remove(scratch);

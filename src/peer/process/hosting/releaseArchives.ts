@@ -1,6 +1,8 @@
-import { existsSync, readdirSync, statSync } from 'node:fs';
-import { rename, writeFile } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { attempt } from '../../../base/index.ts';
+import { publishFile } from '../../../disk/index.ts';
 import { releasesKept } from '../../../hosting/index.ts';
 import { makePassage, privateFileMode, remove } from '../../../runner/index.ts';
 
@@ -9,23 +11,27 @@ const hashPattern = /^[0-9a-f]{64}/;
 /** The packed files of releases on this machine, and the folders that the runner makes beside them. */
 export class ReleaseArchives {
   readonly #folder: string;
+  /** The results of the checks, by hash. */
+  readonly #isWhole = new Map<string, boolean>();
 
   constructor(folder: string) {
     this.#folder = folder;
   }
 
-  /** Undefined: it is not here. */
+  /** Undefined: it is not here, or it is damaged. Earlier versions did not sync archives, so each is checked once. */
   find(hash: string): string | undefined {
     const archive = this.#archiveOf(hash);
-    return existsSync(archive) ? archive : undefined;
+    if (!existsSync(archive)) return undefined;
+
+    if (!this.#isWhole.has(hash)) this.#isWhole.set(hash, attempt(() => hashOf(readFileSync(archive))) === hash);
+    return this.#isWhole.get(hash) ? archive : undefined;
   }
 
-  /** Stores an archive atomically. */
   async keep(hash: string, packed: Uint8Array): Promise<void> {
     for (const path of [dirname(this.#folder), this.#folder]) makePassage(path);
-    const archive = this.#archiveOf(hash);
-    await writeFile(`${archive}.new`, packed, { mode: privateFileMode });
-    await rename(`${archive}.new`, archive);
+
+    await publishFile(this.#archiveOf(hash), packed, privateFileMode);
+    this.#isWhole.set(hash, true);
   }
 
   /** Removes the releases that nothing here uses, except the last ones: a rollback may need them. */
@@ -34,6 +40,7 @@ export class ReleaseArchives {
     const unused = new Set(names.flatMap((name) => hashPattern.exec(name) ?? []).filter((hash) => !used.has(hash)));
     const old = [...unused].sort((a, b) => this.#fetchedMs(b) - this.#fetchedMs(a)).slice(releasesKept);
     for (const name of names) if (old.some((hash) => name.startsWith(hash))) void remove(join(this.#folder, name));
+    for (const hash of old) this.#isWhole.delete(hash);
   }
 
   /** Returns when the archive was fetched; 0 if it is missing, so that it counts as the oldest. */
@@ -44,4 +51,8 @@ export class ReleaseArchives {
   #archiveOf(hash: string): string {
     return join(this.#folder, `${hash}.tgz`);
   }
+}
+
+function hashOf(bytes: Uint8Array): string {
+  return createHash('sha256').update(bytes).digest('hex');
 }
