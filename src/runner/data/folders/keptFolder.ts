@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { assert } from '../../../base/index.ts';
+import { publish } from '../../../disk/index.ts';
 import {
   type FolderOrder,
   type FolderState,
@@ -19,7 +20,7 @@ import { handOver, privateDirectoryMode } from '../../isolation/permissions.ts';
 import { dataRetryMs, linkPollMs, serverPollMs } from '../../limits.ts';
 import { Alarm, type DataContext } from '../dataContext.ts';
 import type { LinkRequest } from '../dataLinks.ts';
-import { renameDurably, replaceFile, StoreFolder } from '../storeFolder.ts';
+import { replaceFile, StoreFolder } from '../storeFolder.ts';
 import { FolderBackups } from './backup/folderBackups.ts';
 import { FolderRestorer } from './backup/folderRestorer.ts';
 import type { Coverage, Status } from './copier/messages.ts';
@@ -29,6 +30,7 @@ import { EngineWatch } from './engines/engineWatch.ts';
 import type { ClaimedFolder, FolderClaim } from './folderClaim.ts';
 import type { FolderClaims } from './folderClaims.ts';
 import { FolderSenders } from './folderSenders.ts';
+import { FolderSync } from './folderSync.ts';
 import { noRoomShownMs, repositoryGoneMs } from './limits.ts';
 import { ReplacedFiles } from './replacedFiles.ts';
 import { SuspendedWriters } from './suspendedWriters.ts';
@@ -47,6 +49,7 @@ export class KeptFolder implements ClaimedFolder {
   readonly #backups: FolderBackups;
   readonly #restorer: FolderRestorer;
   readonly #engines: EngineWatch;
+  readonly #sync: FolderSync;
   readonly #ended: Promise<void>;
   readonly #self: string;
   #order: FolderOrder;
@@ -78,6 +81,7 @@ export class KeptFolder implements ClaimedFolder {
       this.#startSender(link, onStatus, 'send', [this.#markFile]),
     );
     this.#engines = new EngineWatch(this.#files, context.changed);
+    this.#sync = new FolderSync(this.#folder.own);
     this.#replaced = new ReplacedFiles(context.stores, record);
     this.#restorer = new FolderRestorer(context, record);
     this.#backups = new FolderBackups(context, record, {
@@ -100,7 +104,7 @@ export class KeptFolder implements ClaimedFolder {
       linked,
       late,
       settled: this.#isInUse ? [] : this.#senders.settled,
-      problem: this.#problem || this.#senders.problem,
+      problem: this.#problem || this.#senders.problem || this.#sync.problem,
       repository: this.#backups.state,
       fetched: this.#restorer.fetched,
       ...(performance.now() - this.#lackedRoomMs < noRoomShownMs && { hasDiscardedFiles: true }),
@@ -139,6 +143,7 @@ export class KeptFolder implements ClaimedFolder {
       return { reason: this.#problem || 'it waits for its folder' };
 
     claim.isOpen = true;
+    this.#sync.tick(true);
     this.#engines.onStart();
     return { files: this.#files };
   }
@@ -253,6 +258,9 @@ export class KeptFolder implements ClaimedFolder {
   }
 
   async #supervise(): Promise<void> {
+    // A step may wait for a restore or a link, so syncs have a timer of their own.
+    const syncs = setInterval(() => this.#sync.tick(this.#isInUse), serverPollMs).unref();
+
     while (!this.#isOver) {
       const isDone = await this.#step().then(
         () => true,
@@ -260,6 +268,8 @@ export class KeptFolder implements ClaimedFolder {
       );
       await this.#alarm.pause(isDone ? serverPollMs : 4 * dataRetryMs);
     }
+
+    clearInterval(syncs);
     await this.#stopCopiers();
   }
 
@@ -351,7 +361,7 @@ export class KeptFolder implements ClaimedFolder {
     await mkdir(draft, privateDirectoryMode);
     if (seed !== undefined) await cp(seed, draft, { recursive: true, verbatimSymlinks: true });
     if (this.#uid !== undefined) await handOver(draft, this.#uid);
-    await renameDurably(draft, this.#files);
+    await publish(draft, this.#files);
     this.#context.changed();
   }
 

@@ -27,3 +27,5 @@ export const engineSearchMs = 1_000;
 export const engineSearchMsMax = 60_000;
 /** The size of the file that records the layout of a list of folders. */
 export const layoutBytesMax = 4_096;
+/** The interval at which a folder in use is synced. With the time for the sync, a power loss takes up to 2 s of writes. */
+export const folderSyncMs = 1_000;
