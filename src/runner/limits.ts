@@ -111,6 +111,19 @@ export const failurePollMs = 250;
 export const measuresMax = 5;
 /** An instance that uses this multiple of its memory is killed at once. */
 export const hardMemoryFactor = 1.5;
+/** The processes and threads of an instance, a database, a command or a build. */
+export const tasksMaxDefault = 8_192;
+/**
+ * The largest share that one of them gets of the kernel's tasks, and of those of the peer's unit. By default the kernel
+ * gives all containers together half of its tasks.
+ */
+export const kernelTaskShareMax = 0.25;
+export const unitTaskShareMax = 0.5;
+/** The memory that a workload without a limit leaves for the peer, and the largest share of the machine for that. */
+export const peerMemoryBytes = 512 * 1024 * 1024;
+export const peerMemoryShareMax = 0.25;
+/** The values of `oom_score_adj`. When memory runs out, the kernel kills builds first, and the peer, with 0, last. */
+export const oomScores = { build: 1_000, instance: 500, data: 250 } as const;
 /** A peer with less free disk space gets no instances. */
 export const freeDiskBytesMin = 1024 * 1024 * 1024;
 /** Shorter files are not compressed: they fit into one packet. */
@@ -119,6 +132,9 @@ export const compressedBytesMin = 1_024;
 /** The interval at which stopping processes are polled, and how often SIGKILL is repeated for processes that fork. */
 export const exitPollMs = 50;
 export const killRoundsMax = 20;
+/** After a suspension, a parent that stops itself within the first time is resumed again, at the second interval. */
+export const resumeMsMax = 10_000;
+export const resumePollMs = 100;
 /** Timeout of a program that probes the features of the machine. */
 export const probeMsMax = 30_000;
 /** The `nice` value of builds and installations: a third of the usual share. With less they starve on a busy machine. */

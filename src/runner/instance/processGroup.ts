@@ -3,12 +3,22 @@ import { writeFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Launch } from '../isolation/launcher.ts';
-import { buildNiceness, exitPollMs, killRoundsMax, outputMsMax, outputPollMs } from '../limits.ts';
+import {
+  buildNiceness,
+  exitPollMs,
+  killRoundsMax,
+  outputMsMax,
+  outputPollMs,
+  resumeMsMax,
+  resumePollMs,
+} from '../limits.ts';
 import type { Guard } from './guard.ts';
 import {
   hasMark,
+  isStopped,
   type Mark,
   type Process,
+  parentsFirst,
   processes,
   processWith,
   readProcFile,
@@ -39,6 +49,7 @@ export class ProcessGroup {
   readonly #startTicks: number;
   #isTerminating = false;
   #isOver = false;
+  #resumePoll: NodeJS.Timeout | undefined;
   #onGone = (): void => undefined;
   /** Resolves when `end` has stopped all processes. */
   readonly isGone = new Promise<void>((resolve) => {
@@ -130,12 +141,28 @@ export class ProcessGroup {
 
   /** Suspends its processes, and returns the function that resumes them. */
   suspend(): () => void {
-    const programs = this.#programs();
+    clearInterval(this.#resumePoll);
+
+    const all = processes();
+    const programs = parentsFirst(this.#programs(all), all);
     for (const pid of programs) signal(pid, 'SIGSTOP');
 
+    // A parent such as `su` stops itself when it finds its child stopped, and nothing would resume it.
     return () => {
-      for (const pid of programs) signal(pid, 'SIGCONT');
+      for (const pid of programs.toReversed()) signal(pid, 'SIGCONT');
+      this.#keepResuming(programs.filter((pid) => all.some(({ parent }) => parent === pid)));
     };
+  }
+
+  /** Signals take effect with a delay, so a parent may have seen the stop of its child all the same. */
+  #keepResuming(parents: readonly number[]): void {
+    let polls = resumeMsMax / resumePollMs;
+
+    clearInterval(this.#resumePoll);
+    this.#resumePoll = setInterval(() => {
+      if (this.#isOver || --polls <= 0) return clearInterval(this.#resumePoll);
+      for (const pid of parents.filter(isStopped)) signal(pid, 'SIGCONT');
+    }, resumePollMs).unref();
   }
 
   /** Stops all processes with SIGKILL alone. */

@@ -55,11 +55,29 @@ export function processWith(pid: number): Process | undefined {
   };
 }
 
+/** Whether a signal has suspended a process. */
+export function isStopped(pid: number): boolean {
+  return /^State:\s*T/m.test(readProcFile(pid, 'status'));
+}
+
 /** Returns the processes that `isRoot` selects, and all their descendants. */
 export function withDescendants(all: readonly Process[], isRoot: (one: Process) => boolean): readonly Process[] {
   const found = new Set(all.filter(isRoot));
   for (const { pid } of found) for (const one of all) if (one.parent === pid) found.add(one);
   return [...found];
+}
+
+/** Sorts processes so that each stands after its ancestors. IDs do not show that, because they wrap around. */
+export function parentsFirst(pids: readonly number[], all: readonly Process[]): readonly number[] {
+  const parents = new Map(all.map(({ pid, parent }) => [pid, parent]));
+  const depthOf = (pid: number): number => {
+    const line = new Set([pid]);
+    for (const one of line) line.add(parents.get(one) ?? one);
+    return line.size;
+  };
+
+  const depths = new Map(pids.map((pid) => [pid, depthOf(pid)]));
+  return pids.toSorted((a, b) => depths.get(a)! - depths.get(b)!);
 }
 
 /** Caches the marks of each table entry, because all instances search the same table. */
