@@ -19,8 +19,8 @@ export const portsMax = 128;
 export const cutOffStopMs = 4_000;
 /** Docker's size of `/dev/shm`. */
 export const sharedMemoryBytesDefault = 64 * 1024 * 1024;
-/** Processes and threads of a container. */
-export const processesMaxDefault = 8_192;
+/** How often the machine is searched for new addresses, at which a container must not reach the peer either. */
+export const hostAddressPollMs = 1_000;
 /** The size of `/etc/passwd` and `/etc/group` in an image. */
 export const userFileBytesMax = 4 * 1024 * 1024;
 /** How long the list of installed programs is remembered. */

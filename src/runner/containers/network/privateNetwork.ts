@@ -1,13 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { networkInterfaces } from 'node:os';
 import { attempt } from '../../../base/index.ts';
 import { portsOfProcesses } from '../../instance/ports.ts';
 import { containerIdCount, containerRoot } from '../../isolation/containerUsers.ts';
 import { Namespace } from '../../isolation/namespace.ts';
 import { errorLengthMax, portFrom, portTo } from '../../limits.ts';
+import { hostAddressPollMs } from '../limits.ts';
 import { pathOf, runTool } from '../tools.ts';
 import { outboundNetwork, ownNetwork, resolverAddress } from './addresses.ts';
+import { hostAddresses } from './hostAddresses.ts';
 
 /** Clouds hand out the credentials of a machine there. */
 const linkLocalNetwork = '169.254.0.0/16';
@@ -38,6 +39,9 @@ export function resolverSettings(): string {
 export class PrivateNetwork {
   readonly #namespace = new Namespace('net');
   #slirp: ChildProcess | undefined;
+  /** The addresses of the machine that have rules. */
+  #guarded: readonly string[] = [];
+  #addressPoll: NodeJS.Timeout | undefined;
   #isClosed = false;
   /** Called if the way out ends before `close`. */
   onBroken = (): void => undefined;
@@ -48,16 +52,33 @@ export class PrivateNetwork {
 
   /** The caller closes it, also after a failure. */
   async open(): Promise<void> {
-    await configure(this, ['link set lo up', `route add unreachable ${ownNetwork}`, ...prohibitions()]);
+    const routes = [`route add unreachable ${ownNetwork}`, `rule add to ${linkLocalNetwork} prohibit`];
+    this.#guarded = hostAddresses();
+
+    await configure(this, ['link set lo up', ...routes, ...prohibitions(this.#guarded)]);
     await this.#startSlirp();
+
+    if (!this.#isClosed) this.#addressPoll = setInterval(() => this.#guardNewAddresses(), hostAddressPollMs).unref();
   }
 
   close(): void {
     if (this.#isClosed) return;
 
     this.#isClosed = true;
+    clearInterval(this.#addressPoll);
     this.#slirp?.kill();
     this.#namespace.close();
+  }
+
+  /** A VPN, Docker or DHCP gives the machine new addresses. After a failure the next poll tries again. */
+  #guardNewAddresses(): void {
+    const added = hostAddresses().filter((address) => !this.#guarded.includes(address));
+    if (added.length === 0) return;
+
+    this.#guarded = [...this.#guarded, ...added];
+    configure(this, prohibitions(added)).catch(() => {
+      this.#guarded = this.#guarded.filter((address) => !added.includes(address));
+    });
   }
 
   #startSlirp(): Promise<void> {
@@ -91,17 +112,8 @@ export class PrivateNetwork {
 }
 
 /** A connection from the machine to its own address would pass the firewall. The peer is the parent of the runner. */
-function prohibitions(): readonly string[] {
+function prohibitions(addresses: readonly string[]): readonly string[] {
   const ports = [`${portFrom}-${portTo}`, ...portsOfProcesses([process.ppid])];
-  const addresses = Object.values(networkInterfaces())
-    .flatMap((all) => all ?? [])
-    .filter(({ family, address }) => family === 'IPv4' && !address.startsWith('127.'))
-    .map(({ address }) => address);
 
-  return [
-    `rule add to ${linkLocalNetwork} prohibit`,
-    ...[...new Set(addresses)].flatMap((address) =>
-      ports.map((port) => `rule add to ${address} dport ${port} prohibit`),
-    ),
-  ];
+  return addresses.flatMap((address) => ports.map((port) => `rule add to ${address} dport ${port} prohibit`));
 }
