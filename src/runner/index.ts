@@ -19,6 +19,7 @@ export { signal } from './instance/processTable.ts';
 export { remove, removedName } from './instance/removal.ts';
 export { closeInheritedFiles } from './isolation/inheritedFiles.ts';
 export { findProgram, Launcher } from './isolation/launcher.ts';
+export { narrowUnitTasks } from './isolation/machineShares.ts';
 export {
   imagesName,
   makePassage,

@@ -43,6 +43,8 @@ TimeoutStopSec=180
 OOMPolicy=continue
 Delegate=yes
 LimitNOFILE=65536
+# The peer limits the threads of each application. One limit for all would let an application stop the others.
+TasksMax=infinity
 
 [Install]
 WantedBy=multi-user.target

@@ -27,6 +27,7 @@ import { portsMax, startingCheckMs } from './limits.ts';
 import { ListenerWatch } from './network/listenerWatch.ts';
 import { PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
 import type { Member, ServiceSwitch } from './network/serviceSwitch.ts';
+import { processLimitsOf } from './processLimits.ts';
 import type { Runc } from './runc.ts';
 import { runtimeSpecOf } from './runtimeSpec.ts';
 import { pathOf } from './tools.ts';
@@ -123,6 +124,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     const openInput = this.#settings.hasOpenInput && this.task.kind === 'program' ? new PassThrough() : undefined;
     const options = { cwd: this.#bundle.folder, env: runc.environment, input: input ?? openInput };
 
+    for (const note of processLimitsOf(this.#settings).notes) void print(Buffer.from(note), true);
     this.#group = machine.spawn(launch, options, print);
     void this.#group.ended.then(({ code }) => {
       if (code === killedCode) this.fault ??= `exit code ${code}: it was killed, probably for using too much memory`;

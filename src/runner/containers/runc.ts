@@ -23,11 +23,13 @@ export class Runc {
   wordsToRun(id: string, network: string, commands: readonly string[]): readonly string[] {
     makePrivate(this.#states);
     const run = [...this.#words, 'run', id].map(shellWord).join(' ');
+    // With a stricter mask, the container could not read the limits in its cgroup.
+    const script = ['umask 022', ...commands, ...cgroupMounts(), 'mount -n -t proc proc /proc', `exec ${run}`];
 
     return [
       ...['setpriv', '--pdeathsig', 'KILL', pathOf('nsenter'), `--net=${network}`],
       ...['unshare', '--mount', '--propagation', 'slave', '--pid', '--kill-child'],
-      ...['/bin/sh', '-ec', [...commands, ...cgroupMounts(), 'mount -n -t proc proc /proc', `exec ${run}`].join('\n')],
+      ...['/bin/sh', '-ec', script.join('\n')],
     ];
   }
 

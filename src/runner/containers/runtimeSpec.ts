@@ -1,10 +1,12 @@
 import { posix } from 'node:path';
 import { type Container, defaultCapabilities } from '../../hosting/index.ts';
-import { machineMemory } from '../instance/memoryUse.ts';
-import { readProcFile } from '../instance/processTable.ts';
 import { containerIdCount, containerRoot } from '../isolation/containerUsers.ts';
+import { memoryShare, taskShare } from '../isolation/machineShares.ts';
+import { canLimitSwap } from '../isolation/ownCgroup.ts';
+import { oomScores, tasksMaxDefault } from '../limits.ts';
 import type { ContainerUser } from './imageFiles.ts';
-import { processesMaxDefault, sharedMemoryBytesDefault } from './limits.ts';
+import { sharedMemoryBytesDefault } from './limits.ts';
+import { processLimitsOf } from './processLimits.ts';
 import { systemCallFilter } from './systemCalls.ts';
 
 export interface RuntimeMount {
@@ -37,11 +39,6 @@ const maskedPaths = [
   ...['/sys/firmware', '/sys/devices/virtual/powercap'],
 ];
 const readonlyPaths = ['bus', 'fs', 'irq', 'sys', 'sysrq-trigger'].map((one) => `/proc/${one}`);
-/** In the order of `/proc/self/limits`. */
-const limitNames = [
-  ...['cpu', 'fsize', 'data', 'stack', 'core', 'rss', 'nproc', 'nofile', 'memlock', 'as', 'locks', 'sigpending'],
-  ...['msgqueue', 'nice', 'rtprio', 'rttime'],
-];
 
 /** Returns the `config.json` of the OCI runtime specification. The container inherits the network namespace of `runc`. */
 export function runtimeSpecOf(input: SpecInput): object {
@@ -58,7 +55,7 @@ export function runtimeSpecOf(input: SpecInput): object {
       namespaces: ['user', 'pid', 'ipc', 'uts', 'mount', 'cgroup'].map((type) => ({ type })),
       uidMappings: idMappings,
       gidMappings: idMappings,
-      // A relative path stays within the cgroup of the peer's service.
+      // With version 2 it lies beside the cgroup of the runner: within a delegated unit, but outside a login session.
       cgroupsPath: id,
       resources: resourcesOf(input),
       seccomp: systemCallFilter,
@@ -79,31 +76,19 @@ function processOf({ settings, words, environment, user: { home: _home, ...user 
     user: { ...user, umask: 0o022 },
     capabilities: { bounding: capabilities, effective: capabilities, permitted: capabilities },
     noNewPrivileges: settings.hasNoNewPrivileges ?? false,
-    // When the machine runs out of memory, the kernel kills a container before the peer.
-    oomScoreAdj: 500,
-    rlimits: Object.entries(settings.ulimits ?? {}).map(([name, { soft, hard }]) => ({
-      type: `RLIMIT_${name.toUpperCase()}`,
-      soft: withinOwnLimit(name, soft),
-      hard: withinOwnLimit(name, hard),
-    })),
+    oomScoreAdj: oomScores.instance,
+    rlimits: processLimitsOf(settings).limits,
   };
 }
 
-function withinOwnLimit(name: string, value: number): number {
-  const line = readProcFile('self', 'limits').split('\n')[limitNames.indexOf(name) + 1];
-  const hard = line?.match(/\d+|unlimited/g)?.[1] ?? 'unlimited';
-  const most = hard === 'unlimited' ? Number.MAX_SAFE_INTEGER : Number(hard);
-
-  return value < 0 ? most : Math.min(value, most);
-}
-
-function resourcesOf({ settings: { cpus, processesMax = processesMaxDefault }, memoryLimitBytes }: SpecInput): object {
-  const isLimited = memoryLimitBytes !== undefined && memoryLimitBytes < machineMemory().total;
+function resourcesOf({ settings: { cpus, processesMax = tasksMaxDefault }, memoryLimitBytes }: SpecInput): object {
+  const limit = Math.min(memoryLimitBytes ?? Number.POSITIVE_INFINITY, memoryShare());
 
   return {
     devices: [{ allow: false, access: 'rwm' }],
-    pids: { limit: processesMax },
-    ...(isLimited && { memory: { limit: memoryLimitBytes } }),
+    pids: { limit: Math.min(processesMax, taskShare()) },
+    // The second number counts memory and swap together.
+    memory: { limit, ...(canLimitSwap() && { swap: limit }) },
     ...(cpus && { cpu: { period: cpuPeriodMicros, quota: Math.round(cpus * cpuPeriodMicros) } }),
   };
 }

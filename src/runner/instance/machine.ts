@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { type Isolation, shellWord } from '../../hosting/index.ts';
 import type { Places } from '../isolation/jail.ts';
 import { type Launch, Launcher } from '../isolation/launcher.ts';
+import { memoryShare } from '../isolation/machineShares.ts';
 import { type MemoryGroup, MemoryGroups } from '../isolation/memoryGroups.ts';
 import {
   handOver,
@@ -13,7 +14,7 @@ import {
   restrictAppsFolder,
   takeBack,
 } from '../isolation/permissions.ts';
-import { installErrorLengthMax, installMsMax } from '../limits.ts';
+import { installErrorLengthMax, installMsMax, oomScores } from '../limits.ts';
 import type { Task } from '../messages.ts';
 import { installClientPackage } from '../release/clientPackage.ts';
 import { installCommand } from '../release/installCommand.ts';
@@ -39,7 +40,9 @@ export interface StartRequest
   readonly home: string;
   /** It may change the release, gets the cache and the settings of npm, and runs at low priority. */
   readonly isBuilding?: boolean;
+  /** Without one, all but the processes for data get a cgroup with the largest share of the machine. */
   readonly memoryGroup?: MemoryGroup | undefined;
+  readonly oomScore?: number;
   readonly isNobody?: boolean;
   readonly ignoresModes?: boolean;
   /** It serves a database or a folder, and ends after the instances. */
@@ -55,6 +58,11 @@ const registryFiles = [
   ['.npmrc', join(homedir(), '.npmrc')],
   [authoritiesName, process.env['NODE_EXTRA_CA_CERTS'] ?? ''],
 ] as const;
+
+function oomScoreOf({ isBuilding, isForData }: StartRequest): number {
+  if (isBuilding) return oomScores.build;
+  return isForData ? oomScores.data : oomScores.instance;
+}
 
 /** The services of this machine that instances use: folders, isolation and processes. */
 export class Machine implements ReleaseFoldersHost {
@@ -188,19 +196,7 @@ export class Machine implements ReleaseFoldersHost {
 
   /** Throws if a system with TLS cannot isolate the task, unless its application file allows that. */
   start(task: Owner & Pick<Task, 'command' | 'shell'>, request: StartRequest, print: Print): ProcessGroup {
-    const {
-      release,
-      home,
-      env,
-      input,
-      isBuilding,
-      memoryGroup,
-      isNobody,
-      readOnly = [],
-      kept,
-      mounts,
-      network,
-    } = request;
+    const { release, home, env, input, isBuilding, isNobody, readOnly = [], kept, mounts, network } = request;
     const { app, command, shell } = task;
     const isolation = this.shownIsolation(task);
     if (isolation === 'none' && task.isolation !== 'none' && this.#isSecured)
@@ -210,12 +206,14 @@ export class Machine implements ReleaseFoldersHost {
 
     const packages = isBuilding ? this.packageCaches.folderOf(this.uidOf(task)) : undefined;
     const authorities = join(home, authoritiesName);
+    const share = request.memoryGroup || request.isForData ? undefined : this.memoryGroups?.create(memoryShare());
     const { env: launchEnv, ...launch } = this.#launcher.launch({
       app,
       isolation,
       command,
       shell,
-      memoryGroup,
+      memoryGroup: request.memoryGroup ?? share,
+      oomScore: request.oomScore ?? oomScoreOf(request),
       isNobody,
       ignoresModes: request.ignoresModes,
       places: {
@@ -237,6 +235,7 @@ export class Machine implements ReleaseFoldersHost {
       },
     });
     const group = this.spawn(launch, { cwd: release, env: launchEnv, input }, print, request.isForData);
+    void group.isGone.then(() => share?.remove());
     if (isBuilding) group.lowerPriority();
     if (packages !== undefined) void this.packageCaches.keepUntil(packages, group.isGone);
     return group;

@@ -32,6 +32,8 @@ interface LaunchRequest {
   readonly env: Readonly<Record<string, string>>;
   readonly places: Places;
   readonly memoryGroup?: MemoryGroup | undefined;
+  /** Its `oom_score_adj`; missing: that of the peer. */
+  readonly oomScore?: number;
   /** It runs as the system user `nobody`, because it needs an entry in `/etc/passwd`. */
   readonly isNobody?: boolean | undefined;
   /** In a jail it can read its own files whatever their modes. */
@@ -87,7 +89,7 @@ export class Launcher {
    * `LD_PRELOAD` pass through them under other names. Values never appear in the arguments, which every user can read.
    */
   launch(request: LaunchRequest): Launch & { readonly env: Record<string, string> } {
-    const { command, shell, places, memoryGroup } = request;
+    const { command, shell, places, memoryGroup, oomScore } = request;
     const { words: isolating, ...launch } = this.#isolate(request);
     const variables = Object.entries(request.env).filter(([name]) => /^[A-Za-z_]\w*$/.test(name));
     const restore = variables.map(
@@ -95,11 +97,13 @@ export class Launcher {
     );
     const bash = shell === 'bash' ? findProgram('bash', systemFolders, '') : undefined;
     const nice = places.packages === undefined ? undefined : findProgram('nice', systemFolders);
+    // Only Linux has that file.
+    const score = oomScore === undefined ? '' : `{ echo ${oomScore} > /proc/self/oom_score_adj; } 2> /dev/null; `;
     const words = [
       ...(memoryGroup === undefined ? [] : ['/bin/sh', '-c', 'echo $$ > "$0"; exec "$@"', memoryGroup.processesFile]),
       ...(nice === undefined ? [] : [nice, '-n', String(buildNiceness)]),
       ...isolating,
-      ...['/bin/sh', '-c', `umask 077; ${restore.join('')}exec "$@"`, 'sh'],
+      ...['/bin/sh', '-c', `umask 077; ${score}${restore.join('')}exec "$@"`, 'sh'],
       ...(bash === undefined ? ['/bin/sh'] : [bash, '--norc']),
       ...['-c', command],
     ];

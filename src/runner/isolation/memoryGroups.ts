@@ -1,13 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { attempt } from '../../base/index.ts';
 import { processes, readProcFile, withDescendants } from '../instance/processTable.ts';
+import { tasksMaxDefault } from '../limits.ts';
+import { taskShare } from './machineShares.ts';
+import { ownCgroup, peerLeafName } from './ownCgroup.ts';
 
-const peerName = 'selfman-peer';
 const instancePrefix = 'selfman-instance-';
 
-/** A cgroup that limits the memory of one instance. */
+/** A cgroup that limits the memory, the processes and the threads of one instance. */
 export class MemoryGroup {
   readonly #path: string;
 
@@ -44,21 +46,22 @@ export class MemoryGroups {
    * A cgroup with limits below it cannot hold processes, so those of the peer move into a leaf. Without a cgroup the
    * runner measures memory itself, so a refusal is no error.
    */
-  static open(own = ownCgroup()): MemoryGroups | undefined {
-    if (own === undefined) return undefined;
-    const path = basename(own) === peerName ? dirname(own) : own;
+  static open(path = ownCgroup()): MemoryGroups | undefined {
+    if (path === undefined) return undefined;
+
     const read = (name: string): string => readFileSync(join(path, name), 'utf8').trim();
     return attempt(() => {
       const members = read('cgroup.procs').split('\n').filter(Boolean);
-      if (!read('cgroup.controllers').split(' ').includes('memory') || !members.every(isOfPeer())) return undefined;
+      const controllers = read('cgroup.controllers').split(' ');
+      if (!controllers.includes('memory') || !members.every(isOfPeer())) return undefined;
 
       const limit = read('memory.max');
-      mkdirSync(join(path, peerName), { recursive: true });
-      for (const pid of members) writeFileSync(join(path, peerName, 'cgroup.procs'), pid);
-      writeFileSync(join(path, 'cgroup.subtree_control'), '+memory');
+      mkdirSync(join(path, peerLeafName), { recursive: true });
+      for (const pid of members) writeFileSync(join(path, peerLeafName, 'cgroup.procs'), pid);
+      writeFileSync(join(path, 'cgroup.subtree_control'), controllers.includes('pids') ? '+memory +pids' : '+memory');
 
       // `process.constrainedMemory()` reads the leaf.
-      writeFileSync(join(path, peerName, 'memory.max'), limit);
+      writeFileSync(join(path, peerLeafName, 'memory.max'), limit);
       for (const name of readdirSync(path))
         if (name.startsWith(instancePrefix)) new MemoryGroup(join(path, name)).remove();
       return new MemoryGroups(path);
@@ -74,14 +77,12 @@ export class MemoryGroups {
       writeFileSync(join(path, 'memory.oom.group'), '1');
       // Missing on machines without swap.
       attempt(() => writeFileSync(join(path, 'memory.swap.max'), '0'));
+      // Missing if the peer was not given that controller.
+      attempt(() => writeFileSync(join(path, 'pids.max'), String(Math.min(tasksMaxDefault, taskShare()))));
+
       return new MemoryGroup(path);
     });
   }
-}
-
-function ownCgroup(): string | undefined {
-  const path = /^0::(.*)$/m.exec(readProcFile('self', 'cgroup'))?.[1];
-  return path === undefined ? undefined : join('/sys/fs/cgroup', path);
 }
 
 /** The peer is the parent of the runner. After an upgrade it has a launcher, which its initial environment shows. */

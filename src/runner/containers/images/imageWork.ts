@@ -5,7 +5,7 @@ import { spaceOf } from '../../data/storeFolder.ts';
 import type { Machine, StartRequest } from '../../instance/machine.ts';
 import type { Print, ProcessGroup } from '../../instance/processGroup.ts';
 import { containerRoot } from '../../isolation/containerUsers.ts';
-import { errorTailBytesMax, installErrorLengthMax } from '../../limits.ts';
+import { errorTailBytesMax, installErrorLengthMax, oomScores } from '../../limits.ts';
 import { pathOf, type Tool } from '../tools.ts';
 import type { ImageStore } from './imageStore.ts';
 import { reserveBytes, roomPollMs, workMsMax } from './limits.ts';
@@ -46,7 +46,8 @@ export function runInJail(
 /** Starts a line for a shell in such a jail. `more`: what else it gets. */
 export function startInJail(work: ImageWork, line: string, more: Partial<StartRequest>, print: Print): ProcessGroup {
   const home = jailHomeOf(work);
-  const request = { ...more, release: work.scratch, home, env: { ...more.env, HOME: home, TMPDIR: home } };
+  const env = { ...more.env, HOME: home, TMPDIR: home };
+  const request = { ...more, release: work.scratch, home, env, oomScore: oomScores.build };
 
   return work.machine.start({ app: 'image', isolation: 'container', command: `umask 022; ${line}` }, request, print);
 }
