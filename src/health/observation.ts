@@ -50,6 +50,8 @@ export interface MachineState {
   /** A sentence if the certificate of the system expires soon. */
   readonly authorityWarning: string | undefined;
   readonly isDrained?: boolean | undefined;
+  /** The limit of its systemd unit for processes and threads, if that is too low for applications. */
+  readonly unitTasksMax?: number | undefined;
   /** The upgrade that it follows. */
   readonly upgrade?: Pick<UpgradeReport, 'phase' | 'version' | 'reason'> | undefined;
 }

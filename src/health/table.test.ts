@@ -46,6 +46,7 @@ const cases: [string, string, Fault][] = [
   ['surge/b', '900 commands', { machine: { surges: [{ app: '', perSecond: 900, usualPerSecond: 9 }] } }],
   ['runner/b', 'not responded for 20 s', { machine: { runner: { silentMs: 20_000, problem: '' } } }],
   ['ingress/b', 'port in use', { machine: { runner: { silentMs: 0, problem: 'port in use' } } }],
+  ['unit/b', 'only 2995 threads', { machine: { unitTasksMax: 2_995 } }],
   ['clock/b', 'is 300 days ahead of that of a, c', { machine: { clocks: clocksAt(-300 * dayMs, -300 * dayMs) } }],
   ['clock/b', 'is 40 seconds behind that of a.', { machine: { clocks: clocksAt(40_000), logAheadMs: dayMs } }],
   ['store-time/b', 'is 3 hours ahead of the clock', { machine: { clocks: clocksAt(dayMs, 0), logAheadMs: dayMs / 8 } }],

@@ -85,6 +85,21 @@ export const machineRows: readonly Row[] = [
         yield { name: peer, cause: `Peer ${peer} accepts no requests for applications: ${runner.problem}` };
     },
   }),
+  row({
+    id: 'unit/PEER',
+    severity: 'warning',
+    alert: { name: 'UnitOutdated', afterMs: 30 * minuteMs },
+    when: 'the systemd unit of a peer has a low limit for threads, as those of earlier versions have',
+    nextStep: 'Run `selfman service --install` on that machine again, with the same options.',
+    source: 'machine',
+    *find({ peer, unitTasksMax }) {
+      if (unitTasksMax === undefined) return;
+      yield {
+        name: peer,
+        cause: `The systemd unit of peer ${peer} needs installing again: it allows all applications together only ${unitTasksMax} threads`,
+      };
+    },
+  }),
 ];
 
 /** The wait also reveals a quota or a container, where the count of threads says nothing. */

@@ -19,6 +19,7 @@ import {
   unknownSources,
 } from '../../../health/index.ts';
 import type { AppReport, HealthReport } from '../../../httpApi/index.ts';
+import { narrowUnitTasks } from '../../../runner/index.ts';
 import type { PeerState } from '../../index.ts';
 import { AlertController } from '../alerts/alertController.ts';
 import { reportMsMax } from '../limits.ts';
@@ -75,6 +76,7 @@ export class HealthService {
     return machineReportOf({
       ...machine,
       isDrained: maintenance?.drain.isDrained,
+      unitTasksMax: narrowUnitTasks(),
       upgrade: maintenance?.currentUpgrade,
     });
   }
