@@ -70,6 +70,8 @@ export const statusPollMs = 250;
 /** Timeout for the health of the system, for which a peer waits several seconds if the store is slow. */
 export const healthMsMax = 15_000;
 export const wholeSteadyMs = 2_000;
+/** How long it then waits for services without a ready instance. One that keeps failing must not hold it up. */
+export const servicesMsMax = 30_000;
 /** Number of peers that a login line names. */
 export const contactsMax = 3;
 /** How often a deployment checks whether it is done, and for how long. */

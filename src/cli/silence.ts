@@ -34,10 +34,15 @@ export function unreachable(urls: readonly string[], data: string): string {
   const known = urls.map(causeOf).find((text) => text !== undefined);
   if (known !== undefined) return known;
 
-  const advice = `No peer answers at ${urls.join(' or ')}. Start one, try again if it is busy, or give another address with --http URL.`;
+  const advice = `No peer answers at ${urls.map(shownUrl).join(' or ')}. Start one, try again if it is busy, or give another address with --http URL.`;
   const elsewhere =
     ' If a peer runs on this machine, give its folder with --data; for a system elsewhere run selfman login.';
   return data === dataDefault && urls.includes(httpDefault) ? advice + elsewhere : advice;
+}
+
+/** Requests with a login use TLS, whatever the scheme of the address. */
+function shownUrl(url: string): string {
+  return loginFor(new URL(url).host) === undefined ? url : url.replace(/^http:/, 'https:');
 }
 
 /** Where `selfman start` serves HTTP by default. */

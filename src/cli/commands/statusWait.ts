@@ -1,9 +1,10 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { emptySources, rowOf } from '../../health/index.ts';
 import { cellsAtLeaders, type PeerFetch } from '../../httpApi/client/index.ts';
 import type { HealthReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
-import { responseMsMax, statusPollMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';
+import { responseMsMax, servicesMsMax, statusPollMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';
 import { fetchThrough } from '../systemClient.ts';
 import { assessHere, healthOf } from '../systemHealth.ts';
 
@@ -23,13 +24,27 @@ export async function whole(flags: PeerFlags, path: string): Promise<StatusRepor
         : await lack(report, fetchThrough(report, flags));
     const now = performance.now();
     sinceMs = missing === '' ? Math.min(sinceMs, now) : Number.POSITIVE_INFINITY;
-    if (report !== undefined && now - sinceMs >= wholeSteadyMs) return report;
+    if (report !== undefined && now - sinceMs >= wholeSteadyMs) return awaitServices(report, flags, path);
 
     if (missing !== '' && missing !== told) console.error(`Waiting: ${missing}`);
     if (missing !== '') told = missing;
     if (now > endMs) throw new Exit(1, `Gave up after ${wholeMsMax / 60_000} minutes: ${missing}`);
-    await new Promise((resolve) => setTimeout(resolve, statusPollMs));
+    await pause(statusPollMs);
   }
+}
+
+/** The instances of a peer that has just started are ready some seconds after its cells. */
+async function awaitServices(report: StatusReport, flags: PeerFlags, path: string): Promise<StatusReport> {
+  const endMs = performance.now() + servicesMsMax;
+  const downIn = ({ conditions }: HealthReport) => conditions.filter(({ kind }) => kind === 'service');
+
+  const down = downIn(await healthOf(report));
+  if (down.length === 0) return report;
+
+  console.error(`Waiting: ${down.map(({ subject }) => subject).join(', ')} may still be starting.`);
+  while (performance.now() < endMs && downIn(await healthOf(report)).length > 0) await pause(statusPollMs);
+
+  return (await statusOf(candidates(flags.http, flags.data), path)) ?? report;
 }
 
 async function statusOf(urls: readonly string[], path: string): Promise<StatusReport | undefined> {

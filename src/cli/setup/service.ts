@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, statSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
+import { publishFileSync, syncPathSync } from '../../disk/index.ts';
 import { readNote } from '../../peer/folder/index.ts';
 import { readKeys } from '../../security/index.ts';
 import { Exit } from '../exit.ts';
@@ -15,35 +16,65 @@ import { unitFile } from './unitFile.ts';
 interface ServiceFlags {
   readonly data: string;
   readonly install?: boolean;
+  readonly uninstall?: boolean;
 }
 
 const unitFolder = '/etc/systemd/system';
+/** Has the link by which the unit starts at boot. */
+const wantsFolder = `${unitFolder}/multi-user.target.wants`;
 
-/** Prints or installs the unit of the peer in a folder. `words`: further options of its start. */
-export async function service(words: readonly string[], { data, install }: ServiceFlags): Promise<void> {
+/** Prints, installs or removes the unit of the peer in a folder. `words`: further options of its start. */
+export async function service(words: readonly string[], { data, install, uninstall }: ServiceFlags): Promise<void> {
   checkStartOptions(words);
   const peer = onlyPeerIn(data);
+  if (uninstall) return removeUnit(peer);
+
   const text = unitOf(peer, words);
   if (!install) {
     process.stdout.write(text);
     return;
   }
 
-  if (process.getuid?.() !== 0)
-    throw new Exit(1, `Only root can write to ${unitFolder}. Run the same command with sudo.`);
+  checkRoot();
   if (!existsSync('/run/systemd/system'))
     throw new Exit(
       1,
       `This machine does not run systemd. Have its supervisor run: selfman start --data ${resolve(peer.folder)}`,
     );
 
-  const unit = `selfman-${peer.name}.service`;
-  writeFileSync(`${unitFolder}/${unit}`, text, { mode: 0o644 });
+  const unit = unitNameOf(peer);
+  publishFileSync(`${unitFolder}/${unit}`, text, 0o644);
   systemctl('daemon-reload');
   systemctl('enable', unit);
+  syncPathSync(wantsFolder);
+
   console.log(`${unitFolder}/${unit} starts peer ${peer.name} at boot. Its log: journalctl -u ${unit}`);
   if ((await fetchFirst(candidates(undefined, peer.folder), '/health')) === undefined) return systemctl('start', unit);
   console.log(`The peer is running now. If you started it by hand, stop it. Then run: systemctl restart ${unit}`);
+}
+
+/** Stops the peer. Its folder stays, and it remains a member of its system. */
+function removeUnit(peer: LocalPeer): void {
+  const unit = unitNameOf(peer);
+  if (!existsSync(`${unitFolder}/${unit}`))
+    throw new Exit(1, `Nothing was removed: there is no ${unitFolder}/${unit}.`);
+
+  checkRoot();
+  systemctl('disable', '--now', unit);
+  rmSync(`${unitFolder}/${unit}`);
+  syncPathSync(unitFolder);
+  systemctl('daemon-reload');
+
+  console.log(`${unit} is stopped and removed. The data of peer ${peer.name} stays in ${resolve(peer.folder)}.`);
+}
+
+function unitNameOf({ name }: LocalPeer): string {
+  return `selfman-${name}.service`;
+}
+
+function checkRoot(): void {
+  if (process.getuid?.() !== 0)
+    throw new Exit(1, `Only root can write to ${unitFolder}. Run the same command with sudo.`);
 }
 
 /** Without this check an invalid option would show only when systemd starts the peer. */

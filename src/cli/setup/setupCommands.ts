@@ -1,4 +1,4 @@
-import { Argument, type Command, type Option } from 'commander';
+import { Argument, type Command, Option } from 'commander';
 
 /** Adds the commands that set up a machine. */
 export function addSetupCommands(program: Command, dataOfPeers: Option): void {
@@ -7,6 +7,7 @@ export function addSetupCommands(program: Command, dataOfPeers: Option): void {
     .description('Print a systemd unit that starts the peer in a folder at boot, and again after a failure.')
     .argument('[options...]', 'further options of selfman start, after --')
     .option('--install', 'write the unit to /etc/systemd/system, enable it, and start it unless the peer runs')
+    .addOption(new Option('--uninstall', 'stop the peer and remove its unit; its data stays').conflicts('install'))
     .addOption(dataOfPeers)
     .action(async (words, options) => (await import('./service.ts')).service(words, options));
 
