@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { type Container, defaultCapabilities } from '../../hosting/index.ts';
 import { containerIdCount, containerRoot } from '../isolation/containerUsers.ts';
 import { memoryShare, taskShare } from '../isolation/machineShares.ts';
-import { canLimitSwap } from '../isolation/ownCgroup.ts';
+import { canLimit } from '../isolation/ownCgroup.ts';
 import { oomScores, tasksMaxDefault } from '../limits.ts';
 import type { ContainerUser } from './imageFiles.ts';
 import { sharedMemoryBytesDefault } from './limits.ts';
@@ -82,13 +82,15 @@ function processOf({ settings, words, environment, user: { home: _home, ...user 
 }
 
 function resourcesOf({ settings: { cpus, processesMax = tasksMaxDefault }, memoryLimitBytes }: SpecInput): object {
-  const limit = Math.min(memoryLimitBytes ?? Number.POSITIVE_INFINITY, memoryShare());
+  const share = memoryShare();
+  const limit = Math.min(memoryLimitBytes ?? share, share);
+  const isLimited = limit < share || canLimit('memory');
 
   return {
     devices: [{ allow: false, access: 'rwm' }],
     pids: { limit: Math.min(processesMax, taskShare()) },
     // The second number counts memory and swap together.
-    memory: { limit, ...(canLimitSwap() && { swap: limit }) },
+    ...(isLimited && { memory: { limit, ...(canLimit('swap') && { swap: limit }) } }),
     ...(cpus && { cpu: { period: cpuPeriodMicros, quota: Math.round(cpus * cpuPeriodMicros) } }),
   };
 }

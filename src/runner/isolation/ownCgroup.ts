@@ -6,6 +6,11 @@ import { readProcFile } from '../instance/processTable.ts';
 /** The leaf into which the processes of a peer move, if it may divide its cgroup. */
 export const peerLeafName = 'selfman-peer';
 
+const limitFiles = {
+  memory: { version1: 'memory.limit_in_bytes', version2: 'memory.max' },
+  swap: { version1: 'memory.memsw.limit_in_bytes', version2: 'memory.swap.max' },
+} as const;
+
 /** Returns the folder of the cgroup (version 2) in which the peer was started. */
 export function ownCgroup(): string | undefined {
   const path = /^0::(.*)$/m.exec(readProcFile('self', 'cgroup'))?.[1];
@@ -19,10 +24,10 @@ export function limitIn(file: string): number {
   return Number(attempt(() => readFileSync(file, 'utf8'))) || Number.POSITIVE_INFINITY;
 }
 
-/** Whether the kernel counts swap by cgroup. Otherwise `runc` fails at a limit for it. */
-export function canLimitSwap(): boolean {
+/** Whether cgroups of this machine can limit memory, or swap. Otherwise `runc` fails at such a limit. */
+export function canLimit(resource: keyof typeof limitFiles): boolean {
   const own = ownCgroup();
-  const files = ['/sys/fs/cgroup/memory/memory.memsw.limit_in_bytes', ...(own ? [join(own, 'memory.swap.max')] : [])];
+  const { version1, version2 } = limitFiles[resource];
 
-  return files.some((file) => existsSync(file));
+  return existsSync(join('/sys/fs/cgroup/memory', version1)) || (own !== undefined && existsSync(join(own, version2)));
 }
