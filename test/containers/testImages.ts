@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '../e2e/processes.ts';
 import { root } from '../testBed/checkout.ts';
 import { condaPrograms } from '../testBed/condaPrograms.ts';
+import { cached, debianWith } from '../testBed/debianArchive.ts';
 
 const cache = join(root, '.cache/images');
 const buildMsMax = 1_800_000;
@@ -28,12 +28,12 @@ export async function testImage(name: TestImage): Promise<string> {
   const recipe = join(import.meta.dirname, 'images', name);
   const texts = readdirSync(recipe).map((file) => readFileSync(join(recipe, file), 'utf8'));
 
-  const folder = await cached(name, [...texts, ...packages[name]], async (scratch, result) => {
+  const folder = await cached(cache, name, [...texts, ...packages[name]], async (scratch, result) => {
     const context = join(scratch, 'context');
     cpSync(recipe, context, { recursive: true });
 
     if (name === 'busybox') cpSync('/bin/busybox', join(context, 'busybox'));
-    else cpSync(await debianWith(packages[name]), join(context, 'debian.tar'));
+    else cpSync(await debianWith(cache, packages[name]), join(context, 'debian.tar'));
     if (name === 'gitea') cpSync(join(await condaPrograms('gitea'), 'gitea'), join(context, 'gitea'));
 
     await buildImage(context, result);
@@ -50,38 +50,4 @@ export async function buildImage(context: string, result: string): Promise<void>
 
   await buildah('bud', '--pull-never', '--layers', '--format=docker', '--isolation=chroot', '--tag=image', context);
   await buildah('push', '--disable-compression=false', 'image', `dir:${result}`);
-}
-
-function debianWith(names: readonly string[]): Promise<string> {
-  const sources = ['/etc/apt/sources.list', '/etc/apt/sources.list.d/debian.sources'].filter(existsSync);
-  const settings = readdirSync('/etc/apt/apt.conf.d').filter((name) => name.startsWith('99'));
-  const options = [
-    ...['--variant=essential', '--format=tar', `--include=${names.join()}`, '--dpkgopt=force-unsafe-io'],
-    ...['doc', 'man', 'locale'].map((folder) => `--dpkgopt=path-exclude=/usr/share/${folder}/*.[gm][zo]`),
-    ...settings.map((name) => `--aptopt=/etc/apt/apt.conf.d/${name}`),
-  ];
-
-  return cached('debian', names, (_scratch, result) =>
-    run('mmdebstrap', [...options, 'bookworm', result, ...sources], buildMsMax),
-  );
-}
-
-/** The result is renamed when it is complete, so that tests can ask for it at the same time. */
-async function cached(
-  name: string,
-  inputs: readonly string[],
-  make: (scratch: string, result: string) => Promise<unknown>,
-): Promise<string> {
-  const path = join(cache, `${name}-${createHash('sha256').update(inputs.join()).digest('hex').slice(0, 12)}`);
-  if (existsSync(path)) return path;
-
-  mkdirSync(cache, { recursive: true });
-  const scratch = mkdtempSync(join(cache, 'unfinished-'));
-  try {
-    await make(scratch, join(scratch, 'result'));
-    if (!existsSync(path)) renameSync(join(scratch, 'result'), path);
-    return path;
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
 }
