@@ -86,7 +86,10 @@ export class SimulatedAudience {
     return new Site(this.universe, `site${++this.#sites}`, rates, access);
   }
 
-  join(site: Site, { rendition = 0, mayUpload = true, latencyMs, httpLosses, misconduct, socketDelayMs = 0 }: JoinOptions = {}): Watcher {
+  join(
+    site: Site,
+    { rendition = 0, mayUpload = true, latencyMs, httpLosses, misconduct, socketDelayMs = 0 }: JoinOptions = {},
+  ): Watcher {
     const host = new SimulatedViewer(this.universe, this.peers, this.switchboard, site);
     host.httpLosses = httpLosses;
     host.socketDelayMs = socketDelayMs;

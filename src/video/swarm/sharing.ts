@@ -6,7 +6,15 @@ import { Gate } from './gate.ts';
 import type { ViewerHost } from './host.ts';
 import { HubSocket } from './hubSocket.ts';
 import type { Latency } from './latency.ts';
-import { fallbackMs, firstSourcesMsMax, reportDelayMs, reportEveryMs, runsMax, socketLingerMs, sourceQueryMs } from './limits.ts';
+import {
+  fallbackMs,
+  firstSourcesMsMax,
+  reportDelayMs,
+  reportEveryMs,
+  runsMax,
+  socketLingerMs,
+  sourceQueryMs,
+} from './limits.ts';
 import { type Link, Links } from './links.ts';
 import { LiveSession, type Mechanisms } from './live/liveSession.ts';
 import {

@@ -8,6 +8,7 @@ import {
   memoryBytesDefault,
   type Runner,
   type RunnerOrder,
+  releasesKept,
 } from '../../../hosting/index.ts';
 import {
   blobFolderOf,
@@ -257,7 +258,14 @@ export class HostRunner implements Runner {
     });
     this.#inUse = new Map([...ending, ...assignments.map((one) => [nameOf(one), one.files] as const)]);
     const others = [...this.#commands, ...standby].map(({ files }) => files);
-    this.#archives.removeUnused(new Set([...this.#inUse.values(), ...others, ...(this.report.installing ?? [])]));
+    const { installing = [], hasRoom, relay, ingress } = this.report;
+
+    // The store has all releases, so on a short disk the unused ones go like a cache.
+    const isDiskShort = !hasRoom && (relay !== '' || ingress !== '');
+    this.#archives.removeUnused(
+      new Set([...this.#inUse.values(), ...others, ...installing]),
+      isDiskShort ? 0 : releasesKept,
+    );
   }
 
   /** Updates the certificates of the ingress, or the peers that may connect to it. */

@@ -3,7 +3,6 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { attempt } from '../../../base/index.ts';
 import { publishFile } from '../../../disk/index.ts';
-import { releasesKept } from '../../../hosting/index.ts';
 import { makePassage, privateFileMode, remove } from '../../../runner/index.ts';
 
 const hashPattern = /^[0-9a-f]{64}/;
@@ -34,11 +33,11 @@ export class ReleaseArchives {
     this.#isWhole.set(hash, true);
   }
 
-  /** Removes the releases that nothing here uses, except the last ones: a rollback may need them. */
-  removeUnused(used: ReadonlySet<string>): void {
+  /** Removes the releases that nothing here uses, except the last `spares`: a rollback may need them. */
+  removeUnused(used: ReadonlySet<string>, spares: number): void {
     const names = existsSync(this.#folder) ? readdirSync(this.#folder) : [];
     const unused = new Set(names.flatMap((name) => hashPattern.exec(name) ?? []).filter((hash) => !used.has(hash)));
-    const old = [...unused].sort((a, b) => this.#fetchedMs(b) - this.#fetchedMs(a)).slice(releasesKept);
+    const old = [...unused].sort((a, b) => this.#fetchedMs(b) - this.#fetchedMs(a)).slice(spares);
     for (const name of names) if (old.some((hash) => name.startsWith(hash))) void remove(join(this.#folder, name));
     for (const hash of old) this.#isWhole.delete(hash);
   }

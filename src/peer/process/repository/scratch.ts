@@ -1,5 +1,6 @@
 import { mkdir, mkdtemp, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { usableSpaceIn } from '../../../base/index.ts';
 import { size } from '../../../httpApi/index.ts';
 import { scratchReserveBytes } from './limits.ts';
 
@@ -25,8 +26,7 @@ export class Scratch {
   }
 
   async requireRoom(bytes: number): Promise<void> {
-    const { bavail, bsize } = await statfs(this.#root);
-    if (bavail * bsize < bytes + scratchReserveBytes)
+    if (usableSpaceIn(await statfs(this.#root)).freeBytes < bytes + scratchReserveBytes)
       throw new Error(`its disk has no room for a temporary copy, with ${size(scratchReserveBytes)} to spare`);
   }
 }

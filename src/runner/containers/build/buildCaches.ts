@@ -3,9 +3,9 @@ import { existsSync, lchownSync, linkSync, mkdirSync, readdirSync, rmSync, statS
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { attempt } from '../../../base/index.ts';
-import { remove, removedName } from '../../instance/removal.ts';
 import { syncPath, syncTree } from '../../../disk/index.ts';
 import { spaceOf } from '../../data/storeFolder.ts';
+import { remove, removedName } from '../../instance/removal.ts';
 import { containerRoot } from '../../isolation/containerUsers.ts';
 import { makePrivate } from '../../isolation/permissions.ts';
 import { reserveBytes, unclaimedMs } from '../images/limits.ts';
