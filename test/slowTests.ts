@@ -6,6 +6,7 @@ export const slowTests = [
   'src/appSdk/callable/callables.test.ts',
   'src/video/swarm/homeLines.test.ts',
   'src/video/swarm/offices.test.ts',
+  'test/years/{cleanUp,hosting}.test.ts',
   'test/callableGuide.test.ts',
   'test/callableTools.test.ts',
   'src/cell/{cells,cellsChaos}.test.ts',

@@ -122,6 +122,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a peer cannot open its port for applications."
           description: selfman status has the cause. Restart the peer when it can have the port.
+      - alert: SelfmanUnitOutdated
+        expr: max by (job, subject, app) (selfman_condition{kind="unit"})
+        for: 1800s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the systemd unit of a peer has a low limit for threads, as those of earlier versions have."
+          description: selfman status has the cause. Run selfman service --install on that machine again, with the same options.
       - alert: SelfmanClockWrong
         expr: max by (job, subject, app) (selfman_condition{kind="clock"})
         for: 0s
@@ -138,14 +146,6 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: the time of the store is more than 60 s ahead, because most clocks were."
           description: selfman status has the cause. Check the clock. If it is right and the lead is long, restore a backup into a new system.
-      - alert: SelfmanUnitOutdated
-        expr: max by (job, subject, app) (selfman_condition{kind="unit"})
-        for: 1800s
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.subject }}: the systemd unit of a peer has a low limit for threads, as those of earlier versions have."
-          description: selfman status has the cause. Run selfman service --install on that machine again, with the same options.
       - alert: SelfmanMajorityLost
         expr: max by (job, subject, app) (selfman_condition{kind="majority"})
         for: 10s
