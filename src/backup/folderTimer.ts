@@ -1,4 +1,4 @@
-import { clockSkewMsMax } from './limits.ts';
+import { clockSkewMsMax } from '../base/index.ts';
 
 /** The newest backup in a backup folder. */
 export interface LastBackup {

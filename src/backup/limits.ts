@@ -22,8 +22,6 @@ export const pieceBytesGoal = 256 * 1024;
 export const pieceBytesMax = 16 * 1024 * 1024;
 /** Maximum length of the address of a repository. */
 export const addressLengthMax = 2_048;
-/** The difference between the clocks of two peers that counts as normal. */
-export const clockSkewMsMax = 60_000;
 /** How often the running time is stored: after this time, or after this share of the interval of backups. */
 export const runTimeSaveMsMax = 5 * 60_000;
 export const runTimeSaveShare = 0.01;

@@ -1,4 +1,5 @@
-import { changedUploadMs, clockSkewMsMax, idleUploadMs } from './limits.ts';
+import { clockSkewMsMax } from '../base/index.ts';
+import { changedUploadMs, idleUploadMs } from './limits.ts';
 import { nextSequence } from './sequence.ts';
 import { beginningOf, type Snapshot, type SnapshotLabel } from './snapshot.ts';
 

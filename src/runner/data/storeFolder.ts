@@ -6,8 +6,6 @@ import { draftOf, publish } from '../../disk/index.ts';
 import { remove, removedName } from '../instance/removal.ts';
 import { handOver, makePassage, makePrivate, privateDirectoryMode } from '../isolation/permissions.ts';
 
-export { publish as renameDurably, syncPath } from '../../disk/index.ts';
-
 /** The place of one copy: `base` belongs to the peer, and `own` in it to the user of the data. */
 export class StoreFolder {
   readonly base: string;

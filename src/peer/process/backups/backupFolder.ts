@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
-import { readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { folderKeepFactorMax, keptCount, newestFirst, type Sequenced } from '../../../backup/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
+import { publishFile } from '../../../disk/index.ts';
 import { backupPartMs, backupProbeMsMax } from '../limits.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 
@@ -82,9 +83,7 @@ export class BackupFolder {
 
   async #writeOrder(backups: readonly FolderBackup[]): Promise<void> {
     const lines = backups.filter(({ sequence }) => sequence !== undefined).map(lineOf);
-    const path = join(this.#path, orderName);
-    await writeFile(`${path}.new`, lines.join(''), { flush: true });
-    await rename(`${path}.new`, path);
+    await publishFile(join(this.#path, orderName), lines.join(''), 0o644);
   }
 
   async #backupsIn(names: readonly string[]): Promise<readonly FolderBackup[]> {

@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { oldLineageMs } from '../../limits.ts';
-import { removeReplaced } from '../folders/replacedFiles.ts';
+import { ReplacedExpiry } from '../folders/replacedExpiry.ts';
 import { removeExpired, retireCopy, retireOthers } from './dataDirectories.ts';
 
 test('PG-9: each replaced directory stays for a day from its replacement, however old its files are', async () => {
@@ -19,6 +19,11 @@ test('PG-9: each replaced directory stays for a day from its replacement, howeve
 
   const names = () => readdirSync(own).map((name) => name.replace(/-\d+$/, '-TIME'));
   await expect.poll(names).toEqual(['aa.replaced-TIME', 'bb.replaced-TIME', 'cc', 'cc.replaced-TIME']);
+
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 300 * oldLineageMs);
+  removeExpired(own);
+  clock.mockRestore();
+  expect(names()).toHaveLength(4);
 });
 
 test('PG-9: a copy that another peer has replaced stays for a day', async () => {
@@ -27,9 +32,11 @@ test('PG-9: a copy that another peer has replaced stays for a day', async () => 
   mkdirSync(join(stores, 'shop.db.x/own/aa'), { recursive: true });
 
   retireCopy(stores, { name: 'shop.db', id: 'x' });
-  await removeReplaced(stores, []);
-  expect(readdirSync(join(stores, 'replaced'))).toHaveLength(1);
+  const expiry = new ReplacedExpiry(stores, 0);
+  expiry.follow([]);
+  await expiry.count(0);
+  expect(readdirSync(join(stores, 'replaced'))).toContainEqual(expect.stringMatching(/shop\.db\.x$/));
 
-  await removeReplaced(stores, [], Date.now() + oldLineageMs + 1);
+  await expiry.count(oldLineageMs + 1);
   expect(readdirSync(stores, { recursive: true })).toEqual(['replaced']);
 });

@@ -2,13 +2,14 @@ import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { attempt } from '../../../base/index.ts';
+import { publish } from '../../../disk/index.ts';
 import { type Database, icuMajorMin } from '../../../hosting/index.ts';
 import { remove, removedName } from '../../instance/removal.ts';
 import { nobodyUid } from '../../isolation/launcher.ts';
 import { makePassage } from '../../isolation/permissions.ts';
 import { diskReserveBytes, oldLineageMs } from '../../limits.ts';
 import { replacedName } from '../folders/replacedFiles.ts';
-import { renameDurably, replaceFile, StoreFolder, spaceOf } from '../storeFolder.ts';
+import { replaceFile, StoreFolder, spaceOf } from '../storeFolder.ts';
 import { ownerStatements } from './databaseOwner.ts';
 import type { PostgresHome } from './postgresHome.ts';
 import { superuser } from './settings.ts';
@@ -20,6 +21,8 @@ const replacedSuffix = '.replaced';
 const lineagePattern = /^[0-9a-f]+(\.replaced)?$/;
 /** A directory that is out of use since the time in its name. */
 const retiredPattern = /^[0-9a-f]+\.replaced-(\d+)$/;
+/** When each such directory went out of use, by its path and on the monotonic clock. */
+const retiredSince = new Map<string, number>();
 
 interface CopyRequest {
   readonly lineage: string;
@@ -47,7 +50,7 @@ export async function createDirectory(home: PostgresHome, record: Database, sign
   const input = Readable.from(ownerStatements(record).map((statement) => `${statement}\n`));
   const single = ['postgres', '--single', '-D', draft, '-c', 'exit_on_error=on', 'postgres'];
   await home.run(single, { input, isNobody: true }, signal);
-  await renameDurably(draft, home.pathOf(record.lineage));
+  await publish(draft, home.pathOf(record.lineage));
 }
 
 /** Copies the primary. An earlier copy that may have other commits stays for a day (PG-9). */
@@ -81,7 +84,7 @@ export async function copyDirectory(
     renameSync(path, path + replacedSuffix);
   }
 
-  await renameDurably(draft, path);
+  await publish(draft, path);
   if (hasFollowed) await remove(path + replacedSuffix);
 }
 
@@ -100,9 +103,22 @@ export function retireOthers(own: string, lineages: readonly (string | undefined
 /** Removes the directories whose last day is over, and finishes removals that a crash has interrupted. */
 export function removeExpired(own: string): void {
   for (const name of namesIn(own)) {
-    const retiredMs = Number(retiredPattern.exec(name)?.[1]);
-    if (Date.now() - retiredMs > oldLineageMs || name.startsWith(removedName)) void remove(join(own, name));
+    const path = join(own, name);
+    const retiredMs = retiredPattern.exec(name)?.[1];
+    const isExpired = retiredMs !== undefined && ageOf(path, Number(retiredMs)) > oldLineageMs;
+    if (!isExpired && !name.startsWith(removedName)) continue;
+
+    retiredSince.delete(path);
+    void remove(path);
   }
+}
+
+/** The wall clock counts only when this process first sees a directory, so a step of it shortens no day (CLOCK-1). */
+function ageOf(path: string, retiredMs: number): number {
+  const sinceMs = retiredSince.get(path) ?? performance.now() - Math.max(0, Date.now() - retiredMs);
+  retiredSince.set(path, sinceMs);
+
+  return performance.now() - sinceMs;
 }
 
 /** Moves a copy that another peer has replaced to the files that stay for a day. It may have commits of its own (PG-9). */

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { assert } from '../../../base/index.ts';
+import { publish } from '../../../disk/index.ts';
 import {
   blockAllCommits,
   type Database,
@@ -26,7 +27,7 @@ import {
 } from '../../limits.ts';
 import { Alarm } from '../dataContext.ts';
 import type { LinkRequest } from '../dataLinks.ts';
-import { renameDurably, replaceFile, StoreFolder, spaceOf } from '../storeFolder.ts';
+import { replaceFile, StoreFolder, spaceOf } from '../storeFolder.ts';
 import {
   assertTransition,
   isDeposed,
@@ -298,7 +299,7 @@ export class DatabaseCopy {
       await createDirectory(home, record, signal);
     } else if (origin !== '' && hasDirectory(home.folder.own, origin)) {
       this.#log('Continuing from this copy, because an operator gave up the last commits.');
-      await renameDurably(home.pathOf(origin), home.pathOf(lineage));
+      await publish(home.pathOf(origin), home.pathOf(lineage));
     } else {
       // An empty database must never take the place of one with data.
       throw new Error(`its files are missing in ${home.folder.own}`);

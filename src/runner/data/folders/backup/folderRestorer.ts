@@ -3,11 +3,12 @@ import { existsSync, readdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Repository } from '../../../../backup/repository/index.ts';
+import { publish, syncPath } from '../../../../disk/index.ts';
 import type { Folder, FolderRestore, FolderState, RepositoryOrder } from '../../../../hosting/index.ts';
 import type { Owner } from '../../../instance/machine.ts';
 import { remove } from '../../../instance/removal.ts';
 import type { DataContext } from '../../dataContext.ts';
-import { renameDurably, StoreFolder, syncPath } from '../../storeFolder.ts';
+import { StoreFolder } from '../../storeFolder.ts';
 import { filesName } from '../copier/receiving/storedUpdate.ts';
 import type { ReplacedFiles } from '../replacedFiles.ts';
 import { Workspace } from './workspace.ts';
@@ -107,7 +108,7 @@ export class FolderRestorer {
 
     // restic does not sync what it writes.
     await promisify(execFile)('sync', ['-f', workspace.folder.base], { signal });
-    await renameDurably(workspace.files, this.#verifiedPathOf(restore));
+    await publish(workspace.files, this.#verifiedPathOf(restore));
 
     return warning;
   }

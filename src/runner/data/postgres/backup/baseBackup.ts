@@ -54,7 +54,7 @@ async function addBase(job: BackupJob, write: (draft: string) => Promise<string>
     if (place !== undefined) await files.writeNote(join(draft, placeName), `${place.sequence} ${place.runMs}`);
 
     const path = join(chain, baseNameAt(atMs));
-    await files.renameDurably(draft, path);
+    await files.publish(draft, path);
     return { chain, path, atMs, ...place };
   } finally {
     await files.rm(draft, { recursive: true, force: true });

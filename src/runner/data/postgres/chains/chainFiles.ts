@@ -1,5 +1,5 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
-import { renameDurably } from '../../storeFolder.ts';
+import { publish } from '../../../../disk/index.ts';
 import { chainsIn, lastSegmentOf, readNote, segmentsIn, writeNote } from './backupChains.ts';
 import { removeOldBackups } from './retention.ts';
 import { makeSegmentsSparse } from './sparseSegments.ts';
@@ -16,7 +16,7 @@ export const chainFiles = {
   readdir,
   readNote,
   removeOldBackups,
-  renameDurably,
+  publish,
   rm,
   segmentsIn,
   unpackBackup,

@@ -1,6 +1,6 @@
 import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { renameDurably } from '../../storeFolder.ts';
+import { publish } from '../../../../disk/index.ts';
 import { logFolderName, segmentsIn } from './backupChains.ts';
 
 const zeros = Buffer.alloc(64 * 1024);
@@ -30,5 +30,5 @@ async function makeSparse(path: string, draft: string): Promise<void> {
     await file.close();
   }
 
-  await renameDurably(draft, path);
+  await publish(draft, path);
 }

@@ -1,9 +1,9 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Repository } from '../../../../backup/repository/index.ts';
+import { publish } from '../../../../disk/index.ts';
 import type { RestoreSource } from '../../../../hosting/index.ts';
 import { connectionsMax } from '../../../limits.ts';
-import { renameDurably } from '../../storeFolder.ts';
 import { roleOf, textOfSettings } from '../settings.ts';
 import { chooseBackups, type Target, timeText } from './backupChoice.ts';
 import { pairsFor } from './backupSearch.ts';
@@ -51,7 +51,7 @@ export async function writeLocalCopy(
     const settings = { ...access, max_connections: connectionsMax, ...recovery };
     await writeFile(join(draft, 'postgresql.conf'), textOfSettings(settings));
 
-    await renameDurably(draft, directory);
+    await publish(draft, directory);
     return { major, atMs, role: roleOf(source.name) };
   } finally {
     await rm(scratch, { recursive: true, force: true });

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { assert } from '../../../../base/index.ts';
+import { publish } from '../../../../disk/index.ts';
 import {
   type DatabaseOrder,
   type DatabaseState,
@@ -8,7 +9,7 @@ import {
   sourceOfRestore,
 } from '../../../../hosting/index.ts';
 import { restoreAttemptsMax } from '../../../limits.ts';
-import { renameDurably, StoreFolder } from '../../storeFolder.ts';
+import { StoreFolder } from '../../storeFolder.ts';
 import { readNote, writeNote } from '../chains/backupChains.ts';
 import { renameOwner } from '../databaseOwner.ts';
 import { hasDirectory } from '../dataDirectories.ts';
@@ -118,7 +119,7 @@ function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutc
     const outcome = { ...result, problem: '', owner: backup.owner };
     await folder.prepare(home.uid);
     await writeNote(join(folder.base, outcomeName), JSON.stringify(outcome));
-    await renameDurably(directory, join(folder.own, restore.lineage));
+    await publish(directory, join(folder.own, restore.lineage));
     return outcome;
   });
 }
