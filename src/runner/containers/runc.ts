@@ -1,7 +1,8 @@
-import { readdirSync } from 'node:fs';
-import { delimiter } from 'node:path';
+import { readdirSync, statSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { attempt } from '../../base/index.ts';
 import { shellWord } from '../../hosting/index.ts';
+import { remove } from '../instance/removal.ts';
 import { makePrivate } from '../isolation/permissions.ts';
 import { cgroupMounts } from './cgroupMounts.ts';
 import { pathOf, runTool } from './tools.ts';
@@ -49,6 +50,10 @@ export class Runc {
   /** After a failure the next runner tries again. */
   async remove(id: string): Promise<void> {
     if (!this.ids.includes(id)) return;
+
+    // A power loss may empty the state, which `runc` then cannot delete. The cgroups have ended with the machine.
+    const state = attempt(() => statSync(join(this.#states, id, 'state.json')));
+    if (state?.size === 0) return remove(join(this.#states, id));
 
     const script = [...cgroupMounts(), 'exec "$@"'].join('\n');
     const words = ['--mount', '/bin/sh', '-ec', script, 'sh', ...this.#words, 'delete', '--force', id];
