@@ -113,6 +113,14 @@ test('a rollback takes no domain back (DOMAIN-3)', () => {
   expect(system.makeLive(system.get('shop'), 1).reconcile().at('example.org')).toBe('other');
 });
 
+test('a rollback takes no path back that the owner of the domain has had meanwhile (DOMAIN-3)', () => {
+  const system = withShop().transfer('example.org/blog', 'blog');
+  system.deploy('blog', 'example.org/blog');
+  system.deploy('blog');
+
+  expect(system.makeLive(system.get('blog'), 1).reconcile().at('example.org/blog')).toBe('shop');
+});
+
 test('a restored application takes no domain, and keeps its own (DOMAIN-3)', () => {
   const saved = { ...withShop().get('shop'), isStopped: true, claims: [{ ...addressOf('example.org'), rank: 9 }] };
   const system = new System().release('other', 'example.org').reconcile();

@@ -14,11 +14,13 @@ export function withClaims(app: App, apps: readonly App[], owners: readonly Owne
 
   const before = app.claims ?? [];
   const owned = owners.filter((owner) => owner.app === app.name);
-  const named = before.length === 0 ? [] : app.releases.flatMap(addressesIn);
+  const mayReturn = (claim: Claim): boolean =>
+    conflictsIn([claim], app.name, owners).length === 0 && isNamed(claim, app.releases.flatMap(addressesIn));
 
   const kept = before.flatMap((claim): Claim[] => {
     const { isPending, ...settled } = claim;
-    if (!isPending) return isNamed(claim, named) ? [claim] : [];
+    // DOMAIN-3: a rollback must not revive a claim to an address that has got another owner.
+    if (!isPending) return isNamed(claim, namedBy(app)) || mayReturn(claim) ? [claim] : [];
     if (!owned.some((owner) => isSame(owner, claim))) return [];
 
     return [isNamed(claim, servedBy(app)) ? settled : claim];

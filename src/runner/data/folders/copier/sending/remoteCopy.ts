@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Steps } from '../fileTree.ts';
-import { inlineBytesMax, partBytes, stepHashes, versionAheadMsMax } from '../limits.ts';
+import { inlineBytesMax, partBytes, stepHashes } from '../limits.ts';
 import {
   type Change,
   type Coverage,
@@ -117,8 +117,7 @@ export class RemoteCopy {
       return;
     }
 
-    // After a clock was ahead, each copy would count on by itself, and their versions could no longer be compared.
-    this.#version = this.#version > wallMs + versionAheadMsMax ? wallMs : Math.max(this.#version + 1, wallMs);
+    this.#version = Math.max(this.#version + 1, wallMs);
     this.#link.ask([{ kind: 'commit', version: this.#version, coverage }]);
     this.#hasChanges = false;
   }
