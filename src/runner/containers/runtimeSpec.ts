@@ -89,8 +89,8 @@ function resourcesOf({ settings: { cpus, processesMax = tasksMaxDefault }, memor
   return {
     devices: [{ allow: false, access: 'rwm' }],
     pids: { limit: Math.min(processesMax, taskShare()) },
-    // The second number counts memory and swap together.
-    ...(isLimited && { memory: { limit, ...(canLimit('swap') && { swap: limit }) } }),
+    // The second number counts memory and swap together. A container without a limit of its own may swap.
+    ...(isLimited && { memory: { limit, ...(canLimit('swap') && limit < share && { swap: limit }) } }),
     ...(cpus && { cpu: { period: cpuPeriodMicros, quota: Math.round(cpus * cpuPeriodMicros) } }),
   };
 }

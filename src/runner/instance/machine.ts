@@ -206,7 +206,9 @@ export class Machine implements ReleaseFoldersHost {
 
     const packages = isBuilding ? this.packageCaches.folderOf(this.uidOf(task)) : undefined;
     const authorities = join(home, authoritiesName);
-    const share = request.memoryGroup || request.isForData ? undefined : this.memoryGroups?.create(memoryShare());
+
+    // Builds on small servers count on their swap space.
+    const share = request.memoryGroup || request.isForData ? undefined : this.memoryGroups?.create(memoryShare(), true);
     const { env: launchEnv, ...launch } = this.#launcher.launch({
       app,
       isolation,

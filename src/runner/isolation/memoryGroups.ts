@@ -68,15 +68,15 @@ export class MemoryGroups {
     });
   }
 
-  /** Returns undefined if the kernel refuses. */
-  create(limitBytes: number): MemoryGroup | undefined {
+  /** Returns undefined if the kernel refuses. `maySwap`: it can go beyond the limit into the swap space. */
+  create(limitBytes: number, maySwap = false): MemoryGroup | undefined {
     const path = join(this.#path, instancePrefix + randomBytes(8).toString('hex'));
     return attempt(() => {
       mkdirSync(path);
       writeFileSync(join(path, 'memory.max'), String(Math.round(limitBytes)));
       writeFileSync(join(path, 'memory.oom.group'), '1');
       // Missing on machines without swap.
-      attempt(() => writeFileSync(join(path, 'memory.swap.max'), '0'));
+      if (!maySwap) attempt(() => writeFileSync(join(path, 'memory.swap.max'), '0'));
       // Missing if the peer was not given that controller.
       attempt(() => writeFileSync(join(path, 'pids.max'), String(Math.min(tasksMaxDefault, taskShare()))));
 
