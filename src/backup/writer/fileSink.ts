@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, link, lstat, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { syncPath } from '../../disk/index.ts';
 import { SavingError } from './savingError.ts';
 
 /** Takes the data that is saved, in order. */
@@ -44,7 +45,7 @@ export class FileSink implements Sink {
     await explained(this.#path, this.#file.close());
     await explained(this.#path, giveName(this.#part, this.#path));
     try {
-      await syncFolder(dirname(this.#path));
+      await syncPath(dirname(this.#path));
       return undefined;
     } catch (error) {
       // For example because the folder cannot be read.
@@ -68,19 +69,6 @@ async function giveName(part: string, path: string): Promise<void> {
     return rename(part, path);
   }
   await rm(part);
-}
-
-/** Syncs the folder, or the file could lose its name in a power failure. */
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, 'r');
-  try {
-    await folder.sync();
-  } catch (error) {
-    // Network file systems return EINVAL and sync folders themselves.
-    if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error;
-  } finally {
-    await folder.close();
-  }
 }
 
 async function refuseExisting(path: string): Promise<void> {
