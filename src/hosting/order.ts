@@ -114,7 +114,7 @@ export interface RunnerOrder {
   readonly isLeaving?: boolean;
   /** The databases and folders of all applications. */
   readonly data?: readonly DataSpec[];
-  /** The names of the folders with a service that should run, and has no ready instance. */
+  /** The names of the folders with a service that has no ready instance, also if it was stopped. */
   readonly failingData?: readonly string[];
 }
 
@@ -198,7 +198,7 @@ export function orderFor(
 }
 
 function failingDataOf({ app, placed }: PlacedApp, hosts: readonly Host[]): readonly string[] {
-  const services = app.isStopped ? [] : (releaseOf(app, baseOf(app))?.services ?? []);
+  const services = releaseOf(app, baseOf(app))?.services ?? [];
   const works = ({ name }: Service): boolean =>
     placed.instances.some(({ service, isDone }) => service === name && isDone) ||
     hosts.some(({ instances }) => readyIn(instances, app.name, name).length > 0);

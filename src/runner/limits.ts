@@ -260,3 +260,5 @@ export const cleanUpMs = 10_000;
 /** The time and the output of one measurement of folders. */
 export const measureMsMax = 280_000;
 export const measureOutputBytesMax = 16 * 1024 * 1024;
+/** A clock that is wrong after a boot is expected to be corrected within this time. */
+export const clockSettleMs = 3_600_000;

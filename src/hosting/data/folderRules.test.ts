@@ -121,3 +121,15 @@ test('no copy takes over volumes with a database, and they move only when their 
   expect(decide('a', closed, { a, b: { claim: 'u' } })).toMatchObject({ primary: 'a', current: ['b'] });
   expect(decide('a', closed, { a: { ...a, isLeaving: true }, b: { claim: 'u' } })).toMatchObject({ primary: 'b' });
 });
+
+test.each([
+  ['has the later coverage', { version: 9e9 + 50, coverage: { commitsMs: 1_000 } }],
+  ['has heard from the primary since', { version: 9e9 + 50, coverage: { commitsMs: 9e9 } }],
+])('after a clock has gone back, the copy takes over that %s (CLOCK-1)', (_, stale) => {
+  const peers = {
+    b: { claim: 'one', figures: stale },
+    c: { figures: { version: 9e9 + 5, coverage: { commitsMs: 9_000 } } },
+  };
+
+  expect(['b', 'c'].map((self) => decide(self, {}, peers, 600_000)?.primary)).toEqual([undefined, 'c']);
+});

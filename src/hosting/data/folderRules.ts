@@ -1,4 +1,4 @@
-import { minuteText } from '../../base/index.ts';
+import { isInFuture, minuteText } from '../../base/index.ts';
 import { obstacleTo } from '../containers/requirements.ts';
 import { firstCopies, hasRoomFor, placeCopies } from './copyPlacement.ts';
 import type { Folder, FolderState, MachineData } from './dataRecords.ts';
@@ -140,13 +140,24 @@ function takeOver(folder: Folder, situation: Situation): Step<Folder> | undefine
 
   if (!isLost && !isWiped) return undefined;
 
-  const versionOf = (peer: string): number => hosts.get(peer)!.folders[id]!.figures.version;
+  const figuresOf = (peer: string): FolderState['figures'] => hosts.get(peer)!.folders[id]!.figures;
   const able = folder.current.filter((peer) => isStaying(peer, situation) && hosts.get(peer)!.folders[id]?.hasData);
-  const [newest, ...current] = able.sort((a, b) => versionOf(b) - versionOf(a));
+  const [newest, ...current] = able.sort((a, b) => newestFirst(figuresOf(a), figuresOf(b)));
   if (newest !== self.peer) return undefined;
 
   const note = { change: 'hold', peer: self.peer, reason: `${reason}. ${possibleLossOf(self.folders[id]!)}` } as const;
   return ifAllowed({ record: { ...withFailover(folder, self.peer), current }, note }, situation);
+}
+
+/**
+ * Versions are times that never fall. After the primary's clock has gone back, each copy counts on by itself. Then the
+ * copies that have heard from the primary since are the newer ones, and the time that they cover decides (CLOCK-1).
+ */
+function newestFirst(a: FolderState['figures'], b: FolderState['figures']): number {
+  const coveredSinceStep = ({ version, coverage }: FolderState['figures']): number =>
+    coverage !== undefined && isInFuture(version, coverage.commitsMs) ? coverage.commitsMs : 0;
+
+  return coveredSinceStep(b) - coveredSinceStep(a) || b.version - a.version;
 }
 
 /** Says which writes a copy may lack, by the clock of its former primary. */

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { oldLineageMs } from '../../limits.ts';
+import { clockSettleMs, oldLineageMs } from '../../limits.ts';
 import { ReplacedExpiry } from '../folders/replacedExpiry.ts';
 import { removeExpired, retireCopy, retireOthers } from './dataDirectories.ts';
 
@@ -15,15 +15,20 @@ test('PG-9: each replaced directory stays for a day from its replacement, howeve
   }
 
   retireOthers(own, ['cc']);
-  removeExpired(own);
+  removeExpired(own, 0);
+  expect(readdirSync(own)).toHaveLength(5);
+  removeExpired(own, clockSettleMs + 1);
 
   const names = () => readdirSync(own).map((name) => name.replace(/-\d+$/, '-TIME'));
   await expect.poll(names).toEqual(['aa.replaced-TIME', 'bb.replaced-TIME', 'cc', 'cc.replaced-TIME']);
 
   const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 300 * oldLineageMs);
-  removeExpired(own);
+  removeExpired(own, oldLineageMs);
   clock.mockRestore();
   expect(names()).toHaveLength(4);
+
+  removeExpired(own, oldLineageMs + 1);
+  await expect.poll(names).toEqual(['cc']);
 });
 
 test('PG-9: a copy that another peer has replaced stays for a day', async () => {

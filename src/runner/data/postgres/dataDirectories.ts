@@ -7,7 +7,7 @@ import { type Database, icuMajorMin } from '../../../hosting/index.ts';
 import { remove, removedName } from '../../instance/removal.ts';
 import { nobodyUid } from '../../isolation/launcher.ts';
 import { makePassage } from '../../isolation/permissions.ts';
-import { diskReserveBytes, oldLineageMs } from '../../limits.ts';
+import { clockSettleMs, diskReserveBytes, oldLineageMs } from '../../limits.ts';
 import { replacedName } from '../folders/replacedFiles.ts';
 import { replaceFile, StoreFolder, spaceOf } from '../storeFolder.ts';
 import { ownerStatements } from './databaseOwner.ts';
@@ -21,8 +21,8 @@ const replacedSuffix = '.replaced';
 const lineagePattern = /^[0-9a-f]+(\.replaced)?$/;
 /** A directory that is out of use since the time in its name. */
 const retiredPattern = /^[0-9a-f]+\.replaced-(\d+)$/;
-/** When each such directory went out of use, by its path and on the monotonic clock. */
-const retiredSince = new Map<string, number>();
+/** When this process first saw each such directory, by its path. */
+const sightings = new Map<string, { readonly monotonicMs: number; readonly wasOld: boolean }>();
 
 interface CopyRequest {
   readonly lineage: string;
@@ -101,24 +101,29 @@ export function retireOthers(own: string, lineages: readonly (string | undefined
 }
 
 /** Removes the directories whose last day is over, and finishes removals that a crash has interrupted. */
-export function removeExpired(own: string): void {
+export function removeExpired(own: string, monotonicMs = performance.now()): void {
   for (const name of namesIn(own)) {
     const path = join(own, name);
     const retiredMs = retiredPattern.exec(name)?.[1];
-    const isExpired = retiredMs !== undefined && ageOf(path, Number(retiredMs)) > oldLineageMs;
-    if (!isExpired && !name.startsWith(removedName)) continue;
+    const mustGo =
+      retiredMs === undefined ? name.startsWith(removedName) : isDayOver(path, Number(retiredMs), monotonicMs);
+    if (!mustGo) continue;
 
-    retiredSince.delete(path);
+    sightings.delete(path);
     void remove(path);
   }
 }
 
-/** The wall clock counts only when this process first sees a directory, so a step of it shortens no day (CLOCK-1). */
-function ageOf(path: string, retiredMs: number): number {
-  const sinceMs = retiredSince.get(path) ?? performance.now() - Math.max(0, Date.now() - retiredMs);
-  retiredSince.set(path, sinceMs);
+/**
+ * CLOCK-1: the day is measured by this process. The wall clock only covers restarts, and must have called the directory
+ * old from the first sight on, for longer than it takes to correct a clock after a boot.
+ */
+function isDayOver(path: string, retiredMs: number, monotonicMs: number): boolean {
+  const isOld = Date.now() - retiredMs > oldLineageMs;
+  const first = sightings.get(path) ?? { monotonicMs, wasOld: isOld };
+  sightings.set(path, first);
 
-  return performance.now() - sinceMs;
+  return monotonicMs - first.monotonicMs > (first.wasOld && isOld ? clockSettleMs : oldLineageMs);
 }
 
 /** Moves a copy that another peer has replaced to the files that stay for a day. It may have commits of its own (PG-9). */

@@ -59,5 +59,3 @@ export const alignPassMsMax = 60_000;
 
 /** An update is refused unless this much space remains after it. */
 export const reserveBytes = 256 * megabyte;
-/** A version that lies further in the future comes from a wrong clock. */
-export const versionAheadMsMax = 60_000;
