@@ -7,7 +7,6 @@ import { machineOf } from '../store/lab.mjs';
 
 const usual = { keys: 100_000, cells: 10, connections: 64, applications: 3 };
 const times = 10;
-const firstPort = 14_400;
 const [inFlight, fillInFlight] = [64, 1_024];
 const [commands, requests] = [40_000, 10_000];
 const restMs = 3_000;
@@ -57,7 +56,7 @@ async function connectTo({ peers }, count) {
 }
 
 async function measureStore({ keys, cells, connections }) {
-  const system = new RealSystem([], firstPort);
+  const system = new RealSystem();
   try {
     for (let i = 0; i < 3; i++) await system.add();
     const untilWhole = () => system.untilCells('three members', ({ members }) => members.length === 3, 60_000);
@@ -91,7 +90,7 @@ function isServed(ingress, app, agent) {
 
 /** Returns the costs with each number of applications, which must rise. */
 async function measureApps(counts) {
-  const apps = new DeployedApps(firstPort);
+  const apps = new DeployedApps();
   const agent = new Agent({ keepAlive: true });
   const [names, costs] = [[], []];
   try {

@@ -16,10 +16,7 @@ export const server = (handler, ms = 20) =>
 /** Three peers that run applications. */
 export class DeployedApps {
   #folder = mkdtempSync(join(tmpdir(), 'selfman-bench-apps-'));
-
-  constructor(firstPort) {
-    this.system = new RealSystem(['--ingress', '127.0.0.1:0'], firstPort);
-  }
+  system = new RealSystem(['--ingress', '127.0.0.1:0']);
 
   async start(peers = 3) {
     for (let i = 0; i < peers; i++) await this.system.add();

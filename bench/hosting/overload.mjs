@@ -19,7 +19,6 @@ const slowConnections = 5_000;
 const seconds = { usual: 6, flood: 60, slow: 7, off: 2, settle: 1, warmUp: 8 };
 /** The pairs of runs before the two systems swap their roles, and after. */
 const ratePairs = 15;
-const twinPort = 7_950;
 
 const attacks = [
   { name: 'flood', kind: 'flood' },
@@ -132,7 +131,7 @@ async function compareRates(on, off) {
 
 /** The speed of a machine drifts by more than the loop costs, in the time that one system needs to switch it. */
 async function measureRate(apps) {
-  const twin = new DeployedApps(twinPort);
+  const twin = new DeployedApps();
 
   try {
     await twin.start();

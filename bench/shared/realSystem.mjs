@@ -4,6 +4,7 @@ import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { nodeFlags } from '../../dist/cli/nodeFlags.js';
+import { freePortsAt } from './freePorts.mjs';
 
 const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 const pollMs = 250;
@@ -17,19 +18,17 @@ export class RealSystem {
   peers = [];
   #folder = mkdtempSync(join(resolve('.'), 'bench-data-'));
   #options;
-  #firstPort;
   #born = 0;
 
-  constructor(options = [], firstPort = 7_900) {
-    this.#firstPort = firstPort;
+  constructor(options = []) {
     this.#options = options;
   }
 
   /** Starts one more peer, which joins the existing ones. */
   async add() {
-    const name = String.fromCharCode(0x61 + this.#born);
-    const at = (place) => `127.0.0.1:${this.#firstPort + 10 * this.#born + place}`;
-    this.#born++;
+    const name = String.fromCharCode(0x61 + this.#born++);
+    const firstPort = await freePortsAt([0, 1, 2]);
+    const at = (place) => `127.0.0.1:${firstPort + place}`;
     const peer = { name, folder: join(this.#folder, name), address: at(0), redis: at(1), http: at(2) };
     this.peers.push(peer);
     await this.start(peer);

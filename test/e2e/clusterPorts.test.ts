@@ -5,6 +5,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { freePortsAt } from '../../bench/shared/freePorts.mjs';
+import { httpPortsAbove, ingressPortsAbove, peerPortsAbove } from '../../src/cli/limits.ts';
 import { until } from './processes.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
@@ -48,19 +50,30 @@ function redis(port: number, ...words: string[]): string {
 }
 
 test('a cluster starts at other ports, also with the data of an earlier start', async () => {
-  const first = await start(21_400);
-  expect(redis(21_401, 'SET', 'hello', 'world')).toBe('OK');
+  // Fixed ports would reach the peers of another run on this machine.
+  const distances = [0, peerPortsAbove, ingressPortsAbove, httpPortsAbove].flatMap((one) =>
+    [0, 1, 10, 11].map((i) => one + i),
+  );
+  const port = await freePortsAt(distances);
+  const first = await start(port);
+  expect(first.said).toContain('Stop with Ctrl-C');
+  expect(redis(port + 1, 'SET', 'hello', 'world')).toBe('OK');
   await stop(first.cluster);
-  const thief = createServer().listen(21_401, '127.0.0.1');
+  const thief = createServer().listen(port + 1, '127.0.0.1');
   await once(thief, 'listening');
-  const refused = await start(21_400);
+  const refused = await start(port);
   thief.close();
-  expect(refused.said).toContain('127.0.0.1:21401 is in use by another program');
-  expect(refused.said).toContain('choose other ports with --port 21410');
-  await start(21_410);
-  expect(redis(21_411, 'GET', 'hello')).toContain('world');
+  expect(refused.said).toContain(`127.0.0.1:${port + 1} is in use by another program`);
+  expect(refused.said).toContain(`choose other ports with --port ${port + 10}`);
+  await start(port + 10);
+  expect(redis(port + 11, 'GET', 'hello')).toContain('world');
   // The folder with the peers, the folder of one of them, and neither of them lead to the same system.
-  for (const words of [[], ['--data', '.selfman'], ['--data', '.selfman/b'], ['--http', '127.0.0.1:23410']]) {
+  for (const words of [
+    [],
+    ['--data', '.selfman'],
+    ['--data', '.selfman/b'],
+    ['--http', `127.0.0.1:${port + 10 + httpPortsAbove}`],
+  ]) {
     const { stdout } = spawnSync(process.execPath, [program, 'status', ...words], { cwd: folder, encoding: 'utf8' });
     expect(stdout).toMatch(/as peer [ab] sees it/);
   }

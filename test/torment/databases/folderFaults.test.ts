@@ -50,7 +50,7 @@ afterAll(async () => {
 
 test('the newer backup of another system is not taken, and an undo needs no later commit', async () => {
   const known = pathsIn(join(disk, 'shop.db'));
-  const spare = new DatabaseSystem(7_950);
+  const spare = new DatabaseSystem();
   onTestFinished(() => spare.stop());
   await spare.open(1);
   await spare.setBackup({ folder: backups, keep: 1 });
