@@ -48,7 +48,7 @@ const needed = [
   { file: '/usr/bin/gunicorn', debian: 'gunicorn' },
 ];
 
-/** With `--torment`: the job queues, the languages, and the firewall of the chaos runs. */
+/** With `--torment`: the job queues, the languages, the firewall of the chaos runs, and a backup folder that can hang. */
 const neededForTorments = [
   'ruby-sidekiq',
   'python3-celery',
@@ -65,6 +65,7 @@ const neededForTorments = [
   'libmaven-jar-plugin-java',
   'libmaven-resources-plugin-java',
   'iptables',
+  'bindfs',
 ];
 if (process.argv.includes('--torment'))
   needed.push(...neededForTorments.map((debian) => ({ file: `/var/lib/dpkg/info/${debian}[.:]*list`, debian })));

@@ -25,7 +25,7 @@ export async function startBucket({ clients, network }: TestBed): Promise<string
   // A system creates no bucket, but restic does.
   const secrets = `AWS_ACCESS_KEY_ID=${login.accessKey} AWS_SECRET_ACCESS_KEY=${login.secretKey} RESTIC_PASSWORD=x`;
   await eventually(
-    () => clients.run(`${secrets} restic init --no-cache --repo s3:http://${host}/backups/first-$$`),
+    () => clients.run(`env ${secrets} restic init --no-cache --repo s3:http://${host}/backups/first-$$`),
     120_000,
   );
   return `http://${login.accessKey}:${login.secretKey}@${host}/backups/production`;
