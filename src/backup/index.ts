@@ -11,7 +11,6 @@ export {
   trialBytesDefault,
 } from './limits.ts';
 export {
-  extendSeries,
   isOfRound,
   type Round,
   type SeriesStart,
@@ -26,6 +25,7 @@ export { addressForms, locationOf, pathStyleOf, type RepositoryAccess } from './
 export { expiredImages, expiredSnapshots, keptCount, removalBatches } from './retention.ts';
 export { isPruningDue, isRoundDue, type LastPruning, nextRound, type RoundTimes, RunClock } from './schedule.ts';
 export { newestFirst, nextSequence, type Sequenced, sequenceOf } from './sequence.ts';
+export { Sequencer } from './sequencer.ts';
 export {
   type BackupPart,
   beginningOf,

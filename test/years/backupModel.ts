@@ -4,7 +4,6 @@ import {
   countTrials,
   deferredTrials,
   expiredSnapshots,
-  extendSeries,
   isChecked,
   isOfRound,
   isPruningDue,
@@ -16,10 +15,10 @@ import {
   type RoundTimes,
   RunClock,
   removalBatches,
+  Sequencer,
   type Snapshot,
   type SnapshotLabel,
   singleSnapshot,
-  startSeries,
   storePart,
   systemPart,
   type TrialAccounts,
@@ -40,6 +39,7 @@ export interface Stored extends Snapshot {
 /** Some data, and the state of the peer that saves it. */
 export interface Part extends BackupPart {
   readonly peer: string;
+  sequencer: Sequencer;
   /** Grows with each change. */
   version: number;
   /** Its trial restores fail. */
@@ -75,7 +75,14 @@ export class BackupModel {
       { kind: 'folder', name: 'app0.web', data: 'folder' },
       ...names.map((name) => ({ kind: 'database', name, data: name }) as const),
     ];
-    this.parts = all.map((part, i) => ({ ...part, peer: peers[i % 3]!, version: 0, isDamaged: false, savedMs: 0 }));
+    this.parts = all.map((part, i) => ({
+      ...part,
+      peer: peers[i % 3]!,
+      sequencer: new Sequencer(),
+      version: 0,
+      isDamaged: false,
+      savedMs: 0,
+    }));
   }
 
   changeManager(peer: string): void {
@@ -99,7 +106,8 @@ export class BackupModel {
   /** Adds `count` snapshots of the log of a database, as the uploads since the last tick. */
   uploadLog(part: Part, count: number): void {
     const nowMs = this.#clock.wallMs(part.peer);
-    for (let i = 0; i < count; i++) this.#add(part, extendSeries(part.last!, nowMs, nowMs), part.last!.beganMs);
+    for (let i = 0; i < count; i++)
+      this.#add(part, part.sequencer.extend(part.last!, nowMs, nowMs), part.last!.beganMs);
   }
 
   #followRounds(): void {
@@ -126,7 +134,7 @@ export class BackupModel {
     }
 
     const peer = kind === 'system' || kind === 'store' ? this.#manager.peer : part.peer;
-    const start = startSeries(this.snapshots, this.#times, this.#clock.wallMs(peer));
+    const start = part.sequencer.start(this.snapshots, this.#times, this.#clock.wallMs(peer));
     const label = { system: settings.system, kind, name, data, bytes: 2 ** 26, ...singleSnapshot(start) };
     const ofDatabase = { series: `aa-${start.atMs}`, seriesSequence: start.sequence };
     this.#add(part, kind === 'database' ? { ...label, ...ofDatabase } : label, elapsedMs);

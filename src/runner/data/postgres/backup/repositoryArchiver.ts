@@ -2,11 +2,10 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   beginningOf,
-  extendSeries,
   isOfRound,
   type RepositoryState,
+  Sequencer,
   type Snapshot,
-  startSeries,
   uploadPauseMs,
 } from '../../../../backup/index.ts';
 import { Repository } from '../../../../backup/repository/index.ts';
@@ -80,6 +79,7 @@ export class RepositoryArchiver {
   readonly #savingLog = new Backoff(dataRetryMs, dataRetryMsMax);
   readonly #savingBase = new Backoff(dataRetryMs, logUploadMs);
   readonly #verifying = new Backoff(baseRetryMs, baseRetryMsMax);
+  readonly #sequencer = new Sequencer();
   readonly #bases: BaseAttempts;
   #order: ArchiveOrder;
   #target: WritableRepository;
@@ -166,7 +166,8 @@ export class RepositoryArchiver {
     checkRoom(chain, 0);
     await mkdir(join(chain, logFolderName));
 
-    const current = this.#mayContinue ? await continueSeries(this.#order.record.lineage, snapshots, chain) : undefined;
+    const { lineage } = this.#order.record;
+    const current = this.#mayContinue ? await continueSeries(lineage, snapshots, chain, this.#sequencer) : undefined;
     this.#mayContinue = false;
 
     const attempt = new AbortController();
@@ -281,7 +282,7 @@ export class RepositoryArchiver {
     await stream.mark();
 
     const { snapshots } = await this.#repository(job.signal).list();
-    const start = startSeries(snapshots, this.#target, Date.now());
+    const start = this.#sequencer.start(snapshots, this.#target, Date.now());
     const { setBacks } = stream;
 
     const base = await this.#bases.take(job, isDue);
@@ -300,7 +301,7 @@ export class RepositoryArchiver {
     const { name, id, major } = job.record;
     const identity = { system: this.#target.system, kind: 'database', name, data: id, major } as const;
     const last = series.upload?.snapshot ?? { ...series.label, sequence: series.label.seriesSequence, toMs: 0 };
-    const extended = extendSeries(last, Math.min(mark.atMs, endMs), Date.now());
+    const extended = this.#sequencer.extend(last, Math.min(mark.atMs, endMs), Date.now());
     const markXid = extended.toMs === mark.atMs ? mark.xid : undefined;
 
     const label = { ...identity, ...extended, markXid, ...(await updateDirectory(series)) };

@@ -1,6 +1,6 @@
 import { link, mkdir, readFile, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { nextSequence, type SeriesStart, type Snapshot, type SnapshotLabel } from '../../../../backup/index.ts';
+import type { Sequencer, SeriesStart, Snapshot, SnapshotLabel } from '../../../../backup/index.ts';
 import {
   type BaseBackup,
   finalNameOf,
@@ -51,6 +51,7 @@ export async function continueSeries(
   lineage: string,
   snapshots: readonly Snapshot[],
   chain: string,
+  sequencer: Sequencer,
 ): Promise<Series | undefined> {
   const last = snapshots.find(({ series, continues }) => series.startsWith(`${lineage}-`) && continues === undefined);
   if (last?.segment === undefined || !segmentPattern.test(last.segment)) return undefined;
@@ -60,7 +61,7 @@ export async function continueSeries(
   await writeFile(placeholder, '');
   await truncate(placeholder, segmentBytes);
 
-  const place = { seriesSequence: nextSequence(snapshots, Date.now()), round: last.round, runMs: last.runMs };
+  const place = { seriesSequence: sequencer.continue(snapshots, Date.now()), round: last.round, runMs: last.runMs };
   const label = { series: `${last.series}-log`, fromMs: last.toMs, continues: last.series, ...place };
   return { label, chain, firstSegment: last.segment, baseBytes: 0 };
 }
