@@ -24,7 +24,7 @@ export { inheritedSnapshot, lastWriters, otherWriter, roundTimes, snapshotAt } f
 export { addressForms, locationOf, pathStyleOf, type RepositoryAccess } from './repositoryAddress.ts';
 export { expiredImages, expiredSnapshots, keptCount, removalBatches } from './retention.ts';
 export { isPruningDue, isRoundDue, type LastPruning, nextRound, type RoundTimes, RunClock } from './schedule.ts';
-export { newestFirst, nextSequence, type Sequenced, sequenceOf } from './sequence.ts';
+export { isSuccessor, newestFirst, nextSequence, type Sequenced, sequenceOf } from './sequence.ts';
 export { Sequencer } from './sequencer.ts';
 export {
   type BackupPart,

@@ -48,3 +48,12 @@ test('a date in the future makes neither a snapshot nor a system the newest (BAC
   expect(writersAt(all, Infinity)).toEqual(['next']);
   expect(otherWriter(all, 'next', 0)).toBeUndefined();
 });
+
+test('a series that got log during the upload of the next base backup is the newest (BACKUP-6)', () => {
+  const newer = snapshot(20, { toMs: 21, seriesSequence: 20, sequence: 21 });
+  const older = snapshot(10, { toMs: 50, seriesSequence: 10, sequence: 50 });
+  const closed = { ...older, toMs: 20 };
+
+  expect(snapshotAt([newer, older], 'old', database, Infinity)).toBe(older);
+  expect(snapshotAt([newer, closed], 'old', database, Infinity)).toBe(newer);
+});

@@ -1,4 +1,4 @@
-import { newestFirst, sequenceOf } from './sequence.ts';
+import { isSuccessor, newestFirst, sequenceOf } from './sequence.ts';
 import { type BackupPart, currentSnapshots, type Snapshot, snapshotsOf } from './snapshot.ts';
 
 /** A system, with the times and the sequence numbers of its first and its last snapshot. */
@@ -62,11 +62,19 @@ export function snapshotAt(
   atMs: number,
 ): Snapshot | undefined {
   const begun = currentSnapshots(snapshotsOf(snapshots, system, part)).filter(({ fromMs }) => fromMs <= atMs);
-  if (atMs === Infinity) return begun[0];
+  if (atMs === Infinity) return latestOf(begun);
 
   const reach = ({ toMs }: Snapshot): number => Math.min(toMs, atMs);
 
   return begun.sort((a, b) => reach(b) - reach(a) || b.fromMs - a.fromMs)[0];
+}
+
+/** BACKUP-6: returns the snapshot with the latest end that no successor contradicts. */
+function latestOf(snapshots: readonly Snapshot[]): Snapshot | undefined {
+  const isMisdated = (one: Snapshot): boolean =>
+    snapshots.some((other) => other.toMs < one.toMs && isSuccessor(other, one));
+
+  return snapshots.filter((one) => !isMisdated(one)).sort((a, b) => b.toMs - a.toMs)[0];
 }
 
 /**

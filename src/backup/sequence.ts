@@ -20,6 +20,14 @@ export function newestFirst(a: Sequenced, b: Sequenced): number {
   return bySeries || (b.sequence ?? b.fromMs) - (a.sequence ?? a.fromMs);
 }
 
+/**
+ * Whether a backup is newer than another by its series, and was also written later. Only then an earlier end proves a
+ * wrong clock: a series still gets log while the base backup of the next one is uploaded.
+ */
+export function isSuccessor(one: Sequenced, other: Sequenced): boolean {
+  return one.sequence !== undefined && one.sequence > sequenceOf(other) && newestFirst(one, other) < 0;
+}
+
 /** Returns the sequence number of a backup that begins after all of these. */
 export function nextSequence(earlier: readonly Sequenced[], nowMs: number): number {
   return earlier.reduce((next, one) => Math.max(next, sequenceOf(one) + 1), nowMs);

@@ -39,7 +39,7 @@ export interface Stored extends Snapshot {
 /** Some data, and the state of the peer that saves it. */
 export interface Part extends BackupPart {
   readonly peer: string;
-  sequencer: Sequencer;
+  readonly sequencer: Sequencer;
   /** Grows with each change. */
   version: number;
   /** Its trial restores fail. */

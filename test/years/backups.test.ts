@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { snapshotAt } from '../../src/backup/index.ts';
+import { type BackupPart, Sequencer, snapshotAt } from '../../src/backup/index.ts';
 import { chooseBackups } from '../../src/runner/data/postgres/restore/backupChoice.ts';
 import { pairsFor } from '../../src/runner/data/postgres/restore/backupSearch.ts';
 import { rangeOf } from '../../src/runner/data/postgres/restore/backupSources.ts';
-import { BackupModel, type Part, peers, type Stored, settings } from './backupModel.ts';
+import { BackupModel, peers, type Stored, settings } from './backupModel.ts';
 import { dayMs, hourMs, minuteMs, SteppingClock } from './steppingClock.ts';
 
 const lengthMs = 730 * dayMs;
@@ -17,7 +17,7 @@ const prunedMax = 250;
 const snapshotsMax = prunedMax + (databases * (6 * hourMs + 2 * stepMs)) / minuteMs;
 
 /** Returns the version of the data that a restore takes: after a total loss, and in a running system. */
-function restoredVersions(snapshots: readonly Stored[], part: Part): readonly number[] {
+function restoredVersions(snapshots: readonly Stored[], part: BackupPart): readonly number[] {
   const own = snapshots.filter(({ data }) => data === part.data);
   const recovered = snapshotAt(own, settings.system, part, Infinity) as Stored;
   if (part.kind !== 'database') return [recovered.version];
@@ -83,3 +83,30 @@ test('in two years with wrong clocks, backups go on, keep their time, stay bound
   expect(most.snapshots).toBeGreaterThan(3_600);
   expect(most.snapshots).toBeLessThanOrEqual(snapshotsMax);
 });
+
+test.each([0, 400 * dayMs])(
+  'a restore takes the last upload of two open series, with numbers %d ms ahead',
+  (aheadMs) => {
+    const part = { kind: 'database', name: 'app.db', data: 'app.db' } as const;
+    const label = { ...part, system: settings.system, id: '0', bytes: 1, version: 0, beganMs: 0, fromMs: 1, toMs: 1 };
+    const snapshots: Stored[] = [{ ...label, series: 'aa-1', seriesSequence: 1, sequence: 1 + aheadMs }];
+
+    // An archiver restarts. It opens both series from the same listing.
+    const sequencer = new Sequencer();
+    const opened = (series: string, sequence: number) => ({ ...label, series, sequence, seriesSequence: sequence });
+    const continued = { ...opened('aa-1-log', sequencer.continue(snapshots, 10)), continues: 'aa-1' };
+    const started = opened('aa-11', sequencer.start(snapshots, { dueMs: 1 }, 11).sequence);
+
+    const marked = (last: Stored, ms: number): Stored =>
+      sequencer.extend({ ...last, id: `${ms}`, version: ms }, ms, ms);
+    const base = marked(started, 20);
+    const log = marked(continued, 30);
+    const moreLog = marked(log, 40);
+
+    const versions = [log, moreLog, base, marked(base, 50)].map((arrived) => {
+      snapshots.push(arrived);
+      return restoredVersions(snapshots, part);
+    });
+    expect(versions).toEqual([30, 40, 40, 50].map((version) => [version, version]));
+  },
+);

@@ -26,3 +26,17 @@ test.each([
 
   expect(chosen.map(({ id }) => id)).toEqual(['1']);
 });
+
+test.each([
+  ['older', 31],
+  ['newer', 29],
+])('of two series, a restore to the end takes the %s one if that was written last (BACKUP-6)', (id, sequence) => {
+  const backups = [
+    { id: 'older', owner: 'x', fromMs: 0, toMs: 9_000, seriesSequence: 10, sequence },
+    { id: 'newer', owner: 'x', fromMs: 1_000, toMs: 2_000, seriesSequence: 20, sequence: 30 },
+  ];
+
+  const chosen = chooseBackups({ backups }, { name: 'shop.db', owners: ['x'], ancestors: [] }, 'end');
+
+  expect(chosen.map((one) => one.id)).toEqual([id]);
+});

@@ -1,4 +1,4 @@
-import { newestFirst, type Sequenced } from '../../../../backup/index.ts';
+import { isSuccessor, type Sequenced } from '../../../../backup/index.ts';
 import type { RestoreSource } from '../../../../hosting/index.ts';
 import { logUploadMs, namedBackupsMax } from '../../../limits.ts';
 
@@ -71,22 +71,20 @@ export function permittedGroups<Backup extends BackupRange>(
   return [named];
 }
 
-/** BACKUP-6: leaves out the backups that claim a later end than a newer one, which a wrong clock causes. */
+/** BACKUP-6: leaves out the backups that claim a later end than a successor, which a wrong clock causes. */
 export function withoutMisdated<Backup extends BackupRange>(backups: readonly Backup[]): Backup[] {
   const sequenced = (one: BackupRange): Sequenced => ({
     ...one,
     toMs: one.place === 'folder' ? one.fromMs : endOf(one),
   });
-  const marked = backups
-    .filter(({ toMs }) => toMs !== undefined)
-    .sort((a, b) => newestFirst(sequenced(a), sequenced(b)));
+  const marked = backups.filter(({ toMs }) => toMs !== undefined);
+  const isMisdated = (one: BackupRange): boolean =>
+    marked.some(
+      (other) =>
+        other.place === one.place && endOf(other) < endOf(one) && isSuccessor(sequenced(other), sequenced(one)),
+    );
 
-  return backups.filter((one) => {
-    const newest = marked.find(({ place }) => place === one.place);
-    if (newest?.sequence === undefined) return true;
-
-    return endOf(one) <= endOf(newest) || newestFirst(sequenced(one), sequenced(newest)) < 0;
-  });
+  return backups.filter((one) => !isMisdated(one));
 }
 
 /** A base backup gets its first mark a moment after its end. Until then the last marked backup is the newest. */
