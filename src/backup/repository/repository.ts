@@ -168,13 +168,18 @@ export class Repository {
 
   /**
    * Removes snapshots and the data that only they have. Returns false if a backup runs, which has priority. Then some
-   * snapshots are left. The data goes with the last ones, so that the next attempt finds work.
+   * snapshots are left. The data goes after the last ones. `isResumed`: an earlier attempt has not finished, and may have
+   * left data without snapshots.
    */
-  async remove(ids: readonly string[]): Promise<boolean> {
+  async remove(ids: readonly string[], isResumed = false): Promise<boolean> {
     const batches = removalBatches(ids);
+    const repackLimit = ['--max-repack-size', repackedMax];
     try {
+      if (isResumed && batches.length === 0)
+        await this.#write(['prune', '--quiet', ...repackLimit], { msMax: transferMsMax }, lockRetryMs);
+
       for (const batch of batches) {
-        const pruning = batch === batches.at(-1) ? ['--prune', '--max-repack-size', repackedMax] : [];
+        const pruning = batch === batches.at(-1) ? ['--prune', ...repackLimit] : [];
         await this.#write(['forget', '--quiet', ...pruning, ...batch], { msMax: transferMsMax }, lockRetryMs);
       }
       return true;

@@ -18,7 +18,7 @@ interface PruningRequest {
 /** Removes all expired snapshots. BACKUP-9: the record counts it as done only if none is left, so it is repeated. */
 export async function prune({ repository, order, parts, settings, signal }: PruningRequest): Promise<void> {
   const { system, dueMs } = order;
-  const { pruned, trials, unusedImages = {} } = repository.record ?? {};
+  const { pruned, expired: pending, trials, unusedImages = {} } = repository.record ?? {};
   const restic = new Repository(order.access, { cache: order.cache, signal });
   const { snapshots, damage } = await restic.list();
   if (damage !== undefined) throw new Error(damage);
@@ -29,9 +29,13 @@ export async function prune({ repository, order, parts, settings, signal }: Prun
 
   await repository.update((record) => ({
     otherWriter: otherWriter(snapshots, system, pruned?.sequence ?? pruned?.atMs ?? 0),
-    expired: { count: expired.length, runMs: record.expired?.runMs ?? record.runMs ?? 0 },
+    expired: { count: expired.length || (pending?.count ?? 0), runMs: record.expired?.runMs ?? record.runMs ?? 0 },
   }));
-  if (!(await restic.remove(expired.map(({ id }) => id)))) return;
+
+  // restic removes the snapshots before their data, so an attempt can leave work that no listing shows.
+  const isResumed = pending !== undefined || pruned?.problem !== undefined;
+  const ids = expired.map(({ id }) => id);
+  if (!(await restic.remove(ids, isResumed))) return;
 
   await repository.update((record) => ({
     pruned: { atMs: Date.now(), round: dueMs, runMs: record.runMs, sequence: nextSequence(snapshots, 1) - 1 },
