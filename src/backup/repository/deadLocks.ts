@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { attempt } from '../../base/index.ts';
 import { deadLockMs } from './limits.ts';
-import type { UnfinishedRuns } from './unfinishedRuns.ts';
+import { isRunning, type UnfinishedRuns } from './unfinishedRuns.ts';
 
 /** Runs restic on the repository without a lock, and returns its output. */
 type Restic = (words: readonly string[]) => Promise<string>;
@@ -34,9 +34,12 @@ export async function removeDeadLocks(
   const recent = ids.filter((id) => monotonicMs - seen.get(id)! < deadLockMs);
   for (const id of recent) if (!(await isLeftBy(ended, id, restic))) return;
 
-  // This form spares most locks that were taken since the listing. It also spares a dead one with a date in the future.
-  await restic(['unlock']);
-  if (recent.length > 0) return;
+  // After a reboot another process may have the id of a run. restic would send it SIGHUP, and keep the lock.
+  if (!ended.some(isRunning)) {
+    // This form spares most locks that were taken since the listing, and a dead one with a date in the future.
+    await restic(['unlock']);
+    if (recent.length > 0) return;
+  }
 
   const left = await listLocks(restic);
   if (left.length > 0 && left.every((id) => seen.has(id))) await restic(['unlock', '--remove-all']);

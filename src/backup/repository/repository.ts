@@ -221,13 +221,14 @@ export class Repository {
 
   async #runWithLock(words: readonly string[], request: Request): Promise<ResticOutput> {
     let pid = 0;
+    let noting: Promise<void> | undefined;
     const onStart = (started: number): void => {
       pid = started;
-      this.#runs?.add(pid);
+      noting = this.#runs?.add(pid);
     };
 
     try {
-      const output = await this.#run([...this.#cacheWords, ...words], { ...request, onStart });
+      const output = await this.#run([...this.#cacheWords, ...words], { ...request, onStart }).finally(() => noting);
       if (!output.warnings.includes('error while unlocking')) this.#runs?.remove(pid);
       return output;
     } catch (error) {

@@ -147,7 +147,7 @@ test('the lock of a killed run of this peer goes at once', async () => {
   expect(readdirSync(join(folder, 'a/unfinished'))).toEqual([]);
 
   const { child, ended } = await holdLock();
-  new UnfinishedRuns(join(folder, 'a')).add(child.pid!);
+  await new UnfinishedRuns(join(folder, 'a')).add(child.pid!);
   child.kill('SIGKILL');
   await ended;
 
