@@ -58,6 +58,8 @@ export interface RepositoryState {
   readonly sequence?: number | undefined;
   readonly round?: number | undefined;
   readonly bytes?: number | undefined;
+  /** For a database: the segment of the log at which a restarted archiver continues. Earlier versions report none. */
+  readonly segment?: string | undefined;
   /** The files of the last backup are from different moments. */
   readonly isSpread?: boolean;
   /** Why the last attempt has failed. */

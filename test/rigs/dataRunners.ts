@@ -131,6 +131,8 @@ export class DataRunners {
     const relays = Object.fromEntries([...this.#runners.keys()].map((name) => [name, name]));
     const { figures, timeline } = this.state() ?? {};
     const database = { record: this.record, version: this.#version, bytes: figures?.bytes ?? 0, isFull: false };
+    const savedSegment = this.#runners.get(this.record.archiver)?.report?.databases[this.record.id]?.repository
+      ?.segment;
     const folders = this.folders.map((record) => ({
       record,
       isLeaving: false,
@@ -139,7 +141,7 @@ export class DataRunners {
 
     for (const [self, { tier }] of this.#runners) {
       const wanted = this.stopped.includes(self) ? undefined : { ...spec, kind: 'database' };
-      const databases = [{ ...database, primaryTimeline: timeline, spec: wanted }];
+      const databases = [{ ...database, primaryTimeline: timeline, savedSegment, spec: wanted }];
       tier.follow({ kind: 'data', key: 'key', self, databases, folders, deleted: [], relays, ...this.places });
     }
   }

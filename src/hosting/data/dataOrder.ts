@@ -20,6 +20,8 @@ export interface DatabaseOrder {
   readonly isFull: boolean;
   /** Missing until the primary of this term has reported. */
   readonly primaryTimeline?: number | undefined;
+  /** The `segment` that its archiver reports for the repository. */
+  readonly savedSegment?: string | undefined;
 }
 
 export interface FolderOrder {

@@ -169,9 +169,10 @@ export class DataPeer {
       const state = reported.find(({ peer }) => peer === record.primary)?.databases[record.id];
       const spec = specOf(record, specs);
       const primaryTimeline = state?.role === 'primary' && state.term === record.term ? state.timeline : undefined;
-      return [
-        { record, version, spec, primaryTimeline, bytes: state?.figures.bytes ?? 0, isFull: state?.isFull ?? false },
-      ];
+      const archiver = reported.find(({ peer }) => peer === record.archiver);
+      const savedSegment = archiver?.databases[record.id]?.repository?.segment;
+      const bytes = state?.figures.bytes ?? 0;
+      return [{ record, version, spec, primaryTimeline, savedSegment, bytes, isFull: state?.isFull ?? false }];
     });
     return {
       self: this.#host.name,

@@ -1,6 +1,9 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { Repository } from '../../../src/backup/repository/index.ts';
+import { logReleaseMs } from '../../../src/runner/limits.ts';
 import { DataRunners, patience } from '../../rigs/dataRunners.ts';
 import { bytesIn, pathsIn } from './databaseSystem.ts';
 
@@ -8,6 +11,7 @@ import { bytesIn, pathsIn } from './databaseSystem.ts';
 const runners = new DataRunners(['a', 'b']);
 const backups = join(runners.folder, 'backups');
 const logBytesMax = 200_000_000;
+const heldQuery = 'select pg_current_wal_lsn() - restart_lsn from pg_replication_slots';
 
 vi.setConfig({ testTimeout: 900_000, hookTimeout: 600_000 });
 
@@ -58,4 +62,20 @@ test('after a failover the former primary has no slot, and both keep little log'
 
   await expect.poll(() => Math.max(logBytesOn('a'), logBytesOn('b')), patience).toBeLessThan(logBytesMax);
   expect(pathsIn(join(runners.ownOf('a'), runners.record.lineage, 'pg_replslot'))).toEqual([]);
+});
+
+test('the log stays until the repository has it, and then goes (PG-11)', async () => {
+  const access = { address: join(runners.folder, 'repository'), password: 'ab' };
+  await new Repository(access).prepare();
+  runners.places = { repository: { access, cache: join(runners.folder, 'cache'), system: 'old', dueMs: 1 } };
+  await vi.waitUntil(() => runners.state('a')?.repository?.check, patience);
+
+  renameSync(access.address, `${access.address}.away`);
+  await writeLog(16);
+  await vi.waitUntil(() => runners.state('a')!.repository!.problem, patience);
+  await pause(3 * logReleaseMs);
+  expect(Number(await runners.sql(heldQuery))).toBeGreaterThan(logBytesMax);
+
+  renameSync(`${access.address}.away`, access.address);
+  await expect.poll(() => logBytesOn('b'), patience).toBeLessThan(logBytesMax);
 });

@@ -359,8 +359,8 @@ export class DatabaseCopy {
     assert(record.primary === this.#self && record.term === term, 'PG-2: only the primary of the record leads');
 
     const { folder, repository } = this.#parts.places;
-    const archivers = Number(folder !== undefined) + Number(repository?.dueMs !== undefined);
-    await control.step(order, spaceOf(this.#folder.base).free, archivers);
+    const places = { hasFolder: folder !== undefined, hasRepository: repository?.dueMs !== undefined };
+    await control.step(order, spaceOf(this.#folder.base).free, places);
 
     if (this.#isCutOff(control)) this.#closeClients();
     if (control.state.isOpen && run.server.ending === undefined) this.#onHealthy(run, record);

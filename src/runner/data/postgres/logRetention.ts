@@ -1,4 +1,5 @@
 import { logCheckpointMs, logReleaseMs } from '../../limits.ts';
+import { startOfSegment } from './backup/series.ts';
 import { segmentBytes } from './chains/backupChains.ts';
 import type { PostgresServer } from './postgresServer.ts';
 import { archiverPrefix, followedLogBytes, standbyNameOf } from './settings.ts';
@@ -7,8 +8,15 @@ import { archiverPrefix, followedLogBytes, standbyNameOf } from './settings.ts';
 export interface Followers {
   /** The peers with the other copies. */
   readonly standbys: readonly string[];
-  /** The number of places of backups. */
-  readonly archivers: number;
+  readonly places: ArchivePlaces;
+  /** The segment from which the archiver of the repository would continue after a restart, which loses its spool. */
+  readonly savedSegment?: string | undefined;
+}
+
+/** The places to which the log is backed up. Each has an archiver. */
+export interface ArchivePlaces {
+  readonly hasFolder: boolean;
+  readonly hasRepository: boolean;
 }
 
 /** A connected receiver. `flushed` is in bytes of log, and null until it has replied. */
@@ -22,7 +30,7 @@ const ofSlot = `from pg_replication_slots where slot_name = '${slot}'`;
 
 /** Returns the position that all followers have; undefined while one is missing. `end`: the end of the log. */
 export function followedPosition(
-  { standbys, archivers }: Followers,
+  { standbys, places, savedSegment }: Followers,
   receivers: readonly Receiver[],
   end: number,
 ): number | undefined {
@@ -31,9 +39,16 @@ export function followedPosition(
   const ofStandbys = replying.filter(({ name }) => names.includes(name));
   const ofArchivers = replying.filter(({ name }) => name.startsWith(archiverPrefix));
 
+  const archivers = Number(places.hasFolder) + Number(places.hasRepository);
   const isComplete =
     names.every((one) => ofStandbys.some(({ name }) => name === one)) && ofArchivers.length >= archivers;
-  return isComplete ? Math.min(end, ...[...ofStandbys, ...ofArchivers].map(({ flushed }) => flushed!)) : undefined;
+  if (!isComplete) return undefined;
+
+  const received = Math.min(end, ...[...ofStandbys, ...ofArchivers].map(({ flushed }) => flushed!));
+  if (!places.hasRepository) return received;
+
+  // A slot holds the whole segment of its position.
+  return savedSegment === undefined ? undefined : Math.min(received, startOfSegment(savedSegment) + segmentBytes - 1);
 }
 
 /** Makes a standby keep little log. A former primary still has its slot. */

@@ -11,7 +11,7 @@ import {
 import { databaseSizeMs, diskReserveBytes, standbyReplyMsMax } from '../../limits.ts';
 import { CollationRepair } from './collationRepair.ts';
 import { ExtensionInstaller } from './extensions.ts';
-import { followedPosition, LogRetention } from './logRetention.ts';
+import { type ArchivePlaces, followedPosition, LogRetention } from './logRetention.ts';
 import type { PostgresServer } from './postgresServer.ts';
 import { applicationSettings, standbyNameOf, synchronousNames } from './settings.ts';
 
@@ -91,8 +91,7 @@ export class PrimaryControl {
     return !this.#isInEffect || !this.state.isOpen || record.next !== noPeer || record.isMoving;
   }
 
-  /** `archivers`: the number of places of backups. */
-  async step(order: DatabaseOrder, freeBytes: number, archivers: number): Promise<void> {
+  async step(order: DatabaseOrder, freeBytes: number, places: ArchivePlaces): Promise<void> {
     const { record, version } = order;
     this.#followNames(record);
 
@@ -129,7 +128,8 @@ export class PrimaryControl {
     await this.#measure();
 
     const standbys = record.copies.filter((peer) => peer !== record.primary);
-    await this.#log.step(followedPosition({ standbys, archivers }, status.senders, status.position), this.#bytes);
+    const followers = { standbys, places, savedSegment: order.savedSegment };
+    await this.#log.step(followedPosition(followers, status.senders, status.position), this.#bytes);
   }
 
   #followNames(record: Database): void {

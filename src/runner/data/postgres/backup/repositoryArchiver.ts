@@ -22,7 +22,7 @@ import {
   spoolReserveBytes,
 } from '../../../limits.ts';
 import { spaceOf } from '../../storeFolder.ts';
-import { logFolderName, segmentBytes, segmentsIn } from '../chains/backupChains.ts';
+import { finalNameOf, logFolderName, segmentBytes, segmentsIn } from '../chains/backupChains.ts';
 import { chainFiles } from '../chains/chainFiles.ts';
 import { removeLogBefore } from '../chains/retention.ts';
 import { checkRoom } from '../chains/unpacking.ts';
@@ -30,12 +30,13 @@ import type { DatabaseParts } from '../postgresHome.ts';
 import { repositorySource } from '../restore/backupSources.ts';
 import { verifyBackup } from '../restore/verification.ts';
 import { withScratchFolder } from '../scratchFolder.ts';
+import { followedLogBytes } from '../settings.ts';
 import { type ArchiveOrder, isAwaited, joinProblems, noReach, repeat } from './archiver.ts';
 import { Backoff } from './backoff.ts';
 import type { BackupJob } from './backupProgram.ts';
 import { BaseAttempts } from './baseAttempts.ts';
 import { LogStream, type Reading } from './logStream.ts';
-import { continueSeries, directoryOf, fullSeries, type Series, updateDirectory } from './series.ts';
+import { continueSeries, directoryOf, fullSeries, lastFullSnapshot, type Series, updateDirectory } from './series.ts';
 
 export type WritableRepository = RepositoryOrder & { readonly dueMs: number };
 
@@ -85,6 +86,8 @@ export class RepositoryArchiver {
   #target: WritableRepository;
   /** The last snapshot of the newest series of this database. */
   #newest: Snapshot | undefined;
+  /** See `RepositoryState`. */
+  #segment: string | undefined;
   #check: RepositoryState['check'];
   #reach = noReach;
   /** The database has had no change between the newest snapshot and this time. */
@@ -120,6 +123,7 @@ export class RepositoryArchiver {
       sequence: this.#newest?.sequence,
       round: this.#newest?.round,
       bytes: this.#newest?.bytes,
+      segment: this.#segment,
       problem: joinProblems(logProblem, this.#savingBase.problem, this.#bases.problem),
       check: isOlder ? { ...check, atMs: Math.min(check.atMs, fullMs - 1) } : check,
     };
@@ -155,6 +159,7 @@ export class RepositoryArchiver {
     const { signal } = this.#stopping;
     const { snapshots } = await this.#repository(signal).list();
     this.#newest = snapshots.find(({ kind, data }) => kind === 'database' && data === this.#order.record.id);
+    this.#segment = lastFullSnapshot(this.#order.record.lineage, snapshots)?.segment;
     this.#idleMs = undefined;
 
     await this.#parts.gate.whenReachable(signal);
@@ -225,8 +230,9 @@ export class RepositoryArchiver {
   }
 
   /** PG-12: an idle database makes few requests to the bucket, because only its primary is asked for changes. */
-  async #isUploadDue({ stream }: Spool, { upload }: OpenSeries): Promise<boolean> {
+  async #isUploadDue({ job, stream }: Spool, { upload }: OpenSeries): Promise<boolean> {
     if (upload === undefined || this.#isUnproven || this.#isAwaited) return true;
+    if (await this.#isHoldingLog(job.chain, upload.snapshot)) return true;
 
     const ageMs = performance.now() - upload.beganMs;
     if (ageMs >= uploadPauseMs(false)) return true;
@@ -244,7 +250,15 @@ export class RepositoryArchiver {
     return false;
   }
 
+  /** PG-11: whether the primary keeps more log than usual, because the repository lacks it. */
+  async #isHoldingLog(chain: string, { segment = '' }: Snapshot): Promise<boolean> {
+    const unsaved = (await segmentsIn(chain)).filter((name) => finalNameOf(name) > segment);
+    return unsaved.length * segmentBytes >= followedLogBytes(this.#order.bytes);
+  }
+
   #onSaved(snapshot: Snapshot, wantedMs: number): void {
+    if (snapshot.continues === undefined) this.#segment = snapshot.segment;
+
     this.#newest = snapshot;
     this.#reach = { toMs: snapshot.toMs, wantedMs };
     this.#idleMs = undefined;

@@ -46,6 +46,11 @@ export async function fullSeries(lineage: string, start: SeriesStart, base: Base
   return { label, chain: base.chain, firstSegment, base, baseBytes };
 }
 
+/** Returns the snapshot that a restarted archiver continues. `snapshots`: the newest first. */
+export function lastFullSnapshot(lineage: string, snapshots: readonly Snapshot[]): Snapshot | undefined {
+  return snapshots.find(({ series, continues }) => series.startsWith(`${lineage}-`) && continues === undefined);
+}
+
 /** Makes an empty chain begin where the last full series of a lineage ends. Undefined if the repository has none. */
 export async function continueSeries(
   lineage: string,
@@ -53,7 +58,7 @@ export async function continueSeries(
   chain: string,
   sequencer: Sequencer,
 ): Promise<Series | undefined> {
-  const last = snapshots.find(({ series, continues }) => series.startsWith(`${lineage}-`) && continues === undefined);
+  const last = lastFullSnapshot(lineage, snapshots);
   if (last?.segment === undefined || !segmentPattern.test(last.segment)) return undefined;
 
   // `pg_receivewal` begins after the last complete segment in its folder.
@@ -66,9 +71,14 @@ export async function continueSeries(
   return { label, chain, firstSegment: last.segment, baseBytes: 0 };
 }
 
+/** Returns the position of the first byte of a segment in the log. */
+export function startOfSegment(name: string): number {
+  return (Number.parseInt(name.slice(8, 16), 16) * segmentsPerId + Number.parseInt(name.slice(16), 16)) * segmentBytes;
+}
+
 /** Returns the name of the previous segment, on the same timeline. */
 export function segmentBefore(name: string): string {
-  const number = Number.parseInt(name.slice(8, 16), 16) * segmentsPerId + Number.parseInt(name.slice(16), 16) - 1;
+  const number = startOfSegment(name) / segmentBytes - 1;
   const parts = [Math.floor(number / segmentsPerId), number % segmentsPerId];
   return name.slice(0, 8) + parts.map((part) => part.toString(16).toUpperCase().padStart(8, '0')).join('');
 }
