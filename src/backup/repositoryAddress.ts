@@ -35,6 +35,11 @@ export function locationOf(address: string): RepositoryLocation | undefined {
   return /^[!-~]+$/.test(login.key + login.secret) ? { name: `s3:${scheme}://${bucket}`, login } : undefined;
 }
 
+export function withoutRegion(address: string): string {
+  const region = locationOf(address)?.login?.region;
+  return region === undefined ? address : address.slice(0, -`?region=${region}`.length);
+}
+
 /** Hosts of providers with the bucket in front. restic would take the first part of the path for the bucket. */
 const bucketHostPattern =
   /^s3:https?:\/\/([^/]+?)\.(s3(?:[.-][\w.-]+)?\.(?:amazonaws|backblazeb2|wasabisys)\.com|\w+\.digitaloceanspaces\.com)(\/.*)$/;

@@ -10,6 +10,7 @@ import {
   type Snapshot,
   type SnapshotLabel,
   tagsOf,
+  withoutRegion,
 } from '../index.ts';
 import { removeDeadLocks } from './deadLocks.ts';
 import {
@@ -28,6 +29,8 @@ import { cachedSnapshots, trimCache, withTemporaryCache } from './snapshotCache.
 import { UnfinishedRuns } from './unfinishedRuns.ts';
 
 type Request = Omit<ResticRequest, 'access' | 'words'>;
+
+const configWords = ['cat', 'config', '--no-lock', '--no-cache'];
 
 export interface RepositoryOptions {
   /** A folder for the cache of restic; missing: it has none. */
@@ -62,7 +65,7 @@ export class Repository {
   /** Creates the repository, unless it exists. Its bucket must exist: one that restic creates has no versioning. */
   async prepare(): Promise<void> {
     try {
-      await this.#run(['cat', 'config', '--no-lock', '--no-cache'], { msMax: listMsMax });
+      await this.#run(configWords, { msMax: listMsMax });
     } catch (error) {
       const pathStyle = pathStyleOf(locationOf(this.#access.address)!);
       if (pathStyle !== undefined && !isOfKind(error, 'wrong key') && !this.#signal?.aborted)
@@ -78,7 +81,24 @@ export class Repository {
     const error = versionErrorOf(output);
     if (error !== undefined) throw error;
 
+    await this.#checkBucket();
     await this.#run(['init', '--no-cache'], { msMax: listMsMax });
+  }
+
+  /**
+   * restic notices a missing bucket only when it asks for its region, so this read names none. Other failures prove
+   * nothing, because a provider may require the region.
+   */
+  async #checkBucket(): Promise<void> {
+    const address = withoutRegion(this.#access.address);
+    if (address === this.#access.address) return;
+
+    const access = { ...this.#access, address };
+    try {
+      await runRestic({ access, words: configWords, signal: this.#signal, msMax: listMsMax });
+    } catch (error) {
+      if (isOfKind(error, 'no bucket')) throw error;
+    }
   }
 
   /**

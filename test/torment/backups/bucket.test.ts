@@ -62,8 +62,8 @@ afterAll(async () => {
   await bucket?.stop();
 });
 
-test('a bucket that does not exist is not created', async () => {
-  const mistyped = new Repository({ ...access, address: `${bucket.origin}/bakups/production` });
+test.each(['', '?region=us-east-1'])('a bucket that does not exist is not created, with "%s"', async (query) => {
+  const mistyped = new Repository({ ...access, address: `${bucket.origin}/bakups/production${query}` });
 
   await expect(mistyped.prepare()).rejects.toThrow('its bucket does not exist');
 });
