@@ -92,7 +92,7 @@ test('the data and the repository of commit 36fe1ad8 outlast an upgrade and a to
   await first.run(`cp -a ${bed.folder}/repository ${bed.folder}/released-repository`);
 
   const current = await bed.pack();
-  await first.selfman(`upgrade ${current.path}`, upgradeMsMax);
+  await first.selfman(`upgrade ${current.path} --allow-downtime`, upgradeMsMax);
   await expectVersion(bed, version);
   await eventually(async () => expect((await first.status()).featureLevel).toBe(featureLevel), settleMsMax);
   for (const machine of bed.machines) await expectData(machine, [1], frames);
