@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { builtCommit } from '../../../bench/builtCommit.mjs';
+import { version } from '../../../src/httpApi/index.ts';
 import { writeFiles } from '../../containers/projects.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';
 import { readme, root } from '../../testBed/checkout.ts';
@@ -38,35 +40,56 @@ function reader(world, tarball) {
 
 const through = ({ address }: Machine) => `--cacert root.pem --resolve guests.example.org:443:${address}`;
 
-test('the tutorial leads to an application with a domain, backups and alerts', { timeout: testMsMax }, async () => {
-  const bed = bedForTest();
-  const world = await startWorld(bed);
-  const run = reader(world, await bed.pack());
+const starts = [
+  {
+    from: 'this build',
+    checkout: () => root,
+    to: '9.0.0',
+    next: ({ folder }) => packNext(folder, { version: '9.0.0' }),
+  },
+  {
+    from: 'commit 36fe1ad8',
+    checkout: () => builtCommit('36fe1ad8'),
+    to: version,
+    next: async (bed) => (await bed.pack()).path,
+  },
+];
 
-  const tutorial = readFileSync(join(root, 'docs/operate/tutorial.md'), 'utf8')
-    .replaceAll('203.0.113.7', bed.first.host)
-    .replace(/https:\S+s3\.example\.org\S+/, world.repository)
-    .replaceAll('https://example.org', world.receiver)
-    .replace('--email', `--directory ${world.directory} --email`);
+test.each(starts)(
+  'the tutorial leads from $from to an application with a domain, backups and alerts',
+  { timeout: testMsMax },
+  async ({ checkout, to, next }) => {
+    const bed = bedForTest();
+    const world = await startWorld(bed);
+    const run = reader(world, await bed.pack(checkout()));
 
-  for (const [, language, heading, body] of tutorial.matchAll(/^```(\w+)\n\S+ (.*)\n([\s\S]*?)\n```$/gm)) {
-    if (language !== 'sh') writeFiles(bed.first.home, { [heading]: body });
-    else for (const name of places[heading]) for (const line of body.split('\n')) await run(bed.machine(name), line);
-  }
+    const tutorial = readFileSync(join(root, 'docs/operate/tutorial.md'), 'utf8')
+      .replaceAll('203.0.113.7', bed.first.host)
+      .replace(/https:\S+s3\.example\.org\S+/, world.repository)
+      .replaceAll('https://example.org', world.receiver)
+      .replace('--email', `--directory ${world.directory} --email`);
 
-  const guestsAt = (machine: Machine) => bed.clients.run(`curl --fail https://guests.example.org/ ${through(machine)}`);
-  expect(await bed.first.selfman('backups')).toContain('guests.web');
-  expect(world.calls()).toContain('/ping');
+    for (const [, language, heading, body] of tutorial.matchAll(/^```(\w+)\n\S+ (.*)\n([\s\S]*?)\n```$/gm)) {
+      if (language !== 'sh') writeFiles(bed.first.home, { [heading]: body });
+      else for (const name of places[heading]) for (const line of body.split('\n')) await run(bed.machine(name), line);
+    }
 
-  await bed.machine('b').powerOff();
-  for (const name of 'ac') expect(await guestsAt(bed.machine(name))).toBe('ada\n');
-  await eventually(async () => expect(world.calls()).toMatch(/Peer b is dead/));
+    const guestsAt = (machine: Machine) =>
+      bed.clients.run(`curl --fail https://guests.example.org/ ${through(machine)}`);
+    expect(await bed.first.selfman('backups')).toContain('guests.web');
+    expect(world.calls()).toContain('/ping');
 
-  await bed.machine('b').powerOn();
-  await eventually(async () => expect(world.calls()).toMatch(/resolved.*Peer b/i), 120_000);
+    await bed.machine('b').powerOff();
+    for (const name of 'ac') expect(await guestsAt(bed.machine(name))).toBe('ada\n');
+    await eventually(async () => expect(world.calls()).toMatch(/Peer b is dead/));
 
-  // These peers run as the unit starts them, from an installation of npm.
-  await bed.first.selfman(`upgrade ${await packNext(bed.folder, { version: '9.0.0' })}`, upgradeMsMax);
-  await expectVersion(bed, '9.0.0');
-  expect(await guestsAt(bed.first)).toBe('ada\n');
-});
+    await bed.machine('b').powerOn();
+    await eventually(async () => expect(world.calls()).toMatch(/resolved.*Peer b/i), 120_000);
+
+    // These peers run as the unit starts them, from an installation of npm.
+    await bed.first.selfman(`upgrade ${await next(bed)}`, upgradeMsMax);
+    await expectVersion(bed, to);
+    expect(await guestsAt(bed.first)).toBe('ada\n');
+    await bed.first.selfman('backups now', upgradeMsMax);
+  },
+);
