@@ -158,7 +158,7 @@ export class Guest {
       StrictHostKeyChecking: 'no',
       UserKnownHostsFile: '/dev/null',
       LogLevel: 'error',
-      ConnectTimeout: 20,
+      ConnectTimeout: 5,
       KexAlgorithms: 'curve25519-sha256',
       ControlMaster: 'auto',
       ControlPath: join(this.folder, `ssh-${this.#bootCount}`),

@@ -38,10 +38,12 @@ export async function losePowerDuring(
   action: () => Promise<unknown>,
 ): Promise<'finished' | 'interrupted'> {
   const end = new AbortController();
-  const outcomes = Promise.allSettled([action(), apps.writeUntil(end.signal)]);
+  const acting = action();
+  const outcomes = Promise.allSettled([acting, apps.writeUntil(end.signal)]);
 
-  await pause(momentMs);
-  end.abort();
+  // An action that fails by itself is a fault, and would leave nothing to interrupt.
+  const moment = pause(momentMs);
+  await Promise.race([moment, acting.then(() => moment)]).finally(() => end.abort());
   await server.powerOff();
 
   const lostMs = performance.now();

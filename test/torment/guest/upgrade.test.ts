@@ -14,7 +14,7 @@ const restartMs = 30_000;
 const upgrade = () => server.run(`selfman upgrade --allow-downtime /mnt/selfman-${version}.tgz`);
 
 async function runningVersion(): Promise<string> {
-  return JSON.parse(await retried(() => server.run('selfman status --json'))).peers[0].program;
+  return JSON.parse(await retried(() => server.run('selfman status --json'))).peers[0].version;
 }
 
 test('power losses during an upgrade lose nothing', { timeout: guestMsMax }, async () => {

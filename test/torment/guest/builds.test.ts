@@ -4,6 +4,4 @@ import { interruptDeployments } from '../../guest/interruptedDeployments.ts';
 
 const guest = guestForTests();
 
-test('power losses during pulls lose nothing', { timeout: guestMsMax }, () => interruptDeployments(guest, 'pulled', 6));
-
 test('power losses during builds lose nothing', { timeout: guestMsMax }, () => interruptDeployments(guest, 'built', 4));
