@@ -28,6 +28,8 @@ export class Machine extends Terminal {
   readyAtMs = Number.POSITIVE_INFINITY;
   /** With it a test can step the clock of the peer, from its next start on. */
   clock: WallClock | undefined;
+  /** Further variables for the next start of the peer. */
+  variables: Readonly<Record<string, string>> = {};
   #peer: ChildProcess | undefined;
 
   constructor(site: Site, folder: string) {
@@ -71,7 +73,9 @@ export class Machine extends Terminal {
   async runPeer(line: string): Promise<void> {
     const logStart = this.log.length;
 
-    const variables = Object.entries(this.clock?.environment ?? {}).map(([name, value]) => `'${name}=${value}'`);
+    const variables = Object.entries({ ...this.clock?.environment, ...this.variables }).map(
+      ([name, value]) => `'${name}=${value}'`,
+    );
     const peer = this.spawn(`env SELFMAN_LOG=info ${variables.join(' ')} ${line}`);
     for (const stream of [peer.stdout, peer.stderr]) stream.on('data', (chunk) => this.#onOutput(String(chunk)));
     this.#peer = peer;

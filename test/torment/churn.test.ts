@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { attempt } from '../../src/base/index.ts';
@@ -10,6 +10,7 @@ import { eventually } from '../testBed/dataChecks.ts';
 import type { Machine } from '../testBed/machine.ts';
 import { processesIn } from '../testBed/namespaceProcesses.ts';
 import { commandMsMax } from '../testBed/terminal.ts';
+import type { TestBed } from '../testBed/testBed.ts';
 
 /* Nothing grows with the number of deployments. A round has ten, and removes one application. */
 
@@ -18,8 +19,10 @@ const firstRounds = 4;
 const growthMax = 1.2;
 /** The clean-up of images and ports runs more often. */
 const settleMs = 25_000;
-/** Each peer keeps logs and history for a time, and for a number of applications that this test does not reach. */
-const keptByTime = ['logs', 'history'];
+const probeMs = 5_000;
+/** The manual gives these bounds that this test does not reach. The journal and the young generation fill up to theirs. */
+const keptKinds = ['logs', 'history', 'caches'];
+const journalBytesMax = 100 * 2 ** 20;
 
 const server = `require('node:http').createServer((_, response) => response.end('ok')).listen(process.env.PORT, process.env.HOST);
 process.on('SIGTERM', () => process.exit());`;
@@ -78,29 +81,49 @@ async function runRound(machines: readonly Machine[], round: number): Promise<vo
   ]);
 }
 
+const sumOf = <T>(items: readonly T[], count: (item: T) => number): number =>
+  items.reduce((total, item) => total + count(item), 0);
+
+/** Returns the answers of `heapProbe.cjs`. */
+async function heapsIn(folder: string): Promise<{ liveBytes: number; youngBytes: number }[]> {
+  writeFiles(folder, { request: '' });
+  await pause(probeMs);
+  rmSync(join(folder, 'request'));
+
+  const heaps = readdirSync(folder).map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')));
+  rmSync(folder, { recursive: true });
+  console.table(heaps);
+  return heaps;
+}
+
 /** Returns the sums over all machines, because instances move between them. */
-async function measure(machines: readonly Machine[]): Promise<Record<string, number>> {
+async function measure({ machines, first, folder }: TestBed): Promise<Record<string, number>> {
   await pause(settleMs);
+  const heaps = await heapsIn(join(folder, 'heaps'));
+  expect(heaps.length).toBeGreaterThanOrEqual(2 * machines.length);
 
   const pids = machines.flatMap(({ namespace }) => [...processesIn(namespace)]);
   const read = (pid: number, file: string): string => attempt(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? '';
-  const sum = (count: (pid: number) => number): number => pids.reduce((total, pid) => total + count(pid), 0);
+  const residentBytes = sumOf(
+    pids,
+    (pid) => 1024 * Number(/^Pss_Anon:\s+(\d+)/m.exec(read(pid, 'smaps_rollup'))?.[1] ?? 0),
+  );
 
-  const reports: DiskReport[] = JSON.parse(await machines[0]!.selfman('disk --json'));
-  const uses = reports.flatMap((report) => report.uses);
-  console.log(await machines[0]!.selfman('disk'));
+  const reports: DiskReport[] = JSON.parse(await first.selfman('disk --json'));
+  const uses = reports.flatMap((report) => report.uses).filter(({ kind }) => !keptKinds.includes(kind));
+  const journals = await Promise.all(
+    machines.map(async (one) => 1024 * Number.parseInt(await one.run('du -sk a/journal'), 10)),
+  );
+  console.log(await first.selfman('disk'), { residentBytes, journals });
+  expect(Math.max(...journals)).toBeLessThanOrEqual(journalBytesMax);
 
   return {
     processes: pids.length,
-    memoryKiB: sum((pid) => Number(/^Pss_Anon:\s+(\d+)/m.exec(read(pid, 'smaps_rollup'))?.[1] ?? 0)),
-    openFiles: sum((pid) => attempt(() => readdirSync(`/proc/${pid}/fd`).length) ?? 0),
-    mounts: sum(
-      (pid) =>
-        read(pid, 'mountinfo')
-          .split('\n')
-          .filter((line) => line.includes('selfman-bed-')).length,
-    ),
-    diskBytes: uses.filter(({ kind }) => !keptByTime.includes(kind)).reduce((total, { bytes }) => total + bytes, 0),
+    liveHeapBytes: sumOf(heaps, ({ liveBytes }) => liveBytes),
+    memoryBytes: residentBytes - sumOf(heaps, ({ youngBytes }) => youngBytes),
+    openFiles: sumOf(pids, (pid) => attempt(() => readdirSync(`/proc/${pid}/fd`).length) ?? 0),
+    mounts: sumOf(pids, (pid) => read(pid, 'mountinfo').split('selfman-bed-').length - 1),
+    diskBytes: sumOf(uses, ({ bytes }) => bytes) - sumOf(journals, (bytes) => bytes),
   };
 }
 
@@ -108,13 +131,16 @@ test('200 deployments and 20 removed applications leave no more than the first 4
   timeout: 2 * testMsMax,
 }, async () => {
   const bed = bedForTest();
+  const probe = join(import.meta.dirname, '../testBed/heapProbe.cjs');
+  for (const machine of bed.machines)
+    machine.variables = { NODE_OPTIONS: `--require=${probe}`, HEAP_PROBE_FOLDER: join(bed.folder, 'heaps') };
   await bed.startSystem();
 
   for (let round = 0; round < firstRounds; round++) await runRound(bed.machines, round);
-  const first = await measure(bed.machines);
+  const first = await measure(bed);
 
   for (let round = firstRounds; round < rounds; round++) await runRound(bed.machines, round);
-  const last = await measure(bed.machines);
+  const last = await measure(bed);
 
   console.log({ first, last });
   for (const [name, value] of Object.entries(last))
