@@ -105,7 +105,7 @@ const cases: [string, string, Fault][] = [
   [
     'domain/shop',
     'for example.org/a, which belongs to blog',
-    { app: { conflicts: [{ domain: 'example.org', path: '/a', owner: 'blog' }] } },
+    { app: { conflicts: [{ address: 'example.org/a', owner: 'blog' }] } },
   ],
   ['rollback/shop', 'Release v2 of shop was rolled back to v1: it exited.', { app: rollout('back') }],
   ['rollback/shop', 'does not start', { app: { release: 0, ...rollout('failing') } }],

@@ -74,7 +74,7 @@ export interface AppReport {
   /** Names of the secrets that have a value. */
   readonly secrets: readonly string[];
   /** The addresses of its live release whose requests go to another application; missing: none. */
-  readonly conflicts?: readonly { readonly domain: string; readonly path: string; readonly owner: string }[];
+  readonly conflicts?: readonly { readonly address: string; readonly owner: string }[];
   /** Where the peers serve applications: `host:port`. */
   readonly ingresses: readonly { readonly peer: string; readonly address: string }[];
   readonly instances: readonly {

@@ -1,4 +1,5 @@
 import { isLoopback, splitAddress } from '../../base/index.ts';
+import { textOfAddress } from '../../hosting/index.ts';
 import type { AppReport, CertificateReport } from '../../httpApi/index.ts';
 import { fetchJson, type PeerFlags, presentPeers } from '../httpClient.ts';
 
@@ -29,9 +30,7 @@ export function addressesWith(
   const { host, port } = splitAddress(ingress);
   const local = `http://${name}.localhost:${port}`;
   const named = services.flatMap(({ domains, path }) => domains.map((domain) => ({ domain, path })));
-  const owned = named.filter(
-    ({ domain, path }) => !conflicts.some((one) => one.domain === domain && one.path === path),
-  );
+  const owned = named.filter((one) => conflicts.every(({ address }) => address !== textOfAddress(one)));
   const [first] = owned.sort((a, b) => a.path.length - b.path.length);
   if (first === undefined) return [local];
 

@@ -1,5 +1,4 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { textOfAddress } from '../../hosting/index.ts';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit, interruptedCode } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
@@ -63,10 +62,8 @@ async function showLive(app: AppReport, flags: PeerFlags): Promise<void> {
   const warning = isolationWarning(app);
   if (warning !== undefined) console.error(warning);
 
-  for (const { owner, ...address } of app.conflicts ?? [])
-    console.error(
-      `${app.name} gets no requests for ${textOfAddress(address)}, which belongs to ${owner}. See selfman domains.`,
-    );
+  for (const { address, owner } of app.conflicts ?? [])
+    console.error(`${app.name} gets no requests for ${address}, which belongs to ${owner}. See selfman domains.`);
 
   console.log(liveText(app, await addressesOf(app, flags)));
 }

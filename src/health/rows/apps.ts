@@ -1,4 +1,4 @@
-import { type RequestCounts, textOfAddress } from '../../hosting/index.ts';
+import type { RequestCounts } from '../../hosting/index.ts';
 import { type AppReport, isRollingOut } from '../../httpApi/index.ts';
 import { lastingFailure, sumOf } from '../intervals.ts';
 import {
@@ -167,7 +167,7 @@ export const appRows: readonly Row[] = [
     source: 'apps',
     *find(apps) {
       for (const { name: app, conflicts = [] } of running(apps)) {
-        const lost = conflicts.map(({ owner, ...address }) => `${textOfAddress(address)}, which belongs to ${owner}`);
+        const lost = conflicts.map(({ address, owner }) => `${address}, which belongs to ${owner}`);
         if (lost.length > 0) yield { app, cause: `${app} gets no requests for ${lost.join(', and for ')}` };
       }
     },

@@ -18,6 +18,7 @@ import {
   releaseOf,
   type ServiceFigures,
   servedBy,
+  textOfAddress,
   wantedOf,
 } from '../../../hosting/index.ts';
 import type { AppReport, DataReport } from '../../../httpApi/index.ts';
@@ -40,7 +41,10 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
     const release = releaseOf(app, baseOf(app)) ?? releases.at(-1);
     const placed = placements.get(name) ?? noPlacements;
     const statuses = jobStatusesOf(app, placed);
-    const conflicts = conflictsIn(servedBy(app), name, recipients);
+    const conflicts = conflictsIn(servedBy(app), name, recipients).map((one) => ({
+      address: textOfAddress(one),
+      owner: one.owner,
+    }));
 
     return {
       name,
