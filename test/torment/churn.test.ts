@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -20,9 +21,10 @@ const growthMax = 1.2;
 /** The clean-up of images and ports runs more often. */
 const settleMs = 25_000;
 const probeMs = 5_000;
-/** The manual gives these bounds that this test does not reach. The journal and the young generation fill up to theirs. */
+const ballastReleases = 8;
+const ballastBytes = 12 * 2 ** 20;
+/** The manual gives these bounds that this test does not reach. */
 const keptKinds = ['logs', 'history', 'caches'];
-const journalBytesMax = 100 * 2 ** 20;
 
 const server = `require('node:http').createServer((_, response) => response.end('ok')).listen(process.env.PORT, process.env.HOST);
 process.on('SIGTERM', () => process.exit());`;
@@ -59,6 +61,14 @@ async function deploy(machine: Machine, app: string, files: Record<string, strin
   if ('Dockerfile' in files) cpSync('/bin/busybox', join(machine.home, app, 'busybox'));
 
   await machine.selfman(`deploy ./${app}`, commandMsMax);
+}
+
+/** The journal, its end in memory and the caches of the store fill up to their bounds first. That is no growth. */
+async function fillBuffers(machine: Machine): Promise<void> {
+  for (let i = 0; i < ballastReleases; i++) {
+    await deploy(machine, 'ballast', { 'index.html': '', ballast: randomBytes(ballastBytes).toString('base64') });
+    await machine.selfman('apps remove ballast');
+  }
 }
 
 async function runRound(machines: readonly Machine[], round: number): Promise<void> {
@@ -111,19 +121,18 @@ async function measure({ machines, first, folder }: TestBed): Promise<Record<str
 
   const reports: DiskReport[] = JSON.parse(await first.selfman('disk --json'));
   const uses = reports.flatMap((report) => report.uses).filter(({ kind }) => !keptKinds.includes(kind));
-  const journals = await Promise.all(
-    machines.map(async (one) => 1024 * Number.parseInt(await one.run('du -sk a/journal'), 10)),
-  );
-  console.log(await first.selfman('disk'), { residentBytes, journals });
-  expect(Math.max(...journals)).toBeLessThanOrEqual(journalBytesMax);
+  const bytesOf = (some: typeof uses): number => sumOf(some, ({ bytes }) => bytes);
+  console.log(await first.selfman('disk'), { residentBytes });
 
   return {
     processes: pids.length,
     liveHeapBytes: sumOf(heaps, ({ liveBytes }) => liveBytes),
+    // The young generation of V8 follows the load, up to a fixed size.
     memoryBytes: residentBytes - sumOf(heaps, ({ youngBytes }) => youngBytes),
     openFiles: sumOf(pids, (pid) => attempt(() => readdirSync(`/proc/${pid}/fd`).length) ?? 0),
     mounts: sumOf(pids, (pid) => read(pid, 'mountinfo').split('selfman-bed-').length - 1),
-    diskBytes: sumOf(uses, ({ bytes }) => bytes) - sumOf(journals, (bytes) => bytes),
+    storeBytes: bytesOf(uses.filter(({ kind }) => kind === 'store')),
+    otherBytes: bytesOf(uses.filter(({ kind }) => kind !== 'store')),
   };
 }
 
@@ -135,6 +144,7 @@ test('200 deployments and 20 removed applications leave no more than the first 4
   for (const machine of bed.machines)
     machine.variables = { NODE_OPTIONS: `--require=${probe}`, HEAP_PROBE_FOLDER: join(bed.folder, 'heaps') };
   await bed.startSystem();
+  await fillBuffers(bed.first);
 
   for (let round = 0; round < firstRounds; round++) await runRound(bed.machines, round);
   const first = await measure(bed);
