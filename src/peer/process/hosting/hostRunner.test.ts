@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -31,13 +32,13 @@ afterEach(async () => {
   rmSync(data, { recursive: true, force: true, maxRetries: 5 });
 });
 
-const releaseOf = (number: number): string => String(number).padStart(64, '0');
+const releaseOf = (number: number): string => createHash('sha256').update(String(number)).digest('hex');
 const archiveOf = (number: number): string => join(data, 'apps/releases', `${releaseOf(number)}.tgz`);
 
 /** Puts a release with a folder on this machine. */
 function fetched(number: number): void {
   mkdirSync(join(data, 'apps/releases', releaseOf(number)), { recursive: true });
-  writeFileSync(archiveOf(number), '');
+  writeFileSync(archiveOf(number), String(number));
   utimesSync(archiveOf(number), number, number);
 }
 
