@@ -21,7 +21,7 @@ beforeAll(async () => {
   // A cell can be whole before its leader knows where to send busy signals. It learns that with the paths.
   await until('the paths between all peers', async () => {
     const { pairs } = await (await fetch(`http://${processes.peers[0].http}/network`)).json();
-    return (pairs.length === 3 && pairs.every(({ roundTripMs }) => roundTripMs > 0)) || undefined;
+    return (pairs.length === 6 && pairs.every(({ roundTripMs }) => roundTripMs > 0)) || undefined;
   });
 
   clients = Array.from({ length: 21 }, (_, i) => new Redis(Number(portOf(processes.peers[i % 3].redis))));
