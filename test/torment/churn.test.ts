@@ -3,6 +3,7 @@ import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { attempt } from '../../src/base/index.ts';
+import { checkpointBytes, journalTimes } from '../../src/cell/limits.ts';
 import type { DiskReport } from '../../src/httpApi/index.ts';
 import { writeFiles } from '../containers/projects.ts';
 import { pause } from '../e2e/processes.ts';
@@ -21,6 +22,8 @@ const growthMax = 1.2;
 /** The clean-up of images and ports runs more often. */
 const settleMs = 25_000;
 const probeMs = 5_000;
+/** A peer holds its log since the checkpoint before the last in memory, so its heap rises and falls by this much. */
+const logInMemoryBytes = 2 * journalTimes * checkpointBytes;
 const ballastReleases = 8;
 const ballastBytes = 12 * 2 ** 20;
 /** The manual gives these bounds that this test does not reach. */
@@ -63,7 +66,7 @@ async function deploy(machine: Machine, app: string, files: Record<string, strin
   await machine.selfman(`deploy ./${app}`, commandMsMax);
 }
 
-/** The journal, its end in memory and the caches of the store fill up to their bounds first. That is no growth. */
+/** The journal and the caches of the store fill up to their bounds first. That is no growth. */
 async function fillBuffers(machine: Machine): Promise<void> {
   for (let i = 0; i < ballastReleases; i++) {
     await deploy(machine, 'ballast', { 'index.html': '', ballast: randomBytes(ballastBytes).toString('base64') });
@@ -153,6 +156,8 @@ test('200 deployments and 20 removed applications leave no more than the first 4
   const last = await measure(bed);
 
   console.log({ first, last });
-  for (const [name, value] of Object.entries(last))
-    expect.soft(value, name).toBeLessThanOrEqual(growthMax * first[name]!);
+  for (const [name, value] of Object.entries(last)) {
+    const swing = name === 'liveHeapBytes' ? bed.machines.length * logInMemoryBytes : 0;
+    expect.soft(value, name).toBeLessThanOrEqual(growthMax * first[name]! + swing);
+  }
 });
