@@ -39,7 +39,7 @@ export interface Stored extends Snapshot {
 /** Some data, and the state of the peer that saves it. */
 export interface Part extends BackupPart {
   readonly peer: string;
-  readonly sequencer: Sequencer;
+  sequencer: Sequencer;
   /** Grows with each change. */
   version: number;
   /** Its trial restores fail. */
@@ -86,6 +86,9 @@ export class BackupModel {
   }
 
   changeManager(peer: string): void {
+    // The writers restart too, so they know only the numbers that the repository lists.
+    for (const part of this.parts) part.sequencer = new Sequencer();
+
     this.#manager = { peer, clock: new RunClock() };
   }
 
