@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { hashesIn, LonePeer } from '../../e2e/backups/lonePeer.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
+import { hideRepository } from './missingRepository.ts';
 
 let peer: LonePeer;
 let repository: string;
@@ -30,14 +31,14 @@ test('a verified backup replaces the old ones', async () => {
 });
 
 test('a repository that vanishes is reported, and is not created anew', async () => {
-  renameSync(repository, `${repository}.away`);
+  const bringBack = hideRepository(repository);
   expect(await peer.outcome(['backups', 'now'])).toMatchObject({
     code: 1,
     errors: expect.stringContaining('there is no repository'),
   });
   expect(await conditions()).toContain('repository-backup/store');
 
-  renameSync(`${repository}.away`, repository);
+  bringBack();
   await peer.selfman('backups', 'now');
   await eventually(async () => expect(await conditions()).not.toContain('repository-backup/store'));
 });

@@ -1,10 +1,11 @@
-import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { Repository } from '../../../src/backup/repository/index.ts';
 import { logReleaseMs } from '../../../src/runner/limits.ts';
 import { DataRunners, patience } from '../../rigs/dataRunners.ts';
+import { hideRepository } from '../backups/missingRepository.ts';
 import { bytesIn, pathsIn } from './databaseSystem.ts';
 
 /* A small database on two runners, with a backup folder. Each test continues with what the previous one left. */
@@ -70,12 +71,12 @@ test('the log stays until the repository has it, and then goes (PG-11)', async (
   runners.places = { repository: { access, cache: join(runners.folder, 'cache'), system: 'old', dueMs: 1 } };
   await vi.waitUntil(() => runners.state('a')?.repository?.check, patience);
 
-  renameSync(access.address, `${access.address}.away`);
+  const bringBack = hideRepository(access.address);
   await writeLog(16);
   await vi.waitUntil(() => runners.state('a')!.repository!.problem, patience);
   await pause(3 * logReleaseMs);
   expect(Number(await runners.sql(heldQuery))).toBeGreaterThan(logBytesMax);
 
-  renameSync(`${access.address}.away`, access.address);
+  bringBack();
   await expect.poll(() => logBytesOn('b'), patience).toBeLessThan(logBytesMax);
 });

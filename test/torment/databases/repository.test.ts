@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { databaseApp, processesOf, query } from '../../../bench/hosting/data/dataSystem.mjs';
@@ -7,6 +7,7 @@ import type { RepositoryAccess, Snapshot } from '../../../src/backup/index.ts';
 import { Repository } from '../../../src/backup/repository/index.ts';
 import { deployKeyIn } from '../../../src/cli/apps/deployKey.ts';
 import { fetchText } from '../../../src/cli/httpClient.ts';
+import { hideRepository } from '../backups/missingRepository.ts';
 import {
   addOrders,
   bytesIn,
@@ -203,12 +204,12 @@ test('the log for an unreachable repository is dropped at its limit, and backups
   await apps.untilWhole();
   await backUp();
   const spools = pathsIn(join(archiver().folder, 'stores'), /scratch/);
-  renameSync(repository, `${repository}.away`);
+  const bringBack = hideRepository(repository);
 
   const fill = "select pg_logical_emit_message(true, 'filler', repeat('x', 50000000))";
   for (let i = 0; i < 46; i++) await apps.sql(fill);
   await expect.poll(() => spools.filter(existsSync), patience).toEqual([]);
 
-  renameSync(`${repository}.away`, repository);
+  bringBack();
   await untilSaved(await moment());
 }, 600_000);
