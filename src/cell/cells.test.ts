@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { CellsRig, RigClient, type RigPeer } from '../../test/rigs/cellsRig.ts';
+import { logCheckMs } from './limits.ts';
 
 test('one peer begins a system and serves alone', () => {
   const rig = new CellsRig(1);
@@ -298,5 +299,19 @@ test('a leader that hears only one of four others gives way to members that hear
   const written = client.acknowledged.length;
   rig.universe.runFor(2_000);
   expect(client.acknowledged.length).toBeGreaterThan(written + 20);
+  expect(rig.problems).toEqual([]);
+});
+
+test('a small cell trims a long log of small entries, and takes no checkpoint while it is idle', () => {
+  const rig = new CellsRig(3, { policy: { checkpointBytes: 1e9 } });
+  rig.addAll('a');
+  const client = new RigClient(rig, 'client');
+  rig.until(logCheckMs / 2, () => client.acknowledged.length >= 5_000);
+  client.isStopped = true;
+  const before = rig.leader!.counters.checkpoints;
+
+  rig.universe.runFor(3 * logCheckMs);
+
+  expect(rig.leader!.counters.checkpoints).toBe(before + 1);
   expect(rig.problems).toEqual([]);
 });

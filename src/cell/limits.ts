@@ -44,6 +44,8 @@ export const appliedBytesMin = 64 * 1024;
 export const entryBytesMax = 1024 * 1024;
 /** The approximate size of an entry without its batch. */
 export const entryOverheadBytes = 32;
+/** The approximate memory that the objects of an entry take in a log. */
+export const entryObjectBytes = 256;
 /** Maximum total size of groups that wait for their entry. Callers beyond it are redirected. */
 export const waitingBytesMax = 64 * 1024 * 1024;
 /** Maximum number of reads that wait for a quorum or for log time. */
@@ -143,6 +145,13 @@ export const checkpointBytes = 8 * 1024 * 1024;
  * during a replay.
  */
 export const journalTimes = 4;
+/**
+ * This often, a cell compares the memory of its log since the last checkpoint with a share of its data. That limit is at
+ * least the minimum and at most `checkpointBytes`. A checkpoint is due beyond it.
+ */
+export const logCheckMs = 60_000;
+export const logShareMax = 1 / 4;
+export const logMemoryBytesMin = 1024 * 1024;
 /** No checkpoint is taken for this long after a start, unless `restTimes` times the usual amount has changed. */
 export const restMs = 2_000;
 export const restTimes = 3;

@@ -1,9 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { attempt } from '../../src/base/index.ts';
-import { checkpointBytes, journalTimes } from '../../src/cell/limits.ts';
 import type { DiskReport } from '../../src/httpApi/index.ts';
 import { writeFiles } from '../containers/projects.ts';
 import { pause } from '../e2e/processes.ts';
@@ -22,10 +20,6 @@ const growthMax = 1.2;
 /** The clean-up of images and ports runs more often. */
 const settleMs = 25_000;
 const probeMs = 5_000;
-/** A peer holds its log since the checkpoint before the last in memory, so its heap rises and falls by this much. */
-const logInMemoryBytes = 2 * journalTimes * checkpointBytes;
-const ballastReleases = 8;
-const ballastBytes = 12 * 2 ** 20;
 /** The manual gives these bounds that this test does not reach. */
 const keptKinds = ['logs', 'history', 'caches'];
 
@@ -64,14 +58,6 @@ async function deploy(machine: Machine, app: string, files: Record<string, strin
   if ('Dockerfile' in files) cpSync('/bin/busybox', join(machine.home, app, 'busybox'));
 
   await machine.selfman(`deploy ./${app}`, commandMsMax);
-}
-
-/** The journal and the caches of the store fill up to their bounds first. That is no growth. */
-async function fillBuffers(machine: Machine): Promise<void> {
-  for (let i = 0; i < ballastReleases; i++) {
-    await deploy(machine, 'ballast', { 'index.html': '', ballast: randomBytes(ballastBytes).toString('base64') });
-    await machine.selfman('apps remove ballast');
-  }
 }
 
 async function runRound(machines: readonly Machine[], round: number): Promise<void> {
@@ -147,7 +133,6 @@ test('200 deployments and 20 removed applications leave no more than the first 4
   for (const machine of bed.machines)
     machine.variables = { NODE_OPTIONS: `--require=${probe}`, HEAP_PROBE_FOLDER: join(bed.folder, 'heaps') };
   await bed.startSystem();
-  await fillBuffers(bed.first);
 
   for (let round = 0; round < firstRounds; round++) await runRound(bed.machines, round);
   const first = await measure(bed);
@@ -156,8 +141,6 @@ test('200 deployments and 20 removed applications leave no more than the first 4
   const last = await measure(bed);
 
   console.log({ first, last });
-  for (const [name, value] of Object.entries(last)) {
-    const swing = name === 'liveHeapBytes' ? bed.machines.length * logInMemoryBytes : 0;
-    expect.soft(value, name).toBeLessThanOrEqual(growthMax * first[name]! + swing);
-  }
+  for (const [name, value] of Object.entries(last))
+    expect.soft(value, name).toBeLessThanOrEqual(growthMax * first[name]!);
 });

@@ -1,6 +1,6 @@
 import { assert, must } from '../../base/index.ts';
 import type { JournalPosition } from '../../world/index.ts';
-import { pinnedLogBytesMax } from '../limits.ts';
+import { entryObjectBytes, pinnedLogBytesMax } from '../limits.ts';
 import { type Entry, sizeOfEntry } from './entry.ts';
 
 /**
@@ -30,6 +30,12 @@ export class CellLog {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** Whether the entries after an index take more memory than this. */
+  takesMoreAfter(index: number, bytesMax: number): boolean {
+    const objectBytes = (this.end - Math.max(index, this.#first - 1)) * entryObjectBytes;
+    return objectBytes + this.bytesFrom(index + 1, bytesMax) > bytesMax;
   }
 
   get(index: number): Entry {

@@ -4,7 +4,15 @@ import type { JournalPosition } from '../../world/index.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
 import { reachFailpoint } from '../failpoints.ts';
 import { checkpointKey, checkpointRow } from '../journalRecords.ts';
-import { journalTimes, largeRemovalBytes, restMs, restTimes } from '../limits.ts';
+import {
+  journalTimes,
+  largeRemovalBytes,
+  logCheckMs,
+  logMemoryBytesMin,
+  logShareMax,
+  restMs,
+  restTimes,
+} from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
 import { trimPositionRow } from './journalTrim.ts';
 import type { PendingSplits } from './pendingSplits.ts';
@@ -34,6 +42,7 @@ export class Checkpointer {
   #removedBytes = 0;
   /** Until this time, restoring service has priority over checkpoints. */
   #restsUntilMs = 0;
+  #logCheckedMs: number;
   /** The log must be kept from this index on, because a snapshot of it is being fetched. */
   readonly #pinnedIndex: () => number;
   taken = 0;
@@ -54,6 +63,7 @@ export class Checkpointer {
     this.#pendingSplits = pendingSplits;
     this.#index = state.applied.index;
     this.#lastEnd = context.world.storage.end;
+    this.#logCheckedMs = context.world.clock.monotonicMs();
   }
 
   /** The position up to which this replica does not need the journal. */
@@ -88,8 +98,28 @@ export class Checkpointer {
     this.#restsUntilMs = this.#context.world.clock.monotonicMs() + restMs;
   }
 
-  /** There may be no write after a start, so this schedules the check. */
   tick(): void {
+    this.#endRest();
+    this.#checkLog();
+  }
+
+  /**
+   * Small entries take several times their size in memory, and a slow writer would need days to reach a checkpoint. A
+   * follower of a small cell catches up as fast with a snapshot, so that cell keeps a short log.
+   */
+  #checkLog(): void {
+    const nowMs = this.#context.world.clock.monotonicMs();
+    if (nowMs - this.#logCheckedMs < logCheckMs) return;
+    this.#logCheckedMs = nowMs;
+
+    const usefulBytes = Math.min(logShareMax * this.#state.size.bytes, this.#context.policy.checkpointBytes);
+    const bytesMax = Math.max(logMemoryBytesMin, usefulBytes);
+    const isLong = this.#acceptor.log.takesMoreAfter(this.#index, bytesMax);
+    if (isLong && this.#demands.length === 0) this.demand(() => undefined);
+  }
+
+  /** There may be no write after a start, so this schedules the check. */
+  #endRest(): void {
     if (this.#restsUntilMs === 0 || this.isResting) return;
     this.#state.hurry(false);
     if (!this.#state.isSeen()) return;
