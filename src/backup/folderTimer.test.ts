@@ -4,7 +4,7 @@ import { FolderTimer } from './folderTimer.ts';
 const everyMs = 1_000_000;
 const newest = { atMs: 50 * everyMs, runMs: 7 };
 
-test('the age of a backup is its age at first sight, and the monotonic time since then', () => {
+test('the age of a backup is its age when it is first seen, and the monotonic time since then', () => {
   const timer = new FolderTimer();
   const isDue = (wall: number, monotonic: number) =>
     timer.isDue(newest, everyMs, { nowMs: newest.atMs + wall * everyMs, monotonicMs: monotonic * everyMs });

@@ -14,7 +14,7 @@ export interface Clocks {
   readonly monotonicMs: number;
 }
 
-/** Measures the age of the newest backup in a backup folder. The wall clock gives only the age at first sight. */
+/** Measures the age of the newest backup in a backup folder. The wall clock gives only its age when it is first seen. */
 export class FolderTimer {
   #last: (LastBackup & { readonly monotonicMs: number }) | undefined;
 

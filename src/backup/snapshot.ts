@@ -54,7 +54,7 @@ export interface RepositoryState {
   readonly fullMs?: number | undefined;
   /** The repository has all that was written before this time. */
   readonly savedMs?: number | undefined;
-  /** Of the last snapshot. Earlier versions report none of these three. */
+  /** These three describe the last snapshot. Earlier versions report none of them. */
   readonly sequence?: number | undefined;
   readonly round?: number | undefined;
   readonly bytes?: number | undefined;

@@ -1,5 +1,6 @@
 /** The table of health conditions, and what follows from it: the health of the system and its alerts. */
 
+export { agreedTime } from './agreedTime.ts';
 export { type Alert, AlertTracker } from './alertTracker.ts';
 export { assess, isObserved } from './assessment.ts';
 export { toleranceOfCells, toleranceText } from './faultTolerance.ts';

@@ -8,6 +8,7 @@ import {
 } from '../../../autopilot/index.ts';
 import { must } from '../../../base/index.ts';
 import {
+  agreedTime,
   assess,
   encodeMachineReport,
   type MachineReport,
@@ -102,8 +103,9 @@ export class HealthService {
         return { name, version, load: loads?.get(id), report };
       });
 
-    const { slowPeers } = network.peers;
-    return { ...stored, status, peers: withSlowness(peers), slowPeers, settings: this.#settings, nowMs: Date.now() };
+    const { slowPeers, clocks } = network.peers;
+    const nowMs = agreedTime(Date.now(), clocks);
+    return { ...stored, status, peers: withSlowness(peers), slowPeers, settings: this.#settings, nowMs };
   }
 
   async report(age: 'current' | 'recent'): Promise<HealthReport> {

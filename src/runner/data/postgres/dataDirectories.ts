@@ -116,7 +116,7 @@ export function removeExpired(own: string, monotonicMs = performance.now()): voi
 
 /**
  * CLOCK-1: the day is measured by this process. The wall clock only covers restarts, and must have called the directory
- * old from the first sight on, for longer than it takes to correct a clock after a boot.
+ * old since it was first seen, for longer than it takes to correct a clock after a boot.
  */
 function isDayOver(path: string, retiredMs: number, monotonicMs: number): boolean {
   const isOld = Date.now() - retiredMs > oldLineageMs;
