@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
@@ -8,10 +8,10 @@ import { readNote } from '../../peer/folder/index.ts';
 import { readKeys } from '../../security/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, presentPeers } from '../httpClient.ts';
-import type { LocalPeer } from '../localPeers.ts';
+import { type LocalPeer, localPeers } from '../localPeers.ts';
 import { nodeFlags } from '../nodeFlags.ts';
 import { peerOptions, systemOptions } from '../startOptions.ts';
-import { unitFile } from './unitFile.ts';
+import { isUnitOf, unitFile } from './unitFile.ts';
 
 interface ServiceFlags {
   readonly data: string;
@@ -26,9 +26,9 @@ const wantsFolder = `${unitFolder}/multi-user.target.wants`;
 /** Prints, installs or removes the unit of the peer in a folder. `words`: further options of its start. */
 export async function service(words: readonly string[], { data, install, uninstall }: ServiceFlags): Promise<void> {
   checkStartOptions(words);
-  const peer = onlyPeerIn(data);
-  if (uninstall) return removeUnit(peer);
+  if (uninstall) return removeUnit(onlyPeerIn(data, localPeers));
 
+  const peer = onlyPeerIn(data, presentPeers);
   const text = unitOf(peer, words);
   if (!install) {
     process.stdout.write(text);
@@ -56,12 +56,14 @@ export async function service(words: readonly string[], { data, install, uninsta
 /** Stops the peer. Its folder stays, and it remains a member of its system. */
 function removeUnit(peer: LocalPeer): void {
   const unit = unitNameOf(peer);
-  if (!existsSync(`${unitFolder}/${unit}`))
-    throw new Exit(1, `Nothing was removed: there is no ${unitFolder}/${unit}.`);
+  const file = `${unitFolder}/${unit}`;
+  if (!existsSync(file)) throw new Exit(1, `Nothing was removed: there is no ${file}.`);
+  if (!isUnitOf(readFileSync(file, 'utf8'), resolve(peer.folder)))
+    throw new Exit(1, `Nothing was removed: ${file} runs another folder than ${resolve(peer.folder)}. Check --data.`);
 
   checkRoot();
   systemctl('disable', '--now', unit);
-  rmSync(`${unitFolder}/${unit}`);
+  rmSync(file);
   syncPathSync(unitFolder);
   systemctl('daemon-reload');
 
@@ -90,10 +92,9 @@ function checkStartOptions(words: readonly string[]): void {
     throw new Exit(2, `No unit was made: systemd starts the peer in another folder. Use --ca ${resolve(ca)}.`);
 }
 
-function onlyPeerIn(data: string): LocalPeer {
+function onlyPeerIn(data: string, find: (data: string) => readonly LocalPeer[]): LocalPeer {
   const own = readNote(data);
-  const peers =
-    own === undefined ? presentPeers(data).filter(({ name }) => !name.includes('/')) : [{ ...own, folder: data }];
+  const peers = own === undefined ? find(data).filter(({ name }) => !name.includes('/')) : [{ ...own, folder: data }];
   if (peers.length === 1) return peers[0]!;
 
   if (peers.length === 0)

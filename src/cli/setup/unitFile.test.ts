@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { writeNote } from '../../peer/folder/index.ts';
-import { unitFile } from './unitFile.ts';
+import { isUnitOf, unitFile } from './unitFile.ts';
 
 test('the condition of the unit fails only for a peer that has left', () => {
   const data = mkdtempSync(join(tmpdir(), 'selfman-unit-'));
@@ -18,4 +18,10 @@ test('the condition of the unit fails only for a peer that has left', () => {
     writeNote(data, { name: 'a', address: '', redis: '', http: '', processId: 1, hasLeft }, { note: () => undefined });
     expect(status()).toBe(hasLeft ? 1 : 0);
   }
+});
+
+test('a unit belongs only to the folder that it runs', () => {
+  const unit = unitFile({ name: 'a', data: '/srv/new 100%', command: ['selfman'], user: 0, group: 0, path: '/bin' });
+
+  expect(['/srv/new 100%', '/srv/new', '/srv/old'].map((data) => isUnitOf(unit, data))).toEqual([true, false, false]);
 });

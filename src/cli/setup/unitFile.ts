@@ -21,7 +21,7 @@ export function unitFile({ name, data, command, user, group, path }: Unit): stri
 Description=Selfman peer ${name}
 Wants=network-online.target
 After=network-online.target
-RequiresMountsFor=${quoted(data)}
+${folderLine(data)}
 StartLimitIntervalSec=0
 
 [Service]
@@ -49,6 +49,15 @@ TasksMax=infinity
 [Install]
 WantedBy=multi-user.target
 `;
+}
+
+/** Whether the text of a unit runs the peer in this folder. Peers in two folders may have the same name. */
+export function isUnitOf(text: string, data: string): boolean {
+  return text.split('\n').includes(folderLine(data));
+}
+
+function folderLine(data: string): string {
+  return `RequiresMountsFor=${quoted(data)}`;
 }
 
 function commandLine(words: readonly string[]): string {
