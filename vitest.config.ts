@@ -7,9 +7,10 @@ import { slowTests } from './test/slowTests.ts';
 const isolated = [
   // `acmeOrder.ts` configures a global of `acme-client`, and so does its copy in `dist`, which other tests load.
   'src/peer/process/hosting/certificates/*.test.ts',
-  // These change the process: its environment, or its listeners.
+  // These change the process: its environment, its listeners or its clock.
   'src/cli/switches.test.ts',
   'src/client/transactions/transactionScope.test.ts',
+  'src/runner/data/folders/folderSync.test.ts',
   // These set a flag of V8 to collect garbage.
   'src/client/watch.test.ts',
   'src/gateway/protocol/requestParser.test.ts',

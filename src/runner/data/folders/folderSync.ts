@@ -1,5 +1,5 @@
 import { TreeSync } from '../../../disk/index.ts';
-import { folderSyncMs } from './limits.ts';
+import { diskErrorKeptMs, folderSyncMs } from './limits.ts';
 
 /**
  * KEEP-12: syncs a folder while programs write to it. The kernel alone waits for half a minute, and a machine that
@@ -10,7 +10,8 @@ export class FolderSync {
   #beganMs = Number.NEGATIVE_INFINITY;
   #wasInUse = false;
   #state: 'idle' | 'syncing' = 'idle';
-  /** The reason why the last sync has failed; empty after a success. */
+  #diskErrorMs = Number.NEGATIVE_INFINITY;
+  /** The reason why a sync has failed; empty after a success. */
   problem = '';
 
   constructor(path: string) {
@@ -29,10 +30,14 @@ export class FolderSync {
 
   async #sync(): Promise<void> {
     this.#state = 'syncing';
-    this.problem = await this.#tree.run().then(
-      () => '',
-      ({ message }: Error) => `its files cannot be synced: ${message}`,
-    );
+    try {
+      await this.#tree.run();
+      if (performance.now() - this.#diskErrorMs >= diskErrorKeptMs) this.problem = '';
+    } catch (error) {
+      const { code, message } = error as NodeJS.ErrnoException;
+      if (code === 'EIO') this.#diskErrorMs = performance.now();
+      this.problem = `its files cannot be synced: ${message}`;
+    }
     this.#state = 'idle';
   }
 }

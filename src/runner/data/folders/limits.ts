@@ -29,3 +29,5 @@ export const engineSearchMsMax = 60_000;
 export const layoutBytesMax = 4_096;
 /** The interval at which a folder in use is synced. With the time for the sync, a power loss takes up to 2 s of writes. */
 export const folderSyncMs = 1_000;
+/** The kernel reports a failed write only once, and the next sync succeeds without it. So its problem stays this long. */
+export const diskErrorKeptMs = 3_600_000;
