@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -22,11 +22,19 @@ test('in a cgroup of its own the peer moves into a leaf, and each instance gets 
   );
   const texts = [...files, join(own, 'memory.max')].map((file) => readFileSync(file, 'utf8'));
   expect([texts, group.wasExceeded]).toEqual([[String(process.pid), '4096', '+memory', '1024'], false]);
+  writeFileSync(join(own, 'memory.events'), 'oom 0\noom_kill 2\n');
+  expect(group.wasExceeded).toBe(false);
   writeFileSync(join(own, 'memory.events'), 'oom 1\noom_kill 2\n');
   expect(group.wasExceeded).toBe(true);
 });
 
-test('a cgroup that others share, or one without the memory controller, is left alone', () => {
+test('a cgroup that others share, or one without a controller for memory or threads, is left alone', () => {
   expect(MemoryGroups.open(cgroup('memory', `${process.pid}\n0`))).toBeUndefined();
   expect(MemoryGroups.open(cgroup('cpu', String(process.pid)))).toBeUndefined();
+});
+
+test('without the memory controller, threads are limited all the same', () => {
+  const group = MemoryGroups.open(cgroup('cpu pids', String(process.pid)))!.create(1_024)!;
+
+  expect(readdirSync(dirname(group.processesFile))).toEqual(['pids.max']);
 });

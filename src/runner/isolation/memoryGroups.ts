@@ -22,9 +22,10 @@ export class MemoryGroup {
     return join(this.#path, 'cgroup.procs');
   }
 
-  /** Whether the kernel has killed a process at the limit. */
+  /** Whether the kernel has killed a process at the limit. `oom_kill` alone also counts a machine without memory. */
   get wasExceeded(): boolean {
-    return /^oom_kill [1-9]/m.test(attempt(() => readFileSync(join(this.#path, 'memory.events'), 'utf8')) ?? '');
+    const events = attempt(() => readFileSync(join(this.#path, 'memory.events'), 'utf8')) ?? '';
+    return /^oom [1-9]/m.test(events) && /^oom_kill [1-9]/m.test(events);
   }
 
   /** A cgroup that still has processes stays until the next runner starts. */
@@ -36,9 +37,12 @@ export class MemoryGroup {
 /** The cgroups (version 2) for instances, below that of the peer. */
 export class MemoryGroups {
   readonly #path: string;
+  /** Raspberry Pi OS boots without that controller. Threads are limited all the same. */
+  readonly #limitsMemory: boolean;
 
-  private constructor(path: string) {
+  private constructor(path: string, limitsMemory: boolean) {
     this.#path = path;
+    this.#limitsMemory = limitsMemory;
   }
 
   /**
@@ -52,19 +56,20 @@ export class MemoryGroups {
     const read = (name: string): string => readFileSync(join(path, name), 'utf8').trim();
     return attempt(() => {
       const members = read('cgroup.procs').split('\n').filter(Boolean);
-      const controllers = read('cgroup.controllers').split(' ');
-      if (!controllers.includes('memory') || !members.every(isOfPeer())) return undefined;
+      const given = read('cgroup.controllers').split(' ');
+      const controllers = ['memory', 'pids'].filter((name) => given.includes(name));
+      if (controllers.length === 0 || !members.every(isOfPeer())) return undefined;
 
-      const limit = read('memory.max');
+      const limitsMemory = controllers.includes('memory');
       mkdirSync(join(path, peerLeafName), { recursive: true });
       for (const pid of members) writeFileSync(join(path, peerLeafName, 'cgroup.procs'), pid);
-      writeFileSync(join(path, 'cgroup.subtree_control'), controllers.includes('pids') ? '+memory +pids' : '+memory');
+      writeFileSync(join(path, 'cgroup.subtree_control'), controllers.map((name) => `+${name}`).join(' '));
 
       // `process.constrainedMemory()` reads the leaf.
-      writeFileSync(join(path, peerLeafName, 'memory.max'), limit);
+      if (limitsMemory) writeFileSync(join(path, peerLeafName, 'memory.max'), read('memory.max'));
       for (const name of readdirSync(path))
         if (name.startsWith(instancePrefix)) new MemoryGroup(join(path, name)).remove();
-      return new MemoryGroups(path);
+      return new MemoryGroups(path, limitsMemory);
     });
   }
 
@@ -73,16 +78,20 @@ export class MemoryGroups {
     const path = join(this.#path, instancePrefix + randomBytes(8).toString('hex'));
     return attempt(() => {
       mkdirSync(path);
-      writeFileSync(join(path, 'memory.max'), String(Math.round(limitBytes)));
-      writeFileSync(join(path, 'memory.oom.group'), '1');
-      // Missing on machines without swap.
-      if (!maySwap) attempt(() => writeFileSync(join(path, 'memory.swap.max'), '0'));
+      if (this.#limitsMemory) limitMemory(path, limitBytes, maySwap);
       // Missing if the peer was not given that controller.
       attempt(() => writeFileSync(join(path, 'pids.max'), String(Math.min(tasksMaxDefault, taskShare()))));
 
       return new MemoryGroup(path);
     });
   }
+}
+
+function limitMemory(path: string, limitBytes: number, maySwap: boolean): void {
+  writeFileSync(join(path, 'memory.max'), String(Math.round(limitBytes)));
+  writeFileSync(join(path, 'memory.oom.group'), '1');
+  // Missing on machines without swap.
+  if (!maySwap) attempt(() => writeFileSync(join(path, 'memory.swap.max'), '0'));
 }
 
 /** The peer is the parent of the runner. After an upgrade it has a launcher, which its initial environment shows. */
