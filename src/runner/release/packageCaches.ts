@@ -61,6 +61,7 @@ export class PackageCaches {
     if (this.#measured.has(cache)) return false;
 
     this.#measured.add(cache);
-    return ((await measureBytes([cache])).get(cache) ?? 0) > this.#bytesMax;
+    const sizes = await measureBytes([cache]);
+    return sizes === undefined || (sizes.get(cache) ?? 0) > this.#bytesMax;
   }
 }

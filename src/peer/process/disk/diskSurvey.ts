@@ -29,6 +29,7 @@ export class DiskSurvey {
   async #measure(): Promise<DiskReport> {
     const paths = storedPathsIn(this.#folder, await this.#owners());
     const sizes = await measureBytes(paths.map(({ path }) => path));
+    if (sizes === undefined) throw new Error('the folder has too many files to be measured in time');
     if (sizes.size === 0) throw new Error('the program du has given no result');
 
     const uses = new Map<string, DiskReport['uses'][number]>();
