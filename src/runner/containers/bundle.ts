@@ -5,6 +5,7 @@ import type { Filling } from '../data/folders/copier/volumes/filling.ts';
 import { containerRoot } from '../isolation/containerUsers.ts';
 import { makePrivate, privateFileMode } from '../isolation/permissions.ts';
 import { type ContainerUser, resolveIn } from './imageFiles.ts';
+import { withInfiniteLimits } from './processLimits.ts';
 import type { RuntimeMount } from './runtimeSpec.ts';
 
 /**
@@ -61,7 +62,9 @@ export class Bundle {
 
   /** It holds secrets. */
   writeSpec(spec: object): void {
-    writeFileSync(join(this.folder, 'config.json'), JSON.stringify(spec), { mode: privateFileMode });
+    writeFileSync(join(this.folder, 'config.json'), withInfiniteLimits(JSON.stringify(spec)), {
+      mode: privateFileMode,
+    });
   }
 
   /** Returns the path of the file on the host. */

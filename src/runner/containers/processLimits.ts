@@ -36,6 +36,14 @@ export function processLimitsOf({ ulimits = {} }: Pick<Container, 'ulimits'>): {
   return { limits, notes };
 }
 
+/**
+ * Writes `RLIM_INFINITY`, which no number of JavaScript holds, into the JSON of a specification. glibc takes any other
+ * limit of the stack as the size for each thread.
+ */
+export function withInfiniteLimits(json: string): string {
+  return json.replaceAll(new RegExp(`("(?:soft|hard)":)${unlimited}`, 'g'), (_, field) => `${field}${2n ** 64n - 1n}`);
+}
+
 /** The cgroup bounds locked memory and open files too. Other limits, such as priorities, protect the machine. */
 function ceilingOf(name: string): number {
   if (name === 'memlock' && canRaiseLimits()) return unlimited;

@@ -7,17 +7,16 @@ const { server, apps } = guestForTests();
 
 describe('under systemd', { timeout: guestMsMax }, () => {
   test('a container gets its limits, also above those of the unit, and no swap', async () => {
-    const limits = 'mem_limit: 64m, ulimits: { memlock: -1, nofile: 100000, rtprio: 10 }';
+    const limits = 'mem_limit: 64m, ulimits: { memlock: -1, stack: -1, nofile: 100000, rtprio: 10 }';
     await server.writeFiles('limited', {
       'compose.yaml': `services: { web: { image: busybox, ports: ["80"], ${limits} } }\n`,
     });
     await server.run('selfman deploy ./limited');
 
-    const line = 'ulimit -l; ulimit -n; ulimit -r; cd /sys/fs/cgroup; cat memory.max memory.swap.max';
-    const [lockedKilobytes, ...others] = (await apps.shell('limited', line)).trim().split('\n').map(Number);
+    const line = 'ulimit -l; ulimit -n; ulimit -r; ulimit -s; cd /sys/fs/cgroup; cat memory.max memory.swap.max';
+    const shown = (await apps.shell('limited', line)).trim().split('\n');
 
-    expect(lockedKilobytes).toBeGreaterThan(2 ** 30);
-    expect(others).toEqual([100_000, 0, 64 * 2 ** 20, 0]);
+    expect(shown).toEqual(['unlimited', '100000', '0', 'unlimited', String(64 * 2 ** 20), '0']);
     expect(await server.run('selfman logs limited')).toContain('The ulimit rtprio is lowered to 0');
   });
 
