@@ -72,6 +72,15 @@ test.each(['example.org', 'example.org/blog'])('a second application does not ge
   expect(system.deploy('shop', address, 'example.org')).toBeUndefined();
 });
 
+test.each(['www.example.org', 'shop.localhost'])('%s leads to an application, so it needs a transfer', (alias) => {
+  const system = withShop();
+
+  expect(system.deploy('preview', alias)).toContain(`${alias} belongs to the application shop`);
+  expect(system.transfer(alias, 'preview').deploy('preview', alias)).toBeUndefined();
+  expect(system.at(alias)).toBe('preview');
+  expect(withShop().deploy('shop', 'example.org', alias)).toBeUndefined();
+});
+
 test('a release that is still being rolled out has its domain', () => {
   const system = new System().put(withRelease(newApp('shop'), planOf('example.org/api'), 0));
 

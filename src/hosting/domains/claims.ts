@@ -2,7 +2,17 @@ import { failure, type Result, success } from '../../base/index.ts';
 import type { App, AppPlan } from '../app.ts';
 import { claimsPendingMax } from '../limits.ts';
 import { type Address, addressesIn, covers, textOfAddress } from './address.ts';
-import { type Claim, conflictsIn, isNamed, namedBy, type Owner, ownerAt, ownersOf, servedBy } from './owners.ts';
+import {
+  type Claim,
+  conflictsIn,
+  isNamed,
+  namedBy,
+  type Owner,
+  ownerAt,
+  ownersOf,
+  servedBy,
+  withAliases,
+} from './owners.ts';
 
 /**
  * Records which addresses an application owns, so that it keeps them when another one names them too. Removes the claims
@@ -38,7 +48,7 @@ export function addressProblem(name: string, plan: AppPlan, apps: readonly App[]
   const known = app === undefined ? [] : namedBy(app);
   const added = addressesIn(plan).filter((address) => !known.some((one) => covers(one, address)));
 
-  const [conflict] = conflictsIn(added, name, ownersOf(apps));
+  const [conflict] = conflictsIn(added, name, withAliases(ownersOf(apps), apps));
   if (conflict === undefined) return undefined;
 
   const address = textOfAddress(conflict);
@@ -48,7 +58,7 @@ export function addressProblem(name: string, plan: AppPlan, apps: readonly App[]
 
 /** Makes `receiver` the owner of an address. `apps` need not have the receiver. */
 export function withTransfer(receiver: App, address: Address, apps: readonly App[]): Result<App, string> {
-  const owner = ownerAt(ownersOf(apps), address);
+  const owner = ownerAt(withAliases(ownersOf(apps), apps), address);
   if (owner === undefined)
     return failure(`${textOfAddress(address)} has no owner. The first application that is deployed with it gets it`);
   if (owner.app === receiver.name) return success(receiver);

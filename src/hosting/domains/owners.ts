@@ -29,6 +29,16 @@ export function recipientsOf(apps: readonly App[]): readonly Owner[] {
   return resolve(apps, (app, claim) => isNamed(claim, servedBy(app)));
 }
 
+/** Adds the names that lead to an application while no other one has them: `www.DOMAIN` and `APP.localhost`. */
+export function withAliases(owners: readonly Owner[], apps: readonly App[]): readonly Owner[] {
+  const aliases = [
+    ...owners.map((owner) => ({ ...owner, domain: `www.${owner.domain}` })),
+    ...apps.map(({ name }) => ({ domain: `${name}.localhost`, path: rootPath, app: name })),
+  ];
+
+  return [...owners, ...aliases.filter((alias) => ownerAt(owners, alias) === undefined)];
+}
+
 /** Returns the entry with the longest path that covers an address. */
 export function ownerAt(owners: readonly Owner[], address: Address): Owner | undefined {
   return owners.filter((owner) => covers(owner, address)).sort((a, b) => b.path.length - a.path.length)[0];
