@@ -144,6 +144,7 @@ export {
   archivePartBytes,
   backlogLevel,
   containerLevel,
+  domainsMax,
   instancesMax,
   memoryBytesDefault,
   partBytes,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { textOfProblem } from '../../autopilot/document/index.ts';
+import { domainsMax } from '../limits.ts';
 import { newService, parseAppFile } from './appFile.ts';
 import { planSchema } from './planSchema.ts';
 
@@ -118,7 +119,7 @@ test.each([
   ['services:\n\tweb: x', /A tab/],
   ['\x89PNG\r\n\x1a\n', /./],
   ['['.repeat(30_000), /nested too deeply/],
-])('%j is explained', (text, problem) => {
+])('invalid file %# is explained', (text, problem) => {
   expect((read(text) as string[]).join()).toMatch(problem);
 });
 
@@ -162,4 +163,18 @@ test('a service may take long to start, and a schedule is stored in a form that 
   const text =
     'services: { web: { command: x, start_timeout: 10m } }\njobs: { a: { command: x, schedule: "@annually" } }';
   expect(read(text)).toMatchObject({ services: [{ startMs: 600_000 }], jobs: [{ schedule: '@yearly' }] });
+});
+
+test('a file with too many domains is refused, as a peer would refuse it', () => {
+  const withDomains = (length: number) => {
+    const domains = Array.from({ length }, (_, i) => `n${i}.example.org`);
+    return parseAppFile(JSON.stringify({ services: { web: { command: 'serve', domains } } }));
+  };
+
+  expect(withDomains(domainsMax).ok).toBe(true);
+  expect(
+    withDomains(domainsMax + 1)
+      .error.map(textOfProblem)
+      .join(),
+  ).toContain('Too many domains');
 });

@@ -3,6 +3,7 @@ import { failure, type Result, success } from '../../base/index.ts';
 import {
   type AppPlan,
   type Count,
+  domainsMax,
   instancesMax,
   type Job,
   memoryBytesDefault,
@@ -368,6 +369,8 @@ function readDomains({ list }: Value, service: Open<Service>): string | undefine
   const invalid = list?.find((domain) => !domainPattern.test(domain));
   if (list === undefined || invalid !== undefined)
     return 'Use host names such as shop.example.org, without http:// and ports.';
+  if (list.length > domainsMax) return `Too many domains. Use at most ${domainsMax} for a service.`;
+
   service.domains = list;
   return undefined;
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import {
   allowedExtensions,
+  domainsMax,
   instancesMax,
   partsMax,
   postgresMajorMin,
@@ -80,7 +81,7 @@ const service = z.object({
   check: path,
   isCheckExplicit: z.literal(true).optional(),
   fallback: path.refine(isWithin),
-  domains: z.array(path).max(partsMax),
+  domains: z.array(path).max(domainsMax),
   instances: z.object({ min: count, max: count }),
   goalMs: z.number().min(0),
   backlog: z

@@ -191,9 +191,16 @@ async function deploy(apps: HostedApps, mayLeaveData: boolean, context: Context)
   if (!appNamePattern.test(name))
     return reply(`Invalid name ${name}. Use small letters, digits and dashes, a letter first.`, 400);
 
-  const parsed = planSchema.safeParse(valueIn(form?.fields.get('plan')));
+  const plan = valueIn(form?.fields.get('plan'));
   const packed = form?.files.get('files');
-  if (!parsed.success || packed === undefined) return reply('Invalid form. Use the fields plan, build and files.', 400);
+  if (plan === undefined || packed === undefined)
+    return reply('Invalid form. Use the fields plan, build and files.', 400);
+
+  const parsed = planSchema.safeParse(plan);
+  if (!parsed.success) {
+    const { path, message } = parsed.error.issues[0]!;
+    return reply(`Invalid form. At ${['plan', ...path].join('.')}: ${message}.`, 400);
+  }
 
   const values = valuesSchema.safeParse(valueIn(form?.fields.get('values') ?? '{}')).data;
   if (values === undefined)

@@ -1,4 +1,4 @@
-import { partsMax, type RateLimit, startMsMost } from '../../../index.ts';
+import { domainsMax, type RateLimit, startMsMost } from '../../../index.ts';
 import { domainPattern } from '../../appFile.ts';
 import { parsePort, parsePublicPort, portAdvice } from '../../containers/tcpFields.ts';
 import { pathLengthMax, ratesMax } from '../../limits.ts';
@@ -35,8 +35,8 @@ function pathOf(setting: Setting): string {
 
 function readDomains(list: Setting, { service }: Draft): void {
   const domains = itemsOf(list).map((one) => textOf(one).toLowerCase());
-  if (domains.length > partsMax || domains.some((one) => one.length > pathLengthMax || !domainPattern.test(one)))
-    invalid(list, `Use up to ${partsMax} host names such as shop.example.org, without http:// and ports.`);
+  if (domains.length > domainsMax || domains.some((one) => one.length > pathLengthMax || !domainPattern.test(one)))
+    invalid(list, `Use up to ${domainsMax} host names such as shop.example.org, without http:// and ports.`);
 
   service.domains = domains;
 }
