@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { Launcher } from '../../src/runner/isolation/launcher.ts';
 import { outcomeOf, Processes } from './processes.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
@@ -47,4 +49,12 @@ test('disk shows an application, and its caches go when the inodes run short', a
   await expect.poll(() => existsSync(cached), wait).toBe(false);
   await expect.poll(async () => (await selfman('status')).out, wait).toMatch(/The disk of peer a is 9\d % full/);
   expect((await selfman('disk')).out).toMatch(/^a +16\.0 GiB .* [01] % +9\d %$/m);
+});
+
+test('a runner that starts without a free inode finds its isolation all the same', () => {
+  expect(() => {
+    for (;;) writeFileSync(join(disk, 'many', randomUUID()), '');
+  }).toThrow('ENOSPC');
+
+  expect(new Launcher(disk, join(disk, 'apps')).isolation).toBe('jail');
 });

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { existsSync, lchownSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import type { Isolation } from '../../hosting/index.ts';
 import { type Mark, markVariable } from '../instance/processTable.ts';
@@ -146,12 +146,9 @@ export class Launcher {
 
   /** Returns why Node does not start, or can read one of `others`; empty if the isolation works. */
   #probe(isolation: Isolation, apps: string, others: readonly string[]): string {
-    let place = '';
+    // The result lasts, so the probe must also work on a full disk. It makes no folder of its own.
+    const place = join(apps, 'run');
     try {
-      place = mkdtempSync(join(apps, 'run', 'probe-'));
-      const owner = this.uidOf(probeApp, isolation);
-      if (owner !== undefined) lchownSync(place, owner, owner);
-
       const paths = Object.fromEntries(others.map((path, i) => [`OTHER${i}`, path]));
       const checks = Object.keys(paths).map((name) => `[ ! -r "$${name}" ] && `);
       const { words, uid, env } = this.launch({
@@ -166,8 +163,6 @@ export class Launcher {
       return status === 0 ? '' : (error?.message ?? (String(stderr).trim().split('\n')[0] || `exit code ${status}`));
     } catch (error) {
       return (error as Error).message;
-    } finally {
-      if (place !== '') rmSync(place, { recursive: true, force: true });
     }
   }
 }
