@@ -117,7 +117,7 @@ export {
 export { bestForBackups, ownBackupsOf, sourceOfRestore } from './data/restoreRules.ts';
 export type { DataMember } from './data/situation.ts';
 export { type Address, addressesIn, isBelow, rootPath, textOfAddress } from './domains/address.ts';
-export { addressProblem, withRestoredClaims, withTransfer } from './domains/claims.ts';
+export { addressProblem, isOnlyReceiverOf, withRestoredClaims, withTransfer } from './domains/claims.ts';
 export { conflictsIn, namedBy, type Owner, ownerAt, ownersOf, recipientsOf, servedBy } from './domains/owners.ts';
 export type { Endpoint, EndpointInstance } from './endpoints.ts';
 export { Hosting } from './hosting.ts';

@@ -48,7 +48,9 @@ test('a domain has one owner, which gives a path and then the whole domain away'
   expect(await deploy('preview', domain)).toEqual(refusal);
   expect(await visit('/')).toBe('shop');
 
+  await selfman('domains', 'transfer', 'example.org/blog', 'mistyped');
   const given = await selfman('domains', 'transfer', 'example.org/blog', 'blog');
+  expect((await selfman('apps')).output).not.toContain('mistyped');
   expect(given.output).toBe('example.org/blog belongs to blog, but shop serves it until blog is live with it.\n');
   expect(await deploy('blog', `${domain}, path: /blog`)).toMatchObject({ code: 0 });
   expect([await visit('/'), await visit('/blog/')]).toEqual(['shop', 'blog']);

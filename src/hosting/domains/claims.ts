@@ -70,6 +70,14 @@ export function withTransfer(receiver: App, address: Address, apps: readonly App
   return success({ ...receiver, claims: [...others, { ...nextClaim(address, apps), isPending: true }] });
 }
 
+/** Whether an application was only created to receive this address. A mistyped name gives such a record. */
+export function isOnlyReceiverOf(app: App, address: Address): boolean {
+  const { releases, secrets, claims = [] } = app;
+  const isEmpty = releases.length === 0 && Object.keys(secrets).length === 0;
+
+  return isEmpty && claims.every((claim) => isSame(claim, address));
+}
+
 /** Returns a restored application whose claims take nothing from one that runs (DOMAIN-3). */
 export function withRestoredClaims(restored: App, present: readonly App[]): App {
   const own = present.find(({ name }) => name === restored.name)?.claims ?? [];

@@ -2,6 +2,7 @@ import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type Address,
   type App,
+  isOnlyReceiverOf,
   newApp,
   type Owner,
   ownerAt,
@@ -45,6 +46,10 @@ export class DomainAdmin {
       return next.value;
     });
     if (!done.ok) return done;
+
+    const former = others.find(({ name }) => name === ownerAt(ownersOf(others), address)?.app);
+    if (former !== undefined && isOnlyReceiverOf(former, address))
+      await this.#store.change(former.name, (app) => (app && isOnlyReceiverOf(app, address) ? undefined : app));
 
     this.#changed();
     return success(reportOf({ ...address, app: receiver }, recipientsOf([...others, done.value!])));
