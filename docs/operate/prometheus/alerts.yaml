@@ -81,7 +81,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.subject }}: a disk is more than 90 % full, or has less than 1.0 GiB free. Inodes count as space."
-          description: selfman status has the cause. Free some space on it, or enlarge it. selfman disk shows what takes it.
+          description: selfman status has the cause. Free some space on it, or enlarge it. selfman disk shows what takes it, and whether inodes are short.
       - alert: SelfmanDiskSlow
         expr: max by (job, subject, app) (selfman_condition{kind="disk-slow"})
         for: 300s

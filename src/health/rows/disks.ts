@@ -30,7 +30,7 @@ export const diskRows: readonly Row[] = [
     severity: 'warning',
     alert: { name: 'DiskFilling', afterMs: 2 * minuteMs },
     when: `a disk is more than ${percent(fillingDiskShare)} full, or has less than ${size(fillingDiskBytes)} free. Inodes count as space`,
-    nextStep: 'Free some space on it, or enlarge it. `selfman disk` shows what takes it.',
+    nextStep: 'Free some space on it, or enlarge it. `selfman disk` shows what takes it, and whether inodes are short.',
     source: 'peers',
     *find(peers, context) {
       // It lasts while the disk is full, so that its alert is not resolved when things get worse.
