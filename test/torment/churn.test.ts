@@ -22,6 +22,8 @@ const settleMs = 25_000;
 const probeMs = 5_000;
 /** The manual gives these bounds that this test does not reach. */
 const keptKinds = ['logs', 'history', 'caches'];
+/** The journal of the store is kept too. It takes its space in segments, up to this bound of the manual. */
+const journalBytesMax = 100 * 2 ** 20;
 
 const server = `require('node:http').createServer((_, response) => response.end('ok')).listen(process.env.PORT, process.env.HOST);
 process.on('SIGTERM', () => process.exit());`;
@@ -95,6 +97,10 @@ async function heapsIn(folder: string): Promise<{ liveBytes: number; youngBytes:
   return heaps;
 }
 
+async function journalBytesOf(machine: Machine): Promise<number> {
+  return 1024 * Number.parseInt(await machine.run('du -sk a/journal'), 10);
+}
+
 /** Returns the sums over all machines, because instances move between them. */
 async function measure({ machines, first, folder }: TestBed): Promise<Record<string, number>> {
   await pause(settleMs);
@@ -110,8 +116,9 @@ async function measure({ machines, first, folder }: TestBed): Promise<Record<str
 
   const reports: DiskReport[] = JSON.parse(await first.selfman('disk --json'));
   const uses = reports.flatMap((report) => report.uses).filter(({ kind }) => !keptKinds.includes(kind));
-  const bytesOf = (some: typeof uses): number => sumOf(some, ({ bytes }) => bytes);
-  console.log(await first.selfman('disk'), { residentBytes });
+  const journals = await Promise.all(machines.map(journalBytesOf));
+  expect(Math.max(...journals)).toBeLessThanOrEqual(journalBytesMax);
+  console.log(await first.selfman('disk'), { residentBytes, journals });
 
   return {
     processes: pids.length,
@@ -120,8 +127,7 @@ async function measure({ machines, first, folder }: TestBed): Promise<Record<str
     memoryBytes: residentBytes - sumOf(heaps, ({ youngBytes }) => youngBytes),
     openFiles: sumOf(pids, (pid) => attempt(() => readdirSync(`/proc/${pid}/fd`).length) ?? 0),
     mounts: sumOf(pids, (pid) => read(pid, 'mountinfo').split('selfman-bed-').length - 1),
-    storeBytes: bytesOf(uses.filter(({ kind }) => kind === 'store')),
-    otherBytes: bytesOf(uses.filter(({ kind }) => kind !== 'store')),
+    diskBytes: sumOf(uses, ({ bytes }) => bytes) - sumOf(journals, (bytes) => bytes),
   };
 }
 
