@@ -72,6 +72,10 @@ export class Command extends Instance {
     this.setState('ready', '', this.sinceMs);
 
     const { code, text } = await this.#group.ended;
+    // The kernel kills the shell too, so nothing else would say it.
+    if (text === 'signal SIGKILL' && !this.isStopping)
+      void onOutput(Buffer.from('It was killed, probably for using too much memory.\n'), true);
+
     await this.#group.end(this.task.stopMs);
     return { code, problem: code === 0 ? '' : this.#errorTail.explain(text) };
   }

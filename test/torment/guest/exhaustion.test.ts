@@ -89,6 +89,16 @@ describe.each(Object.keys(projects) as Kind[])('%s', { timeout: guestMsMax }, (k
   });
 });
 
+test('a command that takes all memory says why it ends', { timeout: guestMsMax }, async () => {
+  await server.writeFiles('tool', { 'selfman.yaml': 'services: { work: { command: sleep 1000 } }\n' });
+  await server.run('cp /mnt/hog tool; selfman deploy ./tool');
+
+  const { errors } = await server.outcomeOf('selfman run tool -- ./hog memory < /dev/null');
+
+  expect(errors).toContain('too much memory');
+  await server.run('selfman apps remove tool');
+});
+
 test('the unit of an earlier version is safe, and reported until it is installed again', {
   timeout: guestMsMax,
 }, async () => {
