@@ -27,6 +27,7 @@ test('each file counts once, for its kind and its application', async () => {
   const files = {
     'state/data.mdb': 'store',
     'stores/shop.db.1/own/file': 'databases shop',
+    'stores/.removed-scratch-of-blog.db.4/own/file': 'databases blog',
     'stores/gone.web.2/own/file': 'folders gone',
     'stores/replaced/17.shop.web.3/files/file': 'replaced shop',
     [`apps/releases/${own}.tgz`]: 'releases shop',

@@ -25,6 +25,7 @@ const splitFolders =
 
 /** The first pattern that matches a path decides. Its group names the owner. */
 const rules: readonly (readonly [RegExp, (name: string, owners: Owners) => Use])[] = [
+  [/^stores\/\.removed-scratch-of-([^.]+)/, (app) => ['databases', app]],
   [/(^|\/)\.removed-|^stores\/\./, () => ['temporary']],
   [/^(journal|state)$/, () => ['store']],
   [/^stores\/replaced\/\d+\.([^.]+)/, (app) => ['replaced', app]],

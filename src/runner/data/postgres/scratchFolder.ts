@@ -3,14 +3,19 @@ import { remove, removedName } from '../../instance/removal.ts';
 import type { DataContext } from '../dataContext.ts';
 import { StoreFolder } from '../storeFolder.ts';
 
-/** Runs `use` with an empty folder beside the copies. By its name, the next runner removes it after a crash. */
+/**
+ * Runs `use` with an empty folder beside the copies. By its name, the next runner removes it after a crash. `database`:
+ * the folder is in use for long, so `selfman disk` counts it for that database.
+ */
 export async function withScratchFolder<T>(
   { machine, stores }: DataContext,
   use: (folder: StoreFolder) => Promise<T>,
+  database?: string,
 ): Promise<T> {
   await machine.isAlone;
 
-  const folder = new StoreFolder(stores, { name: `${removedName}scratch`, id: randomBytes(4).toString('hex') });
+  const name = database === undefined ? `${removedName}scratch` : `${removedName}scratch-of-${database}`;
+  const folder = new StoreFolder(stores, { name, id: randomBytes(4).toString('hex') });
   try {
     await folder.prepare(undefined);
     return await use(folder);

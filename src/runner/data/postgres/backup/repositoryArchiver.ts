@@ -163,7 +163,7 @@ export class RepositoryArchiver {
     this.#idleMs = undefined;
 
     await this.#parts.gate.whenReachable(signal);
-    await withScratchFolder(this.#parts.context, ({ own }) => this.#useSpool(own, snapshots));
+    await withScratchFolder(this.#parts.context, ({ own }) => this.#useSpool(own, snapshots), this.#order.record.name);
   }
 
   /** Throws when the spool must be given up. */
