@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
+import { attempt } from '../../base/index.ts';
 import { publishFileSync, syncPathSync } from '../../disk/index.ts';
 import { readNote } from '../../peer/folder/index.ts';
 import { readKeys } from '../../security/index.ts';
@@ -26,7 +27,7 @@ const wantsFolder = `${unitFolder}/multi-user.target.wants`;
 /** Prints, installs or removes the unit of the peer in a folder. `words`: further options of its start. */
 export async function service(words: readonly string[], { data, install, uninstall }: ServiceFlags): Promise<void> {
   checkStartOptions(words);
-  if (uninstall) return removeUnit(onlyPeerIn(data, localPeers));
+  if (uninstall) return removeUnit(resolve(localPeers(data).length === 0 ? data : onlyPeerIn(data, localPeers).folder));
 
   const peer = onlyPeerIn(data, presentPeers);
   const text = unitOf(peer, words);
@@ -53,21 +54,21 @@ export async function service(words: readonly string[], { data, install, uninsta
   console.log(`The peer is running now. If you started it by hand, stop it. Then run: systemctl restart ${unit}`);
 }
 
-/** Stops the peer. Its folder stays, and it remains a member of its system. */
-function removeUnit(peer: LocalPeer): void {
-  const unit = unitNameOf(peer);
-  const file = `${unitFolder}/${unit}`;
-  if (!existsSync(file)) throw new Exit(1, `Nothing was removed: there is no ${file}.`);
-  if (!isUnitOf(readFileSync(file, 'utf8'), resolve(peer.folder)))
-    throw new Exit(1, `Nothing was removed: ${file} runs another folder than ${resolve(peer.folder)}. Check --data.`);
+/** Stops the peer of a folder, which need not exist any more. The peer remains a member of its system. */
+function removeUnit(folder: string): void {
+  const units = (attempt(() => readdirSync(unitFolder)) ?? []).filter((name) => /^selfman-.*\.service$/.test(name));
+  const unit = units.find((name) =>
+    isUnitOf(attempt(() => readFileSync(`${unitFolder}/${name}`, 'utf8')) ?? '', folder),
+  );
+  if (unit === undefined) throw new Exit(1, `Nothing was removed: no unit in ${unitFolder} runs ${folder}.`);
 
   checkRoot();
   systemctl('disable', '--now', unit);
-  rmSync(file);
+  rmSync(`${unitFolder}/${unit}`);
   syncPathSync(unitFolder);
   systemctl('daemon-reload');
 
-  console.log(`${unit} is stopped and removed. The data of peer ${peer.name} stays in ${resolve(peer.folder)}.`);
+  console.log(`${unit} is stopped and removed.${existsSync(folder) ? ` Its data stays in ${folder}.` : ''}`);
 }
 
 function unitNameOf({ name }: LocalPeer): string {

@@ -49,6 +49,7 @@ describe('under systemd', { timeout: guestMsMax }, () => {
   });
 
   test('--uninstall leaves no process, and the data for a later installation', async () => {
+    expect((await server.outcomeOf('selfman service --uninstall --data /srv/other')).errors).toContain('no unit');
     await server.run('selfman service --uninstall');
 
     expect(
