@@ -45,7 +45,7 @@ async function waitFor(
     if (performance.now() - workingMs > problemMsMax)
       throw new Exit(1, `${reportText(report)}\nThe backup is not complete. The system keeps trying.`);
 
-    const text = `Waiting for ${open.map((one) => one.text).join(', ')}.`;
+    const text = `Waiting for ${open.map((one) => one.text).join(', ') || 'the repository'}.`;
     if (text !== shown) console.error(text);
     shown = text;
   }

@@ -367,8 +367,9 @@ function readFolder(text: string, service: Open<Service>): string | undefined {
 
 function readDomains({ list }: Value, service: Open<Service>): string | undefined {
   const invalid = list?.find((domain) => !domainPattern.test(domain));
-  if (list === undefined || invalid !== undefined)
-    return 'Use host names such as shop.example.org, without http:// and ports.';
+  const advice = 'Use host names in small letters, such as shop.example.org, without http:// and ports.';
+  if (list === undefined) return advice;
+  if (invalid !== undefined) return `${JSON.stringify(invalid.slice(0, pathLengthMax))} is no host name. ${advice}`;
   if (list.length > domainsMax) return `Too many domains. Use at most ${domainsMax} for a service.`;
 
   service.domains = list;
