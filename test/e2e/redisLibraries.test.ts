@@ -16,6 +16,8 @@ type Run = readonly [Library, Setting['urls']];
 const libraries = [bullmq, bull, rateLimiter, redlock, connectRedis, socketIo];
 /** The steps of each library before a fault, and again after it. */
 const steps = 8;
+/** A loaded machine outlasts a short lock, so only the test that loses replies has one. */
+const lockMs = { usual: 30_000, killed: 5_000 };
 let apps: HostedApps;
 
 beforeAll(async () => {
@@ -46,7 +48,14 @@ async function runAll(name: string, runs: readonly Run[], fault?: () => Promise<
     };
     const onError = (error: Error): void => void errors.add(`${library.name}: ${error.message}`);
     try {
-      await library({ urls, name: `${name}${run}`, repeat, onError, defer: (close) => closers.unshift(close) });
+      await library({
+        urls,
+        name: `${name}${run}`,
+        lockMs: name === 'killed' ? lockMs.killed : lockMs.usual,
+        repeat,
+        onError,
+        defer: (close) => closers.unshift(close),
+      });
     } finally {
       working.add(run);
       for (const close of closers) await close();

@@ -2,8 +2,8 @@ import Queue from 'bull';
 import { expect } from 'vitest';
 import { eventually, type Setting, upTo } from './setting.ts';
 
-export async function bull({ urls, name, repeat, defer, onError }: Setting): Promise<void> {
-  const settings = { lockDuration: 5_000, stalledInterval: 1_000, maxStalledCount: 100, guardInterval: 1_000 };
+export async function bull({ urls, name, lockMs, repeat, defer, onError }: Setting): Promise<void> {
+  const settings = { lockDuration: lockMs, stalledInterval: 1_000, maxStalledCount: 100, guardInterval: 1_000 };
   const [producer, consumer] = urls.map((url) =>
     new Queue(`${name}-bull`, url, { settings, redis: { maxRetriesPerRequest: null, enableReadyCheck: false } }).on(
       'error',

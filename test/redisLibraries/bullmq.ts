@@ -2,9 +2,6 @@ import { FlowProducer, type Processor, Queue, QueueEvents, Worker, type WorkerOp
 import { expect } from 'vitest';
 import { eventually, ioredisAt, type Setting, upTo } from './setting.ts';
 
-/** A job whose reply was lost with its peer is stalled, and runs again after these times. */
-const stalling = { lockDuration: 5_000, stalledInterval: 1_000, maxStalledCount: 100 };
-
 export async function bullmq(setting: Setting): Promise<void> {
   await Promise.all([steadyJobs, delaysAndRetries, flow, scheduler, rateLimit].map((part) => part(setting)));
 }
@@ -12,6 +9,7 @@ export async function bullmq(setting: Setting): Promise<void> {
 function queueOf(setting: Setting, part: string, processor: Processor, options: Partial<WorkerOptions> = {}): Queue {
   const name = `${setting.name}-${part}`;
   const queue = new Queue(name, { connection: ioredisAt(setting, 0) }).on('error', setting.onError);
+  const stalling = { lockDuration: setting.lockMs, stalledInterval: 1_000, maxStalledCount: 100 };
   const worker = new Worker(name, processor, { connection: ioredisAt(setting, 1), ...stalling, ...options });
   worker.on('error', setting.onError);
   setting.defer(() => Promise.all([worker.close(true), queue.close()]));

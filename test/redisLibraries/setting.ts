@@ -7,6 +7,8 @@ export interface Setting {
   readonly urls: readonly [string, string];
   /** A name that no other run uses. */
   readonly name: string;
+  /** The lifetime of the lock of a job. A job whose reply was lost with its peer runs again after that time. */
+  readonly lockMs: number;
   /** Calls `step` with 0, 1, … for as long as the fault lasts, and returns the number of calls. Call it once. */
   repeat(step: (index: number) => Promise<unknown>): Promise<number>;
   /** Registers work for the end of the run. The last one registered runs first. */
