@@ -22,7 +22,7 @@ const settleMs = 25_000;
 const probeMs = 5_000;
 /** The manual gives these bounds that this test does not reach. */
 const keptKinds = ['logs', 'history', 'caches'];
-/** The journal of the store is kept too. It takes its space in segments, up to this bound of the manual. */
+/** The files of the store never shrink. The manual bounds them by twice their data, and this for the journal. */
 const journalBytesMax = 100 * 2 ** 20;
 
 const server = `require('node:http').createServer((_, response) => response.end('ok')).listen(process.env.PORT, process.env.HOST);
@@ -85,8 +85,10 @@ async function runRound(machines: readonly Machine[], round: number): Promise<vo
 const sumOf = <T>(items: readonly T[], count: (item: T) => number): number =>
   items.reduce((total, item) => total + count(item), 0);
 
+const bytesOf = (items: readonly { bytes: number | undefined }[]): number => sumOf(items, ({ bytes }) => bytes ?? 0);
+
 /** Returns the answers of `heapProbe.cjs`. */
-async function heapsIn(folder: string): Promise<{ liveBytes: number; youngBytes: number }[]> {
+async function heapsIn(folder: string): Promise<{ liveBytes: number }[]> {
   writeFiles(folder, { request: '' });
   await pause(probeMs);
   rmSync(join(folder, 'request'));
@@ -95,10 +97,6 @@ async function heapsIn(folder: string): Promise<{ liveBytes: number; youngBytes:
   rmSync(folder, { recursive: true });
   console.table(heaps);
   return heaps;
-}
-
-async function journalBytesOf(machine: Machine): Promise<number> {
-  return 1024 * Number.parseInt(await machine.run('du -sk a/journal'), 10);
 }
 
 /** Returns the sums over all machines, because instances move between them. */
@@ -116,18 +114,18 @@ async function measure({ machines, first, folder }: TestBed): Promise<Record<str
 
   const reports: DiskReport[] = JSON.parse(await first.selfman('disk --json'));
   const uses = reports.flatMap((report) => report.uses).filter(({ kind }) => !keptKinds.includes(kind));
-  const journals = await Promise.all(machines.map(journalBytesOf));
-  expect(Math.max(...journals)).toBeLessThanOrEqual(journalBytesMax);
-  console.log(await first.selfman('disk'), { residentBytes, journals });
+  const storeFiles = uses.filter(({ kind }) => kind === 'store');
+  const dataBytes = bytesOf((await first.status()).cells);
+  console.log(await first.selfman('disk'), { dataBytes });
+  for (const { bytes } of storeFiles) expect(bytes).toBeLessThanOrEqual(2 * dataBytes + journalBytesMax);
 
   return {
     processes: pids.length,
     liveHeapBytes: sumOf(heaps, ({ liveBytes }) => liveBytes),
-    // The young generation of V8 follows the load, up to a fixed size.
-    memoryBytes: residentBytes - sumOf(heaps, ({ youngBytes }) => youngBytes),
+    residentBytes,
     openFiles: sumOf(pids, (pid) => attempt(() => readdirSync(`/proc/${pid}/fd`).length) ?? 0),
     mounts: sumOf(pids, (pid) => read(pid, 'mountinfo').split('selfman-bed-').length - 1),
-    diskBytes: sumOf(uses, ({ bytes }) => bytes) - sumOf(journals, (bytes) => bytes),
+    diskBytes: bytesOf(uses) - bytesOf(storeFiles) + machines.length * dataBytes,
   };
 }
 
