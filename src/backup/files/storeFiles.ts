@@ -2,7 +2,7 @@
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { amountIn } from '../index.ts';
-import { isFirst, jsonLineOf, parseJsonLine, type Row, rowsIn } from '../lines/index.ts';
+import { isFirst, jsonLineOf, parseJsonLine, type Row, rowsIn, storedKeyOf } from '../lines/index.ts';
 import type { CellStream } from '../writer/index.ts';
 import { openSource, type SystemEntry } from '../writer/index.ts';
 import { linesIn } from './fileLines.ts';
@@ -32,14 +32,24 @@ export async function* readStoreFiles(directory: string): AsyncGenerator<Row> {
 
   for (const [i, expected] of counts.entries()) {
     let keys = 0;
-    for await (const line of linesIn(pathOf(directory, i))) {
-      const row = parseJsonLine(line);
-      if (!row.ok) throw new Error(`a line of the store is invalid: ${row.error}`);
-
-      if (isFirst(row.value)) keys++;
-      yield row.value;
+    for await (const row of rowsOfFile(pathOf(directory, i))) {
+      if (isFirst(row)) keys++;
+      yield row;
     }
     if (keys !== expected) throw new Error(`a file of the store has ${keys} of ${expected} keys`);
+  }
+}
+
+/** A large set, hash or sorted set has several lines, and only their key shows that they belong together. */
+async function* rowsOfFile(path: string): AsyncGenerator<Row> {
+  let previousKey: string | undefined;
+  for await (const line of linesIn(path)) {
+    const row = parseJsonLine(line);
+    if (!row.ok) throw new Error(`a line of the store is invalid: ${row.error}`);
+
+    const key = storedKeyOf(row.value);
+    yield key === previousKey ? { ...row.value, isRepeated: true } : row.value;
+    previousKey = key;
   }
 }
 

@@ -27,6 +27,7 @@ const conditionsOf = async (peer: LonePeer) => (await peer.json('/conditions')).
 test('one setting gives verified backups, and the system asks for the recovery file', async () => {
   for (const command of ['SET a plain EX 100000', 'HSET h f v', 'RPUSH l 1 2', 'ZADD z -inf m', 'XADD x 1-1 f v'])
     await production.selfman('redis', ...command.split(' '));
+  await production.selfman('redis', 'SADD', 'members', ...Array.from({ length: 2_500 }, (_, i) => String(i)));
   await production.selfman('split', 'k');
   keys = await production.exported();
 
