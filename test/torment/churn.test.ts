@@ -115,7 +115,8 @@ async function measure({ machines, first, folder }: TestBed): Promise<Record<str
   const reports: DiskReport[] = JSON.parse(await first.selfman('disk --json'));
   const uses = reports.flatMap((report) => report.uses).filter(({ kind }) => !keptKinds.includes(kind));
   const storeFiles = uses.filter(({ kind }) => kind === 'store');
-  const dataBytes = bytesOf((await first.status()).cells);
+  const { cells, reservedCell } = await first.status();
+  const dataBytes = bytesOf([...cells, reservedCell!]);
   console.log(await first.selfman('disk'), { dataBytes });
   for (const { bytes } of storeFiles) expect(bytes).toBeLessThanOrEqual(2 * dataBytes + journalBytesMax);
 

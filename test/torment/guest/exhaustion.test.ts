@@ -25,10 +25,12 @@ const projects = {
   }),
 };
 type Kind = keyof typeof projects;
+let hogCount = 0;
 
 /** Begins the deployment of such a project, and removes it after the test. Returns a line that prints all its output. */
 async function startHog(kind: Kind, what: 'threads' | 'memory'): Promise<string> {
-  const app = `${kind}-${what}`;
+  // The logs of a removed application stay, so each one has a name of its own.
+  const app = `${kind}-${what}-${++hogCount}`;
   await server.writeFiles(app, projects[kind](what));
 
   const client = await server.run(`cp /mnt/hog ${app}; selfman deploy ./${app} > ${app}.log 2>&1 & echo $!`);
