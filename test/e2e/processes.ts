@@ -99,7 +99,8 @@ export function pause(ms: number): Promise<void> {
 
 /** Runs a program, in the folder `cwd` if there is one, and answers what it printed. */
 export async function run(command: string, words: readonly string[], limitMs = 60_000, cwd?: string): Promise<string> {
-  const { stdout } = await promisify(execFile)(command, words, { timeout: limitMs, cwd });
+  // An npm that hangs outlasts SIGTERM.
+  const { stdout } = await promisify(execFile)(command, words, { timeout: limitMs, killSignal: 'SIGKILL', cwd });
   return stdout;
 }
 
