@@ -73,7 +73,7 @@ export class Command extends Instance {
 
     const { code, text } = await this.#group.ended;
     // The kernel kills the shell too, so nothing else would say it.
-    if (text === 'signal SIGKILL' && !this.isStopping)
+    if (this.#group.wasKilledUnasked)
       void onOutput(Buffer.from('It was killed, probably for using too much memory.\n'), true);
 
     await this.#group.end(this.task.stopMs);

@@ -125,6 +125,11 @@ export class ProcessGroup {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
+  /** Whether the first process got a SIGKILL that `end` did not send. */
+  get wasKilledUnasked(): boolean {
+    return this.#child.signalCode === 'SIGKILL' && !this.#isTerminating;
+  }
+
   /** Returns its processes in a process table, including those that have started their own group or session. */
   membersIn(all: readonly Process[]): readonly Process[] {
     const mark = this.#mark;
