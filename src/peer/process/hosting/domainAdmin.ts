@@ -47,7 +47,8 @@ export class DomainAdmin {
     });
     if (!done.ok) return done;
 
-    const former = others.find(({ name }) => name === ownerAt(ownersOf(others), address)?.app);
+    const formerOwner = ownerAt(ownersOf(others), address);
+    const former = others.find(({ name }) => name === formerOwner?.app);
     if (former !== undefined && isOnlyReceiverOf(former, address))
       await this.#store.change(former.name, (app) => (app && isOnlyReceiverOf(app, address) ? undefined : app));
 
