@@ -60,7 +60,11 @@ function removeUnit(folder: string): void {
   const unit = units.find((name) =>
     isUnitOf(attempt(() => readFileSync(`${unitFolder}/${name}`, 'utf8')) ?? '', folder),
   );
-  if (unit === undefined) throw new Exit(1, `Nothing was removed: no unit in ${unitFolder} runs ${folder}.`);
+  if (unit === undefined)
+    throw new Exit(
+      1,
+      `Nothing was removed: no unit in ${unitFolder} runs ${folder}. Give the folder of the peer with --data.`,
+    );
 
   checkRoot();
   systemctl('disable', '--now', unit);
