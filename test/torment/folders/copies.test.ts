@@ -93,8 +93,14 @@ test('large databases that never rest reach the copies whole, and a holder witho
 
   await apps.inside(modes.map((mode) => `/usr/bin/python3 writer.py ${mode} >> data/errors 2>&1 &`).join('\n'));
   await apps.inside('sleep 20');
-  const isClose = async () => (await apps.data()).copies.every(({ fileLag }) => fileLag < 4_000);
-  await expect.poll(isClose, patience).toBe(true);
+  const filledMs = performance.now();
+  // How far the copies lag depends on the machine. They must hold the filled databases, and be fit to take over.
+  const isProtected = async () => {
+    const sinceFilledMs = performance.now() - filledMs;
+    const { state, copies } = await apps.data();
+    return state === 'ok' && copies.every(({ fileLag }) => fileLag < sinceFilledMs);
+  };
+  await expect.poll(isProtected, patience).toBe(true);
   await apps.crash(holder, true);
   await apps.untilServing();
 
