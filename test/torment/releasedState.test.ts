@@ -204,17 +204,32 @@ function compare(makeReleased: MakeState, level: number, steps: readonly Step[])
   const builds = [makeReleased, makeState].map((make) => new LoggedState(undefined, { make }));
   if (level > 0) for (const state of builds) state.raise(level);
   const rowsOf = (state: LoggedState) =>
-    [...state.storage.rows.entries('', undefined)].map(([key, row]) => key + hex(row));
+    [...state.storage.rows.entries('', undefined)].map(([key, row]) => key + (holdsQuote(row) ? '' : hex(row)));
   for (const { command, laterMs, hasCheckpoint } of steps) {
     const [released, current] = builds.map((state) => {
       state.timeMs += laterMs;
       if (hasCheckpoint) state.checkpoint();
-      return [state.apply([{ sequence: state.sequence++, command }]), hasCheckpoint && rowsOf(state)];
+      const results = state.apply([{ sequence: state.sequence++, command }]);
+      return [withoutQuotedElements(results), hasCheckpoint && rowsOf(state)];
     });
     expect(current).toEqual(released);
   }
   for (const state of builds) state.checkpoint();
   expect(rowsOf(builds[1]!)).toEqual(rowsOf(builds[0]!));
+}
+
+/** Builds before 5f65bcea quote the row of an element that is too long, and later ones its name. */
+function withoutQuotedElements(value: unknown): unknown {
+  if (typeof value === 'string') return value.replace(/^the key and the element ".*"\.\.\./s, 'the key and an element');
+  if (Array.isArray(value)) return value.map(withoutQuotedElements);
+  if (value?.constructor !== Object) return value;
+
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, withoutQuotedElements(field)]));
+}
+
+/** The row of a session keeps that error with its other results. Members do not compare such rows. */
+function holdsQuote(row: Uint8Array): boolean {
+  return Buffer.from(row).includes('bytes too long together');
 }
 
 /** A decimal that is rounded, and a large list that is removed: alone, and within a vote that fills it again. */
