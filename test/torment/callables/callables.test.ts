@@ -77,9 +77,13 @@ test('all names respond within 5 s after the loss of a machine that owns ranges 
   await bed.first.selfman('hold lead');
   await eventually(() => bed.first.selfman('lead selfman:store:first.data: c'));
 
-  const doomed = (await instancesOf(bed)).filter(({ peer }) => peer === victim.name);
-  const owners = callsByOwner(await load.nextRound());
-  expect(doomed.some(({ id }) => owners.has(id))).toBe(true);
+  // A peer that has only just joined may get its instance later, and that one its ranges.
+  await eventually(async () => {
+    const instances = await instancesOf(bed);
+    const owners = callsByOwner(await load.nextRound());
+
+    expect(instances.filter(({ id }) => owners.has(id)).map(({ peer }) => peer)).toContain(victim.name);
+  }, balancingMsMax);
   expect((await victim.status()).cells.map(({ leader }) => leader)).toEqual([victim.name]);
   expect(load.failures).toEqual([]);
 
