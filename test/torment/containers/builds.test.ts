@@ -122,9 +122,12 @@ RUN wget -O- http://${registry.address}/v2/ && ! cat /host${home}/a/mark && ${cl
   const mounts = ['link', `${'../'.repeat(20)}${home}/a/mark`].map(
     (path) => `RUN --mount=source=${path},target=/x cat /x`,
   );
+  // The copier of buildah exits when it cannot read the file. Its parent may notice that before it reads the reason.
+  const unreadable = /no such file|reading ".*\/link": .*broken pipe/i;
+
   for (const step of ['COPY link /x\nRUN cat /x', ...mounts]) {
     writeFiles(home, { 'closed/Dockerfile': `FROM busybox\n${step}` });
-    await expect(bed.first.selfman('deploy ./closed')).rejects.toThrow(/no such file/i);
+    await expect(bed.first.selfman('deploy ./closed')).rejects.toThrow(unreadable);
   }
 });
 
