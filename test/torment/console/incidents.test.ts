@@ -76,7 +76,7 @@ test('a dead peer, and then a lost majority', async () => {
   await names(/Peer b is dead\./, 'dead');
   await processes.peers[2]!.kill();
   await names(/Peer c is dead\./, 'lost-majority');
-  await ui.sees('A cell has lost its majority');
+  await ui.sees('2 cells have lost their majority');
   // The history needs no majority.
   await ui.page.reload();
   await ui.sees(/^a [\d.]+ %/, ui.page.getByRole('figure', { name: 'Processor' }));
