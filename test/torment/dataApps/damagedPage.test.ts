@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readdirSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -14,8 +14,13 @@ let url: string;
 
 function damage(peer: string, relation: string): void {
   const stores = join(apps.peer(peer).folder, 'stores');
-  const path = readdirSync(stores, { recursive: true, encoding: 'utf8' }).find((one) => one.endsWith(relation))!;
-  const file = openSync(join(stores, path), 'r+');
+  // The server creates and renames folders meanwhile, which a recursive listing would trip over.
+  const own = join(stores, readdirSync(stores).find((name) => name.startsWith('shop.db.'))!, 'own');
+  const path = readdirSync(own)
+    .map((name) => join(own, name, relation))
+    .find(existsSync)!;
+
+  const file = openSync(path, 'r+');
   writeSync(file, 'XXXX', 20_000);
   closeSync(file);
 }
