@@ -22,6 +22,23 @@ test('the first deploy of a database waits for a runner that misses the first su
   expect(await admin.check('shop', { services })).toEqual(success(''));
 });
 
+test('deploy names a peer that has not reported, if the database needs it for a copy', async () => {
+  const reports = ['a', 'b'].map((peer) => [peer, { kind: 'peer', peer, majors: [15], freeBytes: 2 ** 40 }]);
+  const records = {
+    put: async () => undefined,
+    list: async (family) => success(new Map(family === systemRecords.data ? reports : [])),
+  };
+  const admin = new DataAdmin({
+    root: { records, state: async () => ({ versions: { level: dataLevel } }) },
+    members: async () => ['a', 'b', 'c'],
+    backupFolder: async () => undefined,
+    changed: () => undefined,
+  });
+
+  const warning = await admin.check('shop', { services: [{ name: 'db', kind: 'store', engine: 'postgres' }] });
+  expect(warning).toEqual(success(expect.stringContaining('not known yet whether PostgreSQL is on c.')));
+});
+
 test.each([
   [{ majors: [17] }, 'c needs PostgreSQL 15'],
   [{ architecture: 'linux arm64' }, 'c needs the architecture linux x64'],

@@ -119,9 +119,15 @@ export class DataAdmin {
     const [problem] = services.flatMap((service) => optionsProblem(service, undefined, roomy) ?? []);
     if (problem !== undefined) return failure(problem);
 
-    const isScarce = lacking.length > 0 && able.length < copiesWanted;
-    const warning = isScarce ? `${advice}, so that the database gets more copies.` : '';
-    const warnings = new Set([warning, ...services.map(({ postgres }) => fewCopiesWarning(able, postgres))]);
+    const isScarce = able.length < copiesWanted;
+    const silent = (await this.#host.members()).filter((name) => !hosts.some(({ peer }) => peer === name));
+    const warnings = new Set([
+      isScarce && lacking.length > 0 && `${advice}, so that the database gets more copies.`,
+      isScarce &&
+        silent.length > 0 &&
+        `It is not known yet whether PostgreSQL is on ${silent.join(', ')}. The database needs it there for more copies.`,
+      ...services.map(({ postgres }) => fewCopiesWarning(able, postgres)),
+    ]);
     return success([...warnings].filter(Boolean).join(' '));
   }
 
