@@ -98,6 +98,12 @@ test('a given certificate that expires soon', slow, async () => {
     await system.apps.selfman('certificate', 'set', 'example.org', '--cert', cert!, '--key', key!);
   };
 
+  // Only a domain that an application serves raises the condition.
+  await system.apps.deploy('site', {
+    'selfman.yaml': 'services:\n  web: { static: ., domains: [example.org] }',
+    'index.html': 'Hello',
+  });
+
   await give(3);
   expect(await system.shows('certificate/example.org')).toContain('expires on');
 
