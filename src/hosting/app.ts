@@ -1,75 +1,5 @@
-import type { Container, PublicPort } from './containers/container.ts';
-import type { Replacement, StoreLogin } from './containers/replacement.ts';
-import type { PostgresOptions } from './data/postgresOptions.ts';
 import type { Claim } from './domains/owners.ts';
-import type { RequestLimits } from './overload/requestLimits.ts';
-
-/** How many instances a service may have. */
-export interface Count {
-  readonly min: number;
-  readonly max: number;
-}
-
-/** A part of an application. */
-export interface Service extends RequestLimits {
-  readonly name: string;
-  /** `store`: keys or a database for the other services. It has no instances. */
-  readonly kind: 'program' | 'files' | 'store';
-  /** The database of a store; missing: keys in the system's own store. */
-  readonly engine?: 'postgres' | undefined;
-  readonly postgres?: PostgresOptions | undefined;
-  /** The path in the release of a folder that outlives the one instance of a program. `.` for volumes. */
-  readonly keep?: string | undefined;
-  /** For a process that keeps several folders. `keep` is among `paths`. `former`: the single one that it kept before. */
-  readonly keepList?: { readonly paths: readonly string[]; readonly former?: string | undefined } | undefined;
-  /** The service after which that folder is named; missing: this one. Services with one keeper run on one peer. */
-  readonly keeper?: string | undefined;
-  /** It runs an image instead of `command`. */
-  readonly container?: Container | undefined;
-  /** Only in the plan of a client. */
-  readonly replacement?: Replacement | undefined;
-  /** Only for a store that has replaced a container. */
-  readonly login?: StoreLogin | undefined;
-  /** The earlier release whose instance keeps running, because nothing of this service has changed since. */
-  readonly unchangedSince?: number | undefined;
-  /** Further host names under which containers reach it. */
-  readonly aliases?: readonly string[] | undefined;
-  /** The protocol at its port; missing: HTTP. */
-  readonly protocol?: 'tcp' | undefined;
-  readonly publicPorts?: readonly PublicPort[] | undefined;
-  /** Run by a shell in the folder of the release. */
-  readonly command: string;
-  /** The folder whose files are served. */
-  readonly folder: string;
-  /** Requests whose path begins with it go to this service. Empty: no client outside of the application reaches it. */
-  readonly path: string;
-  /** Host names besides that of the application. */
-  readonly domains: readonly string[];
-  readonly instances: Count;
-  /** The latency goal for autoscaling: the 99th percentile of its responses; 0 if there is none. */
-  readonly goalMs: number;
-  /** Autoscaling by the sum of these keys in its first store: one instance for each `perInstance`. */
-  readonly backlog?: { readonly keys: readonly string[]; readonly perInstance: number } | undefined;
-  /** The path of the health check. An instance is ready when it responds there with a status below 500. */
-  readonly check: string;
-  /** The file names `check`, so a status from 400 on fails a new release. */
-  readonly isCheckExplicit?: true | undefined;
-  /** Services whose addresses it gets. */
-  readonly uses: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
-  /** Names of secrets that it gets as environment variables. */
-  readonly secrets: readonly string[];
-  /** With it, the values of `environment` are templates. It names the further secrets that they may use. */
-  readonly references?: readonly string[] | undefined;
-  readonly memoryBytes: number;
-  /** The grace period of a graceful shutdown: the time between SIGTERM and SIGKILL. */
-  readonly stopMs: number;
-  /** Time for an instance to become ready; missing: the default. */
-  readonly startMs?: number | undefined;
-  readonly isolation: 'any' | 'none';
-  /** The file for paths that do not exist, of a service with files; empty: 404. */
-  readonly fallback: string;
-}
+import { type Count, hasInstances, type StoredService } from './service/index.ts';
 
 /** A command that runs by a schedule. */
 export interface Job {
@@ -80,13 +10,13 @@ export interface Job {
   readonly uses: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly secrets: readonly string[];
-  readonly references?: Service['references'];
+  readonly references?: StoredService['references'];
   readonly memoryBytes: number;
 }
 
 /** The parts of an application, as its file defines them. */
 export interface AppPlan {
-  readonly services: readonly Service[];
+  readonly services: readonly StoredService[];
   readonly jobs: readonly Job[];
   /** Runs once before the new release gets requests, such as a migration; empty: nothing. */
   readonly prepare: string;
@@ -209,55 +139,29 @@ export function baseOf({ live, rollout }: App): number {
 }
 
 /** Returns the requested number of instances. An operator's range holds until the range in the file changes. */
-export function requestedOf({ overrides }: App, { name, instances }: Service): Count {
+export function requestedOf({ overrides }: App, { name, instances }: StoredService): Count {
   const own = entryOf(overrides, name);
   const isCurrent = own !== undefined && own.instead.min === instances.min && own.instead.max === instances.max;
   return isCurrent ? own.count : instances;
 }
 
 /** The range in which the number of instances may lie. */
-export function countOf(app: App, service: Service): Count {
+export function countOf(app: App, service: StoredService): Count {
   const { min, max } = requestedOf(app, service);
   const most = app.allowed?.instances ?? max;
   return { min: Math.min(min, most), max: Math.min(max, most) };
 }
 
 /** The memory that an instance or a run may use. */
-export function memoryOf({ allowed }: App, { memoryBytes }: Pick<Service, 'memoryBytes'>): number {
+export function memoryOf({ allowed }: App, { memoryBytes }: Pick<StoredService, 'memoryBytes'>): number {
   return Math.min(memoryBytes, allowed?.memoryBytes ?? memoryBytes);
 }
 
 /** How many instances of a service should run now. */
-export function wantedOf(app: App, service: Service): number {
-  if (app.isStopped || service.kind === 'store') return 0;
+export function wantedOf(app: App, service: StoredService): number {
+  if (app.isStopped || !hasInstances(service)) return 0;
   const { min, max } = countOf(app, service);
   return Math.min(max, Math.max(min, entryOf(app.chosen, service.name) ?? min));
-}
-
-/** Whether a service stands for keys in the system's own store. */
-export function isKeyStore({ kind, engine }: Service): boolean {
-  return kind === 'store' && engine === undefined;
-}
-
-/** Whether a service is a worker, which no requests reach. */
-export function isWorker({ services }: AppPlan, { name, path, kind, protocol, container }: Service): boolean {
-  // Other containers reach a container without naming it, so it may have state that must not exist twice.
-  if (container !== undefined) return path === '';
-  if (protocol === 'tcp') return false;
-
-  return kind === 'program' && path === '' && services.every(({ uses }) => !uses.includes(name));
-}
-
-/** Returns the name of the kept folder of a service within its application. */
-export function keeperOf({ name, keeper = name }: Service): string {
-  return keeper;
-}
-
-/** `container`: its files belong to the users of containers. */
-export type WantedIsolation = Service['isolation'] | 'container';
-
-export function isolationOf({ container, isolation }: Service): WantedIsolation {
-  return container === undefined ? isolation : 'container';
 }
 
 /** Returns the secrets that a service or a job gets, as variables or through references. */

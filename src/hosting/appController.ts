@@ -1,4 +1,4 @@
-import { type Allowance, type App, countOf, isRollingOut, releaseOf, type Service, wantedOf } from './app.ts';
+import { type Allowance, type App, countOf, isRollingOut, releaseOf, wantedOf } from './app.ts';
 import { withClaims } from './domains/claims.ts';
 import { ownersOf } from './domains/owners.ts';
 import { Durations } from './durations.ts';
@@ -23,6 +23,7 @@ import { advance, type SlowPasses } from './rollout/rollout.ts';
 import { type BacklogChoice, BacklogScaler } from './scaling/backlog.ts';
 import { type Choice, Scaler } from './scaling/scaler.ts';
 import type { TrafficHistory } from './scaling/trafficHistory.ts';
+import { type StoredService, scalingOf } from './service/index.ts';
 
 /** The input of one pass of the controller. */
 export interface ReconcileInput {
@@ -200,7 +201,7 @@ export class AppController {
     for (const service of release.services) {
       const running = wantedOf(app, service);
       const choice =
-        service.goalMs > 0
+        scalingOf(service).kind === 'latency'
           ? this.#choose(app, service, running, input.nowMs)
           : this.#chooseForBacklog(app, service, input);
       if (choice === undefined) continue;
@@ -215,7 +216,7 @@ export class AppController {
     return chosen === app.chosen ? app : { ...app, chosen };
   }
 
-  #chooseForBacklog(app: App, service: Service, { nowMs, backlogs }: ReconcileInput): BacklogChoice | undefined {
+  #chooseForBacklog(app: App, service: StoredService, { nowMs, backlogs }: ReconcileInput): BacklogChoice | undefined {
     const name = `${app.name} ${service.name}`;
     const backlog = backlogs?.get(name);
     if (service.backlog === undefined || backlog === undefined) {
@@ -228,7 +229,7 @@ export class AppController {
     return { instances: scaler.choose(nowMs, backlog, service.backlog.perInstance, countOf(app, service)), backlog };
   }
 
-  #choose(app: App, service: Service, running: number, nowMs: number): Choice {
+  #choose(app: App, service: StoredService, running: number, nowMs: number): Choice {
     const name = `${app.name} ${service.name}`;
     const scaler = this.#scalers.get(name) ?? new Scaler(nowMs);
     this.#scalers.set(name, scaler);

@@ -1,12 +1,13 @@
 import type { DecisionLog, LoopAction, LoopControl } from '../autopilot/index.ts';
 import { minuteText } from '../base/index.ts';
-import { baseOf, countOf, isRollingOut, memoryOf, releaseOf, requestedOf, type Service, wantedOf } from './app.ts';
+import { baseOf, countOf, isRollingOut, memoryOf, releaseOf, requestedOf, wantedOf } from './app.ts';
 import type { Change } from './appController.ts';
 import type { Host } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
 import { jobDecisionLevel } from './limits.ts';
 import type { BacklogChoice } from './scaling/backlog.ts';
 import type { Choice } from './scaling/scaler.ts';
+import type { StoredService } from './service/index.ts';
 
 /** Records why a change was made, where `selfman why` finds it. `level`: the feature level of the system. */
 export function noteChange(control: LoopControl, change: Change, hosts: readonly Host[], level: number): void {
@@ -44,7 +45,10 @@ function* scalingsIn({ before, app, choices }: Change): Iterable<LoopAction> {
   }
 }
 
-function evidenceOf(choice: Choice | BacklogChoice, { goalMs, backlog }: Service): Readonly<Record<string, number>> {
+function evidenceOf(
+  choice: Choice | BacklogChoice,
+  { goalMs, backlog }: StoredService,
+): Readonly<Record<string, number>> {
   if ('backlog' in choice) return { backlog: choice.backlog, perInstance: backlog?.perInstance ?? 0 };
   const { requestsPerSecond, latencyMs, usage } = choice;
   return { requestsPerSecond, latencyMs, usage, goalMs };
@@ -85,7 +89,7 @@ function noteLimits(control: LoopControl, { before, app }: Change): void {
   if (isSeen || allowed === undefined || isRollingOut(app)) return;
 
   const note = (
-    { name: service }: Service,
+    { name: service }: StoredService,
     resource: 'instances' | 'memory',
     most: number,
     requested: number,

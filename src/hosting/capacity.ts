@@ -1,5 +1,6 @@
-import { type App, memoryOf, type Service } from './app.ts';
+import { type App, memoryOf } from './app.ts';
 import type { Host, HostReport } from './instance.ts';
+import type { StoredService } from './service/index.ts';
 
 /** Whether a peer can take an instance that needs this much memory. */
 export function hasRoomFor({ isLeaving, hasRoom, freeBytes }: HostReport, memoryBytes: number): boolean {
@@ -15,7 +16,7 @@ export function freeBytesOn(hosts: readonly Host[]): readonly number[] {
 }
 
 /** How many instances of a service fit on all machines, with those that run. */
-export function roomFor(app: App, service: Service, hosts: readonly Host[]): number {
+export function roomFor(app: App, service: StoredService, hosts: readonly Host[]): number {
   const bytes = Math.max(1, memoryOf(app, service));
   const run = hosts.flatMap(({ instances }) =>
     instances.filter((one) => one.app === app.name && one.service === service.name),

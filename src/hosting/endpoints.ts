@@ -1,6 +1,6 @@
-import { type App, baseOf, releaseOf, type Service } from './app.ts';
-import type { PublicPort } from './containers/container.ts';
+import { type App, baseOf, releaseOf } from './app.ts';
 import type { Host, InstanceReport } from './instance.ts';
+import { type PublicPort, type StoredService, specOf } from './service/index.ts';
 
 /** Where TCP connections to a service go. */
 export interface Endpoint {
@@ -28,12 +28,12 @@ export function endpointsOf(app: App, self: string, hosts: readonly Host[]): rea
   const release = baseOf(app);
   const coming = app.rollout?.phase === 'back' ? undefined : app.rollout?.to;
   const all = [app.live, coming ?? release, release].flatMap((number) => releaseOf(app, number)?.services ?? []);
-  if (all.every(({ container, protocol }) => container === undefined && protocol === undefined)) return [];
+  if (all.map(endpointKindOf).every((kind) => kind !== 'container' && kind !== 'tcp')) return [];
 
   return [...new Map(all.map((service) => [service.name, service])).values()].map((service) => ({
     app: app.name,
     service: service.name,
-    kind: kindOf(service),
+    kind: endpointKindOf(service),
     names: [service.name, ...(service.aliases ?? [])],
     publicPorts: app.isStopped ? [] : (service.publicPorts ?? []),
     release,
@@ -51,7 +51,16 @@ export function endpointsOf(app: App, self: string, hosts: readonly Host[]): rea
   }));
 }
 
-function kindOf({ kind, engine, container, protocol }: Service): Endpoint['kind'] {
-  if (kind === 'store') return engine ?? 'redis';
-  return container === undefined ? (protocol ?? 'http') : 'container';
+function endpointKindOf(service: StoredService): Endpoint['kind'] {
+  const spec = specOf(service);
+
+  switch (spec.kind) {
+    case 'process':
+    case 'static':
+      return spec.access.protocol;
+    case 'container':
+    case 'redis':
+    case 'postgres':
+      return spec.kind;
+  }
 }

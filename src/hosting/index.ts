@@ -8,14 +8,11 @@ export {
   type App,
   type AppPlan,
   baseOf,
-  type Count,
   countOf,
   entryOf,
-  isKeyStore,
   isRollingOut,
   isUnprepared,
   type Job,
-  keeperOf,
   memoryOf,
   newApp,
   type Release,
@@ -23,26 +20,12 @@ export {
   type RolloutPhase,
   releaseOf,
   requestedOf,
-  type Service,
   secretNamesOf,
   wantedOf,
 } from './app.ts';
 export { freeBytesOn, roomFor } from './capacity.ts';
-export {
-  type Container,
-  type ContainerCheck,
-  type DeployedPath,
-  defaultCapabilities,
-  type ImageSource,
-  type Mount,
-  type PinnedImage,
-  type PublicPort,
-  type StartCondition,
-  type Template,
-  volumeNamePattern,
-} from './containers/container.ts';
 export { holdersOfImage, inImageOrder, savedImagesOf, shortDigest, type WantedImage } from './containers/imageOrder.ts';
-export { type Replacement, withReplacements } from './containers/replacement.ts';
+export { withReplacements } from './containers/replacement.ts';
 export { chooseStore, renamedStoreProblem, type StoreSituation } from './containers/replacementChoice.ts';
 export { type ContainerSupport, needsContainerLevel, obstacleTo } from './containers/requirements.ts';
 export { isStepIn } from './containers/startOrder.ts';
@@ -60,7 +43,6 @@ export {
   type DatabaseOrder,
   type DataOrder,
   type DataSpec,
-  dataKindOf,
   dataNameOf,
   dataSpecsOf,
   type FolderOrder,
@@ -92,7 +74,7 @@ export {
 } from './data/dataRecords.ts';
 export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/folderRestore.ts';
 export { withFailover } from './data/folderRules.ts';
-export { keptPathsOf, withKeepHistory } from './data/keepList.ts';
+export { withKeepHistory } from './data/keepList.ts';
 export {
   backupLevel,
   copiesWanted,
@@ -106,14 +88,6 @@ export {
   roomBytesMin,
   surveyMs,
 } from './data/limits.ts';
-export {
-  allowedExtensions,
-  type DatabaseOwner,
-  type InstalledExtensions,
-  missingExtensions,
-  type PostgresOptions,
-  privilegedExtensions,
-} from './data/postgresOptions.ts';
 export { bestForBackups, ownBackupsOf, sourceOfRestore } from './data/restoreRules.ts';
 export type { DataMember } from './data/situation.ts';
 export { type Address, addressesIn, isBelow, rootPath, textOfAddress } from './domains/address.ts';
@@ -165,13 +139,7 @@ export { overloadLevel, stuckRequestsMin } from './overload/limits.ts';
 export { PathRates } from './overload/pathRates.ts';
 export { RefusalPacer } from './overload/refusalPacer.ts';
 export { RemoteRefusals } from './overload/remoteRefusals.ts';
-export {
-  hasRequestLimits,
-  type Protection,
-  type RateLimit,
-  type RefusalCount,
-  type Throttling,
-} from './overload/requestLimits.ts';
+export type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 export { type SlowClient, SlowClients, type Transfer } from './overload/slowClients.ts';
 export type { Ticket } from './overload/ticket.ts';
 export { hostsIn } from './peerReports.ts';
@@ -182,6 +150,32 @@ export { checkLeftData } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
 export { unplaceableWithout } from './scaling/spareRoom.ts';
+export {
+  allowedExtensions,
+  type Container,
+  type ContainerCheck,
+  type Count,
+  type DatabaseOwner,
+  type DeployedPath,
+  dataKindOf,
+  defaultCapabilities,
+  hasRequestLimits,
+  type ImageSource,
+  type InstalledExtensions,
+  keeperOf,
+  keptPathsOf,
+  type Mount,
+  missingExtensions,
+  type PinnedImage,
+  type PostgresOptions,
+  type PublicPort,
+  privilegedExtensions,
+  type RateLimit,
+  type Replacement,
+  type StartCondition,
+  type Template,
+  volumeNamePattern,
+} from './service/index.ts';
 export { shellWord } from './shellWord.ts';
 export {
   type AddressPart,

@@ -1,18 +1,4 @@
-import {
-  type App,
-  baseOf,
-  entryOf,
-  isolationOf,
-  isWorker,
-  type Job,
-  keeperOf,
-  memoryOf,
-  type Release,
-  releaseOf,
-  type Service,
-  type WantedIsolation,
-} from './app.ts';
-import type { Container } from './containers/container.ts';
+import { type App, baseOf, entryOf, type Job, memoryOf, type Release, releaseOf } from './app.ts';
 import { type WantedImage, wantedImagesOf } from './containers/imageOrder.ts';
 import { isStepIn, reasonToWait } from './containers/startOrder.ts';
 import { type DataSpec, dataNameOf, dataSpecsOf } from './data/dataOrder.ts';
@@ -21,9 +7,21 @@ import { type Endpoint, endpointsOf } from './endpoints.ts';
 import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
 import { modelOf } from './jobs/runModel.ts';
 import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts';
-import type { Protection, RefusalCount, RequestLimits, Throttling } from './overload/requestLimits.ts';
+import type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 import { runsOnce } from './placement.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
+import {
+  type Container,
+  hasInstances,
+  isolationOf,
+  isWorker,
+  keeperOf,
+  kindOf,
+  type RequestLimits,
+  runsCode,
+  type StoredService,
+  type WantedIsolation,
+} from './service/index.ts';
 import { asUsed, type UsedService } from './variables.ts';
 
 /** An instance or a run that the runner of a peer is to run. */
@@ -49,9 +47,9 @@ export interface Assignment {
   /** Sealed values. */
   readonly secrets: Readonly<Record<string, string>>;
   /** Missing unless it has templates. These secrets fill them, and do not become variables. */
-  readonly references?: Service['references'];
+  readonly references?: StoredService['references'];
   readonly uses: readonly UsedService[];
-  readonly protocol?: Service['protocol'];
+  readonly protocol?: StoredService['protocol'];
   readonly container?: Container | undefined;
   /** The memory at which the kernel kills its container. */
   readonly memoryLimitBytes?: number | undefined;
@@ -59,13 +57,13 @@ export interface Assignment {
   readonly isStep?: true;
   /** Why it must not start yet. */
   readonly reasonToWait?: string | undefined;
-  readonly keep?: Service['keep'];
-  readonly keepList?: Service['keepList'];
+  readonly keep?: StoredService['keep'];
+  readonly keepList?: StoredService['keepList'];
   /** The service whose folder that is; missing: its own. */
   readonly keeper?: string;
   readonly memoryBytes: number;
   readonly stopMs: number;
-  readonly startMs?: Service['startMs'];
+  readonly startMs?: StoredService['startMs'];
   /** Replaces `startMs` until the instance was ready once. */
   readonly firstStartMs?: number;
   readonly shell?: Release['shell'];
@@ -199,7 +197,7 @@ export function orderFor(
 
 function failingDataOf({ app, placed }: PlacedApp, hosts: readonly Host[]): readonly string[] {
   const services = releaseOf(app, baseOf(app))?.services ?? [];
-  const works = ({ name }: Service): boolean =>
+  const works = ({ name }: StoredService): boolean =>
     placed.instances.some(({ service, isDone }) => service === name && isDone) ||
     hosts.some(({ instances }) => readyIn(instances, app.name, name).length > 0);
 
@@ -239,7 +237,7 @@ function standbyOf(
   roomy: ReadonlyMap<string, number>,
 ): readonly Assignment[] {
   const release = releaseOf(app, app.live);
-  const service = release?.services.find(({ kind }) => kind !== 'store');
+  const service = release?.services.find(hasInstances);
   if (app.isStopped || release === undefined || service === undefined) return [];
 
   const own = roomy.get(peer);
@@ -252,9 +250,10 @@ function standbyOf(
   return isStandby ? [{ ...assignmentOf(app, release, service, 'standby'), secrets: {} }] : [];
 }
 
-function assignmentOf(app: App, release: Release, service: Service, id: string): Assignment {
-  const { kind, command, folder, fallback, path, check, stopMs, startMs, protocol, keeper, container } = service;
-  const isInterrupting = service.keep !== undefined && container === undefined && app.live !== 0 && !release.wasLive;
+function assignmentOf(app: App, release: Release, service: StoredService, id: string): Assignment {
+  const { command, folder, fallback, path, check, stopMs, startMs, protocol, keeper, container } = service;
+  const isInterrupting =
+    service.keep !== undefined && kindOf(service) === 'process' && app.live !== 0 && !release.wasLive;
 
   return {
     app: app.name,
@@ -262,7 +261,7 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
     service: service.name,
     release: release.number,
     files: release.files,
-    kind: kind === 'files' ? kind : 'program',
+    kind: runsCode(service) ? 'program' : 'files',
     command,
     folder,
     fallback,
@@ -276,7 +275,7 @@ function assignmentOf(app: App, release: Release, service: Service, id: string):
     ...(keeper && { keeper }),
     ...(isStepIn(release, service) && { isStep: true }),
     memoryBytes: memoryOf(app, service),
-    check: isWorker(release, service) ? '' : check,
+    check: isWorker(service, release.services) ? '' : check,
     checkRules: checkRulesOf(release, service),
     ...surroundings(release, service),
     isOnce: runsOnce(app, release, service),
@@ -318,7 +317,7 @@ export function runOf(
   const owner = kept ?? first;
   const job = release.jobs.find(({ name }) => id.startsWith(`${name}@`));
   const base = first ?? { environment: {}, secrets: [], uses: [], memoryBytes: 0 };
-  const databases = release.services.filter(({ engine }) => engine !== undefined).map(({ name }) => name);
+  const databases = release.services.filter((one) => kindOf(one) === 'postgres').map(({ name }) => name);
   const like = job ?? { ...base, uses: [...new Set([...base.uses, ...databases])] };
   return {
     app: app.name,
@@ -356,18 +355,16 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
     ),
   );
 
-  return [...services.values()]
-    .filter(({ kind }) => kind !== 'store')
-    .map(({ name: service, path, domains, rates, bodyBytesMax }) => {
-      const others = hosts
-        .map(({ peer, relay, instances: all }) => {
-          const instances = readyIn(all, app.name, service).filter(({ release }) => release !== takenBack);
-          return { peer, relay, releases: [...new Set(instances.map(({ release }) => release))], instances };
-        })
-        .filter(({ releases }) => releases.length > 0);
-      const common = { app: app.name, service, path, domains, rates, bodyBytesMax, release: base, others };
-      return { ...common, canary, canaryShare: canary === 0 ? 0 : canaryShare };
-    });
+  return [...services.values()].filter(hasInstances).map(({ name: service, path, domains, rates, bodyBytesMax }) => {
+    const others = hosts
+      .map(({ peer, relay, instances: all }) => {
+        const instances = readyIn(all, app.name, service).filter(({ release }) => release !== takenBack);
+        return { peer, relay, releases: [...new Set(instances.map(({ release }) => release))], instances };
+      })
+      .filter(({ releases }) => releases.length > 0);
+    const common = { app: app.name, service, path, domains, rates, bodyBytesMax, release: base, others };
+    return { ...common, canary, canaryShare: canary === 0 ? 0 : canaryShare };
+  });
 }
 
 function readyIn(instances: readonly InstanceReport[], app: string, service: string) {

@@ -1,16 +1,4 @@
-import {
-  type App,
-  baseOf,
-  isSameIn,
-  isWorker,
-  keeperOf,
-  memoryOf,
-  type Release,
-  releaseOf,
-  requestedOf,
-  type Service,
-  wantedOf,
-} from './app.ts';
+import { type App, baseOf, isSameIn, memoryOf, type Release, releaseOf, requestedOf, wantedOf } from './app.ts';
 import { hasRoomFor } from './capacity.ts';
 import { shortDigest } from './containers/imageOrder.ts';
 import { canRunOn } from './containers/requirements.ts';
@@ -19,6 +7,7 @@ import { dataNameOf } from './data/dataOrder.ts';
 import type { AppPlacements, Host, InstanceReport, Placement } from './instance.ts';
 import { onceStartMs } from './limits.ts';
 import type { Suspicion } from './quarantine/diagnosis.ts';
+import { isWorker, keeperOf, kindOf, type StoredService } from './service/index.ts';
 
 /** The input of a decision about an application. */
 export interface AppSnapshot {
@@ -46,7 +35,7 @@ export interface AppSnapshot {
 interface Part {
   readonly name: string;
   /** Missing if the release does not have it. */
-  readonly service?: Service;
+  readonly service?: StoredService;
   readonly memoryBytes: number;
   readonly release: number;
   readonly wanted: number;
@@ -106,13 +95,13 @@ function partOf(app: App, number: number, name: string): Part {
 
   const memoryBytes = memoryOf(app, service);
   // No requests reach it on a lost peer, and it writes only to its own copy of the folder.
-  const isHarmless = service.keep !== undefined && !isWorker(release, service);
+  const isHarmless = service.keep !== undefined && !isWorker(service, release.services);
   return {
     ...common,
     memoryBytes,
     service,
     // A peer that is cut off kills its containers in time.
-    stopMs: isHarmless || service.container !== undefined ? 0 : service.stopMs,
+    stopMs: isHarmless || kindOf(service) === 'container' ? 0 : service.stopMs,
     wanted: wantedOf(app, service),
     isOnce: runsOnce(app, release, service),
     isStep: isStepIn(release, service),
@@ -121,14 +110,14 @@ function partOf(app: App, number: number, name: string): Part {
 }
 
 /** Whether a service must not run twice at the same time. */
-export function isOnceIn(release: { readonly services: readonly Service[] }, service: Service): boolean {
+export function isOnceIn(release: { readonly services: readonly StoredService[] }, service: StoredService): boolean {
   if (service.keep !== undefined) return true;
-  return service.instances.max === 1 && isWorker({ ...release, jobs: [], prepare: '' }, service);
+  return service.instances.max === 1 && isWorker(service, release.services);
 }
 
 /** The same after `selfman scale`. In a Compose file one instance is only the default. */
-export function runsOnce(app: App, release: Release, service: Service): boolean {
-  const instances = service.container === undefined ? service.instances : requestedOf(app, service);
+export function runsOnce(app: App, release: Release, service: StoredService): boolean {
+  const instances = kindOf(service) === 'container' ? requestedOf(app, service) : service.instances;
   return isOnceIn(release, { ...service, instances });
 }
 
@@ -377,7 +366,7 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan
 
 /** An unchanged container passes to the next release, and one that has ended is done. */
 function updated(placement: Placement, { name, release, service }: Part, plan: PlacementPlan): Placement {
-  if (service?.container === undefined || placement.isDone) return placement;
+  if (service === undefined || kindOf(service) !== 'container' || placement.isDone) return placement;
   if (plan.hasEnded(placement)) return { ...placement, isDone: true };
 
   const isPassedOn = placement.release !== release && isSameIn(plan.snapshot.app, name, placement.release, release);

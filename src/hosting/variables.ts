@@ -1,4 +1,5 @@
-import { type AppPlan, isKeyStore, type Service, secretNamesOf } from './app.ts';
+import { type AppPlan, secretNamesOf } from './app.ts';
+import { runsCode, type StoredService, specOf } from './service/index.ts';
 
 /** The variables that tell an instance where it listens and what it is. */
 export const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INSTANCE', 'APP_RELEASE', 'APP_START_ID'];
@@ -37,25 +38,31 @@ export interface UsedService {
   readonly service: string;
   readonly isStore: boolean;
   readonly isDatabase?: true;
-  readonly protocol?: Service['protocol'];
-  readonly login?: Service['login'];
+  readonly protocol?: StoredService['protocol'];
+  readonly login?: StoredService['login'];
   /** The port in its container. */
   readonly port?: number | undefined;
   /** The instance starts when its database has these. */
   readonly extensions?: readonly string[];
 }
 
-export function asUsed(service: Service): UsedService {
-  const extensions = service.postgres?.extensions;
-  const database = service.engine && { isDatabase: true as const, ...(extensions && { extensions }) };
-  return {
-    service: service.name,
-    isStore: isKeyStore(service),
-    protocol: service.protocol,
-    port: service.container?.port,
-    login: service.login,
-    ...database,
-  };
+export function asUsed(service: StoredService): UsedService {
+  const spec = specOf(service);
+  const common = { service: service.name, isStore: false, protocol: service.protocol };
+
+  switch (spec.kind) {
+    case 'process':
+    case 'static':
+      return common;
+    case 'container':
+      return { ...common, port: spec.container.port };
+    case 'redis':
+      return { ...common, isStore: true, login: spec.login };
+    case 'postgres': {
+      const { extensions } = spec.options;
+      return { ...common, isDatabase: true, login: spec.login, ...(extensions && { extensions }) };
+    }
+  }
 }
 
 /** Whether a secret reaches instances although no file lists it: it must not replace a variable that they get anyway. */
@@ -69,7 +76,7 @@ export function isPassable(name: string, { services }: Pick<AppPlan, 'services'>
 export function withAllSecrets<T extends AppPlan>(plan: T, names: readonly string[]): T {
   if (!plan.hasAllSecrets) return plan;
   const secrets = names.filter((name) => isPassable(name, plan));
-  return { ...plan, services: plan.services.map((one) => (one.kind === 'program' ? { ...one, secrets } : one)) };
+  return { ...plan, services: plan.services.map((one) => (runsCode(one) ? { ...one, secrets } : one)) };
 }
 
 /** Returns the names of the secrets that reach no service and no job. */

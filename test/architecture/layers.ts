@@ -19,7 +19,7 @@ export const layers: readonly (readonly string[])[] = [
   ['cell'],
   ['router'],
   ['records'],
-  ['httpApi', 'backup', 'autopilot', 'client/remote'],
+  ['httpApi', 'backup', 'autopilot', 'client/remote', 'hosting/service'],
   ['gateway', 'appSdk/core', 'httpApi/client', 'hosting', 'autopilot/document', 'backup/lines', 'backup/repository'],
   ['peer', 'client', 'hosting/document', 'runner', 'health', 'maintenance', 'peer/installer'],
   ['client/layers', 'appSdk', 'backup/writer', 'video/server', 'video/native'],

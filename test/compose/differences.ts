@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { DeployedApp } from '../../src/cli/apps/appFolder.ts';
-import { expand, type Mount, type Service } from '../../src/hosting/index.ts';
+import { expand, type Mount } from '../../src/hosting/index.ts';
+import type { StoredService } from '../../src/hosting/service/index.ts';
 
 /** A service in the output of `docker-compose config`. */
 export interface ReferenceService {
@@ -53,7 +54,7 @@ function hasNote({ notes }: DeployedApp, text: string): boolean {
   return notes.some((note) => note.includes(text));
 }
 
-function textPairs({ values }: DeployedApp, ours: Service, theirs: ReferenceService): Record<string, Pair> {
+function textPairs({ values }: DeployedApp, ours: StoredService, theirs: ReferenceService): Record<string, Pair> {
   const { source, command, entrypoint, check } = ours.container!;
   const expanded = (template: string): string => {
     const text = expand(template, (name) => values[name]);
@@ -79,14 +80,18 @@ function textPairs({ values }: DeployedApp, ours: Service, theirs: ReferenceServ
   };
 }
 
-function portPair(app: DeployedApp, { publicPorts = [] }: Service, { ports = [] }: ReferenceService): Pair {
+function portPair(app: DeployedApp, { publicPorts = [] }: StoredService, { ports = [] }: ReferenceService): Pair {
   const ours = publicPorts.map(({ published, target }) => `${published}:${target}`);
   const theirs = ports.map(({ published = '', target }) => `${Number.parseInt(published, 10) || target}:${target}`);
 
   return [ours.sort(), [...new Set(theirs)].filter((port) => ours.includes(port) || !hasNote(app, `"${port}"`)).sort()];
 }
 
-function volumePair(app: DeployedApp, { container }: Service, { volumes = [], volumes_from }: ReferenceService): Pair {
+function volumePair(
+  app: DeployedApp,
+  { container }: StoredService,
+  { volumes = [], volumes_from }: ReferenceService,
+): Pair {
   const { mounts } = container!;
   const unexpected = mounts.filter(
     (mount) => mount.kind === 'volume' && !volumes_from && !volumes.some((one) => isSame(mount, one, app)),

@@ -1,20 +1,13 @@
 import { AppController, type Change } from '../../src/hosting/appController.ts';
-import {
-  type Allowance,
-  type App,
-  type AppPlan,
-  newApp,
-  noPlacements,
-  type Service,
-  withRelease,
-} from '../../src/hosting/index.ts';
+import { type Allowance, type App, type AppPlan, newApp, noPlacements, withRelease } from '../../src/hosting/index.ts';
 import type { Host, Traffic } from '../../src/hosting/instance.ts';
 import { orderFor, type PlacedApp, type RunnerReport } from '../../src/hosting/order.ts';
 import { TrafficHistory } from '../../src/hosting/scaling/trafficHistory.ts';
+import type { StoredService } from '../../src/hosting/service/index.ts';
 import { type Behaviour, SimulatedRunner } from '../../src/simulator/apps/simulatedRunner.ts';
 import { Stage } from '../../src/simulator/apps/stage.ts';
 
-export const web: Service = {
+export const web: StoredService = {
   name: 'web',
   kind: 'program',
   command: 'node server.js',

@@ -1,4 +1,5 @@
-import type { Container, Mount, Service } from '../../src/hosting/index.ts';
+import type { Container, Mount } from '../../src/hosting/index.ts';
+import type { StoredService } from '../../src/hosting/service/index.ts';
 import { web } from './appCluster.ts';
 
 const image = { digest: `sha256:${'a'.repeat(64)}`, architecture: 'amd64', bytes: 1, ports: [80], volumes: [] };
@@ -8,7 +9,7 @@ export function containerService(
   name: string,
   volumes: readonly string[] = [],
   more: Partial<Container> = {},
-): Service {
+): StoredService {
   const mounts = volumes.map((one): Mount => ({ kind: 'volume', name: one, target: `/${one}`, isReadOnly: false }));
   const container: Container = { source: { kind: 'registry', reference: name }, image, mounts, ...more };
 

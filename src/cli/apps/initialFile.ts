@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { parse } from 'dotenv';
 import { stringify } from 'yaml';
 import { newService } from '../../hosting/document/index.ts';
-import { type Count, isPassable, type Service } from '../../hosting/index.ts';
+import { type Count, isPassable } from '../../hosting/index.ts';
+import type { StoredService } from '../../hosting/service/index.ts';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { shellWord } from '../format.ts';
@@ -17,12 +18,12 @@ export async function writeAppFile(folder: string, found: AppFolder, flags: Peer
 
   const { name, file, secretFiles } = found;
   const known = await secretsOf(name, flags);
-  const isProgram = ({ kind }: Service): boolean => kind === 'program';
+  const isProgram = ({ kind }: StoredService): boolean => kind === 'program';
 
   // A REDIS_URL that is set already leads to the data of the application.
   const hasStore = found.usesRedis && file.services.some(isProgram) && !known.includes('REDIS_URL');
   const store = file.services.some((one) => one.name === 'data') ? 'redis-data' : 'data';
-  const services: readonly Service[] = [
+  const services: readonly StoredService[] = [
     ...file.services.map((one) => (hasStore && isProgram(one) ? { ...one, uses: [store] } : one)),
     ...(hasStore ? [{ ...newService(store), kind: 'store' } as const] : []),
   ];
@@ -48,7 +49,10 @@ export async function secretsOf(name: string, { http, data }: PeerFlags): Promis
   return apps.find((app) => app.name === name)?.secrets ?? [];
 }
 
-function settingsOf({ kind, command, folder, fallback, instances, uses }: Service, secrets: readonly string[]): object {
+function settingsOf(
+  { kind, command, folder, fallback, instances, uses }: StoredService,
+  secrets: readonly string[],
+): object {
   if (kind === 'store') return { store: 'redis' };
   if (kind === 'files') return { static: folder, ...(fallback && { fallback }), instances: countText(instances) };
   return { command, instances: countText(instances), ...(uses.length > 0 && { depends_on: uses }), secrets };

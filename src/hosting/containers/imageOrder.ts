@@ -1,7 +1,8 @@
-import { type App, keeperOf, type Release, type Service } from '../app.ts';
+import type { App, Release } from '../app.ts';
 import { dataNameOf } from '../data/dataOrder.ts';
 import { copiesWanted } from '../data/limits.ts';
 import type { Host } from '../instance.ts';
+import { keeperOf, type StoredService } from '../service/index.ts';
 import { canRunOn } from './requirements.ts';
 
 /** An image that a kept release names. A peer removes all others. */
@@ -60,7 +61,7 @@ export function wantedImagesOf(apps: readonly App[], self: string, hosts: readon
 interface ImageUse extends Pick<WantedImage, 'digest' | 'name'> {
   readonly app: App;
   readonly release: Release;
-  readonly service: Service;
+  readonly service: StoredService;
 }
 
 function imageUsesOf(app: App): readonly ImageUse[] {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Service } from '../app.ts';
+import type { StoredService } from '../service/index.ts';
 import { withReplacements } from './replacement.ts';
 import { chooseStore, renamedStoreProblem, type StoreSituation } from './replacementChoice.ts';
 
 const mounts = [{ kind: 'volume', name: 'data' }];
-const plain = { name: 'db', kind: 'program', uses: [], container: { mounts } } as unknown as Service;
-const postgres: Service = { ...plain, replacement: { engine: 'postgres', version: 15, password: '$PASSWORD' } };
-const redis: Service = { ...plain, replacement: { engine: 'redis', password: '' } };
+const plain = { name: 'db', kind: 'program', uses: [], container: { mounts } } as unknown as StoredService;
+const postgres: StoredService = { ...plain, replacement: { engine: 'postgres', version: 15, password: '$PASSWORD' } };
+const redis: StoredService = { ...plain, replacement: { engine: 'redis', password: '' } };
 const fresh: StoreSituation = {
   live: [],
   earlier: [],
@@ -16,9 +16,9 @@ const fresh: StoreSituation = {
   mayLeaveData: false,
 };
 const databases = new Map([['db', 15]]);
-const replaced = (service: Service) => withReplacements([service], [service]);
+const replaced = (service: StoredService) => withReplacements([service], [service]);
 
-test.each<[string, Service, Partial<StoreSituation>, boolean | 'refused']>([
+test.each<[string, StoredService, Partial<StoreSituation>, boolean | 'refused']>([
   ['a new database', postgres, {}, true],
   ['another version on the peers', postgres, { majors: [14, 16] }, false],
   ['an existing folder', postgres, { folders: ['db'] }, false],

@@ -1,12 +1,12 @@
 import { failure, type Result, success } from '../../base/index.ts';
-import { isKeyStore, keeperOf, type Service } from '../app.ts';
+import { keeperOf, kindOf, type StoredService, storeKindOf } from '../service/index.ts';
 import { volumesOf } from './volumeFolders.ts';
 
 /** The data of one application, and the abilities of the peers. */
 export interface StoreSituation {
   /** The services of the release that serves, and of all that are kept. */
-  readonly live: readonly Service[];
-  readonly earlier: readonly Service[];
+  readonly live: readonly StoredService[];
+  readonly earlier: readonly StoredService[];
   /** The keepers whose folders exist, and the major versions of the databases by their services. */
   readonly folders: readonly string[];
   readonly databases: ReadonlyMap<string, number>;
@@ -22,7 +22,7 @@ export interface StoreChoice {
 }
 
 /** Decides whether a container becomes a store. Data stays where it is: a service never begins empty beside its data. */
-export function chooseStore(service: Service, situation: StoreSituation): Result<StoreChoice, string> {
+export function chooseStore(service: StoredService, situation: StoreSituation): Result<StoreChoice, string> {
   const { name, replacement } = service;
   const managed = managedEngineOf(service, situation);
   if (managed !== undefined && managed !== replacement?.engine && !situation.mayLeaveData)
@@ -56,11 +56,13 @@ const optOut = 'To run the image instead: x-selfman: { store: false }';
 
 /** Returns why the services must not follow the live ones: a replaced Redis seems to be renamed. */
 export function renamedStoreProblem(
-  services: readonly Service[],
+  services: readonly StoredService[],
   { live, mayLeaveData }: StoreSituation,
 ): string | undefined {
-  const onlyIn = (some: readonly Service[], others: readonly Service[]): Service | undefined =>
-    some.find((one) => one.login !== undefined && isKeyStore(one) && others.every(({ name }) => name !== one.name));
+  const onlyIn = (some: readonly StoredService[], others: readonly StoredService[]): StoredService | undefined =>
+    some.find(
+      (one) => one.login !== undefined && kindOf(one) === 'redis' && others.every(({ name }) => name !== one.name),
+    );
 
   const left = onlyIn(live, services);
   const empty = onlyIn(services, live);
@@ -70,21 +72,21 @@ export function renamedStoreProblem(
 }
 
 /** After `--leave-data` a service has data in both places. Then the live release tells which counts. */
-function managedEngineOf(service: Service, situation: StoreSituation): string | undefined {
+function managedEngineOf(service: StoredService, situation: StoreSituation): string | undefined {
   const before = situation.live.find(({ name }) => name === service.name);
-  if (before?.kind === 'store') return before.engine ?? 'redis';
-  if (before !== undefined || hasFolder(service, situation)) return undefined;
+  if (before !== undefined) return storeKindOf(before);
+  if (hasFolder(service, situation)) return undefined;
 
   return situation.databases.has(service.name) ? 'postgres' : undefined;
 }
 
-function hasFolder(service: Service, { earlier, folders }: StoreSituation): boolean {
-  const isSame = (one: Service): boolean =>
+function hasFolder(service: StoredService, { earlier, folders }: StoreSituation): boolean {
+  const isSame = (one: StoredService): boolean =>
     one.name === service.name || volumesOf(one).some((name) => volumesOf(service).includes(name));
   return [service, ...earlier.filter(isSame)].some((one) => folders.includes(keeperOf(one)));
 }
 
-function reasonToStay(service: Service, situation: StoreSituation): string | undefined {
+function reasonToStay(service: StoredService, situation: StoreSituation): string | undefined {
   const { engine, version } = service.replacement!;
   if (hasFolder(service, situation)) return 'its data is in a volume already';
   if (engine === 'redis' || situation.majors.some((major) => major === (version ?? major))) return undefined;

@@ -1,5 +1,5 @@
-import type { AppPlan, Service } from '../app.ts';
-import type { Container } from './container.ts';
+import type { AppPlan } from '../app.ts';
+import { type Container, type StoredService, specOf } from '../service/index.ts';
 
 /** The support of a machine for containers. */
 export interface ContainerSupport {
@@ -29,8 +29,12 @@ export function obstacleTo(
   return isForeign ? `has the architecture ${support.architecture}, and the image ${image.architecture}` : undefined;
 }
 
-export function canRunOn(service: Service | undefined, host: { readonly containers?: ContainerSupport }): boolean {
-  return service?.container === undefined || obstacleTo(service.container, host.containers) === undefined;
+export function canRunOn(
+  service: StoredService | undefined,
+  host: { readonly containers?: ContainerSupport },
+): boolean {
+  const spec = service && specOf(service);
+  return spec?.kind !== 'container' || obstacleTo(spec.container, host.containers) === undefined;
 }
 
 /** Whether a plan has a field that peers below `containerLevel` would ignore. */

@@ -1,6 +1,6 @@
-import { type App, isSameIn, type Release, type Service } from '../app.ts';
+import { type App, isSameIn, type Release } from '../app.ts';
 import type { AppPlacements, Host, InstanceReport } from '../instance.ts';
-import type { StartCondition } from './container.ts';
+import { hasInstances, type StartCondition, type StoredService } from '../service/index.ts';
 
 interface Situation {
   readonly app: App;
@@ -11,20 +11,20 @@ interface Situation {
 const wordings = { started: 'has started', healthy: 'is healthy', completed: 'has completed' } as const;
 
 /** Returns why the container of a service must not start yet; undefined if it may. */
-export function reasonToWait(situation: Situation, release: Release, { container }: Service): string | undefined {
+export function reasonToWait(situation: Situation, release: Release, { container }: StoredService): string | undefined {
   const unmet = container?.waitsFor?.find((condition) => !isMet(condition, release, situation));
   return unmet && `it waits until ${unmet.service} ${wordings[unmet.until]}`;
 }
 
 /** Whether another service waits until this one has completed, as for a migration. */
-export function isStepIn({ services }: Pick<Release, 'services'>, { name }: Service): boolean {
+export function isStepIn({ services }: Pick<Release, 'services'>, { name }: StoredService): boolean {
   const conditions = services.flatMap(({ container }) => container?.waitsFor ?? []);
   return conditions.some(({ service, until }) => service === name && until === 'completed');
 }
 
 function isMet({ service, until }: StartCondition, release: Release, { app, placed, hosts }: Situation): boolean {
   const awaited = release.services.find(({ name }) => name === service);
-  if (awaited === undefined || awaited.kind === 'store') return true;
+  if (awaited === undefined || !hasInstances(awaited)) return true;
 
   const own = placed.instances.filter(
     (one) => one.service === service && isSameIn(app, service, one.release, release.number),
@@ -41,6 +41,6 @@ function isMet({ service, until }: StartCondition, release: Release, { app, plac
 }
 
 /** Many files count on a server that listens a moment after its start, so that is awaited too. */
-function hasStarted({ container }: Service, { state, ports = [], restarts }: InstanceReport): boolean {
+function hasStarted({ container }: StoredService, { state, ports = [], restarts }: InstanceReport): boolean {
   return restarts > 0 || (state === 'starting' && (ports.length > 0 || container?.image?.ports.length === 0));
 }

@@ -1,5 +1,6 @@
-import { entryOf, type Release, type Service, secretNamesOf } from '../app.ts';
+import { entryOf, type Release, secretNamesOf } from '../app.ts';
 import { isOnceIn } from '../placement.ts';
+import { isPublic, kindOf, type StoredService } from '../service/index.ts';
 import { isStepIn } from './startOrder.ts';
 
 type Content = Pick<Release, 'services' | 'secrets'>;
@@ -12,7 +13,7 @@ export function withUnchanged(
   next: Content,
   live: Release | undefined,
   isSameSecret: (a: string, b: string) => boolean,
-): readonly Service[] {
+): readonly StoredService[] {
   return next.services.map(({ unchangedSince: _outdated, ...service }) => {
     const before = live?.services.find(({ name }) => name === service.name);
     if (live === undefined || before === undefined || !canKeepRunning(next, service)) return service;
@@ -29,8 +30,8 @@ export function withUnchanged(
 }
 
 /** Requests are counted by release, and a step such as a migration runs again for each. */
-function canKeepRunning(content: Content, service: Service): boolean {
+function canKeepRunning(content: Content, service: StoredService): boolean {
   return (
-    service.container !== undefined && service.path === '' && !isStepIn(content, service) && isOnceIn(content, service)
+    kindOf(service) === 'container' && !isPublic(service) && !isStepIn(content, service) && isOnceIn(content, service)
   );
 }

@@ -1,18 +1,17 @@
 import { failure, type Result, success } from '../../base/index.ts';
-import { keeperOf, type Service } from '../app.ts';
-import type { Mount } from './container.ts';
+import { keeperOf, kindOf, type Mount, type StoredService } from '../service/index.ts';
 
 /** Returns the name of a volume that is known only by its place in the container of one service. */
 export function anonymousVolumeOf(service: string, target: string): string {
   return `${service}${target.replaceAll(/[^\w.-]/g, '_')}`.slice(0, 200);
 }
 
-export function volumesOf({ container }: Service): readonly string[] {
+export function volumesOf({ container }: StoredService): readonly string[] {
   return container?.mounts.flatMap((mount) => (mount.kind === 'volume' ? mount.name : [])) ?? [];
 }
 
 /** Adds the volumes that the image declares. Several instances cannot share one, so each writes to its own layer. */
-export function withImageVolumes(service: Service): Service {
+export function withImageVolumes(service: StoredService): StoredService {
   const { name, container, instances } = service;
   if (container?.image === undefined || instances.max > 1) return service;
 
@@ -33,11 +32,11 @@ export function withImageVolumes(service: Service): Service {
  * keepers whose folders exist.
  */
 export function withVolumeFolders(
-  services: readonly Service[],
-  earlier: readonly Service[],
+  services: readonly StoredService[],
+  earlier: readonly StoredService[],
   folders: readonly string[],
-): Result<readonly Service[], string> {
-  const keepers = new Map<Service, string>();
+): Result<readonly StoredService[], string> {
+  const keepers = new Map<StoredService, string>();
 
   for (const group of groupsOf(services)) {
     const crowded = group.find(({ instances }) => instances.max > 1);
@@ -64,19 +63,19 @@ export function withVolumeFolders(
   );
 }
 
-function hasOtherLayout(a: Service, b: Service): boolean {
+function hasOtherLayout(a: StoredService, b: StoredService): boolean {
   const isSameFolder = a.keep !== undefined && b.keep !== undefined && keeperOf(a) === keeperOf(b);
-  return isSameFolder && (a.container === undefined) !== (b.container === undefined);
+  return isSameFolder && kindOf(a) !== kindOf(b);
 }
 
 /** Independent of the order in the file, so that a removed application finds its folders again. */
-function firstNameIn(group: readonly Service[], folders: readonly string[]): string {
+function firstNameIn(group: readonly StoredService[], folders: readonly string[]): string {
   const names = group.map(({ name }) => name).sort();
   return names.find((name) => folders.includes(name)) ?? names[0]!;
 }
 
-function groupsOf(services: readonly Service[]): readonly (readonly Service[])[] {
-  let groups: Service[][] = [];
+function groupsOf(services: readonly StoredService[]): readonly (readonly StoredService[])[] {
+  let groups: StoredService[][] = [];
 
   for (const service of services.filter((one) => volumesOf(one).length > 0)) {
     const joined = groups.filter((group) => group.flatMap(volumesOf).some((name) => volumesOf(service).includes(name)));
@@ -87,8 +86,11 @@ function groupsOf(services: readonly Service[]): readonly (readonly Service[])[]
 }
 
 /** Returns why a release seems to have renamed a volume: it drops one, and mounts a new one at the same path. */
-export function renamedVolumeProblem(services: readonly Service[], live: readonly Service[]): string | undefined {
-  const onlyIn = (some: readonly Service[], others: readonly Service[]) =>
+export function renamedVolumeProblem(
+  services: readonly StoredService[],
+  live: readonly StoredService[],
+): string | undefined {
+  const onlyIn = (some: readonly StoredService[], others: readonly StoredService[]) =>
     some
       .flatMap(({ container }) => container?.mounts.filter((mount) => mount.kind === 'volume') ?? [])
       .filter(({ name }) => !others.flatMap(volumesOf).includes(name));
@@ -103,7 +105,7 @@ export function renamedVolumeProblem(services: readonly Service[], live: readonl
 }
 
 /** Returns why an application that was removed would not find its volumes again. */
-export function lostFolderProblem(services: readonly Service[], folders: readonly string[]): string | undefined {
+export function lostFolderProblem(services: readonly StoredService[], folders: readonly string[]): string | undefined {
   const left = folders.find((name) => services.every((one) => keeperOf(one) !== name));
   const empty = services.find(({ keeper }) => keeper !== undefined && !folders.includes(keeper));
   if (left === undefined || empty === undefined) return undefined;

@@ -1,7 +1,7 @@
+import { missingExtensions, type PostgresOptions } from '../service/index.ts';
 import type { DataSpec } from './dataOrder.ts';
 import type { MachineData } from './dataRecords.ts';
 import { copiesWanted, dataPeersKnownMs, versionsKnownMs } from './limits.ts';
-import { missingExtensions, type PostgresOptions } from './postgresOptions.ts';
 
 /** A version of PostgreSQL on one architecture, and the peers that have it. */
 export interface Build<Host> {

@@ -1,6 +1,6 @@
+import { missingExtensions } from '../service/index.ts';
 import type { Database, DataPeerReport, DataSet } from './dataRecords.ts';
 import { copiesWanted, replaceCopyMs, roomBytesMin } from './limits.ts';
-import { missingExtensions } from './postgresOptions.ts';
 import { type DataHost, ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
 
 /** The copies of a database or a folder, as its primary sees them. */

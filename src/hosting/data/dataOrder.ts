@@ -1,10 +1,11 @@
 import type { BackupSettings } from '../../autopilot/index.ts';
 import type { RepositoryAccess } from '../../backup/index.ts';
-import { type App, isolationOf, keeperOf, memoryOf, releaseOf, type Service, type WantedIsolation } from '../app.ts';
+import { type App, memoryOf, releaseOf } from '../app.ts';
+import { dataKindOf, isolationOf, keeperOf, type StoredService, type WantedIsolation } from '../service/index.ts';
 import type { Database, Folder } from './dataRecords.ts';
 
 /** A database or a folder that an application wants. */
-export interface DataSpec extends Pick<Service, 'memoryBytes' | 'postgres'> {
+export interface DataSpec extends Pick<StoredService, 'memoryBytes' | 'postgres'> {
   readonly isolation: WantedIsolation;
   readonly kind: 'database' | 'folder';
   readonly name: string;
@@ -66,10 +67,6 @@ export function dataNameOf(app: string, service: string): string {
 export function partsOfDataName(name: string): { readonly app: string; readonly service: string } {
   const [app = '', service = ''] = name.split('.');
   return { app, service };
-}
-
-export function dataKindOf({ engine, keep }: Service): DataSpec['kind'] | undefined {
-  return engine === 'postgres' ? 'database' : keep === undefined ? undefined : 'folder';
 }
 
 /** Returns the data of the release that serves, and of one that is rolled out. A stopped application keeps its data. */

@@ -1,6 +1,6 @@
 import type { RepositoryState, Snapshot } from '../../backup/index.ts';
 import type { ContainerSupport } from '../containers/requirements.ts';
-import type { DatabaseOwner, InstalledExtensions } from './postgresOptions.ts';
+import type { DatabaseOwner, InstalledExtensions } from '../service/index.ts';
 
 /** The fields that databases and folders share. */
 export interface DataSet {

@@ -1,8 +1,8 @@
+import type { PostgresOptions } from '../service/index.ts';
 import { commonBuildOf } from './commonBuild.ts';
 import { bestHost, firstCopies, hasRoomFor } from './copyPlacement.ts';
 import { type Database, noPeer, withPrimary } from './dataRecords.ts';
 import { moveMsMax, primaryAbsentMs, primaryDownMs } from './limits.ts';
-import type { PostgresOptions } from './postgresOptions.ts';
 import { ifAllowed, type Situation, type Step } from './situation.ts';
 
 /** Returns the record of a new database; undefined while no peer can run it. */

@@ -1,24 +1,19 @@
 import { failure, type Result, success } from '../../base/index.ts';
-import type { Service } from '../app.ts';
-
-/** Returns the paths of the kept folders of a process. */
-export function keptPathsOf({ keep, keepList }: Pick<Service, 'keep' | 'keepList'>): readonly string[] {
-  return keepList?.paths ?? (keep === undefined ? [] : [keep]);
-}
+import { kindOf, type StoredService } from '../service/index.ts';
 
 /**
  * Ties each list under `keep` to the files that its service has. `DATA_DIR` stays the same in any order of the list.
  * `earlier`: the services of former releases whose folders exist. The first of a name counts.
  */
 export function withKeepHistory(
-  services: readonly Service[],
-  earlier: readonly Service[],
-): Result<readonly Service[], string> {
-  const completed: Service[] = [];
+  services: readonly StoredService[],
+  earlier: readonly StoredService[],
+): Result<readonly StoredService[], string> {
+  const completed: StoredService[] = [];
 
   for (const service of services) {
     const { name, keepList } = service;
-    const before = earlier.find((one) => one.name === name && one.keep !== undefined && one.container === undefined);
+    const before = earlier.find((one) => one.name === name && one.keep !== undefined && kindOf(one) === 'process');
     if (keepList === undefined || before?.keep === undefined) {
       completed.push(service);
       continue;

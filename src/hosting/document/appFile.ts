@@ -2,18 +2,17 @@ import { duration, type Problem, similarTo, size } from '../../autopilot/documen
 import { failure, type Result, success } from '../../base/index.ts';
 import {
   type AppPlan,
-  type Count,
   domainsMax,
   instancesMax,
   type Job,
   memoryBytesDefault,
   parseSchedule,
-  type Service,
   startMsMost,
   stopMsDefault,
   stopMsMost,
   variablePattern,
 } from '../index.ts';
+import type { Count, StoredService } from '../service/index.ts';
 import { AppDocument, type Field, type Open, type ReadValue, type Value } from './appDocument.ts';
 import { backlogProblem, readBacklog } from './backlogField.ts';
 import { containerFields, imageCountIn, withLiteralCommand } from './containers/containerFields.ts';
@@ -71,7 +70,7 @@ const noFiles: PlanFiles = { has: () => false, read: () => '' };
 interface Reading {
   readonly document: AppDocument;
   readonly files: PlanFiles;
-  readonly services: Open<Service>[];
+  readonly services: Open<StoredService>[];
   readonly jobs: Open<Job>[];
   hasReferences: boolean;
   /** Checks that need to know all services. */
@@ -162,7 +161,7 @@ function readNamed(group: Value, add: (name: string, value: Value) => void): str
 }
 
 type Part = Open<
-  Pick<Service, 'name' | 'uses' | 'environment' | 'secrets' | 'references' | 'memoryBytes' | 'container'>
+  Pick<StoredService, 'name' | 'uses' | 'environment' | 'secrets' | 'references' | 'memoryBytes' | 'container'>
 >;
 
 /** The fields that services and jobs share. */
@@ -235,9 +234,9 @@ function known(name: string, others: readonly string[]): string {
 
 function readService(reading: Reading, name: string, group: Value): void {
   const { document } = reading;
-  const service: Open<Service> = { ...newService(name), path: name === 'web' ? '/' : '' };
+  const service: Open<StoredService> = { ...newService(name), path: name === 'web' ? '/' : '' };
   let kinds = imageCountIn(group);
-  const be = (kind: Service['kind'], use: (text: string) => string | undefined): ReadValue =>
+  const be = (kind: StoredService['kind'], use: (text: string) => string | undefined): ReadValue =>
     take((text) => {
       kinds++;
       service.kind = kind;
@@ -295,7 +294,7 @@ function readService(reading: Reading, name: string, group: Value): void {
 }
 
 /** Adds a service, and checks it against the earlier ones. */
-function addService({ services }: Reading, service: Open<Service>, group: Value): void {
+function addService({ services }: Reading, service: Open<StoredService>, group: Value): void {
   const others = [...services];
   const { name } = service;
   services.push(service);
@@ -317,13 +316,13 @@ function addService({ services }: Reading, service: Open<Service>, group: Value)
     group.report(`The services ${other.name} and ${name} serve the same path. Give one of them another path.`);
 }
 
-function readEngine(text: string, service: Open<Service>): string | undefined {
+function readEngine(text: string, service: Open<StoredService>): string | undefined {
   if (/^postgres(ql)?$/i.test(text)) service.engine = 'postgres';
   else if (text !== 'redis') return 'Use redis or postgres.';
   return undefined;
 }
 
-function addBacklog({ document, services, later }: Reading, service: Open<Service>, value: Value): undefined {
+function addBacklog({ document, services, later }: Reading, service: Open<StoredService>, value: Value): undefined {
   service.backlog = readBacklog(document, value, service.name);
   later.push(() => {
     const problem = backlogProblem(service, services);
@@ -332,12 +331,12 @@ function addBacklog({ document, services, later }: Reading, service: Open<Servic
 }
 
 /** Where a service is found: its domains, or that of the application, each with its path. */
-export function routesOf({ path, domains }: Service): readonly string[] {
+export function routesOf({ path, domains }: StoredService): readonly string[] {
   return path === '' ? [] : (domains.length === 0 ? [''] : domains).map((domain) => domain + path);
 }
 
 /** A service with all defaults. */
-export function newService(name: string): Service {
+export function newService(name: string): StoredService {
   return {
     name,
     kind: 'program',
@@ -355,17 +354,17 @@ export function newService(name: string): Service {
     stopMs: stopMsDefault,
     isolation: 'any',
     fallback: '',
-  } as Service;
+  } as StoredService;
 }
 
-function readFolder(text: string, service: Open<Service>): string | undefined {
+function readFolder(text: string, service: Open<StoredService>): string | undefined {
   const folder = text.replace(/^\.\//, '').replace(/\/$/, '') || '.';
   if (!isWithin(folder)) return 'Use a folder of the application, such as ./public.';
   service.folder = folder;
   return undefined;
 }
 
-function readDomains({ list }: Value, service: Open<Service>): string | undefined {
+function readDomains({ list }: Value, service: Open<StoredService>): string | undefined {
   const invalid = list?.find((domain) => !domainPattern.test(domain));
   const advice = 'Use host names in small letters, such as shop.example.org, without http:// and ports.';
   if (list === undefined) return advice;
@@ -376,7 +375,7 @@ function readDomains({ list }: Value, service: Open<Service>): string | undefine
   return undefined;
 }
 
-function readCount(text: string, service: Open<Service>): string | undefined {
+function readCount(text: string, service: Open<StoredService>): string | undefined {
   const count = parseCount(text);
   return count === undefined ? countAdvice : void (service.instances = count);
 }
@@ -390,7 +389,7 @@ export function parseCount(text: string): Count | undefined {
   return count.min >= 1 && count.min <= count.max && count.max <= instancesMax ? count : undefined;
 }
 
-function readGoal(text: string, service: Open<Service>): string | undefined {
+function readGoal(text: string, service: Open<StoredService>): string | undefined {
   const ms = goal.parse(text.replace(/^p99\s*<=?\s*/i, ''));
   if (ms === undefined) return 'Use a time that 99 % of the answers keep, such as p99 < 250 ms.';
   service.goalMs = Number(ms);

@@ -1,9 +1,9 @@
-import { isKeyStore, type Service } from '../index.ts';
+import { kindOf, type StoredService } from '../service/index.ts';
 import type { AppDocument, Field, Value } from './appDocument.ts';
 import { backlogKeyLengthMax, backlogKeysMax, perInstanceMax } from './limits.ts';
 
 /** Reads the group `backlog` of a service, and reports its problems. */
-export function readBacklog(document: AppDocument, group: Value, service: string): Service['backlog'] {
+export function readBacklog(document: AppDocument, group: Value, service: string): StoredService['backlog'] {
   const backlog = { keys: [] as readonly string[], perInstance: 0 };
   const fields: Record<string, Field> = {
     keys: {
@@ -39,11 +39,11 @@ function isKey(text: string): boolean {
 
 /** Returns why a service cannot scale by its backlog; undefined if it can. */
 export function backlogProblem(
-  { name, goalMs, uses, instances }: Service,
-  all: readonly Service[],
+  { name, goalMs, uses, instances }: StoredService,
+  all: readonly StoredService[],
 ): string | undefined {
   if (goalMs > 0) return `Service ${name} has a goal and a backlog. Remove one of them.`;
   if (instances.min === instances.max) return `The backlog of ${name} needs a range, such as instances: 1-10.`;
-  const hasStore = all.some((one) => isKeyStore(one) && uses.includes(one.name));
+  const hasStore = all.some((one) => kindOf(one) === 'redis' && uses.includes(one.name));
   return hasStore ? undefined : `The backlog of ${name} is read from a store. Name one in depends_on.`;
 }

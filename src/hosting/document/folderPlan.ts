@@ -1,4 +1,5 @@
-import { type Service, shellWord } from '../index.ts';
+import { shellWord } from '../index.ts';
+import { hasInstances, kindOf, type StoredService } from '../service/index.ts';
 import { type AppFile, newService } from './appFile.ts';
 import { buildIn, type PlanFiles, packageIn } from './packageJson.ts';
 import { parseProcfile } from './procfile.ts';
@@ -18,7 +19,7 @@ export function planFrom(files: PlanFiles): FoundPlan | undefined {
     return { source: 'Procfile', file: withBuild({ ...parsed.value, name: '', build: '' }, files) };
   }
 
-  const web = (source: string, settings: Partial<Service>): FoundPlan => {
+  const web = (source: string, settings: Partial<StoredService>): FoundPlan => {
     const services = [{ ...newService('web'), path: '/', ...settings }];
     return { source, file: withBuild({ name: '', build: '', prepare: '', services, jobs: [] }, files) };
   };
@@ -43,8 +44,8 @@ export function withBuild(file: AppFile, files: PlanFiles): AppFile {
 
 /** Whether something runs in the folder of the release. Containers bring their own files. */
 export function needsFolder({ services }: AppFile): boolean {
-  const running = services.filter(({ kind }) => kind !== 'store');
-  return running.length === 0 || running.some(({ container }) => container === undefined);
+  const running = services.filter(hasInstances);
+  return running.length === 0 || running.some((one) => kindOf(one) !== 'container');
 }
 
 /** Returns all commands that run in a release. */

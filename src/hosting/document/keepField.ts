@@ -1,4 +1,4 @@
-import { keptPathsOf, type Service } from '../index.ts';
+import { keptPathsOf, type StoredService } from '../service/index.ts';
 import type { Open, Value } from './appDocument.ts';
 import { keptPathsMax, pathLengthMax } from './limits.ts';
 
@@ -13,7 +13,7 @@ export function areApart(paths: readonly string[]): boolean {
   return paths.every((outer) => paths.filter((path) => `${path}/`.startsWith(`${outer}/`)).length === 1);
 }
 
-export function readKeep({ list = [] }: Value, service: Open<Service>): string | undefined {
+export function readKeep({ list = [] }: Value, service: Open<StoredService>): string | undefined {
   const paths = list.map((text) => text.replace(/^\.\//, '').replace(/\/$/, ''));
   if (paths.length === 0 || paths.some((path) => !isKeepable(path) || /^(true|false|yes|no)$/i.test(path)))
     return 'Use a folder inside the application, such as data.';
@@ -25,12 +25,12 @@ export function readKeep({ list = [] }: Value, service: Open<Service>): string |
   return undefined;
 }
 
-export function hasFolder({ keep, container }: Service): boolean {
+export function hasFolder({ keep, container }: StoredService): boolean {
   return keep !== undefined || (container?.mounts.some(({ kind }) => kind === 'volume') ?? false);
 }
 
 /** Returns why a service cannot keep its folder beside the other services; undefined if it can. */
-export function keepProblem(service: Service, others: readonly Service[]): string | undefined {
+export function keepProblem(service: StoredService, others: readonly StoredService[]): string | undefined {
   const { name, kind, keep, instances } = service;
   if (!hasFolder(service)) return undefined;
   if (kind !== 'program') return `Only a service with a command can keep a folder. Remove keep from ${name}.`;

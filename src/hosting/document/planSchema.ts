@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import {
-  allowedExtensions,
   domainsMax,
   instancesMax,
   partsMax,
@@ -9,6 +8,7 @@ import {
   startMsMost,
   variablePattern,
 } from '../index.ts';
+import { allowedExtensions } from '../service/index.ts';
 import { appNamePattern } from './appFile.ts';
 import { containerSchema, hostNameSchema, portSchema, replacementSchema } from './containers/containerSchema.ts';
 import { areApart, isKeepable } from './keepField.ts';

@@ -1,4 +1,5 @@
-import { allowedExtensions, type PostgresOptions, postgresMajorMin } from '../index.ts';
+import { postgresMajorMin } from '../index.ts';
+import { allowedExtensions, type PostgresOptions } from '../service/index.ts';
 import type { Field, Value } from './appDocument.ts';
 import { settingProblem } from './postgresSettings.ts';
 

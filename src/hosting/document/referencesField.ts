@@ -1,19 +1,12 @@
-import {
-  addressPartsOf,
-  asUsed,
-  type Job,
-  ownVariables,
-  referencesIn,
-  type Service,
-  urlVariablesOf,
-} from '../index.ts';
+import { addressPartsOf, asUsed, type Job, ownVariables, referencesIn, urlVariablesOf } from '../index.ts';
+import type { StoredService } from '../service/index.ts';
 import type { Value } from './appDocument.ts';
 
 type Part = Pick<Job, 'name' | 'uses' | 'environment' | 'secrets'> &
-  Partial<Pick<Service, 'kind' | 'keep' | 'container'>>;
+  Partial<Pick<StoredService, 'kind' | 'keep' | 'container'>>;
 
 /** Reports the references in the `environment` of a service or a job that would have no value. */
-export function checkReferences(part: Part, services: readonly Service[], environment: Value): void {
+export function checkReferences(part: Part, services: readonly StoredService[], environment: Value): void {
   const known = variablesFor(part, services);
 
   for (const value of environment.items ?? environment.entries?.map(([, one]) => one) ?? []) {
@@ -29,13 +22,13 @@ export function checkReferences(part: Part, services: readonly Service[], enviro
 }
 
 /** Returns the variables with a default, which a secret may replace although the part does not list it. */
-export function optionalSecretsOf(part: Part, services: readonly Service[]): readonly string[] {
+export function optionalSecretsOf(part: Part, services: readonly StoredService[]): readonly string[] {
   const known = variablesFor(part, services);
   return [...new Set(Object.values(part.environment).flatMap(namesIn))].filter((name) => !known.includes(name));
 }
 
 /** Returns a note for each value that looks like a reference, for a file without `references: true`. */
-export function literalValueNotes(part: Part, services: readonly Service[]): readonly string[] {
+export function literalValueNotes(part: Part, services: readonly StoredService[]): readonly string[] {
   const known = variablesFor(part, services);
 
   return Object.entries(part.environment)
@@ -48,7 +41,10 @@ function namesIn(template: string): readonly string[] {
   return found.ok ? found.value.map(({ name }) => name) : [];
 }
 
-function variablesFor({ kind, uses, secrets, keep, container }: Part, services: readonly Service[]): readonly string[] {
+function variablesFor(
+  { kind, uses, secrets, keep, container }: Part,
+  services: readonly StoredService[],
+): readonly string[] {
   const used = services.filter(({ name }) => uses.includes(name));
   const addresses = used.flatMap((one) => [...urlVariablesOf(asUsed(one)), ...Object.values(addressPartsOf(one.name))]);
   const ofProcess = container === undefined ? ['PATH', 'HOME', 'TMPDIR', ...(keep ? ['DATA_DIR'] : [])] : [];

@@ -1,6 +1,6 @@
 import { duration, size } from '../../autopilot/document/index.ts';
 import { failure, type Result, success } from '../../base/index.ts';
-import { hasRequestLimits, type RateLimit, type Service } from '../index.ts';
+import { hasRequestLimits, type RateLimit, type StoredService } from '../service/index.ts';
 import type { Field, Open, Value } from './appDocument.ts';
 import { bodyBytesMax, pathLengthMax, ratePeriodMsMax, ratePeriodMsMin, rateRequestsMax, ratesMax } from './limits.ts';
 
@@ -12,7 +12,7 @@ export const ratesAdvice = `Write up to ${ratesMax} paths with their rates, such
 export const bodySizeAdvice = `Use a size with a unit, such as 10 MB, from ${bodySize.allowed}.`;
 
 /** The fields `rate_limits` and `max_body_size` of a service. */
-export function requestLimitFields(service: Open<Service>): Record<string, Field> {
+export function requestLimitFields(service: Open<StoredService>): Record<string, Field> {
   return {
     rate_limits: {
       alsoCalled: ['rate', 'rates', 'rate_limit', 'limit_req', 'throttle'],
@@ -28,7 +28,7 @@ export function requestLimitFields(service: Open<Service>): Record<string, Field
   };
 }
 
-function readRates({ entries }: Value, service: Open<Service>): string | undefined {
+function readRates({ entries }: Value, service: Open<StoredService>): string | undefined {
   if (entries === undefined || entries.length === 0 || entries.length > ratesMax) return ratesAdvice;
 
   const rates: RateLimit[] = [];
@@ -70,7 +70,7 @@ export function parseRate(subject: string, text: string, earlier: readonly RateL
 }
 
 /** Returns why the request limits of a service would have no effect; undefined if they have one. */
-export function requestLimitProblem(service: Service): string | undefined {
+export function requestLimitProblem(service: StoredService): string | undefined {
   const { name, kind, path, rates = [] } = service;
   if (!hasRequestLimits(service)) return undefined;
   if (path === '' || kind === 'store')

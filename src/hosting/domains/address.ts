@@ -1,4 +1,5 @@
 import type { AppPlan } from '../app.ts';
+import { routeOf } from '../service/index.ts';
 
 /** A domain, and the beginning of the paths on it. */
 export interface Address {
@@ -29,7 +30,7 @@ export function textOfAddress({ domain, path }: Address): string {
 
 /** Returns the addresses that the services of a plan name. */
 export function addressesIn(plan: Pick<AppPlan, 'services'> | undefined): readonly Address[] {
-  const reachable = plan?.services.filter(({ path }) => path !== '') ?? [];
+  const routes = plan?.services.flatMap((service) => routeOf(service) ?? []) ?? [];
 
-  return reachable.flatMap(({ domains, path }) => domains.map((domain) => ({ domain, path })));
+  return routes.flatMap(({ domains, path }) => domains.map((domain) => ({ domain, path })));
 }

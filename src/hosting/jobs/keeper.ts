@@ -1,15 +1,16 @@
-import { type AppPlan, keeperOf, releaseOf } from '../app.ts';
+import { type AppPlan, releaseOf } from '../app.ts';
 import { dataNameOf } from '../data/dataOrder.ts';
 import type { Host, HostReport, Placement, Run } from '../instance.ts';
 import type { AppSnapshot } from '../placement.ts';
+import { keeperOf, kindOf } from '../service/index.ts';
 import { modelOf } from './runModel.ts';
 
 /** Returns the folder that a run gets: that of its container, or of the first process among `preferred`, or among all. */
 export function keeperFor(plan: AppPlan, preferred: readonly string[] = [], chosen?: string): string | undefined {
   const model = modelOf(plan, undefined, chosen);
-  if (model?.container !== undefined) return model.keeper;
+  if (model !== undefined && kindOf(model) === 'container') return model.keeper;
 
-  const keepers = plan.services.filter(({ keep, container }) => keep !== undefined && container === undefined);
+  const keepers = plan.services.filter((one) => kindOf(one) === 'process' && one.keep !== undefined);
   return (keepers.find(({ name }) => preferred.includes(name)) ?? keepers[0])?.name;
 }
 

@@ -1,18 +1,19 @@
-import { type AppPlan, keeperOf, type Service } from '../app.ts';
+import type { AppPlan } from '../app.ts';
+import { isPublic, keeperOf, kindOf, type StoredService } from '../service/index.ts';
 
 /**
  * Returns the service whose image and variables a run gets: the `chosen` container, one that uses the folder of the run,
  * the first process, or else the container that serves requests.
  */
-export function modelOf({ services }: AppPlan, keeper?: string, chosen?: string): Service | undefined {
+export function modelOf({ services }: AppPlan, keeper?: string, chosen?: string): StoredService | undefined {
   const containers = services
-    .filter(({ container }) => container !== undefined)
-    .sort((a, b) => Number(a.path === '') - Number(b.path === ''));
+    .filter((one) => kindOf(one) === 'container')
+    .sort((a, b) => Number(isPublic(b)) - Number(isPublic(a)));
 
   return (
     containers.find(({ name }) => name === chosen) ??
     containers.find((one) => one.keep !== undefined && keeperOf(one) === keeper) ??
-    services.find(({ kind, container }) => kind === 'program' && container === undefined) ??
+    services.find((one) => kindOf(one) === 'process') ??
     containers[0]
   );
 }

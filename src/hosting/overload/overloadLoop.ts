@@ -1,6 +1,7 @@
 import type { LoopControl } from '../../autopilot/index.ts';
 import { type App, countOf, releaseOf, wantedOf } from '../app.ts';
 import type { PlacedApp, Route } from '../order.ts';
+import { scalingOf } from '../service/index.ts';
 import { decisionGapMs, decisionsMax, overloadLevel } from './limits.ts';
 import type { Throttling } from './requestLimits.ts';
 
@@ -57,6 +58,6 @@ export class OverloadLoop {
 
 function growingServicesOf(app: App): readonly string[] {
   return (releaseOf(app, app.live)?.services ?? [])
-    .filter((service) => service.goalMs > 0 && wantedOf(app, service) < countOf(app, service).max)
+    .filter((service) => scalingOf(service).kind === 'latency' && wantedOf(app, service) < countOf(app, service).max)
     .map(({ name }) => `${app.name} ${name}`);
 }

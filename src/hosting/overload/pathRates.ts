@@ -1,6 +1,6 @@
+import type { RateLimit } from '../service/index.ts';
 import { rateClientsMax } from './limits.ts';
 import { isAtOrBelow, segmentsOf } from './pathMatch.ts';
-import type { RateLimit } from './requestLimits.ts';
 
 /** A token bucket, as the time at which it is full again. */
 interface Bucket {

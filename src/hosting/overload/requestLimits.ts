@@ -1,20 +1,5 @@
 import type { ActionOf } from '../../autopilot/index.ts';
 
-/** The requests that one client may send to a path and all below it. */
-export interface RateLimit {
-  /** Empty: all methods. */
-  readonly method: string;
-  readonly path: string;
-  readonly requests: number;
-  readonly periodMs: number;
-}
-
-/** The limits that the file of an application sets for a service. They hold whatever the policy says. */
-export interface RequestLimits {
-  readonly rates?: readonly RateLimit[] | undefined;
-  readonly bodyBytesMax?: number | undefined;
-}
-
 /** The settings of the loop `overload` for a service. */
 export interface Protection {
   readonly mode: 'act' | 'advise' | 'off';
@@ -36,8 +21,4 @@ export interface RefusalCount {
 export interface Throttling extends Omit<ActionOf<'throttle'>, 'kind'> {
   readonly evidence: Readonly<Record<string, number>>;
   readonly isAdvice: boolean;
-}
-
-export function hasRequestLimits({ rates, bodyBytesMax }: RequestLimits): boolean {
-  return rates !== undefined || bodyBytesMax !== undefined;
 }

@@ -1,4 +1,5 @@
-import type { Release, Service } from '../app.ts';
+import type { Release } from '../app.ts';
+import type { StoredService } from '../service/index.ts';
 
 /** How the health checks of an instance are sent and judged. */
 export interface CheckRules {
@@ -10,7 +11,7 @@ export interface CheckRules {
 }
 
 /** Only a new release is checked strictly. One that has served must be able to start again. */
-export function checkRulesOf({ wasLive, hasStrictChecks }: Release, service: Service): CheckRules {
+export function checkRulesOf({ wasLive, hasStrictChecks }: Release, service: StoredService): CheckRules {
   const isExplicit = service.isCheckExplicit === true;
   // Visitors of a service below another path never see the default path of the check.
   const isRelevant = isExplicit || service.path === service.check;

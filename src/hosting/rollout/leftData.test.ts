@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { newApp } from '../app.ts';
 import { checkLeftData } from './leftData.ts';
 
-const planOf = (...names: string[]) => ({ services: names.map((name) => ({ name, engine: 'postgres' })) });
+const planOf = (...names: string[]) => ({
+  services: names.map((name) => ({ name, kind: 'store', engine: 'postgres' })),
+});
 const app = { ...newApp('shop'), live: 1, releases: [{ number: 1, ...planOf('db') }] };
 const existing = ['shop.db', 'shop.older'].map((name) => ({ kind: 'database', name }));
 const noted = { ok: true, value: [expect.stringContaining('does not use the database shop.db')] };

@@ -1,6 +1,7 @@
 import { failure, type Result, success } from '../../base/index.ts';
-import { type App, type AppPlan, keeperOf } from '../app.ts';
-import { type DataSpec, dataKindOf, dataNameOf, dataSpecsOf, partsOfDataName } from '../data/dataOrder.ts';
+import type { App, AppPlan } from '../app.ts';
+import { type DataSpec, dataNameOf, dataSpecsOf, partsOfDataName } from '../data/dataOrder.ts';
+import { dataKindOf, keeperOf } from '../service/index.ts';
 
 type Data = Pick<DataSpec, 'kind' | 'name'>;
 

@@ -1,6 +1,7 @@
-import type { App, Release, Service } from '../app.ts';
+import type { App, Release } from '../app.ts';
 import { releasesKept } from '../limits.ts';
 import { isOnceIn } from '../placement.ts';
+import type { StoredService } from '../service/index.ts';
 import { withAllSecrets } from '../variables.ts';
 
 /** The content of a new release. */
@@ -18,7 +19,8 @@ export function withRelease(app: App, content: ReleaseContent, nowMs: number): A
 /** A canary could wait for ever for a container that starts only when the old one has ended. */
 export function canHaveCanary({ live }: App, content: ReleaseContent): boolean {
   const awaited = content.services.flatMap(({ container }) => container?.waitsFor ?? []).map(({ service }) => service);
-  const startsLate = (service: Service): boolean => isOnceIn(content, service) && service.unchangedSince === undefined;
+  const startsLate = (service: StoredService): boolean =>
+    isOnceIn(content, service) && service.unchangedSince === undefined;
 
   return live !== 0 && !content.services.some((service) => awaited.includes(service.name) && startsLate(service));
 }

@@ -7,7 +7,6 @@ import {
   type Rollout,
   type RolloutPhase,
   releaseOf,
-  type Service,
   wantedOf,
 } from '../app.ts';
 import { hasRoomFor } from '../capacity.ts';
@@ -17,6 +16,7 @@ import { capacityWaitMs, containerRetriesMax, containerRetryMsMax, slowPasses } 
 import { type AppSnapshot, isOnceIn } from '../placement.ts';
 import { quantile } from '../scaling/latency.ts';
 import { added, type Figures, noFigures, type TrafficHistory } from '../scaling/trafficHistory.ts';
+import { hasInstances, isPublic, type StoredService } from '../service/index.ts';
 import { canPromote, faultOf, isSlower } from './canary.ts';
 import { canHaveCanary } from './newRelease.ts';
 
@@ -64,8 +64,8 @@ function phaseAgeMs({ app, ageMs }: AppSnapshot): number {
   return ageMs(`rollout ${to} ${phase} ${sinceMs}`);
 }
 
-function needed({ kind }: { readonly kind: string }): number {
-  return kind === 'store' ? 0 : 1;
+function needed(service: StoredService): number {
+  return hasInstances(service) ? 1 : 0;
 }
 
 function enter(app: App, rollout: Rollout, phase: RolloutPhase, sinceMs: number, reason = rollout.reason): App {
@@ -133,11 +133,11 @@ function capacityFault(snapshot: AppSnapshot, { services, number }: Release): st
   const { app, placed, hosts } = snapshot;
   if (phaseAgeMs(snapshot) < capacityWaitMs || hosts.length === 0) return undefined;
 
-  const isPlaced = ({ name }: Service): boolean =>
+  const isPlaced = ({ name }: StoredService): boolean =>
     placed.instances.some(({ service, release }) => service === name && release === number);
   const without = services.find(
     (service) =>
-      service.kind !== 'store' &&
+      hasInstances(service) &&
       !isPlaced(service) &&
       !hosts.some((host) => canRunOn(service, host) && hasRoomFor(host, memoryOf(app, service))),
   );
@@ -170,7 +170,7 @@ function comparison(snapshot: AppSnapshot, traffic: TrafficHistory): { readonly 
   const sinceMs = nowMs - phaseAgeMs(snapshot);
   const sum = (number: number): Figures =>
     (releaseOf(app, number)?.services ?? [])
-      .filter(({ path }) => path !== '')
+      .filter(isPublic)
       .map(({ name }) => traffic.since(app.name, name, number, sinceMs))
       .reduce(added, noFigures);
   return { next: sum(to), old: sum(app.live) };

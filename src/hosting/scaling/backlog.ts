@@ -2,8 +2,9 @@ import { bytesOfText, keyOfBytes, textOfBytes } from '../../base/index.ts';
 import type { Answer, Command, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
 import { RecentPeak } from '../../control/index.ts';
 import { storePrefixOf } from '../../records/index.ts';
-import { type App, type Count, isKeyStore, releaseOf } from '../app.ts';
+import { type App, releaseOf } from '../app.ts';
 import { backlogCalmMs, backlogEveryMs, backlogValidMs } from '../limits.ts';
+import { type Count, kindOf, scalingOf } from '../service/index.ts';
 
 const collections = ['list', 'sortedSet', 'set'] as const;
 /** Longer strings are no numbers that a count could be. */
@@ -12,11 +13,14 @@ const numberBytesMax = 32;
 /** The reads that measure the backlogs of an application's live release, by `APP SERVICE`. */
 function backlogReads(app: App): readonly (readonly [name: string, command: Command])[] {
   const services = app.isStopped ? [] : (releaseOf(app, app.live)?.services ?? []);
-  return services.flatMap(({ name, backlog, uses }) => {
-    const store = uses.find((used) => services.some((one) => one.name === used && isKeyStore(one)));
-    if (backlog === undefined || store === undefined) return [];
+  return services.flatMap((service) => {
+    const { name, uses } = service;
+    const scaling = scalingOf(service);
+    const store = uses.find((used) => services.some((one) => one.name === used && kindOf(one) === 'redis'));
+    if (scaling.kind !== 'backlog' || store === undefined) return [];
+
     const prefix = storePrefixOf(`${app.name}.${store}`);
-    const commands = backlog.keys.flatMap((key) => readsOf(prefix + keyOfBytes(bytesOfText(key))));
+    const commands = scaling.keys.flatMap((key) => readsOf(prefix + keyOfBytes(bytesOfText(key))));
     return [[`${app.name} ${name}`, { kind: 'transaction', checks: [], ranges: [], commands }] as const];
   });
 }

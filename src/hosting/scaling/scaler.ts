@@ -1,5 +1,4 @@
 import { cooldownLeftMs, RecentPeak } from '../../control/index.ts';
-import type { Count } from '../app.ts';
 import {
   addedMax,
   busyShareMin,
@@ -18,6 +17,7 @@ import {
   usageMax,
   usageMin,
 } from '../limits.ts';
+import type { Count } from '../service/index.ts';
 import { countIn, quantile } from './latency.ts';
 import type { Figures } from './trafficHistory.ts';
 

@@ -8,10 +8,10 @@ import {
   newApp,
   type Runner,
   releaseOf,
-  type Service,
   wantedOf,
   withRelease,
 } from '../../hosting/index.ts';
+import type { StoredService } from '../../hosting/service/index.ts';
 import { systemRecords } from '../../records/index.ts';
 import type { Reply } from '../../router/index.ts';
 import type { SimulatedHost } from '../../world/simulated/index.ts';
@@ -35,7 +35,7 @@ const behaviour = { startMs: 1_500, stopMs: 1_000, runMs: 14_000 };
 /** Releases with this command end soon after their start. */
 const faulty = 'faulty';
 
-export const program: Service = {
+export const program: StoredService = {
   name: 'web',
   kind: 'program',
   command: 'good',

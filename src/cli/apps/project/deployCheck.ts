@@ -1,3 +1,4 @@
+import { kindOf } from '../../../hosting/service/index.ts';
 import { Exit } from '../../exit.ts';
 import type { PeerFlags } from '../../httpClient.ts';
 import type { DeployedApp } from '../appFolder.ts';
@@ -33,7 +34,7 @@ function jsonOf({ name, source, file, files, notes }: DeployedApp): string {
 }
 
 function textOf(app: DeployedApp, packed: Buffer): string {
-  const hasContainers = app.file.services.some(({ container }) => container !== undefined);
+  const hasContainers = app.file.services.some((one) => kindOf(one) === 'container');
   const needs = hasContainers ? ['Containers need peers that run as root. The peers check images and free ports.'] : [];
 
   return [

@@ -1,4 +1,5 @@
 import { type AppFile, commandsOf } from '../../../hosting/document/index.ts';
+import { hasInstances, kindOf } from '../../../hosting/service/index.ts';
 
 interface Recipe {
   readonly manifest: string;
@@ -49,8 +50,8 @@ export const recipes: readonly Recipe[] = [
 
 /** Returns a note for each list of packages that nothing installs. `files`: the deployed paths. */
 export function packageAdviceFor(file: AppFile, files: readonly string[]): readonly string[] {
-  const hasProcess = file.services.some(({ kind, container }) => kind === 'program' && container === undefined);
-  if (!hasProcess && file.services.some(({ kind }) => kind !== 'store')) return [];
+  const hasProcess = file.services.some((one) => kindOf(one) === 'process');
+  if (!hasProcess && file.services.some(hasInstances)) return [];
 
   const texts = [file.build, ...commandsOf(file), ...files];
   const missed = recipes.filter(

@@ -6,9 +6,9 @@ import {
   type Mount,
   type Replacement,
   releaseValuePrefix,
-  type Service,
   type Template,
 } from '../../../hosting/index.ts';
+import { type InstanceSpec, type StoredService, specOf } from '../../../hosting/service/index.ts';
 import { counted, shellWord } from '../../format.ts';
 
 /** A label and its text. Rows without a text are left out. */
@@ -25,18 +25,17 @@ export function planLines({ services, jobs, prepare }: AppPlan): readonly string
   ];
 }
 
-function serviceLines(service: Service): readonly string[] {
-  const { name, kind, engine = 'redis', instances, container, path, domains, publicPorts = [] } = service;
-  if (kind === 'store') return [`${name}: managed ${engine}`];
+function serviceLines(service: StoredService): readonly string[] {
+  const { name, instances } = service;
+  const spec = specOf(service);
+  if (spec.kind === 'redis' || spec.kind === 'postgres') return [`${name}: managed ${spec.kind}`];
 
+  const { route, publicPorts } = spec.access;
+  const addresses = route && (route.domains.map((domain) => domain + route.path).join(', ') || route.path);
   const toPort = (port: number | undefined): string => (port === undefined ? '' : ` to port ${port}`);
   const rows: readonly Row[] = [
-    ...(container ? containerRows(container, service.references !== undefined) : []),
-    ['replaced by', service.replacement && replacementText(service.replacement)],
-    ['command', service.command],
-    ['files', service.folder],
-    ['keeps', service.keep],
-    ['HTTP', path && `${domains.map((domain) => domain + path).join(', ') || path}${toPort(container?.port)}`],
+    ...rowsOfKind(spec, service),
+    ['HTTP', addresses && addresses + toPort(service.container?.port)],
     ...publicPorts.map(({ published, target }): Row => ['TCP', `${published}${toPort(target)}`]),
     ['variables', [...Object.keys(service.environment), ...service.secrets].join(', ')],
     ['also named', service.aliases?.join(', ')],
@@ -46,6 +45,26 @@ function serviceLines(service: Service): readonly string[] {
     `${name}: ${instances.min < instances.max ? `${instances.min} to ` : ''}${counted(instances.max, 'instance')}`,
     ...rows.flatMap(([label, text]) => (text ? `  ${label.padEnd(labelWidth)}${text}` : [])),
   ];
+}
+
+function rowsOfKind(spec: InstanceSpec, { references, replacement }: StoredService): readonly Row[] {
+  switch (spec.kind) {
+    case 'process':
+      return [
+        ['command', spec.command],
+        ['keeps', spec.keptPaths.join(', ')],
+      ];
+    case 'container':
+      return [
+        ...containerRows(spec.container, references !== undefined),
+        ['replaced by', replacement && replacementText(replacement)],
+      ];
+    case 'static':
+      return [
+        ['files', spec.root],
+        ['fallback', spec.fallback],
+      ];
+  }
 }
 
 function containerRows(

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { type DeployedPath, shellWord, volumeNamePattern } from '../../index.ts';
+import { shellWord } from '../../index.ts';
+import { type DeployedPath, volumeNamePattern } from '../../service/index.ts';
 import { isDatabaseImage } from '../containers/wellKnown.ts';
 import { isBelow } from '../paths.ts';
 import { refuse } from './model/findings.ts';

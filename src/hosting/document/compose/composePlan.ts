@@ -1,5 +1,6 @@
 import { failure, type Result, success } from '../../../base/index.ts';
-import { partsMax, type Service } from '../../index.ts';
+import { partsMax } from '../../index.ts';
+import type { StoredService } from '../../service/index.ts';
 import type { AppFile } from '../appFile.ts';
 import { mountsMax, planBytesMax, secretsMax } from '../limits.ts';
 import { mountBinds } from './binds.ts';
@@ -122,7 +123,7 @@ function enabledServices({ model, profiles }: ComposeModel, findings: Findings):
   return enabled.length <= partsMax ? enabled : refuse(group!, `Too many services. Use at most ${partsMax}.`);
 }
 
-function serviceOf(draft: Draft, drafts: readonly Draft[]): Service {
+function serviceOf(draft: Draft, drafts: readonly Draft[]): StoredService {
   const { definition, service, container, templates } = draft;
   const first = drafts.find((one) => one.service.name === service.name)!;
   if (first !== draft)

@@ -1,4 +1,5 @@
-import { entryOf, type StartCondition } from '../../index.ts';
+import { entryOf } from '../../index.ts';
+import type { StartCondition } from '../../service/index.ts';
 import { refuse } from './model/findings.ts';
 import { checkKeys } from './model/keys.ts';
 import { at, type Setting } from './model/setting.ts';

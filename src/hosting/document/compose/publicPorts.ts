@@ -1,4 +1,4 @@
-import type { PublicPort } from '../../index.ts';
+import type { PublicPort } from '../../service/index.ts';
 import { isDatabaseImage, isDatabasePort, isDebuggerPort } from '../containers/wellKnown.ts';
 import { publicPortsMax } from '../limits.ts';
 import { at } from './model/setting.ts';

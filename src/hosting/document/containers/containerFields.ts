@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
-import { anonymousVolumeOf, asTemplate, type Container, type Mount, type Service } from '../../index.ts';
+import { anonymousVolumeOf, asTemplate } from '../../index.ts';
+import type { Container, Mount, StoredService } from '../../service/index.ts';
 import type { Field, Open, Value } from '../appDocument.ts';
 import { mountsMax, textLengthMax } from '../limits.ts';
 import type { PlanFiles } from '../packageJson.ts';
@@ -15,7 +16,7 @@ export function imageCountIn({ entries = [] }: Value): number {
 }
 
 /** Returns the fields of `selfman.yaml` for images. In a container, some replace those of a process. */
-export function containerFields(service: Open<Service>, group: Value, files: PlanFiles): Record<string, Field> {
+export function containerFields(service: Open<StoredService>, group: Value, files: PlanFiles): Record<string, Field> {
   const container: Open<Container> = { source: { kind: 'registry', reference: '' }, mounts: [] };
   const sources: Record<string, Field> = {
     image: { read: (value) => readImage(value, container) },

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { defaultCapabilities, partsMax, postgresMajorMin, volumeNamePattern } from '../../index.ts';
+import { partsMax, postgresMajorMin } from '../../index.ts';
+import { defaultCapabilities, volumeNamePattern } from '../../service/index.ts';
 import {
   checkMsMax,
   cpusMax,

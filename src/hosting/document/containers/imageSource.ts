@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { ImageSource } from '../../index.ts';
+import type { ImageSource } from '../../service/index.ts';
 import { imageSourceSchema } from './containerSchema.ts';
 
 export const imageAdvice = 'Use a name such as nginx:1.27, or oci-archive:FILE with a file of the application.';

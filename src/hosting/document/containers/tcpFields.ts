@@ -1,4 +1,4 @@
-import type { PublicPort, Service } from '../../index.ts';
+import type { PublicPort, StoredService } from '../../service/index.ts';
 import type { Field, Open, Value } from '../appDocument.ts';
 import { portMax, publicPortsMax } from '../limits.ts';
 import { portSchema } from './containerSchema.ts';
@@ -18,7 +18,7 @@ export function parsePublicPort(text: string): PublicPort | undefined {
 }
 
 /** Returns the fields of `selfman.yaml` for other protocols than HTTP. */
-export function tcpFields(service: Open<Service>): Record<string, Field> {
+export function tcpFields(service: Open<StoredService>): Record<string, Field> {
   return {
     protocol: { read: (value) => readProtocol(value, service) },
     tcp: { read: (value) => readPublicPorts(value, service) },
@@ -26,7 +26,7 @@ export function tcpFields(service: Open<Service>): Record<string, Field> {
 }
 
 /** Returns why a service cannot have its protocol or its ports beside the other services; undefined if it can. */
-export function tcpProblem(service: Service, others: readonly Service[]): string | undefined {
+export function tcpProblem(service: StoredService, others: readonly StoredService[]): string | undefined {
   const { name, kind, protocol, path, publicPorts = [] } = service;
   if (protocol && kind !== 'program')
     return `Only a command or an image has protocol and tcp. Remove them from ${name}.`;
@@ -37,12 +37,12 @@ export function tcpProblem(service: Service, others: readonly Service[]): string
   return twice && `Port ${twice.published} is published twice. Give ${name} another one.`;
 }
 
-function readProtocol({ text = '' }: Value, service: Open<Service>): string | undefined {
+function readProtocol({ text = '' }: Value, service: Open<StoredService>): string | undefined {
   if (/^tcp$/i.test(text)) service.protocol = 'tcp';
   return /^(tcp|http)$/i.test(text) ? undefined : 'Use http or tcp.';
 }
 
-function readPublicPorts({ list = [] }: Value, service: Open<Service>): string | undefined {
+function readPublicPorts({ list = [] }: Value, service: Open<StoredService>): string | undefined {
   const ports = list.flatMap((text) => parsePublicPort(text) ?? []);
   if (ports.length === 0 || ports.length < list.length)
     return 'Write ports such as [1883], or ["2222:22"] for an image.';

@@ -1,4 +1,4 @@
-import type { ImageSource } from '../../index.ts';
+import type { ImageSource } from '../../service/index.ts';
 
 const databaseImages =
   /^(postgres(ql)?|postgis|pgvector|pgvecto-rs|timescaledb(-ha)?|pgbouncer|mysql(-server)?|mariadb|percona(-server)?|mongo(db)?|redis(-stack(-server)?|mod)?|valkey|keydb|dragonfly|memcached|cassandra|scylla|couchdb|clickhouse(-server)?|elasticsearch|opensearch|influxdb|neo4j|cockroach|etcd|zookeeper|azure-sql-edge)$/;

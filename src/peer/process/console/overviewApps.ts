@@ -1,4 +1,5 @@
 import { currentCopies } from '../../../health/index.ts';
+import { storeKindOf } from '../../../hosting/service/index.ts';
 import { type AppReport, type Condition, type OverviewApp, stateOfApp } from '../../../httpApi/index.ts';
 
 const severities = ['bad', 'warn', 'good'];
@@ -36,7 +37,7 @@ function dataOf(
   { name: service, kind, engine, data }: AppReport['services'][number],
   storeBackupMs: number | undefined,
 ): OverviewApp['data'][number] | undefined {
-  if (kind === 'store' && engine === undefined) return { service, kind: 'keys', backupAtMs: storeBackupMs };
+  if (storeKindOf({ kind, engine }) === 'redis') return { service, kind: 'keys', backupAtMs: storeBackupMs };
   if (data === undefined) return undefined;
 
   const size = data.state !== 'unavailable' && { bytes: data.bytes, copies: 1 + currentCopies(data).length };

@@ -20,11 +20,11 @@ import {
   missingExtensions,
   type PostgresOptions,
   roomBytesMin,
-  type Service,
   surveyMs,
   withFailover,
   withPrimary,
 } from '../../../hosting/index.ts';
+import { kindOf, type StoredService } from '../../../hosting/service/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
@@ -89,8 +89,8 @@ export class DataAdmin {
       return failure('version, extensions and settings need version 0.5.0 on all peers. Upgrade them first');
 
     const { sets = [], hosts } = (await this.#read()) ?? {};
-    const created: Service[] = [];
-    for (const service of services.filter(({ engine }) => engine !== undefined)) {
+    const created: StoredService[] = [];
+    for (const service of services.filter((one) => kindOf(one) === 'postgres')) {
       const name = dataNameOf(app, service.name);
       const database = sets.find((set): set is Database => set.kind === 'database' && set.name === name);
       const problem = database && optionsProblem(service, database, [...hosts!.values()]);
@@ -101,7 +101,7 @@ export class DataAdmin {
     return created.length === 0 ? success('') : this.#checkNewDatabases(created);
   }
 
-  async #checkNewDatabases(services: readonly Service[]): Promise<Result<string, string>> {
+  async #checkNewDatabases(services: readonly StoredService[]): Promise<Result<string, string>> {
     const hosts = await this.survey((some) => some.some(({ majors }) => majors.length > 0));
     if (hosts.length === 0)
       return failure(

@@ -1,14 +1,9 @@
-import {
-  commonBuildOf,
-  type Database,
-  type DataPeerReport,
-  missingExtensions,
-  type Service,
-} from '../../../hosting/index.ts';
+import { commonBuildOf, type Database, type DataPeerReport, missingExtensions } from '../../../hosting/index.ts';
+import type { StoredService } from '../../../hosting/service/index.ts';
 
 /** Returns why the peers cannot meet the options of a service; undefined if they can. `database`: its existing one. */
 export function optionsProblem(
-  { name, postgres = {} }: Service,
+  { name, postgres = {} }: StoredService,
   database: Database | undefined,
   hosts: readonly DataPeerReport[],
 ): string | undefined {

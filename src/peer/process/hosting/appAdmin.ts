@@ -24,11 +24,11 @@ import {
   requestedOf,
   roomFor,
   runOf,
-  type Service,
   unusedSecrets,
   withRelease,
   withUnchanged,
 } from '../../../hosting/index.ts';
+import { hasInstances, kindOf, type StoredService } from '../../../hosting/service/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { AppStore } from './appStore.ts';
 import type { SecretSeal } from './secretSeal.ts';
@@ -192,7 +192,7 @@ export class AppAdmin {
     let allowed = count;
     const done = await this.#change(name, (app) => {
       const services = releaseOf(app, app.live || (app.rollout?.to ?? 0))?.services ?? [];
-      const found = services.find((one) => one.name === service && one.kind !== 'store');
+      const found = services.find((one) => one.name === service && hasInstances(one));
       if (found === undefined)
         throw new Error(`${name} has no service ${service}. There are ${services.map((one) => one.name).join(', ')}`);
       if (isStepIn({ services }, found)) throw new Error(`${service} runs to its end, so it has one instance`);
@@ -281,7 +281,8 @@ export class AppAdmin {
 
     const keeper = keeperFor(release, service === undefined ? [] : [service], service);
     const chosen = release.services.find((one) => one.name === service);
-    if (service !== undefined && chosen?.keep === undefined && (files || chosen?.container === undefined))
+    const isContainer = chosen !== undefined && kindOf(chosen) === 'container';
+    if (service !== undefined && chosen?.keep === undefined && (files || !isContainer))
       return failure(`${name} has no service ${service} with keep${files ? ' or volumes' : ' or an image'}`);
 
     const id = `run-${randomBytes(idBytes).toString('hex')}`;
@@ -302,7 +303,7 @@ function listedSecrets({ services, jobs }: AppPlan): readonly string[] {
 }
 
 /** Why a service cannot have as many instances as an operator wants. */
-function problemWith(app: App, service: Service, hosts: readonly Host[]): string | undefined {
+function problemWith(app: App, service: StoredService, hosts: readonly Host[]): string | undefined {
   const { min } = requestedOf(app, service);
   const most = countOf(app, service).max;
   if (min > most)

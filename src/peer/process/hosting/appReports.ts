@@ -8,7 +8,6 @@ import {
   dataKindOf,
   type Host,
   holdersOfImage,
-  isKeyStore,
   isUnprepared,
   jobStatusesOf,
   keeperOf,
@@ -21,6 +20,7 @@ import {
   textOfAddress,
   wantedOf,
 } from '../../../hosting/index.ts';
+import { kindOf } from '../../../hosting/service/index.ts';
 import type { AppReport, DataReport } from '../../../httpApi/index.ts';
 import { storePrefixOf } from '../../../records/index.ts';
 
@@ -136,7 +136,7 @@ function serviceReport(app: App, service: Service, figures: readonly ServiceFigu
     name,
     kind,
     ...(service.engine && { engine: service.engine }),
-    ...(isKeyStore(service) && { keyPrefix: storePrefixOf(`${app.name}.${name}`) }),
+    ...(kindOf(service) === 'redis' && { keyPrefix: storePrefixOf(`${app.name}.${name}`) }),
     path,
     domains,
     wanted: wantedOf(app, service),

@@ -13,8 +13,8 @@ import {
   obstacleTo,
   type PinnedImage,
   registrySecret,
-  type Service,
 } from '../../../hosting/index.ts';
+import { type StoredService, specOf } from '../../../hosting/service/index.ts';
 import { containerSupport, type ImageJob } from '../../../runner/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Completion } from './planCompletion.ts';
@@ -27,9 +27,9 @@ interface Pinning extends Completion {
 
 /** Pulls or builds each image once, and returns the services with their digests. */
 export async function withImages(
-  services: readonly Service[],
+  services: readonly StoredService[],
   completion: Completion,
-): Promise<Result<readonly Service[], string>> {
+): Promise<Result<readonly StoredService[], string>> {
   const { app, store, runtime, deployment } = completion;
   const containers = services.flatMap(({ container }) => container ?? []);
   if (containers.length === 0) return success(services);
@@ -49,17 +49,22 @@ export async function withImages(
   return pinAll(services, { ...completion, peers: peers.value, secretOf });
 }
 
-async function pinAll(services: readonly Service[], pinning: Pinning): Promise<Result<readonly Service[], string>> {
+async function pinAll(
+  services: readonly StoredService[],
+  pinning: Pinning,
+): Promise<Result<readonly StoredService[], string>> {
   const images = new Map<string, PinnedImage>();
-  const pinned: Service[] = [];
+  const pinned: StoredService[] = [];
 
   for (const service of services) {
-    const { name, container, references } = service;
-    if (container === undefined) {
+    const { name, references } = service;
+    const spec = specOf(service);
+    if (spec.kind !== 'container') {
       pinned.push(service);
       continue;
     }
 
+    const { container } = spec;
     const source =
       references === undefined ? success(container.source) : withArguments(container.source, pinning.secretOf);
     if (!source.ok) return source;

@@ -9,11 +9,11 @@ import {
   needsContainerLevel,
   overloadLevel,
   renamedVolumeProblem,
-  type Service,
   withImageVolumes,
   withKeepHistory,
   withVolumeFolders,
 } from '../../../hosting/index.ts';
+import { isPublic, type StoredService, specOf } from '../../../hosting/service/index.ts';
 import type { DataAdmin } from '../data/dataAdmin.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { unreachable } from '../records/recordStore.ts';
@@ -38,8 +38,8 @@ export interface Completion {
   readonly data: DataAdmin;
 }
 
-type Services = Result<readonly Service[], string>;
-type Step = (services: readonly Service[], completion: Completion) => Services | Promise<Services>;
+type Services = Result<readonly StoredService[], string>;
+type Step = (services: readonly StoredService[], completion: Completion) => Services | Promise<Services>;
 
 const defaultPort = 8080;
 const steps: readonly Step[] = [withManagedStores, withImages, withHttpPorts, withPublicPorts, withFolders];
@@ -66,25 +66,26 @@ export async function completePlan(completion: Completion): Promise<Result<AppPl
 }
 
 /** A container without a `port` is reached at the one that its image declares. */
-function withHttpPorts(services: readonly Service[]): Services {
-  const completed: Service[] = [];
+function withHttpPorts(services: readonly StoredService[]): Services {
+  const completed: StoredService[] = [];
 
   for (const service of services) {
-    const { name, path, container } = service;
-    const isUsed = path !== '' || services.some(({ uses }) => uses.includes(name));
-    if (container === undefined || container.port !== undefined || !isUsed) {
+    const { name } = service;
+    const spec = specOf(service);
+    const isUsed = isPublic(service) || services.some(({ uses }) => uses.includes(name));
+    if (spec.kind !== 'container' || spec.container.port !== undefined || !isUsed) {
       completed.push(service);
       continue;
     }
 
-    const ports = portsOf(container);
+    const ports = portsOf(spec.container);
     const port = ports.length === 1 ? ports[0] : ports.find((one) => one === 80);
     if (port === undefined)
       return failure(
         `the image of ${name} declares ${ports.length === 0 ? 'no port' : `the ports ${ports.join(', ')}`}. Name the one for requests with port`,
       );
 
-    completed.push({ ...service, container: { ...container, port } });
+    completed.push({ ...service, container: { ...spec.container, port } });
   }
 
   return success(completed);
@@ -97,7 +98,7 @@ function portsOf({ image, source, hasOnlyOwnVariables }: Container): readonly nu
 }
 
 async function withPublicPorts(
-  services: readonly Service[],
+  services: readonly StoredService[],
   { app, store, runtime, client }: Completion,
 ): Promise<Services> {
   const apps = await store.apps();
@@ -107,7 +108,7 @@ async function withPublicPorts(
 }
 
 async function withFolders(
-  services: readonly Service[],
+  services: readonly StoredService[],
   { app, store, data, mayLeaveData }: Completion,
 ): Promise<Services> {
   const [apps, sets] = await Promise.all([store.apps(), data.list()]);

@@ -1,6 +1,7 @@
 import { createServer } from 'node:net';
 import { failure, type Result, success } from '../../../base/index.ts';
-import { type App, type PublicPort, releaseOf, type Service } from '../../../hosting/index.ts';
+import { type App, type PublicPort, releaseOf } from '../../../hosting/index.ts';
+import { isPublic, type StoredService, specOf } from '../../../hosting/service/index.ts';
 import type { RunnerSettings } from '../../../runner/index.ts';
 
 interface PortSituation {
@@ -15,25 +16,29 @@ interface PortSituation {
  * the ingress serves anyway.
  */
 export async function withFreePorts(
-  services: readonly Service[],
+  services: readonly StoredService[],
   situation: PortSituation,
-): Promise<Result<readonly Service[], string>> {
+): Promise<Result<readonly StoredService[], string>> {
   const users = new Map<number, string>();
   const dropped = new Set<PublicPort>();
 
-  for (const { name, path, container, publicPorts = [] } of services)
+  for (const service of services) {
+    const { name, publicPorts = [] } = service;
+    const spec = specOf(service);
+
     for (const port of publicPorts) {
       const user = users.get(port.published) ?? (await userOf(port.published, situation));
       users.set(port.published, user ?? `the service ${name}`);
       if (user === undefined) continue;
 
-      const isServed = path !== '' && container !== undefined && container.port === port.target;
+      const isServed = isPublic(service) && spec.kind === 'container' && spec.container.port === port.target;
       if (!isServed)
         return failure(`${name} cannot have port ${port.published}, because ${user} has it. Publish another one`);
 
       dropped.add(port);
       await situation.note(`${name} is reached by its host name only, because ${user} has port ${port.published}`);
     }
+  }
 
   return success(
     services.map((one) =>

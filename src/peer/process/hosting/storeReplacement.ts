@@ -4,24 +4,24 @@ import {
   releaseOf,
   renamedStoreProblem,
   roomBytesMin,
-  type Service,
   type StoreSituation,
   withReplacements,
 } from '../../../hosting/index.ts';
+import { kindOf, type StoredService } from '../../../hosting/service/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Completion } from './planCompletion.ts';
 import { printLine } from './runnerProcess.ts';
 
 /** Replaces the containers for which a managed store can stand in, and prints each decision. */
 export async function withManagedStores(
-  services: readonly Service[],
+  services: readonly StoredService[],
   completion: Completion,
-): Promise<Result<readonly Service[], string>> {
+): Promise<Result<readonly StoredService[], string>> {
   const situation = await situationOf(services, completion);
   if (situation === undefined) return failure(unreachable);
 
-  const chosen: Service[] = [];
-  for (const service of services.filter(({ container }) => container !== undefined)) {
+  const chosen: StoredService[] = [];
+  for (const service of services.filter((one) => kindOf(one) === 'container')) {
     const choice = chooseStore(service, situation);
     if (!choice.ok) return choice;
 
@@ -35,7 +35,7 @@ export async function withManagedStores(
 }
 
 async function situationOf(
-  services: readonly Service[],
+  services: readonly StoredService[],
   { app, store, data, mayLeaveData }: Completion,
 ): Promise<StoreSituation | undefined> {
   const [apps, sets] = await Promise.all([store.apps(), data.list()]);
@@ -43,7 +43,7 @@ async function situationOf(
 
   const known = apps.find(({ name }) => name === app);
   const own = sets.value.filter((one) => one.app === app);
-  const isNewDatabase = ({ name, replacement }: Service): boolean =>
+  const isNewDatabase = ({ name, replacement }: StoredService): boolean =>
     replacement?.engine === 'postgres' && own.every(({ service }) => service !== name);
   const hosts = services.some(isNewDatabase)
     ? await data.survey((some) => some.some(({ majors }) => majors.length > 0))

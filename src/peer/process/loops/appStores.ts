@@ -2,7 +2,8 @@ import { namePattern, RecordView, RingView, readAll, recordPrefix, ringPrefix } 
 import { type Bytes, bytesOfKey, failure, type Key, type Result, success } from '../../../base/index.ts';
 import { ask, bridgeOf, bytes, bytesKey, type Store } from '../../../client/index.ts';
 import type { RowAnswer } from '../../../command/index.ts';
-import { type App, isKeyStore } from '../../../hosting/index.ts';
+import type { App } from '../../../hosting/index.ts';
+import { kindOf } from '../../../hosting/service/index.ts';
 import { localApp } from '../../../httpApi/index.ts';
 import { storePrefixOf, systemRecords } from '../../../records/index.ts';
 import { localStoreMsMax } from '../limits.ts';
@@ -92,6 +93,6 @@ export class AppStores {
 }
 
 function prefixesOf({ name: app, releases }: App): readonly Key[] {
-  const stores = releases.flatMap(({ services }) => services.filter(isKeyStore));
+  const stores = releases.flatMap(({ services }) => services.filter((one) => kindOf(one) === 'redis'));
   return [...new Set(stores.map(({ name }) => storePrefixOf(`${app}.${name}`)))];
 }

@@ -1,6 +1,7 @@
 import { get } from 'node:http';
 import { isWildcard, splitAddress } from '../../../base/index.ts';
 import { releaseOf } from '../../../hosting/index.ts';
+import { isPublic } from '../../../hosting/service/index.ts';
 import type { PeerProblem } from '../../../maintenance/index.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
 import { probedServicesMax, responseMsMax } from './limits.ts';
@@ -13,7 +14,7 @@ export async function probeIngress(hosted: HostedApps): Promise<readonly PeerPro
   const running = (await hosted.placements())?.apps.filter(({ app }) => !app.isStopped) ?? [];
   const targets = running.flatMap(({ app }) =>
     (releaseOf(app, app.live)?.services ?? [])
-      .filter(({ path }) => path !== '')
+      .filter(isPublic)
       .map(({ name, path, check }) => ({ app: app.name, name, path: check.startsWith(path) ? check : path })),
   );
   if (targets.length === 0) return [];

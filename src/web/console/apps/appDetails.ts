@@ -1,4 +1,5 @@
 import { h, type JSX } from 'preact';
+import { storeKindOf } from '../../../hosting/service/index.ts';
 import { type AppReport, type LoginReport, stateOfApp } from '../../../httpApi/index.ts';
 import { type ChartSpec, HistoryCard } from '../overview/historyCard.ts';
 import { chartedHosts } from '../overview/peerCharts.ts';
@@ -58,7 +59,7 @@ function servicesOf(app: AppReport, login: LoginReport): JSX.Element {
   return table('Services', titles, app.services, (service) => {
     const { name, kind, wanted, requestsPerSecond, failuresPerSecond, latencyMs, goalMs } = service;
     const keys = service.keyPrefix && link(linkTo('data', { prefix: service.keyPrefix }), `Keys of ${name}`);
-    if (kind === 'store') return [name, service.engine === undefined ? 'store' : 'database', '', '', '', '', keys];
+    if (kind === 'store') return [name, storeKindOf(service) === 'redis' ? 'store' : 'database', '', '', '', '', keys];
 
     const address = addressOf(app, service);
     return [

@@ -1,4 +1,4 @@
-import type { Container, Service } from '../../../index.ts';
+import type { Container, StoredService } from '../../../service/index.ts';
 import type { Open } from '../../appDocument.ts';
 import type { Findings } from '../model/findings.ts';
 import type { Setting } from '../model/setting.ts';
@@ -18,7 +18,7 @@ export interface Surroundings {
 export interface Draft extends Surroundings {
   /** Its key is the name in the file. */
   readonly definition: Setting;
-  readonly service: Open<Service>;
+  readonly service: Open<StoredService>;
   readonly container: Open<Container>;
   readonly templates: Templates;
   /** Its variables with their values, also those of `env_file`. */

@@ -1,4 +1,5 @@
-import { domainsMax, type RateLimit, startMsMost } from '../../../index.ts';
+import { domainsMax, startMsMost } from '../../../index.ts';
+import type { RateLimit } from '../../../service/index.ts';
 import { domainPattern } from '../../appFile.ts';
 import { parsePort, parsePublicPort, portAdvice } from '../../containers/tcpFields.ts';
 import { pathLengthMax, ratesMax } from '../../limits.ts';

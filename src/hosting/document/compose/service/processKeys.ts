@@ -1,4 +1,4 @@
-import type { Template } from '../../../index.ts';
+import type { Template } from '../../../service/index.ts';
 import { splitCommand } from '../../containers/commandWords.ts';
 import { containerSchema, variableNameSchema } from '../../containers/containerSchema.ts';
 import { checkMsMax, wordsMax } from '../../limits.ts';

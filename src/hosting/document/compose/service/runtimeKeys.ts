@@ -1,4 +1,5 @@
-import { defaultCapabilities, stopMsMost } from '../../../index.ts';
+import { stopMsMost } from '../../../index.ts';
+import { defaultCapabilities } from '../../../service/index.ts';
 import { containerSchema } from '../../containers/containerSchema.ts';
 import { refuse } from '../model/findings.ts';
 import { at, type Setting } from '../model/setting.ts';

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { asTemplate, releaseValuePrefix, type Template } from '../../../index.ts';
+import { asTemplate, releaseValuePrefix } from '../../../index.ts';
+import type { Template } from '../../../service/index.ts';
 import { valueLengthMax } from '../../limits.ts';
 import { refuse } from '../model/findings.ts';
 import { type Setting, secretMark } from '../model/setting.ts';

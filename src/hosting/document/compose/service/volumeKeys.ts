@@ -1,4 +1,5 @@
-import { anonymousVolumeOf, type Mount } from '../../../index.ts';
+import { anonymousVolumeOf } from '../../../index.ts';
+import type { Mount } from '../../../service/index.ts';
 import { mountSchema } from '../../containers/containerSchema.ts';
 import { textLengthMax } from '../../limits.ts';
 import { refuse } from '../model/findings.ts';

@@ -1,5 +1,5 @@
 import { failure, type Result } from '../../../../base/index.ts';
-import type { Mount, Replacement } from '../../../index.ts';
+import type { Mount, Replacement } from '../../../service/index.ts';
 import { imageNameOf } from '../../containers/wellKnown.ts';
 import { at } from '../model/setting.ts';
 import { flagOf } from '../model/values.ts';

@@ -1,5 +1,6 @@
 import { failure, type Result, success } from '../../../../base/index.ts';
-import { icuMajorMin, postgresMajorMin, type Replacement, type Template } from '../../../index.ts';
+import { icuMajorMin, postgresMajorMin } from '../../../index.ts';
+import type { Replacement, Template } from '../../../service/index.ts';
 import { ownerSchema } from '../../containers/containerSchema.ts';
 import type { Draft } from '../service/draft.ts';
 

@@ -1,5 +1,6 @@
 import { failure, type Result, success } from '../../../../base/index.ts';
-import { entryOf, type Replacement } from '../../../index.ts';
+import { entryOf } from '../../../index.ts';
+import type { Replacement } from '../../../service/index.ts';
 import type { Draft } from '../service/draft.ts';
 
 /** The options that clients of the managed store would not miss, with their values. */

@@ -1,0 +1,39 @@
+/** The model of a service: its stored form, and its meaning as a union of kinds. */
+
+export {
+  type Container,
+  type ContainerCheck,
+  type DeployedPath,
+  defaultCapabilities,
+  type ImageSource,
+  type Mount,
+  type PinnedImage,
+  type PublicPort,
+  type StartCondition,
+  type Template,
+  volumeNamePattern,
+} from './container.ts';
+export {
+  allowedExtensions,
+  type DatabaseOwner,
+  type InstalledExtensions,
+  missingExtensions,
+  type PostgresOptions,
+  privilegedExtensions,
+} from './postgresOptions.ts';
+export type { Replacement, StoreLogin } from './replacement.ts';
+export { hasRequestLimits, type RateLimit, type RequestLimits } from './requestLimits.ts';
+export type { InstanceSpec, ServiceKind, ServiceSpec } from './serviceSpec.ts';
+export { kindOf, specOf, storeKindOf } from './specOf.ts';
+export { type Count, keeperOf, keptPathsOf, type StoredService } from './storedService.ts';
+export {
+  dataKindOf,
+  hasInstances,
+  isolationOf,
+  isPublic,
+  isWorker,
+  routeOf,
+  runsCode,
+  scalingOf,
+  type WantedIsolation,
+} from './traits.ts';

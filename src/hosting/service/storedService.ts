@@ -1,0 +1,84 @@
+import type { Container, PublicPort } from './container.ts';
+import type { PostgresOptions } from './postgresOptions.ts';
+import type { Replacement, StoreLogin } from './replacement.ts';
+import type { RequestLimits } from './requestLimits.ts';
+
+/** How many instances a service may have. */
+export interface Count {
+  readonly min: number;
+  readonly max: number;
+}
+
+/**
+ * A part of an application, as records and HTTP have it. All kinds share these fields, and `specOf` interprets them.
+ * A newer version may have added fields, so a changed service is a copy of the stored one.
+ */
+export interface StoredService extends RequestLimits {
+  readonly name: string;
+  /** `store`: keys or a database for the other services. It has no instances. */
+  readonly kind: 'program' | 'files' | 'store';
+  /** The database of a store; missing: keys in the system's own store. */
+  readonly engine?: 'postgres' | undefined;
+  readonly postgres?: PostgresOptions | undefined;
+  /** The path in the release of a folder that outlives the one instance of a program. `.` for volumes. */
+  readonly keep?: string | undefined;
+  /** For a process that keeps several folders. `keep` is among `paths`. `former`: the single one that it kept before. */
+  readonly keepList?: { readonly paths: readonly string[]; readonly former?: string | undefined } | undefined;
+  /** The service after which that folder is named; missing: this one. Services with one keeper run on one peer. */
+  readonly keeper?: string | undefined;
+  /** It runs an image instead of `command`. */
+  readonly container?: Container | undefined;
+  /** Only in the plan of a client. */
+  readonly replacement?: Replacement | undefined;
+  /** Only for a store that has replaced a container. */
+  readonly login?: StoreLogin | undefined;
+  /** The earlier release whose instance keeps running, because nothing of this service has changed since. */
+  readonly unchangedSince?: number | undefined;
+  /** Further host names under which containers reach it. */
+  readonly aliases?: readonly string[] | undefined;
+  /** The protocol at its port; missing: HTTP. */
+  readonly protocol?: 'tcp' | undefined;
+  readonly publicPorts?: readonly PublicPort[] | undefined;
+  /** Run by a shell in the folder of the release. */
+  readonly command: string;
+  /** The folder whose files are served. */
+  readonly folder: string;
+  /** Requests whose path begins with it go to this service. Empty: no client outside of the application reaches it. */
+  readonly path: string;
+  /** Host names besides that of the application. */
+  readonly domains: readonly string[];
+  readonly instances: Count;
+  /** The latency goal for autoscaling: the 99th percentile of its responses; 0 if there is none. */
+  readonly goalMs: number;
+  /** Autoscaling by the sum of these keys in its first store: one instance for each `perInstance`. */
+  readonly backlog?: { readonly keys: readonly string[]; readonly perInstance: number } | undefined;
+  /** The path of the health check. An instance is ready when it responds there with a status below 500. */
+  readonly check: string;
+  /** The file names `check`, so a status from 400 on fails a new release. */
+  readonly isCheckExplicit?: true | undefined;
+  /** Services whose addresses it gets. */
+  readonly uses: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** Names of secrets that it gets as environment variables. */
+  readonly secrets: readonly string[];
+  /** With it, the values of `environment` are templates. It names the further secrets that they may use. */
+  readonly references?: readonly string[] | undefined;
+  readonly memoryBytes: number;
+  /** The grace period of a graceful shutdown: the time between SIGTERM and SIGKILL. */
+  readonly stopMs: number;
+  /** Time for an instance to become ready; missing: the default. */
+  readonly startMs?: number | undefined;
+  readonly isolation: 'any' | 'none';
+  /** The file for paths that do not exist, of a service with files; empty: 404. */
+  readonly fallback: string;
+}
+
+/** Returns the name of the kept folder of a service within its application. */
+export function keeperOf({ name, keeper = name }: StoredService): string {
+  return keeper;
+}
+
+/** Returns the paths of the kept folders of a process. */
+export function keptPathsOf({ keep, keepList }: Pick<StoredService, 'keep' | 'keepList'>): readonly string[] {
+  return keepList?.paths ?? (keep === undefined ? [] : [keep]);
+}
