@@ -1,10 +1,11 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { clockSettleMs, oldLineageMs } from '../../limits.ts';
 import { ReplacedExpiry } from '../folders/replacedExpiry.ts';
-import { removeExpired, retireCopy, retireOthers } from './dataDirectories.ts';
+import { hasDirectory, removeExpired, replaceDirectory, retireCopy, retireOthers } from './dataDirectories.ts';
 
 test('PG-9: each replaced directory stays for a day from its replacement, however old its files are', async () => {
   const own = mkdtempSync(join(tmpdir(), 'selfman-lineages-'));
@@ -44,4 +45,17 @@ test('PG-9: a copy that another peer has replaced stays for a day', async () => 
 
   await expiry.count(oldLineageMs + 1);
   expect(readdirSync(stores, { recursive: true })).toEqual(['replaced']);
+});
+
+test('a new copy replaces the old one, although each report looks for an interrupted replacement', async () => {
+  const own = mkdtempSync(join(tmpdir(), 'selfman-lineages-'));
+  onTestFinished(() => rmSync(own, { recursive: true }));
+  mkdirSync(join(own, 'aa/old'), { recursive: true });
+  mkdirSync(join(own, 'draft/new'), { recursive: true });
+
+  const replaced = replaceDirectory(own, 'aa').then(() => true);
+  do expect(hasDirectory(own, 'aa')).toBe(true);
+  while (!(await Promise.race([replaced, nextTurn(false)])));
+
+  expect(readdirSync(own, { recursive: true }).sort()).toEqual(['aa', 'aa.replaced', 'aa.replaced/old', 'aa/new']);
 });

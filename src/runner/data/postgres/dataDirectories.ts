@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { attempt } from '../../../base/index.ts';
-import { publish } from '../../../disk/index.ts';
+import { publish, publishSync, syncTree } from '../../../disk/index.ts';
 import { type Database, icuMajorMin } from '../../../hosting/index.ts';
 import { remove, removedName } from '../../instance/removal.ts';
 import { nobodyUid } from '../../isolation/launcher.ts';
@@ -60,7 +60,6 @@ export async function copyDirectory(
   signal: AbortSignal,
 ): Promise<void> {
   const draft = home.pathOf(draftName);
-  const path = home.pathOf(lineage);
   await remove(draft);
   await home.folder.prepare(home.uid);
   if (spaceOf(home.folder.base).free < bytes + diskReserveBytes) {
@@ -79,13 +78,22 @@ export async function copyDirectory(
     throw error;
   }
 
+  await replaceDirectory(home.folder.own, lineage);
+  if (hasFollowed) await remove(home.pathOf(lineage) + replacedSuffix);
+}
+
+/** Gives the draft the name of a lineage, and sets an earlier directory of that name aside. */
+export async function replaceDirectory(own: string, lineage: string): Promise<void> {
+  const draft = join(own, draftName);
+  const path = join(own, lineage);
+  await syncTree(draft);
+
+  // Both renames happen in one turn. Between them, `hasDirectory` would bring the earlier directory back.
   if (existsSync(path)) {
-    retire(home.folder.own, lineage + replacedSuffix);
+    retire(own, lineage + replacedSuffix);
     renameSync(path, path + replacedSuffix);
   }
-
-  await publish(draft, path);
-  if (hasFollowed) await remove(path + replacedSuffix);
+  publishSync(draft, path);
 }
 
 /** Whether the files of a lineage are in `own`. It undoes a replacement that a crash has interrupted. */

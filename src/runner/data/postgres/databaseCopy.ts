@@ -54,7 +54,7 @@ import { type Settings, standbyNameOf, synchronousNames } from './settings.ts';
 
 /** The messages by which a standby says that it can never follow its primary. */
 const divergedPattern =
-  /forked off current database|not a child of this server|not in this server's history|has already been removed|system identifier differs|of the primary is behind|ahead of the WAL flush position/;
+  /forked off current database|not a child of this server|not in this server's history|does not contain minimum recovery point|has already been removed|system identifier differs|of the primary is behind|ahead of the WAL flush position/;
 
 /** The pause after a step whose successor is due at once. */
 const noPause = 0;
