@@ -13,7 +13,8 @@ export const drillMutants: readonly DrillMutant[] = [
     name: 'a new instance does not find the uploads',
     file: 'runner/data/folders/keptFolder.ts',
     find: 'claim.isOpen = true;',
-    replace: "claim.isOpen = true; void remove(join(this.#files, 'uploads'));",
+    // Jobs claim the folder too, and would break the instance that runs.
+    replace: "claim.isOpen = true; if (!claim.isRun) void remove(join(this.#files, 'uploads'));",
     faults: 'release',
     check: 'lost',
     violation: 'uploads lost',
