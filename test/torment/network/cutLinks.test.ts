@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';
 import { eventually, expectNotes, untilCopiesFollow } from '../../testBed/dataChecks.ts';
@@ -7,8 +8,8 @@ import { deployNotes, expectEverythingWorks } from '../../testBed/systemCheck.ts
 import type { TestBed } from '../../testBed/testBed.ts';
 
 const outageMsMax = 10_000;
-/** These take at least 20 s, which is time enough for a late failover to show. */
-const writesDuringCut = 500;
+/** Time enough for a late failover to show. */
+const cutMsMin = 20_000;
 const links = [
   ['a', 'b'],
   ['a', 'c'],
@@ -68,7 +69,8 @@ test.each(links)(
     await load.untilMore();
 
     bed.network.cut(one, other);
-    await load.untilMore(writesDuringCut);
+    await pause(cutMsMin);
+    await load.untilMore();
     await untilForwarded(bed, one, other);
 
     bed.network.heal();
