@@ -42,9 +42,9 @@ export type {
   SocketNote,
   StateReport,
   StreamRequest,
-  Task,
   TaskOrder,
   VideoRoute,
 } from './messages.ts';
 export { pack, unpack } from './release/archive.ts';
 export { buildCommand } from './release/buildCommand.ts';
+export type { ClientTask, CommandTask, PlacedTask } from './workload/task.ts';

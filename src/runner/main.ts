@@ -15,6 +15,7 @@ import { PeerLinks } from './ingress/peerLinks.ts';
 import { RequestLog } from './ingress/requestLog.ts';
 import { TrustedProxies } from './ingress/trustedProxies.ts';
 import { Machine } from './instance/machine.ts';
+import { Workloads } from './instance/workloads.ts';
 import { closeInheritedFiles } from './isolation/inheritedFiles.ts';
 import { imagesName, storesName } from './isolation/permissions.ts';
 import {
@@ -26,21 +27,14 @@ import {
   orphanMsMax,
   patientDrainMsMax,
 } from './limits.ts';
-import type {
-  ImageReport,
-  PathOrder,
-  PeerMessage,
-  RunnerMessage,
-  RunnerSettings,
-  Task,
-  TaskOrder,
-} from './messages.ts';
+import type { ImageReport, PathOrder, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
 import { OlderPeerPort } from './peers/olderPeerPort.ts';
 import { RunnerStreams } from './peers/runnerStreams.ts';
 import { ServicePorts } from './servicePorts.ts';
 import { TaskList } from './taskList.ts';
 import { TcpPorts } from './tcp/tcpPorts.ts';
 import { TcpRouter } from './tcp/tcpRouter.ts';
+import { type PlacedTask, servesRequests, type WorkloadTask } from './workload/task.ts';
 
 closeInheritedFiles();
 keepTickShape();
@@ -59,7 +53,7 @@ let lastFaultMs = Number.NEGATIVE_INFINITY;
 let isReportPending = false;
 /** The clients that were refused before the last heartbeat. */
 let throttled: readonly Throttling[] = [];
-let followed: readonly Task[] = [];
+let followed: readonly PlacedTask[] = [];
 
 /**
  * A write fails if the peer has just died. Without the callback, the error would end this process before its instances.
@@ -121,16 +115,6 @@ const servicePorts: ServicePorts = new ServicePorts((app, service, scheme) =>
 const machine = new Machine(
   { data: join(settings.folder, '..'), folder, isSecured: credential !== undefined },
   scheduleReport,
-  async ({ app, uses }) => {
-    const urls = uses
-      .filter(({ isStore }) => !isStore)
-      .map(async (used) => {
-        const { service, isDatabase, extensions } = used;
-        const url = await (isDatabase ? data.urlOf(app, service, extensions) : servicePorts.urlOf(app, used));
-        return [service, url] as const;
-      });
-    return new Map(await Promise.all(urls));
-  },
 );
 const streams = new RunnerStreams(credential, { send, serve: servePeer });
 const links = new PeerLinks(streams);
@@ -141,7 +125,6 @@ const data: DataTier = new DataTier({
   folder: join(settings.folder, '..', storesName),
   onReport: (report) => send({ kind: 'data', data: { ...report, relay: olderPeerPort.address } }),
 });
-const tasks = new TaskList(folder, machine, (task) => data.claim(task));
 const tcpRouter = new TcpRouter(data.links, (app, id, port) => tasks.connect(app, id, port));
 const tcpPorts: TcpPorts = new TcpPorts(
   tcpRouter,
@@ -163,7 +146,10 @@ const containers = new Containers({
   router: tcpRouter,
   openImage: (digest) => images.open(digest),
 });
-machine.containers = containers;
+const tasks: TaskList = new TaskList(
+  folder,
+  new Workloads({ machine, storage: data.storage, containers, servicesFor }),
+);
 /** The log of an application is removed after a day without requests. */
 const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
 const ingress = new Ingress(
@@ -181,6 +167,19 @@ const olderPeerPort = new OlderPeerPort(settings.relayHost, {
   onChange: scheduleReport,
   onFault,
 });
+
+/** The peer itself gives a task the addresses of its stores. */
+async function servicesFor({ app, uses }: WorkloadTask): Promise<ReadonlyMap<string, string>> {
+  const urls = uses
+    .filter(({ isStore }) => !isStore)
+    .map(async (used) => {
+      const { service, isDatabase, extensions } = used;
+      const url = await (isDatabase ? data.urlOf(app, service, extensions) : servicePorts.urlOf(app, used));
+      return [service, url] as const;
+    });
+
+  return new Map(await Promise.all(urls));
+}
 
 function servePeer(stream: Socket): void {
   listeners.adopt(relay, stream);
@@ -276,7 +275,7 @@ function cleanUp(): void {
  * requests and stop at once, because their replacements may start soon.
  */
 function shutDownGracefully(): void {
-  tasks.follow(followed.filter(({ check }) => check !== ''));
+  tasks.follow(followed.filter(servesRequests));
   olderPeerPort.close();
   tcpPorts.follow([]);
   const databases = data.stopDatabases();

@@ -1,6 +1,5 @@
 import type { Result } from '../base/index.ts';
 import type {
-  Assignment,
   DataOrder,
   Endpoint,
   MachineData,
@@ -15,23 +14,14 @@ import type { HandoverMessage } from '../network/index.ts';
 import type { Paths } from '../network/protocol/index.ts';
 import type { Admission } from '../security/index.ts';
 import type { ImageJob } from './containers/images/imageJobs.ts';
-
-/** An assignment with data that only the peer has: the path of the archive, and the values of its secrets. */
-export interface Task extends Omit<Assignment, 'secrets'> {
-  readonly archive: string;
-  /** For a build: the folder in which it runs, and which it may change; otherwise empty. */
-  readonly buildIn: string;
-  readonly secrets: Readonly<Record<string, string>>;
-  /** Addresses of stores, by the names of their services. */
-  readonly stores: Readonly<Record<string, string>>;
-}
+import type { ClientTask, PackedRelease, PlacedTask } from './workload/task.ts';
 
 /** The desired state of the runner. The peer sends all of it each time. */
 export interface TaskOrder {
   readonly kind: 'order';
-  readonly tasks: readonly Task[];
-  /** Tasks whose releases are installed, but not started. */
-  readonly standby: readonly Task[];
+  readonly tasks: readonly PlacedTask[];
+  /** Releases that are installed, but not started. */
+  readonly standby: readonly PackedRelease[];
   /** Missing until the peer has read them. */
   readonly routes?: readonly Route[];
   readonly recipients?: readonly Owner[] | undefined;
@@ -69,7 +59,7 @@ export interface HostCertificate {
 /** A command that an operator runs once, beside the instances of an application. */
 export interface CommandOrder {
   readonly kind: 'command';
-  readonly task: Task;
+  readonly task: ClientTask;
   /** Whether the client sends input. Otherwise standard input is empty. */
   readonly hasInput: boolean;
 }

@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Backend } from './ingress/backend.ts';
 import { Machine } from './instance/machine.ts';
-import type { Task } from './messages.ts';
+import { Workloads } from './instance/workloads.ts';
 import { TaskList } from './taskList.ts';
+import type { Task } from './workload/task.ts';
 
 let data: string;
 let run: string;
@@ -27,12 +28,8 @@ beforeEach(() => {
   const services = new Promise<ReadonlyMap<string, string>>((resolve) => {
     tellServices = () => resolve(new Map());
   });
-  const machine = new Machine(
-    { data, folder: run, isSecured: false },
-    () => undefined,
-    () => services,
-  );
-  tasks = new TaskList(run, machine);
+  const machine = new Machine({ data, folder: run, isSecured: false }, () => undefined);
+  tasks = new TaskList(run, new Workloads({ machine, servicesFor: () => services }));
 });
 
 afterEach(async () => {
@@ -49,18 +46,15 @@ function task(id: string, command: string, more: Partial<Task> = {}): Task {
     service: id.split('.')[0]!,
     release: 1,
     files: '',
-    kind: 'program',
+    kind: 'instance',
     command,
     archive,
-    folder: '',
-    fallback: '',
     path: '',
     check: '',
     environment: {},
     secrets: {},
     stores: {},
     uses: [],
-    buildIn: '',
     memoryBytes: 2 ** 28,
     stopMs: 5_000,
     isolation: 'any',
@@ -101,7 +95,7 @@ test('a task that is stopped during its preparation never starts', async () => {
   const open = { isolation: 'none' } as const;
   tasks.follow([
     task('work.1', `exec sleep ${program}`, open),
-    task('job@1', `exec sleep ${command}`, { ...open, kind: 'run' }),
+    task('job@1', `exec sleep ${command}`, { ...open, kind: 'command' }),
   ]);
   tasks.follow([task('other.1', `exec sleep ${other}`, open)]);
   await expect.poll(states).toEqual(['other.1 preparing']);
@@ -130,7 +124,7 @@ test('a restarted instance still reports why it exited', async () => {
 
 test('a run that fails says why', async () => {
   tellServices();
-  tasks.follow([task('prepare@v1', 'echo "Error: no table"; exit 2', { kind: 'run', service: '' })]);
+  tasks.follow([task('prepare@v1', 'echo "Error: no table"; exit 2', { kind: 'command' })]);
   const ended = { state: 'ended', problem: 'exit code 2, Error: no table' };
   await expect.poll(() => tasks.report.instances[0]).toMatchObject(ended);
 });
@@ -168,7 +162,7 @@ test('the runner reports no free space if its disk is gone', () => {
 test('a command gets the input of its client, even binary input, and need not read all of it', async () => {
   tellServices();
   const run = (id: string, command: string, printed: Buffer[]): Promise<number> =>
-    tasks.run({ kind: 'command', task: task(id, command, { kind: 'run' }), hasInput: true }, (chunk, isError) => {
+    tasks.run({ kind: 'command', task: task(id, command, { kind: 'command' }), hasInput: true }, (chunk, isError) => {
       if (!isError) printed.push(chunk);
       tasks.onClientEvent({ kind: 'taken', id });
     });
@@ -186,7 +180,7 @@ test('a command gets the input of its client, even binary input, and need not re
 test('a slow client gets all that a command has printed before it ended', async () => {
   tellServices();
   const printed: Buffer[] = [];
-  const order = { kind: 'command', task: task('run-4', 'head -c 130000 /dev/zero', { kind: 'run' }) } as const;
+  const order = { kind: 'command', task: task('run-4', 'head -c 130000 /dev/zero', { kind: 'command' }) } as const;
   const code = tasks.run({ ...order, hasInput: false }, (chunk) => {
     printed.push(chunk);
     setTimeout(() => tasks.onClientEvent({ kind: 'taken', id: 'run-4' }), 1_200);
@@ -197,12 +191,25 @@ test('a slow client gets all that a command has printed before it ended', async 
 test('a command prints as fast as its client reads, and ends when that leaves', async () => {
   tellServices();
   let pieces = 0;
-  const code = tasks.run({ kind: 'command', task: task('run-1', 'exec yes', { kind: 'run' }), hasInput: false }, () => {
-    pieces++;
-  });
+  const code = tasks.run(
+    { kind: 'command', task: task('run-1', 'exec yes', { kind: 'command' }), hasInput: false },
+    () => {
+      pieces++;
+    },
+  );
   await expect.poll(() => pieces).toBe(1);
   tasks.onClientEvent({ kind: 'taken', id: 'run-1' });
   await expect.poll(() => pieces).toBe(2);
   tasks.onClientEvent({ kind: 'left', id: 'run-1' });
   expect(await code).toBeGreaterThan(0);
+});
+
+test('a build changes its folder, with the variables of a process and a larger heap', async () => {
+  const folder = join(data, 'apps/build-1/app');
+  mkdirSync(folder, { recursive: true });
+  const command = 'echo $APP_NAME $NODE_ENV $NODE_OPTIONS > built; exit 3';
+  const build = { kind: 'build', app: 'shop', id: 'build-1', command, folder } as const;
+
+  expect(await tasks.run({ kind: 'command', task: build, hasInput: false }, () => undefined)).toBe(3);
+  expect(readFileSync(join(folder, 'built'), 'utf8')).toBe('shop production --max-old-space-size=3072\n');
 });

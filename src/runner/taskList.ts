@@ -2,8 +2,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Duplex, PassThrough } from 'node:stream';
 import type { RunnerReport, Traffic } from '../hosting/index.ts';
-import type { FolderClaim } from './data/folders/folderClaim.ts';
 import { spaceOf } from './data/storeFolder.ts';
+import { Build } from './instance/build.ts';
 import { Command } from './instance/command.ts';
 import { Files } from './instance/files.ts';
 import type { Instance } from './instance/instance.ts';
@@ -13,13 +13,15 @@ import { machineMemory } from './instance/memoryUse.ts';
 import { processes } from './instance/processTable.ts';
 import { Program } from './instance/program.ts';
 import { remove } from './instance/removal.ts';
+import type { Workloads } from './instance/workloads.ts';
 import { failurePollMs, freeDiskBytesMin, logCleanupMs, measureMs } from './limits.ts';
-import type { ClientEvent, CommandInput, CommandOrder, Task } from './messages.ts';
+import type { ClientEvent, CommandInput, CommandOrder } from './messages.ts';
 import { Standby } from './release/standby.ts';
+import { type CommandTask, isContainerTask, type PackedRelease, type PlacedTask, type Task } from './workload/task.ts';
 
 /** A command of an operator. */
 interface ClientCommand {
-  readonly command: Command;
+  readonly command: Command | Build;
   /** Callbacks for when the client has received a piece of output, the oldest first. */
   readonly acknowledgements: (() => void)[];
   readonly input: PassThrough | undefined;
@@ -28,11 +30,12 @@ interface ClientCommand {
 /** Everything that runs on this machine for applications. */
 export class TaskList {
   readonly #folder: string;
+  readonly #workloads: Workloads;
   readonly #machine: Machine;
   readonly #instances = new Map<string, Instance>();
   #backendsByApp = new Map<string, readonly (Program | Files)[]>();
   readonly #stopping = new Set<string>();
-  #wanted = new Map<string, Task>();
+  #wanted = new Map<string, PlacedTask>();
   readonly #logs: KeptLogs;
   readonly #commands = new Map<string, ClientCommand>();
   /** Processor time and requests of ended instances, so that counters never decrease. */
@@ -40,14 +43,11 @@ export class TaskList {
   readonly #standby: Standby;
   #failures = 0;
 
-  readonly #claim: (task: Task) => FolderClaim | undefined;
-
-  /** `claim` returns the claim on the folder that a task keeps. */
-  constructor(folder: string, machine: Machine, claim: (task: Task) => FolderClaim | undefined = () => undefined) {
-    this.#claim = claim;
+  constructor(folder: string, workloads: Workloads) {
     this.#folder = folder;
-    this.#machine = machine;
-    this.#standby = new Standby((task) => machine.releases.folderOf(task), machine.changed);
+    this.#workloads = workloads;
+    this.#machine = workloads.machine;
+    this.#standby = new Standby((packed) => workloads.releases.folderOf(packed), this.#machine.changed);
     this.#logs = new KeptLogs(folder, (name) => this.#instances.has(name));
     void this.#clear(readdirSync(folder));
     setInterval(() => this.#logs.removeOld(), logCleanupMs).unref();
@@ -69,7 +69,7 @@ export class TaskList {
 
   /** The digests of the images that instances and commands use. */
   get images(): readonly string[] {
-    return this.#tasks.flatMap((task) => task.container?.image?.digest ?? []);
+    return this.#tasks.filter(isContainerTask).flatMap((task) => task.container.image?.digest ?? []);
   }
 
   /** The applications with an instance or a command on this machine. */
@@ -86,8 +86,8 @@ export class TaskList {
     return this.#backendsByApp.get(app) ?? [];
   }
 
-  /** `standby`: tasks whose releases are installed, but not started. */
-  follow(tasks: readonly Task[], standby: readonly Task[] = []): void {
+  /** `standby`: releases that are installed, but not started. */
+  follow(tasks: readonly PlacedTask[], standby: readonly PackedRelease[] = []): void {
     this.#standby.follow(standby);
     this.#wanted = new Map(tasks.map((task) => [`${task.app}.${task.id}`, task]));
     for (const [name, instance] of this.#instances) {
@@ -113,7 +113,7 @@ export class TaskList {
   /** Sets the time for the open requests of instances that stop, unless a successor waits for their folder. */
   setPatience(patienceMs: number): void {
     for (const one of this.#instances.values())
-      if ((one instanceof Program || one instanceof Files) && one.task.keep === undefined)
+      if (one instanceof Files || (one instanceof Program && one.task.storage === undefined))
         one.tracker.patienceMs = patienceMs;
   }
 
@@ -149,7 +149,11 @@ export class TaskList {
     };
 
     const input = hasInput ? new PassThrough() : undefined;
-    const command = new Command(task, folder, this.#machine, { print: printed, input, claim: this.#claim(task) });
+    const command =
+      task.kind === 'build'
+        ? new Build(task, folder, this.#machine, printed)
+        : new Command(task, folder, this.#workloads, { print: printed, input });
+
     this.#commands.set(task.id, { command, acknowledgements: taken, input });
     return command.code.finally(() => {
       this.#commands.delete(task.id);
@@ -176,16 +180,22 @@ export class TaskList {
     else await new Promise<unknown>((resolve) => input.write(bytes, 'base64', resolve));
   }
 
-  #begin(name: string, task: Task): Instance {
+  #begin(name: string, task: PlacedTask): Instance {
     const folder = join(this.#folder, name);
-    if (task.kind === 'files') return new Files(task, this.#machine);
-    if (task.kind === 'program') return new Program(task, folder, this.#machine, this.#claim(task));
 
+    switch (task.kind) {
+      case 'instance':
+        return new Program(task, folder, this.#workloads);
+      case 'site':
+        return new Files(task, this.#workloads);
+      case 'command':
+        return this.#beginRun(task, folder);
+    }
+  }
+
+  #beginRun(task: CommandTask, folder: string): Command {
     const log = this.#machine.logIn(folder);
-    const command = new Command(task, folder, this.#machine, {
-      print: (chunk) => log.write(chunk),
-      claim: this.#claim(task),
-    });
+    const command = new Command(task, folder, this.#workloads, { print: (chunk) => log.write(chunk) });
     void command.code.then((code) => code !== 0 && log.note(`The run ended: ${command.report.problem}`));
     return command;
   }
@@ -230,7 +240,7 @@ export class TaskList {
     const requestedBytes = all.reduce((bytes, { task }) => bytes + task.memoryBytes, 0);
     const { total, free } = machineMemory();
     return {
-      installing: this.#machine.releases.installing,
+      installing: this.#workloads.releases.installing,
       installed: this.#standby.installed,
       instances: all.map((one) => one.report),
       traffic: [...traffic.values()],

@@ -108,11 +108,7 @@ export class DataRunners {
     const run = join(data, 'apps/run');
     mkdirSync(run, { recursive: true });
 
-    const machine = new Machine(
-      { data, folder: run, isSecured: false },
-      () => undefined,
-      async () => new Map(),
-    );
+    const machine = new Machine({ data, folder: run, isSecured: false }, () => undefined);
     const dialer = { connect: ({ peer }) => this.#connect(peer), pathTo: () => undefined };
     const onReport = (report: Runner['report']) => Object.assign(this.#runners.get(name)!, { report });
     const tier = new DataTier({ machine, dialer, folder: join(data, 'stores'), logs: run, onReport });

@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
 import type { Container, UsedService } from '../../hosting/index.ts';
 import { addressesOf, systemVariables, type Variables, variablesOf } from '../instance/environment.ts';
-import type { Task } from '../messages.ts';
+import type { ContainerTask } from '../workload/task.ts';
 import type { ImageConfig } from './images/manifest.ts';
 import { fixedPorts } from './network/serviceSwitch.ts';
 
@@ -9,8 +9,8 @@ const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 const firstRealTimeSignal = 34;
 
 /** `services`: the addresses on the machine, which become names with fixed ports. */
-export function containerVariables(task: Task, services: ReadonlyMap<string, string>): Variables {
-  const { hasOnlyOwnVariables, port } = task.container!;
+export function containerVariables(task: ContainerTask, services: ReadonlyMap<string, string>): Variables {
+  const { hasOnlyOwnVariables, port } = task.container;
   if (hasOnlyOwnVariables) return variablesOf(task, {}, new Map());
 
   const local = addressesOf(task, services);
@@ -32,10 +32,10 @@ export function imageVariables({ Env = [] }: ImageConfig): Readonly<Record<strin
 }
 
 /** As with Docker, another entry point also drops the command of the image. A run uses neither. */
-export function wordsOf(task: Task, config: ImageConfig, expand: Variables['expand']): readonly string[] {
-  if (task.kind === 'run') return [task.shell ?? '/bin/sh', '-c', task.command];
+export function wordsOf(task: ContainerTask, config: ImageConfig, expand: Variables['expand']): readonly string[] {
+  if (task.kind === 'command') return [task.shell ?? '/bin/sh', '-c', task.command];
 
-  const { entrypoint, command = [] } = task.container!;
+  const { entrypoint, command = [] } = task.container;
   const ofImage = entrypoint?.length ? [] : (config.Cmd ?? []);
   const program = entrypoint?.join('') === '' ? [] : (entrypoint?.map(expand) ?? config.Entrypoint ?? []);
   const words = [...program, ...(command.length > 0 ? command.map(expand) : ofImage)];

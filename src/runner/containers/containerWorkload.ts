@@ -4,11 +4,11 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { attempt } from '../../base/index.ts';
+import { assert, attempt } from '../../base/index.ts';
 import { type Container, type Endpoint, shellWord } from '../../hosting/index.ts';
 import { installCopier } from '../data/folders/copierProcess.ts';
 import { mysqlMethod } from '../data/folders/engines/dumpScripts.ts';
-import { type ExecuteOptions, loadDump, pendingDumps, type VolumeUser } from '../data/folders/engines/dumps.ts';
+import { loadDump, pendingDumps } from '../data/folders/engines/dumps.ts';
 import type { Variables } from '../instance/environment.ts';
 import { ErrorTail } from '../instance/errorTail.ts';
 import type { CheckRequest, OnCheck } from '../instance/healthCheck.ts';
@@ -17,7 +17,8 @@ import type { ProcessGroup } from '../instance/processGroup.ts';
 import { processes } from '../instance/processTable.ts';
 import type { Workload, WorkloadInit, WorkloadStart } from '../instance/workload.ts';
 import type { Places } from '../isolation/jail.ts';
-import type { Task } from '../messages.ts';
+import type { ExecuteOptions, VolumeUser } from '../workload/storage.ts';
+import type { ContainerTask } from '../workload/task.ts';
 import { Bundle, stagedRoot } from './bundle.ts';
 import { runContainerChecks } from './containerChecks.ts';
 import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './containerProcess.ts';
@@ -46,7 +47,7 @@ const killedCode = 137;
 /** One start of a container. */
 export class ContainerWorkload implements Workload, Member, VolumeUser {
   readonly container = this;
-  readonly task: Task;
+  readonly task: ContainerTask;
   readonly init: WorkloadInit;
   readonly variables: Variables;
   readonly network: PrivateNetwork;
@@ -67,13 +68,13 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   ports: readonly number[] = [];
   fault: string | undefined;
 
-  constructor(task: Task, image: UnpackedImage, init: WorkloadInit, host: ContainerHost) {
+  constructor(task: ContainerTask, image: UnpackedImage, init: WorkloadInit, host: ContainerHost) {
     this.task = task;
     this.init = init;
     this.variables = containerVariables(task, init.services);
     this.#host = host;
     this.#image = image;
-    this.#settings = task.container!;
+    this.#settings = task.container;
 
     this.#bundle = new Bundle(join(init.folder, 'container'), image.rootfs);
     this.#hostsFile = this.#bundle.addText('/etc/hosts', '');
@@ -92,6 +93,8 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   }
 
   get mayComplete(): boolean {
+    if (this.task.kind === 'command') return true;
+
     const { mayComplete = false, port } = this.#settings;
     const { isOnce, isStep } = this.task;
 
@@ -100,8 +103,10 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
 
   /** Programs such as RabbitMQ name their files after the host, so a single instance always has the same name. */
   get #hostname(): string {
-    const { isOnce, service, id } = this.task;
-    return this.#settings.hostname ?? ((isOnce && service) || id.replaceAll(/\W/g, '-'));
+    const { task } = this;
+    const isSingle = task.kind === 'instance' && task.isOnce;
+
+    return this.#settings.hostname ?? (isSingle ? task.service : task.id.replaceAll(/\W/g, '-'));
   }
 
   start({ kept, print, input }: WorkloadStart): ProcessGroup {
@@ -119,9 +124,9 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
       uid: undefined,
       isJailed: true,
       // The shell of a run would not pass a signal on.
-      ...(this.task.kind === 'program' && { stopSignal: stopSignalOf(this.#settings, this.#image.config) }),
+      ...(this.task.kind === 'instance' && { stopSignal: stopSignalOf(this.#settings, this.#image.config) }),
     };
-    const openInput = this.#settings.hasOpenInput && this.task.kind === 'program' ? new PassThrough() : undefined;
+    const openInput = this.#settings.hasOpenInput && this.task.kind === 'instance' ? new PassThrough() : undefined;
     const options = { cwd: this.#bundle.folder, env: runc.environment, input: input ?? openInput };
 
     for (const note of processLimitsOf(this.#settings).notes) void print(Buffer.from(note), true);
@@ -150,6 +155,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   }
 
   async runChecks(request: CheckRequest, onResult: OnCheck): Promise<string> {
+    assert(this.task.kind === 'instance', 'only an instance has health checks');
     await this.#loadDumps(request, onResult);
 
     const { path, protocol, startMs } = this.task;

@@ -5,10 +5,10 @@ import { frontPostgres, frontRedis } from '../data/gate/storeFronts.ts';
 import { addressesOf } from '../instance/environment.ts';
 import type { Machine } from '../instance/machine.ts';
 import { connectTo } from '../instance/ports.ts';
-import type { WorkloadInit } from '../instance/workload.ts';
-import type { Task } from '../messages.ts';
+import type { Driver, WorkloadInit } from '../instance/workload.ts';
 import { splice } from '../tcp/splice.ts';
 import type { TcpRouter } from '../tcp/tcpRouter.ts';
+import type { ContainerTask } from '../workload/task.ts';
 import { type ContainerHost, ContainerWorkload } from './containerWorkload.ts';
 import type { UnpackedImage } from './images/imageUnpacking.ts';
 import { ServiceSwitch } from './network/serviceSwitch.ts';
@@ -24,7 +24,7 @@ export interface ContainersInit {
 }
 
 /** The containers of this machine, and the network between them. Nothing is set up before the first one. */
-export class Containers implements ContainerHost {
+export class Containers implements ContainerHost, Driver<ContainerTask> {
   readonly machine: Machine;
   readonly runc: Runc;
   readonly #init: ContainersInit;
@@ -52,8 +52,8 @@ export class Containers implements ContainerHost {
     this.#switch?.follow(endpoints);
   }
 
-  async prepare(task: Task, init: WorkloadInit): Promise<ContainerWorkload> {
-    const image = await this.#init.openImage(task.container!.image!.digest);
+  async prepare(task: ContainerTask, init: WorkloadInit): Promise<ContainerWorkload> {
+    const image = await this.#init.openImage(task.container.image!.digest);
     await this.machine.isAlone;
 
     const workload = new ContainerWorkload(task, image, init, this);

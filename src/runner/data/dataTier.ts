@@ -6,12 +6,12 @@ import { containerSupport } from '../containers/tools.ts';
 import type { Handlers } from '../ingress/port.ts';
 import type { Machine } from '../instance/machine.ts';
 import { lastUpdateMsMax, newDatabaseMsMax, readyPollMs } from '../limits.ts';
-import type { DataMessage, Task } from '../messages.ts';
+import type { DataMessage } from '../messages.ts';
 import type { PeerDialer } from '../peers/peerDialer.ts';
+import type { Storage } from '../workload/storage.ts';
 import { BackupQueue } from './backupQueue.ts';
 import type { DataContext } from './dataContext.ts';
 import { DataLinks } from './dataLinks.ts';
-import type { FolderClaim } from './folders/folderClaim.ts';
 import { FolderClaims } from './folders/folderClaims.ts';
 import { KeptFolder } from './folders/keptFolder.ts';
 import { replacedPollMs } from './folders/limits.ts';
@@ -169,9 +169,8 @@ export class DataTier {
     return this.#gateOf(name).url(findReady()!.record.owner);
   }
 
-  /** Returns undefined for a task that keeps no folder. */
-  claim(task: Task): FolderClaim | undefined {
-    return task.keep === undefined ? undefined : this.#claims.add(task, task.keep);
+  get storage(): Storage {
+    return this.#claims;
   }
 
   forPeers(others: Handlers): Handlers {

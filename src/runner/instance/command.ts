@@ -1,32 +1,31 @@
 import type { Readable } from 'node:stream';
-import type { FolderClaim } from '../data/folders/folderClaim.ts';
-import type { Task } from '../messages.ts';
+import type { StorageClaim } from '../workload/storage.ts';
+import type { CommandTask } from '../workload/task.ts';
 import { ErrorTail } from './errorTail.ts';
+import { exitOf } from './exit.ts';
 import { Instance } from './instance.ts';
-import type { Machine } from './machine.ts';
 import type { Print, ProcessGroup } from './processGroup.ts';
 import type { Workload } from './workload.ts';
+import type { Workloads } from './workloads.ts';
 
 export interface CommandInit {
   readonly print: Print;
   /** Standard input; missing: it is empty. */
   readonly input?: Readable | undefined;
-  /** On the kept folder that it uses. */
-  readonly claim?: FolderClaim | undefined;
 }
 
 /** A command that runs once: a job, the preparation of a release, or a command of an operator. */
-export class Command extends Instance {
+export class Command extends Instance<CommandTask> {
   readonly #folder: string;
   readonly #errorTail = new ErrorTail(this.task.container && []);
-  readonly #claim: FolderClaim | undefined;
+  readonly #claim: StorageClaim | undefined;
   #group: ProcessGroup | undefined;
   readonly code: Promise<number>;
 
-  constructor(task: Task, folder: string, machine: Machine, { print, input, claim }: CommandInit) {
-    super(task, machine);
+  constructor(task: CommandTask, folder: string, workloads: Workloads, { print, input }: CommandInit) {
+    super(task, workloads);
     this.#folder = folder;
-    this.#claim = claim;
+    this.#claim = workloads.claimStorage(task);
     this.code = this.#run(print, input).catch((error: Error) => {
       void print(Buffer.from(`${error.message}\n`), true);
       return this.#end(1, error.message);
@@ -40,13 +39,9 @@ export class Command extends Instance {
   }
 
   async #run(print: Print, input: Readable | undefined): Promise<number> {
-    const { task } = this;
-    const execute = async () => {
-      const workload = await this.machine.prepare(task, this.#folder);
-      return this.#execute(workload, print, input).finally(() => workload.close());
-    };
+    const workload = await this.workloads.prepare(this.task, this.#folder);
+    const { code, problem } = await this.#execute(workload, print, input).finally(() => workload.close());
 
-    const { code, problem } = await (task.buildIn === '' ? execute() : this.machine.lend(task, task.buildIn, execute));
     return this.#end(code, problem);
   }
 
@@ -71,12 +66,7 @@ export class Command extends Instance {
     );
     this.setState('ready', '', this.sinceMs);
 
-    const { code, text } = await this.#group.ended;
-    // The kernel kills the shell too, so nothing else would say it.
-    if (this.#group.wasKilledUnasked)
-      void onOutput(Buffer.from('It was killed, probably for using too much memory.\n'), true);
-
-    await this.#group.end(this.task.stopMs);
+    const { code, text } = await exitOf(this.#group, this.task.stopMs, onOutput);
     return { code, problem: code === 0 ? '' : this.#errorTail.explain(text) };
   }
 

@@ -1,11 +1,12 @@
 import { delimiter, dirname, join } from 'node:path';
 import { type AddressPart, addressPartsOf, entryOf, expand, urlVariablesOf } from '../../hosting/index.ts';
 import { binFolder } from '../build/layout.ts';
-import type { Task } from '../messages.ts';
+import type { Task, WorkloadTask } from '../workload/task.ts';
 
 /** The port, folders and service addresses of an instance. */
 export interface Surroundings {
-  readonly port: number;
+  /** Undefined for a command. */
+  readonly port: number | undefined;
   /** The folder of its release. */
   readonly release: string;
   /** Its private folder. */
@@ -21,45 +22,59 @@ export function baseEnvironment(release: string, home: string): Record<string, s
   return { PATH: path.join(delimiter), HOME: home, TMPDIR: home, DO_NOT_TRACK: '1', NEXT_TELEMETRY_DISABLED: '1' };
 }
 
-/** Returns the environment of an instance. It inherits no variable from its peer. */
-export function environmentOf(task: Task, { port, release, home, services }: Surroundings): Record<string, string> {
-  const urls = addressesOf(task, services);
-  const heapMb = Math.floor((0.75 * task.memoryBytes) / 1_048_576);
-  const given = {
-    ...baseEnvironment(release, home),
+/** Returns the variables that set up the runtimes of languages. */
+export function runtimeVariables(memoryBytes: number): Record<string, string> {
+  const heapMb = Math.floor((0.75 * memoryBytes) / 1_048_576);
+
+  return {
     LANG: 'C.UTF-8',
     TZ: 'UTC',
     // Otherwise Python buffers its output until it exits.
     PYTHONUNBUFFERED: '1',
     NODE_ENV: 'production',
     NODE_OPTIONS: `--max-old-space-size=${heapMb}`,
-    ...(port !== 0 && { PORT: String(port), HOST: '127.0.0.1' }),
+  };
+}
+
+/** Returns the variables that tell a task what it is. */
+export function identityVariables({ app, id }: Task, release: number): Record<string, string> {
+  return { APP_NAME: app, APP_INSTANCE: id, APP_RELEASE: String(release) };
+}
+
+/** Returns the environment of an instance. It inherits no variable from its peer. */
+export function environmentOf(
+  task: WorkloadTask,
+  { port, release, home, services }: Surroundings,
+): Record<string, string> {
+  const urls = addressesOf(task, services);
+  const given = {
+    ...baseEnvironment(release, home),
+    ...runtimeVariables(task.memoryBytes),
+    ...(port !== undefined && { PORT: String(port), HOST: '127.0.0.1' }),
     ...systemVariables(task, urls),
-    ...(task.keep !== undefined && { DATA_DIR: join(release, task.keep) }),
+    ...(task.storage !== undefined && { DATA_DIR: join(release, task.storage.keep) }),
   };
 
   return variablesOf(task, given, urls).environment;
 }
 
 /** Returns the addresses of all services that a task uses, by their names. */
-export function addressesOf(task: Task, services: Surroundings['services']): ReadonlyMap<string, string> {
+export function addressesOf(task: WorkloadTask, services: Surroundings['services']): ReadonlyMap<string, string> {
   return new Map(
     task.uses.map(({ service, isStore }) => [service, (isStore ? task.stores[service] : services.get(service)) ?? '']),
   );
 }
 
 /** Returns the variables that tell a task what it is, and where its services are. */
-export function systemVariables(task: Task, urls: ReadonlyMap<string, string>): Record<string, string> {
+export function systemVariables(task: WorkloadTask, urls: ReadonlyMap<string, string>): Record<string, string> {
   const named = task.uses.flatMap((used) => urlVariablesOf(used).map((name) => [name, urls.get(used.service)]));
   const database = urls.get(task.uses.find(({ isDatabase }) => isDatabase)?.service ?? '');
 
   return {
-    APP_NAME: task.app,
-    APP_INSTANCE: task.id,
-    APP_RELEASE: String(task.release),
-    ...(task.service !== '' && { APP_SERVICE: task.service }),
+    ...identityVariables(task, task.release),
+    ...(task.kind === 'instance' && { APP_SERVICE: task.service }),
     ...Object.fromEntries(named),
-    ...(database && { DATABASE_URL: database, ...(task.kind === 'run' && libpqVariables(new URL(database))) }),
+    ...(database && { DATABASE_URL: database, ...(task.kind === 'command' && libpqVariables(new URL(database))) }),
   };
 }
 
@@ -70,7 +85,11 @@ export interface Variables {
 }
 
 /** Adds the variables and secrets of a task to the `given` ones. A secret is never expanded. */
-export function variablesOf(task: Task, given: Record<string, string>, urls: ReadonlyMap<string, string>): Variables {
+export function variablesOf(
+  task: WorkloadTask,
+  given: Record<string, string>,
+  urls: ReadonlyMap<string, string>,
+): Variables {
   const { references } = task;
   if (references === undefined)
     return { environment: { ...given, ...task.environment, ...task.secrets }, expand: (text) => text };

@@ -3,13 +3,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Backend, Outcome } from '../ingress/backend.ts';
 import { RequestTracker } from '../ingress/requestTracker.ts';
 import { restartMsMax } from '../limits.ts';
-import type { Task } from '../messages.ts';
+import type { SiteTask } from '../workload/task.ts';
 import { Instance } from './instance.ts';
-import type { Machine } from './machine.ts';
 import { Site } from './site.ts';
+import type { Workloads } from './workloads.ts';
 
 /** An instance that serves the files of a folder. It needs no process of its own. */
-export class Files extends Instance implements Backend {
+export class Files extends Instance<SiteTask> implements Backend {
   readonly tracker = new RequestTracker();
   readonly headers = {};
   readonly cpuMs = 0;
@@ -17,8 +17,8 @@ export class Files extends Instance implements Backend {
   readonly affinityKey = '';
   #site: Site | undefined;
 
-  constructor(task: Task, machine: Machine) {
-    super(task, machine);
+  constructor(task: SiteTask, workloads: Workloads) {
+    super(task, workloads);
     void this.#begin();
   }
 
@@ -26,7 +26,7 @@ export class Files extends Instance implements Backend {
   async #begin(): Promise<void> {
     while (this.#site === undefined && !this.isStopping) {
       try {
-        this.#site = await Site.open(await this.machine.releases.folderOf(this.task), this.task);
+        this.#site = await Site.open(await this.workloads.releases.folderOf(this.task), this.task);
         if (!this.isStopping) this.setState('ready');
       } catch (error) {
         if (this.isStopping) return;

@@ -1,11 +1,11 @@
 import type { InstanceReport, InstanceState } from '../../hosting/index.ts';
-import type { Task } from '../messages.ts';
-import type { Machine } from './machine.ts';
+import { isContainerTask, type PlacedTask, serviceOf } from '../workload/task.ts';
+import type { Workloads } from './workloads.ts';
 
 /** The state and the report that programs, static sites and commands have in common. */
-export abstract class Instance {
-  task: Task;
-  protected readonly machine: Machine;
+export abstract class Instance<T extends PlacedTask = PlacedTask> {
+  task: T;
+  protected readonly workloads: Workloads;
   protected state: InstanceState = 'preparing';
   /** When the state began, in milliseconds since 1970. */
   protected sinceMs = Date.now();
@@ -13,24 +13,25 @@ export abstract class Instance {
   protected problem = '';
   protected isStopping = false;
 
-  constructor(task: Task, machine: Machine) {
+  constructor(task: T, workloads: Workloads) {
     this.task = task;
-    this.machine = machine;
+    this.workloads = workloads;
   }
 
   abstract stop(): Promise<void>;
 
   /** A container may wait for others, and may pass to the next release. */
-  follow(task: Task): void {
-    if (task.container !== undefined) this.task = task;
+  follow(task: T): void {
+    if (isContainerTask(task)) this.task = task;
   }
 
   get app(): string {
     return this.task.app;
   }
 
+  /** Empty for a command, as in reports. */
   get service(): string {
-    return this.task.service;
+    return serviceOf(this.task) ?? '';
   }
 
   get release(): number {
@@ -42,19 +43,19 @@ export abstract class Instance {
   }
 
   get report(): InstanceReport {
-    const { app, id, service, release } = this.task;
-    const { state, sinceMs, restarts, problem, isolation } = this;
+    const { app, id, release } = this.task;
+    const { service, state, sinceMs, restarts, problem, isolation } = this;
     return { app, id, service, release, state, sinceMs, restarts, problem, isolation };
   }
 
   protected get isolation(): InstanceReport['isolation'] {
-    return this.machine.shownIsolation(this.task);
+    return this.workloads.machine.shownIsolation(this.task);
   }
 
   protected setState(state: InstanceState, problem = '', sinceMs = Date.now()): void {
     this.state = state;
     this.problem = problem;
     this.sinceMs = sinceMs;
-    this.machine.changed();
+    this.workloads.machine.changed();
   }
 }

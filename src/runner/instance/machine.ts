@@ -1,7 +1,7 @@
 import { existsSync, lchownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { type Isolation, shellWord } from '../../hosting/index.ts';
+import { type Assignment, type Isolation, shellWord } from '../../hosting/index.ts';
 import type { Places } from '../isolation/jail.ts';
 import { type Launch, Launcher } from '../isolation/launcher.ts';
 import { memoryShare } from '../isolation/machineShares.ts';
@@ -14,23 +14,16 @@ import {
   restrictAppsFolder,
   takeBack,
 } from '../isolation/permissions.ts';
-import { installErrorLengthMax, installMsMax, oomScores } from '../limits.ts';
-import type { Task } from '../messages.ts';
+import { oomScores } from '../limits.ts';
 import { installClientPackage } from '../release/clientPackage.ts';
-import { installCommand } from '../release/installCommand.ts';
 import { PackageCaches } from '../release/packageCaches.ts';
-import { ReleaseFolders, type ReleaseFoldersHost } from '../release/releaseFolders.ts';
-import { baseEnvironment } from './environment.ts';
 import { Guard } from './guard.ts';
 import { InstanceLog } from './instanceLog.ts';
 import { logName } from './keptLogs.ts';
-import { freePort } from './ports.ts';
 import { type Print, ProcessGroup, type StartOptions } from './processGroup.ts';
-import { ProcessWorkload } from './processWorkload.ts';
-import type { Workload, WorkloadInit } from './workload.ts';
 
 /** The owner of a process or a folder: an application or a database, with the isolation that it permits. */
-export type Owner = Pick<Task, 'app' | 'isolation'>;
+export type Owner = Pick<Assignment, 'app' | 'isolation'>;
 
 export interface StartRequest
   extends Pick<StartOptions, 'env' | 'input'>,
@@ -65,12 +58,9 @@ function oomScoreOf({ isBuilding, isForData }: StartRequest): number {
 }
 
 /** The services of this machine that instances use: folders, isolation and processes. */
-export class Machine implements ReleaseFoldersHost {
+export class Machine {
   /** Called when the state of an instance has changed. */
   readonly changed: () => void;
-  /** The addresses of the services that an instance uses. */
-  readonly servicesFor: (task: Task) => Promise<ReadonlyMap<string, string>>;
-  readonly releases = new ReleaseFolders(this);
   readonly packageCaches: PackageCaches;
   /** Undefined if the peer has no delegated cgroup. */
   readonly memoryGroups = MemoryGroups.open();
@@ -79,26 +69,21 @@ export class Machine implements ReleaseFoldersHost {
   /** The value is true for the processes of databases and folders. */
   readonly #groups = new Map<ProcessGroup, boolean>();
   readonly #isSecured: boolean;
-  readonly #apps: string;
   /** The packages that all applications can read. */
   readonly provided: string;
-  /** Set by the runner, because containers need the links to other peers. */
-  containers: { prepare(task: Task, init: WorkloadInit): Promise<Workload> } | undefined;
 
   /** `data` is the peer's folder. `folder` is the one for instances, inside the folder for applications. */
   constructor(
     { data, folder, isSecured }: { readonly data: string; readonly folder: string; readonly isSecured: boolean },
     changed: () => void,
-    servicesFor: Machine['servicesFor'],
   ) {
-    this.#apps = dirname(folder);
-    restrictAppsFolder(this.#apps);
-    this.provided = installClientPackage(this.#apps);
-    this.packageCaches = new PackageCaches(this.#apps);
-    this.#launcher = new Launcher(data, this.#apps);
+    const apps = dirname(folder);
+    restrictAppsFolder(apps);
+    this.provided = installClientPackage(apps);
+    this.packageCaches = new PackageCaches(apps);
+    this.#launcher = new Launcher(data, apps);
     this.#guard = new Guard(folder);
     this.changed = changed;
-    this.servicesFor = servicesFor;
     this.#isSecured = isSecured;
   }
 
@@ -117,7 +102,7 @@ export class Machine implements ReleaseFoldersHost {
   }
 
   /** Returns the isolation of a task, for reports. */
-  shownIsolation({ isolation }: Pick<Task, 'isolation'>): Isolation {
+  shownIsolation({ isolation }: Pick<Owner, 'isolation'>): Isolation {
     return isolation === 'any' ? this.#launcher.isolation : isolation;
   }
 
@@ -126,7 +111,7 @@ export class Machine implements ReleaseFoldersHost {
   }
 
   /** Creates the folder `home` in `folder`, which only this task can reach. Returns its path. */
-  makeHome(task: Task, folder: string, isBuilding = false): string {
+  makeHome(task: Owner, folder: string, isBuilding = false): string {
     const home = join(folder, 'home');
     const uid = this.uidOf(task);
     if (!existsSync(home)) {
@@ -143,47 +128,13 @@ export class Machine implements ReleaseFoldersHost {
   }
 
   /** Lets a task write to a new folder while `change` runs. The parent folder must belong to the peer. */
-  async lend<T>(task: Task, folder: string, change: () => Promise<T>): Promise<T> {
+  async lend<T>(task: Owner, folder: string, change: () => Promise<T>): Promise<T> {
     const uid = this.uidOf(task);
     if (uid !== undefined) await handOver(folder, uid);
     makePrivate(dirname(folder), uid);
     const result = await change();
     await takeBack(folder, uid);
     return result;
-  }
-
-  /** Packages may run scripts when they are installed, so the installation is isolated too. */
-  install(task: Task, release: string, scratch: string): Promise<void> {
-    const command = task.isolation === 'container' ? '' : installCommand(release);
-    return this.lend(task, release, async () => {
-      if (command === '') return;
-
-      const home = this.makeHome(task, scratch, true);
-      let output = '';
-      const request = { release, home, env: baseEnvironment(release, home), isBuilding: true };
-      const group = this.start({ ...task, command }, request, (chunk) => {
-        output = (output + String(chunk)).slice(-installErrorLengthMax);
-      });
-
-      const timeout = setTimeout(() => {
-        output = `it took more than ${installMsMax / 60_000} minutes`;
-        void group.end(0);
-      }, installMsMax);
-
-      const { code } = await group.ended;
-      clearTimeout(timeout);
-      await group.end(0);
-      if (code !== 0) throw new Error(`its packages cannot be installed: ${output.trim()}`);
-    });
-  }
-
-  /** Prepares one start of a task. `folder`: for its temporary files. */
-  async prepare(task: Task, folder: string): Promise<Workload> {
-    const release = task.buildIn || (await this.releases.folderOf(task));
-    const init = { folder, release, services: await this.servicesFor(task) };
-    if (task.container !== undefined) return this.containers!.prepare(task, init);
-
-    return new ProcessWorkload(task, this, init, task.kind === 'program' ? await freePort() : 0);
   }
 
   /** Returns a line for a shell that runs a command in a jail, as the root of containers. */
@@ -195,7 +146,7 @@ export class Machine implements ReleaseFoldersHost {
   }
 
   /** Throws if a system with TLS cannot isolate the task, unless its application file allows that. */
-  start(task: Owner & Pick<Task, 'command' | 'shell'>, request: StartRequest, print: Print): ProcessGroup {
+  start(task: Owner & Pick<Assignment, 'command' | 'shell'>, request: StartRequest, print: Print): ProcessGroup {
     const { release, home, env, input, isBuilding, isNobody, readOnly = [], kept, mounts, network } = request;
     const { app, command, shell } = task;
     const isolation = this.shownIsolation(task);

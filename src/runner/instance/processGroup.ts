@@ -29,6 +29,12 @@ import {
 /** Receives the output of a command. The next chunk follows when the result resolves. */
 export type Print = (chunk: Buffer, isError: boolean) => void | Promise<void>;
 
+/** The end of a process. `text` names its code or its signal. */
+export interface Exit {
+  readonly code: number;
+  readonly text: string;
+}
+
 export interface StartOptions {
   readonly cwd: string;
   readonly env: Record<string, string>;
@@ -58,7 +64,7 @@ export class ProcessGroup {
   /** Chunks of output that the client has not received yet. */
   #untaken = 0;
   /** The exit status of the first process. Resolves after all its output. */
-  readonly ended: Promise<{ readonly code: number; readonly text: string }>;
+  readonly ended: Promise<Exit>;
   /** Resolves when the output of all processes has been read. That may be long after the first one has ended. */
   readonly outputEnded: Promise<void>;
 

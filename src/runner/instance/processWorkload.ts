@@ -1,30 +1,38 @@
-import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { join } from 'node:path';
-import { buildFolder } from '../build/layout.ts';
-import { fixedReleasePath } from '../isolation/jail.ts';
+import { assert } from '../../base/index.ts';
+import { viewOfRelease } from '../drivers/process/releaseView.ts';
 import type { MemoryGroup } from '../isolation/memoryGroups.ts';
 import { hardMemoryFactor } from '../limits.ts';
-import type { Task } from '../messages.ts';
+import type { WorkloadTask } from '../workload/task.ts';
 import { environmentOf } from './environment.ts';
 import { type CheckRequest, type OnCheck, runHealthChecks } from './healthCheck.ts';
 import type { Machine } from './machine.ts';
 import { memoryProblem } from './memoryUse.ts';
-import { connectTo } from './ports.ts';
+import { connectTo, freePort } from './ports.ts';
 import type { ProcessGroup } from './processGroup.ts';
-import type { Workload, WorkloadInit, WorkloadStart } from './workload.ts';
+import type { Driver, Workload, WorkloadInit, WorkloadStart } from './workload.ts';
+
+/** Runs tasks with the programs of the machine. */
+export function processDriver(machine: Machine): Driver<WorkloadTask> {
+  return {
+    async prepare(task, init) {
+      const port = task.kind === 'instance' ? await freePort() : undefined;
+      return new ProcessWorkload(task, machine, init, port);
+    },
+  };
+}
 
 /** A command that runs with the programs of the machine. */
-export class ProcessWorkload implements Workload {
-  readonly #task: Task;
+class ProcessWorkload implements Workload {
+  readonly #task: WorkloadTask;
   readonly #machine: Machine;
   readonly #init: WorkloadInit;
-  readonly #port: number;
+  readonly #port: number | undefined;
   #host = '127.0.0.1';
   #memoryGroup: MemoryGroup | undefined;
 
-  /** `port`: 0 for a run. */
-  constructor(task: Task, machine: Machine, init: WorkloadInit, port: number) {
+  /** `port`: undefined for a command. */
+  constructor(task: WorkloadTask, machine: Machine, init: WorkloadInit, port: number | undefined) {
     this.#task = task;
     this.#machine = machine;
     this.#init = init;
@@ -43,33 +51,29 @@ export class ProcessWorkload implements Workload {
   start({ kept, print, input, variables }: WorkloadStart): ProcessGroup {
     const task = this.#task;
     const { folder, release, services } = this.#init;
-    const isBuilding = task.buildIn !== '';
-    const home = this.#machine.makeHome(task, folder, isBuilding);
+    const home = this.#machine.makeHome(task, folder);
 
-    // A build may write its own path into its results.
-    const hasFixedPath = this.#machine.shownIsolation(task) === 'jail' && existsSync(join(release, buildFolder));
-    const shown = hasFixedPath ? fixedReleasePath : release;
+    const { shown, hasFixedPath } = viewOfRelease(release, this.#machine.shownIsolation(task));
     const env = { ...environmentOf(task, { port: this.#port, release: shown, home, services }), ...variables };
 
-    const memoryGroups = task.kind === 'program' ? this.#machine.memoryGroups : undefined;
+    const memoryGroups = task.kind === 'instance' ? this.#machine.memoryGroups : undefined;
     const memoryGroup = memoryGroups?.create(hardMemoryFactor * task.memoryBytes);
     this.#memoryGroup = memoryGroup;
 
-    return this.#machine.start(task, { release, hasFixedPath, home, env, input, isBuilding, memoryGroup, kept }, print);
+    return this.#machine.start(task, { release, hasFixedPath, home, env, input, memoryGroup, kept }, print);
   }
 
   connect(): Promise<Socket | undefined> {
+    assert(this.#port !== undefined, 'only an instance gets connections');
     return connectTo(this.#host, this.#port);
   }
 
   runChecks(request: CheckRequest, onResult: OnCheck): Promise<string> {
-    return runHealthChecks(
-      { ...request, port: this.#port, protocol: this.#task.protocol },
-      (isReady, problem, host) => {
-        this.#host = host;
-        onResult(isReady, problem);
-      },
-    );
+    assert(this.#port !== undefined, 'only an instance has health checks');
+    return runHealthChecks({ ...request, port: this.#port }, (isReady, problem, host) => {
+      this.#host = host;
+      onResult(isReady, problem);
+    });
   }
 
   close(): void {

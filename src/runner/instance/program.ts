@@ -5,8 +5,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from 'undici';
 import { type InstanceReport, type InstanceState, startMsDefault } from '../../hosting/index.ts';
 import { cutOffStopMs } from '../containers/limits.ts';
-import { monotonicMs } from '../data/folders/copier/clock.ts';
-import type { FolderClaim } from '../data/folders/folderClaim.ts';
 import type { Backend, Outcome } from '../ingress/backend.ts';
 import { forward, newPool, type ResponseObserver } from '../ingress/forward.ts';
 import { RequestTracker } from '../ingress/requestTracker.ts';
@@ -21,20 +19,21 @@ import {
   restartMsMax,
   stableMs,
 } from '../limits.ts';
-import type { Task } from '../messages.ts';
+import type { StorageClaim } from '../workload/storage.ts';
+import type { InstanceTask } from '../workload/task.ts';
 import { ErrorTail } from './errorTail.ts';
 import { Instance } from './instance.ts';
 import type { InstanceLog } from './instanceLog.ts';
-import type { Machine } from './machine.ts';
 import { memoryProblem, memoryUseOf } from './memoryUse.ts';
 import type { ProcessGroup } from './processGroup.ts';
 import type { Process } from './processTable.ts';
 import type { Workload } from './workload.ts';
+import type { Workloads } from './workloads.ts';
 
 const safeMethods = ['GET', 'HEAD', 'OPTIONS'];
 
 /** An instance of a program: its processes, health checks and restarts. */
-export class Program extends Instance implements Backend {
+export class Program extends Instance<InstanceTask> implements Backend {
   readonly tracker = new RequestTracker();
   readonly headers = {};
   readonly affinityKey: string;
@@ -58,15 +57,15 @@ export class Program extends Instance implements Backend {
   /** Its processes were stopped for the sake of its folder, which is no failure. */
   #isEvicted = false;
 
-  readonly #claim: FolderClaim | undefined;
+  readonly #claim: StorageClaim | undefined;
 
-  /** `folder`: for its log and its temporary files. `claim`: on the folder that it keeps. */
-  constructor(task: Task, folder: string, machine: Machine, claim?: FolderClaim) {
-    super(task, machine);
-    this.#claim = claim;
+  /** `folder`: for its log and its temporary files. */
+  constructor(task: InstanceTask, folder: string, workloads: Workloads) {
+    super(task, workloads);
+    this.#claim = workloads.claimStorage(task);
     this.affinityKey = affinityKeyOf(task.app, task.id);
     this.#folder = folder;
-    this.#log = machine.logIn(folder);
+    this.#log = workloads.machine.logIn(folder);
     void this.#supervise();
   }
 
@@ -106,14 +105,10 @@ export class Program extends Instance implements Backend {
         ? Promise.resolve('again')
         : forward(this.#pool, request, response, headers, this.tracker, observer);
 
-    const mustDelay = this.#claim?.mustDelay(monotonicMs()) && !safeMethods.includes(request.method ?? '');
-    return mustDelay ? this.#waitForCopies().then(() => (this.isReady ? pass() : 'again')) : pass();
-  }
+    const mayWrite = !safeMethods.includes(request.method ?? '');
+    const delay = mayWrite ? this.#claim?.delayWrite(() => this.isReady) : undefined;
 
-  /** KEEP-9: a takeover would lose the writes of requests that run too far ahead of the copies. */
-  async #waitForCopies(): Promise<void> {
-    const arrivedMs = monotonicMs();
-    while (this.isReady && this.#claim?.mustDelay(arrivedMs)) await pause(linkPollMs);
+    return delay === undefined ? pass() : delay.then(() => (this.isReady ? pass() : 'again'));
   }
 
   async connect(): Promise<Socket> {
@@ -226,9 +221,9 @@ export class Program extends Instance implements Backend {
     }
     if (this.isStopping) return '';
 
-    const workload = await this.machine.prepare(this.task, this.#folder);
+    const workload = await this.workloads.prepare(this.task, this.#folder);
     try {
-      if (this.task.isOnce) await this.machine.isAlone;
+      if (this.task.isOnce) await this.workloads.machine.isAlone;
       const kept = await this.#claim?.open(workload.release, onWait);
 
       // A process that starts after `stop` would never be stopped.
@@ -289,7 +284,7 @@ export class Program extends Instance implements Backend {
 
   /** Resolves with the reason when the program exits or fails its health checks. */
   #failureOf(workload: Workload, group: ProcessGroup): Promise<string> {
-    const { app, check: path, checkRules, startMs = startMsDefault, firstStartMs = startMs } = this.task;
+    const { app, check: path, protocol, checkRules, startMs = startMsDefault, firstStartMs = startMs } = this.task;
     const startMsMax = this.#wasReady ? startMs : firstStartMs;
 
     // The task dates from the first start, and its release may be live by now.
@@ -303,7 +298,7 @@ export class Program extends Instance implements Backend {
     return Promise.race([
       group.ended.then(({ text }) => this.#errorTail.explain(text)),
       workload
-        .runChecks({ app, path, rules, group, startMsMax, hungMsMax }, onResult)
+        .runChecks({ app, path, protocol, rules, group, startMsMax, hungMsMax }, onResult)
         .catch((error: Error) => error.message),
     ]);
   }

@@ -4,11 +4,11 @@ import { open, realpath } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join, posix, relative, sep } from 'node:path';
 import { attempt } from '../../base/index.ts';
-import type { Task } from '../messages.ts';
+import type { SiteTask } from '../workload/task.ts';
 import { type FoundFile, send, sendMissing } from './fileResponse.ts';
 
 /** The files of a service and its URL path. `files` is the hash of all files of the release. */
-type Place = Pick<Task, 'files' | 'folder' | 'path' | 'fallback'>;
+type Place = Pick<SiteTask, 'files' | 'folder' | 'path' | 'fallback'>;
 
 /** The extensions that are tried for a path, and for the index page of a folder. */
 const ends = ['', '.html', '.htm'];

@@ -1,7 +1,8 @@
 import type { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
-import type { VolumeUser } from '../data/folders/engines/dumps.ts';
 import type { Places } from '../isolation/jail.ts';
+import type { VolumeUser } from '../workload/storage.ts';
+import type { WorkloadTask } from '../workload/task.ts';
 import type { CheckRequest, OnCheck } from './healthCheck.ts';
 import type { Print, ProcessGroup } from './processGroup.ts';
 
@@ -34,7 +35,13 @@ export interface Workload {
   close(): void;
 }
 
-/** The input of both kinds of workload. */
+/** A way to run tasks: as processes of the machine, or as containers. */
+export interface Driver<T extends WorkloadTask> {
+  /** Prepares one start. The caller closes the workload. */
+  prepare(task: T, init: WorkloadInit): Promise<Workload>;
+}
+
+/** The input of all drivers. */
 export interface WorkloadInit {
   /** For its temporary files. */
   readonly folder: string;

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import type { ReadEntry } from 'tar';
 import { makePrivate, privateDirectoryMode, privateFileMode } from '../isolation/permissions.ts';
 import { addLink } from './archiveLinks.ts';
-import { dropClientDependency } from './clientPackage.ts';
+import { dropClientDependency } from './clientDependency.ts';
 
 /** Not part of a release: packages are installed on each peer, and caches belong to one machine. */
 const leftOut = /^(\.\/)?(node_modules|\.next\/cache|\.git)(\/|$)/;

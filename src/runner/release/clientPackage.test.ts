@@ -1,48 +1,16 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { dropClientDependency, installClientPackage } from './clientPackage.ts';
-
-function folderWith(files: Record<string, unknown>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'selfman-client-package-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), JSON.stringify(content));
-  return folder;
-}
+import { installClientPackage } from './clientPackage.ts';
 
 test('the package is readable for every user, and replaces that of another version', () => {
-  const apps = folderWith({});
+  const apps = mkdtempSync(join(tmpdir(), 'selfman-client-package-'));
+  onTestFinished(() => rmSync(apps, { recursive: true }));
+
   const client = join(installClientPackage(apps), 'selfman/client.js');
   writeFileSync(client, 'old');
   installClientPackage(apps);
   expect(readFileSync(client, 'utf8')).toContain('function connect');
   expect([client, join(client, '..')].map((path) => statSync(path).mode & 0o777)).toEqual([0o644, 0o755]);
-});
-
-const fromRegistry = { 'package-lock.json': { packages: { 'node_modules/selfman': { integrity: 'sha512-' } } } };
-
-test.each([
-  ['^0.4.0', {}, false],
-  ['latest', {}, false],
-  ['file:../selfman', {}, false],
-  ['/opt/selfman', {}, false],
-  ['file:../selfman-0.4.0.tgz', fromRegistry, false],
-  ['file:vendor/selfman-0.4.0.tgz', {}, true],
-  ['git+https://example.org/selfman.git', {}, true],
-  ['^0.4.0', fromRegistry, true],
-  ['file:../selfman', { 'pnpm-lock.yaml': '' }, true],
-])('the dependency %s beside %j stays: %s', (selfman, files, stays) => {
-  const folder = folderWith({ ...files, 'package.json': { dependencies: { selfman, ws: '8' } } });
-  dropClientDependency(folder);
-  const { dependencies } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  expect(dependencies).toEqual(stays ? { selfman, ws: '8' } : { ws: '8' });
-});
-
-test('a package.json that is a link is not followed', () => {
-  const other = join(folderWith({ 'package.json': { dependencies: { selfman: '*' } } }), 'package.json');
-  const folder = folderWith({});
-  symlinkSync(other, join(folder, 'package.json'));
-  dropClientDependency(folder);
-  expect(readFileSync(join(folder, 'package.json'), 'utf8')).toContain('selfman');
 });

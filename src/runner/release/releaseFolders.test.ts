@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Files, writeFiles } from '../../../test/containers/projects.ts';
-import type { Task } from '../messages.ts';
+import type { PackedRelease } from '../workload/task.ts';
 import { pack } from './archive.ts';
 import { ReleaseFolders } from './releaseFolders.ts';
 
@@ -14,9 +14,9 @@ async function machineWith(name: string, files: Files) {
   const folder = mkdtempSync(join(tmpdir(), 'selfman-releases-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
 
-  const task = { files: 'hash', archive: join(folder, 'hash.tgz') } as Task;
+  const packed = { files: 'hash', archive: join(folder, 'hash.tgz') } as PackedRelease;
   writeFiles(join(folder, 'project'), deployed);
-  writeFileSync(task.archive, await pack(join(folder, 'project'), 1_000_000));
+  writeFileSync(packed.archive, await pack(join(folder, 'project'), 1_000_000));
   writeFiles(join(folder, name), files);
 
   const registry = { isUp: true, installations: 0 };
@@ -30,7 +30,7 @@ async function machineWith(name: string, files: Files) {
     },
   });
 
-  return { earlier: join(folder, name), registry, open: () => folders.folderOf(task) };
+  return { earlier: join(folder, name), registry, open: () => folders.folderOf(packed) };
 }
 
 test('a sound folder of an earlier version stays in use', async () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { publish, syncTree } from '../../disk/index.ts';
 import { remove } from '../instance/removal.ts';
 import { makePrivate } from '../isolation/permissions.ts';
-import type { Task } from '../messages.ts';
+import type { PackedRelease } from '../workload/task.ts';
 import { unpack } from './archive.ts';
 import { findEarlierFolder, folderForNode, isBeyondDoubt } from './earlierFolders.ts';
 
@@ -11,10 +11,10 @@ import { findEarlierFolder, folderForNode, isBeyondDoubt } from './earlierFolder
 export interface ReleaseFoldersHost {
   /** Resolves when no installation of a previous runner is in progress. */
   readonly isAlone: Promise<void>;
-  /** Returns the user of a task; undefined: that of the peer. */
-  uidOf(task: Task): number | undefined;
+  /** Returns the user of a release; undefined: that of the peer. */
+  uidOf(packed: PackedRelease): number | undefined;
   /** Installs the packages of an unpacked release, and makes it read-only. `scratch`: for temporary files. */
-  install(task: Task, release: string, scratch: string): Promise<void>;
+  install(packed: PackedRelease, release: string, scratch: string): Promise<void>;
   changed(): void;
 }
 
@@ -36,9 +36,9 @@ export class ReleaseFolders {
   }
 
   /** Returns the folder of a release. An application with a user of its own has a folder of its own. */
-  async folderOf(task: Task): Promise<string> {
-    const uid = this.#host.uidOf(task);
-    const base = task.archive.replace(/\.tgz$/, uid === undefined ? '' : `.${uid}`);
+  async folderOf(packed: PackedRelease): Promise<string> {
+    const uid = this.#host.uidOf(packed);
+    const base = packed.archive.replace(/\.tgz$/, uid === undefined ? '' : `.${uid}`);
     const folder = folderForNode(base);
 
     const known = this.#installing.get(folder);
@@ -46,17 +46,17 @@ export class ReleaseFolders {
     if (existsSync(folder)) return folder;
     if (this.#adopted.has(base) && existsSync(base)) return base;
 
-    const done = this.#provide(task, base).finally(() => {
+    const done = this.#provide(packed, base).finally(() => {
       this.#installing.delete(folder);
       this.#host.changed();
     });
 
-    this.#installing.set(folder, { files: task.files, done });
+    this.#installing.set(folder, { files: packed.files, done });
     this.#host.changed();
     return done;
   }
 
-  async #provide(task: Task, base: string): Promise<string> {
+  async #provide(packed: PackedRelease, base: string): Promise<string> {
     // A folder that cannot be read is in doubt too.
     if (existsSync(base) && (await isBeyondDoubt(base).catch(() => false))) {
       await syncTree(base);
@@ -65,7 +65,7 @@ export class ReleaseFolders {
     }
 
     try {
-      return await this.#install(task, folderForNode(base));
+      return await this.#install(packed, folderForNode(base));
     } catch (error) {
       // A registry that is down must not stop an application that ran before. Its next start tries again.
       const earlier = findEarlierFolder(base);
@@ -74,7 +74,7 @@ export class ReleaseFolders {
     }
   }
 
-  async #install(task: Task, folder: string): Promise<string> {
+  async #install(packed: PackedRelease, folder: string): Promise<string> {
     const scratch = `${folder}.new`;
     const release = join(scratch, 'app');
     await this.#host.isAlone;
@@ -83,8 +83,8 @@ export class ReleaseFolders {
     await remove(scratch);
     makePrivate(scratch);
     try {
-      await unpack(task.archive, release);
-      await this.#host.install(task, release, scratch);
+      await unpack(packed.archive, release);
+      await this.#host.install(packed, release, scratch);
       await publish(release, folder);
       return folder;
     } finally {

@@ -1,15 +1,15 @@
-import type { Task } from '../messages.ts';
+import type { PackedRelease } from '../workload/task.ts';
 
 /** Installs releases that this peer may have to take over, one at a time. */
 export class Standby {
-  readonly #install: (task: Task) => Promise<unknown>;
+  readonly #install: (packed: PackedRelease) => Promise<unknown>;
   readonly #onChange: () => void;
   /** Whether the installation succeeded, by the hash of the release. */
   readonly #results = new Map<string, boolean>();
-  #wanted: readonly Task[] = [];
+  #wanted: readonly PackedRelease[] = [];
   #isBusy = false;
 
-  constructor(install: (task: Task) => Promise<unknown>, onChange: () => void) {
+  constructor(install: (packed: PackedRelease) => Promise<unknown>, onChange: () => void) {
     this.#install = install;
     this.#onChange = onChange;
   }
@@ -19,7 +19,7 @@ export class Standby {
     return [...this.#results].flatMap(([files, isInstalled]) => (isInstalled ? [files] : []));
   }
 
-  follow(wanted: readonly Task[]): void {
+  follow(wanted: readonly PackedRelease[]): void {
     this.#wanted = wanted;
     for (const known of this.#results.keys())
       if (wanted.every(({ files }) => files !== known)) this.#results.delete(known);
@@ -28,10 +28,10 @@ export class Standby {
   }
 
   /** A failure is not retried: the first instance tries again, and reports the reason. */
-  async #prepare(task: Task): Promise<void> {
+  async #prepare(packed: PackedRelease): Promise<void> {
     this.#isBusy = true;
-    const [{ status }] = await Promise.allSettled([this.#install(task)]);
-    this.#results.set(task.files, status === 'fulfilled');
+    const [{ status }] = await Promise.allSettled([this.#install(packed)]);
+    this.#results.set(packed.files, status === 'fulfilled');
     this.#isBusy = false;
     this.follow(this.#wanted);
     this.#onChange();

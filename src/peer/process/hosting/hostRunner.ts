@@ -5,7 +5,6 @@ import { failure, formatAddress, splitAddress } from '../../../base/index.ts';
 import {
   type Assignment,
   type InstanceReport,
-  memoryBytesDefault,
   type Runner,
   type RunnerOrder,
   releasesKept,
@@ -14,13 +13,13 @@ import {
   blobFolderOf,
   type DataMessage,
   imagesName,
+  type PlacedTask,
   type RunnerSettings,
   remove,
   removedName,
   restrictAppsFolder,
   type StateReport,
   storesName,
-  type Task,
   type TaskOrder,
   type VideoRoute,
 } from '../../../runner/index.ts';
@@ -35,6 +34,7 @@ import { buildName } from './releaseBuild.ts';
 import type { RunnerHeartbeats } from './runnerHeartbeats.ts';
 import { type Client, RunnerProcess } from './runnerProcess.ts';
 import { foreignSecret, type SecretSeal } from './secretSeal.ts';
+import { commandTaskOf, type LocalValues, taskOf } from './tasks.ts';
 
 const idle: StateReport = {
   ingress: '',
@@ -93,7 +93,7 @@ export class HostRunner implements Runner {
   #inUse = new Map<string, string>();
   readonly #commands = new Set<Assignment>();
   /** The tasks of the last order, by their names. */
-  #tasks = new Map<string, Task>();
+  #tasks = new Map<string, PlacedTask>();
   /** Instances that do not start, because their secrets cannot be opened. */
   #withheld: readonly InstanceReport[] = [];
   /** Undefined until the peer has read the records. */
@@ -194,7 +194,7 @@ export class HostRunner implements Runner {
   }
 
   /** An instance whose files or passwords are still being fetched follows later. */
-  #tasksOf(assignments: readonly Assignment[]): readonly Task[] {
+  #tasksOf(assignments: readonly Assignment[]): readonly PlacedTask[] {
     if (assignments.length > 0 && this.clearance?.isGiven === false) {
       void this.#followWhenCleared();
       return [];
@@ -206,7 +206,9 @@ export class HostRunner implements Runner {
       const archive = this.#archives.find(one.files);
       // One that runs has its secrets already (ROT-3).
       if (archive !== undefined)
-        return this.#canOpen(one) ? this.#taskOf(one, archive) : (this.#tasks.get(nameOf(one)) ?? []);
+        return this.#canOpen(one)
+          ? taskOf(one, this.#localValuesOf(one, archive))
+          : (this.#tasks.get(nameOf(one)) ?? []);
       void this.#fetch(one.files);
       // A container that passes to the next release keeps running meanwhile.
       return this.#tasks.get(nameOf(one)) ?? [];
@@ -298,7 +300,7 @@ export class HostRunner implements Runner {
       if (this.#archives.find(assignment.files) === undefined) await this.#fetch(assignment.files);
       const archive = this.#archives.find(assignment.files);
       if (archive === undefined) throw new Error('the files of the release cannot be read now');
-      return await this.#running().run(this.#taskOf(assignment, archive), client);
+      return await this.#running().run(commandTaskOf(assignment, this.#localValuesOf(assignment, archive)), client);
     } finally {
       this.#commands.delete(assignment);
     }
@@ -327,24 +329,7 @@ export class HostRunner implements Runner {
     if (!(await this.#awaitClearance())) throw new Error(unclearedText);
 
     const id = `build-${Math.random().toString(36).slice(2)}`;
-    const nothing = { app, service: '', release: 0, files: '', folder: '', fallback: '', path: '', check: '' };
-    const task: Task = {
-      ...nothing,
-      id,
-      kind: 'run',
-      command,
-      archive: '',
-      buildIn: folder,
-      uses: [],
-      stores: {},
-      secrets: {},
-      environment: {},
-      memoryBytes: 8 * memoryBytesDefault,
-      stopMs: 0,
-      isolation: 'any',
-      isOnce: true,
-    };
-    return this.#running().run(task, client);
+    return this.#running().run({ kind: 'build', app, id, command, folder }, client);
   }
 
   stop(): void {
@@ -368,16 +353,14 @@ export class HostRunner implements Runner {
     return this.#process;
   }
 
-  #taskOf(assignment: Assignment, archive: string): Task {
+  #localValuesOf(assignment: Assignment, archive: string): LocalValues {
     const { app, uses } = assignment;
     const secrets = Object.entries(assignment.secrets).map(
       ([name, value]) => [name, value && this.#init.seal.open(value)] as const,
     );
     const stores = uses.filter(({ isStore }) => isStore);
     return {
-      ...assignment,
       archive,
-      buildIn: '',
       secrets: Object.fromEntries(secrets),
       stores: Object.fromEntries(stores.map(({ service }) => [service, this.#init.storeUrl(app, service)!])),
     };

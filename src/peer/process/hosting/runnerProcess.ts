@@ -4,15 +4,16 @@ import { failure, type Result } from '../../../base/index.ts';
 import type { InstanceReport, MachineData, PinnedImage } from '../../../hosting/index.ts';
 import type {
   ClientEvent,
+  ClientTask,
   CommandReport,
   DataMessage,
   ImageJob,
   ImageReport,
   Output,
+  PlacedTask,
   RunnerMessage,
   RunnerSettings,
   StateReport,
-  Task,
   TaskOrder,
 } from '../../../runner/index.ts';
 import { runnerRestartMs } from '../limits.ts';
@@ -97,7 +98,7 @@ export class RunnerProcess {
   }
 
   /** Runs a command until it ends or its client leaves, and returns its exit code. */
-  run(task: Task, { print, left, begun }: Client): Promise<number> {
+  run(task: ClientTask, { print, left, begun }: Client): Promise<number> {
     if (!this.#process.connected) return Promise.reject(new Error('the runner of this peer starts again: try again'));
 
     const { id } = task;
@@ -200,7 +201,7 @@ export class RunnerProcess {
       this.#lostRuns.set(`${run.app} ${run.id}`, lost);
     }
 
-    const isLost = ({ app, id }: Task): boolean => this.#lostRuns.has(`${app} ${id}`);
+    const isLost = ({ app, id }: PlacedTask): boolean => this.#lostRuns.has(`${app} ${id}`);
     this.#order = { ...this.#order, tasks: this.#order.tasks.filter((task) => !isLost(task)) };
     this.#report = nothing;
     this.onData(undefined);

@@ -2,7 +2,7 @@ import type { Server, Socket } from 'node:net';
 import type { Endpoint } from '../../../hosting/index.ts';
 import { Namespace } from '../../isolation/namespace.ts';
 import { tcpConnectionsMax } from '../../limits.ts';
-import type { Task } from '../../messages.ts';
+import { type ContainerTask, serviceOf } from '../../workload/task.ts';
 import {
   blockAt,
   blockSize,
@@ -22,7 +22,7 @@ export const fixedPorts = { http: 80, tcp: 7000, redis: 6379, postgres: 5432 } a
 
 /** A container on the switch. */
 export interface Member {
-  readonly task: Task;
+  readonly task: ContainerTask;
   readonly network: PrivateNetwork;
   /** Gets the addresses of the services of its application by their host names, now and after each change. */
   onNames(addresses: ReadonlyMap<string, string>, own: string): void;
@@ -105,7 +105,7 @@ export class ServiceSwitch {
   /** Programs listen on the name of their own service, so that name has the address of the container. */
   #namesFor({ task }: Member, own: string): ReadonlyMap<string, string> {
     const pairs = [...this.#endpointsByAddress].flatMap(([address, { app, service, names }]) =>
-      app === task.app ? names.map((name) => [name, service === task.service ? own : address] as const) : [],
+      app === task.app ? names.map((name) => [name, service === serviceOf(task) ? own : address] as const) : [],
     );
     return new Map(pairs);
   }

@@ -4,9 +4,10 @@ import type { Machine } from '../../instance/machine.ts';
 import type { ProcessGroup } from '../../instance/processGroup.ts';
 import type { Places } from '../../isolation/jail.ts';
 import { linkPollMs } from '../../limits.ts';
-import type { Task } from '../../messages.ts';
+import type { StorageClaim, VolumeUser } from '../../workload/storage.ts';
+import type { StorageRequest, WorkloadTask } from '../../workload/task.ts';
+import { monotonicMs } from './copier/clock.ts';
 import { installCopier } from './copierProcess.ts';
-import type { VolumeUser } from './engines/dumps.ts';
 import { runWaitMsMax } from './limits.ts';
 import { makeLink, makeMountPoint, placeIn, seedAt } from './mountPoint.ts';
 import { hasLayout } from './parts/folderLayout.ts';
@@ -16,13 +17,13 @@ import { prepareParts } from './parts/folderParts.ts';
 export interface ClaimedFolder {
   /** Returns the path of the files if the claim may use them now. Otherwise it returns the reason. */
   admit(claim: FolderClaim): { readonly files: string } | { readonly reason: string };
+  /** Whether a request that may write must still wait for the copies. The time is monotonic. */
   mustDelay(arrivedMs: number): boolean;
   /** Called after the last writer has ended. */
   onRelease(): void;
 }
 
 export interface FolderClaimHost {
-  readonly name: string;
   readonly token: string;
   readonly machine: Machine;
   folder(): ClaimedFolder | undefined;
@@ -30,10 +31,10 @@ export interface FolderClaimHost {
 }
 
 /** The claim of an instance or a run on a folder. */
-export class FolderClaim {
-  readonly task: Task;
+export class FolderClaim implements StorageClaim {
+  readonly task: WorkloadTask;
   readonly token: string;
-  readonly #keep: string;
+  readonly #request: StorageRequest;
   readonly #host: FolderClaimHost;
   #user: { readonly group: ProcessGroup; readonly onEvict: () => void } | undefined;
   #isReleased = false;
@@ -43,26 +44,26 @@ export class FolderClaim {
   /** The container of an instance. */
   container: VolumeUser | undefined;
 
-  constructor(task: Task, keep: string, host: FolderClaimHost) {
+  constructor(task: WorkloadTask, request: StorageRequest, host: FolderClaimHost) {
     this.task = task;
     this.token = host.token;
-    this.#keep = keep;
+    this.#request = request;
     this.#host = host;
   }
 
   /** Runs share the folder with its one instance. */
   get isRun(): boolean {
-    return this.task.kind === 'run';
+    return this.task.kind === 'command';
   }
 
   get hasVolumes(): boolean {
     return this.task.isolation === 'container';
   }
 
-  /** Resolves when the task may write (KEEP-1), or after `release`. Returns what its jail must mount. */
+  /** KEEP-1: the task may write only after the folder has admitted it. */
   async open(release: string, onWait?: (reason: string) => void): Promise<Places['kept']> {
-    const place = placeIn(release, this.#keep);
-    this.seed = { path: this.hasVolumes || this.task.keepList ? undefined : seedAt(place) };
+    const place = placeIn(release, this.#request.keep);
+    this.seed = { path: this.hasVolumes || this.#request.keepList ? undefined : seedAt(place) };
 
     for (const beganMs = performance.now(); !this.#isReleased; await pause(linkPollMs)) {
       const answer = this.#host.folder()?.admit(this) ?? { reason: 'it waits for its folder' };
@@ -83,24 +84,25 @@ export class FolderClaim {
     return undefined;
   }
 
-  /** Returns the variables with which a run serves `selfman files`. */
   variablesIn(release: string, kept: Places['kept']): Record<string, string> {
     return {
-      SELFMAN_FOLDER: kept?.target ?? join(release, this.#keep),
+      SELFMAN_FOLDER: kept?.target ?? join(release, this.#request.keep),
       SELFMAN_NODE: process.execPath,
       SELFMAN_FILES: join(installCopier(this.#host.machine.provided), 'filesMain.js'),
     };
   }
 
-  /** Registers the processes that use the folder. They must start in the turn in which `open` resolves. */
   attach(group: ProcessGroup, onEvict: () => void, container?: VolumeUser): void {
     this.container = container;
     this.#user = { group, onEvict };
   }
 
-  /** Whether a request that may write must still wait for the copies (KEEP-9). The time is monotonic. */
-  mustDelay(arrivedMs: number): boolean {
-    return this.#host.folder()?.mustDelay(arrivedMs) ?? false;
+  /** KEEP-9: a takeover would lose the writes of requests that run too far ahead of the copies. */
+  delayWrite(isServing: () => boolean): Promise<void> | undefined {
+    const arrivedMs = monotonicMs();
+    const mustDelay = (): boolean => this.#host.folder()?.mustDelay(arrivedMs) ?? false;
+
+    return mustDelay() ? waitWhile(() => isServing() && mustDelay()) : undefined;
   }
 
   /** Suspends its processes, and returns the function that resumes them. */
@@ -117,7 +119,6 @@ export class FolderClaim {
     this.isOpen = false;
   }
 
-  /** Called after all processes of the task have ended. */
   release(): void {
     if (this.#isReleased) return;
 
@@ -126,12 +127,12 @@ export class FolderClaim {
   }
 
   #hasParts(files: string): boolean {
-    return !this.hasVolumes && (this.task.keepList !== undefined || hasLayout(files));
+    return !this.hasVolumes && (this.#request.keepList !== undefined || hasLayout(files));
   }
 
   async #mountParts(files: string, release: string): Promise<Places['kept']> {
-    const { machine, name } = this.#host;
-    const { keep, keepList } = this.task;
+    const { machine } = this.#host;
+    const { name, keep, keepList } = this.#request;
     const parts = await prepareParts({ files, keep, keepList, uid: machine.uidOf(this.task) }, release);
 
     for (const { source, target } of parts) {
@@ -146,11 +147,15 @@ export class FolderClaim {
     if (this.hasVolumes) return { source: files, target: files };
 
     if (this.#host.machine.shownIsolation(this.task) !== 'jail') {
-      makeLink(place, files, this.#host.name);
+      makeLink(place, files, this.#request.name);
       return undefined;
     }
 
     makeMountPoint(place);
     return { source: files, target: place };
   }
+}
+
+async function waitWhile(holds: () => boolean): Promise<void> {
+  while (holds()) await pause(linkPollMs);
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { dataNameOf } from '../../../hosting/index.ts';
-import type { Task } from '../../messages.ts';
+import type { Storage } from '../../workload/storage.ts';
+import type { StorageRequest, WorkloadTask } from '../../workload/task.ts';
 import type { DataContext } from '../dataContext.ts';
 import { type ClaimedFolder, FolderClaim } from './folderClaim.ts';
 
@@ -11,7 +11,7 @@ interface Queue {
 }
 
 /** The claims of this machine. Those on one folder share a token until the last one is released. */
-export class FolderClaims {
+export class FolderClaims implements Storage {
   readonly #context: DataContext;
   readonly #folderOf: (name: string) => ClaimedFolder | undefined;
   readonly #queues = new Map<string, Queue>();
@@ -30,11 +30,10 @@ export class FolderClaims {
     return [...(this.#queues.get(name)?.claims ?? [])];
   }
 
-  add(task: Task, keep: string): FolderClaim {
-    const name = dataNameOf(task.app, task.keeper ?? task.service);
+  claim(task: WorkloadTask, request: StorageRequest): FolderClaim {
+    const { name } = request;
     const queue = this.#queues.get(name) ?? { token: randomBytes(8).toString('hex'), claims: new Set() };
-    const claim: FolderClaim = new FolderClaim(task, keep, {
-      name,
+    const claim: FolderClaim = new FolderClaim(task, request, {
       token: queue.token,
       machine: this.#context.machine,
       folder: () => this.#folderOf(name),

@@ -18,6 +18,7 @@ import { remove } from '../../instance/removal.ts';
 import { belongsToContainers } from '../../isolation/containerUsers.ts';
 import { handOver, privateDirectoryMode } from '../../isolation/permissions.ts';
 import { dataRetryMs, linkPollMs, serverPollMs } from '../../limits.ts';
+import { serviceOf } from '../../workload/task.ts';
 import { Alarm, type DataContext } from '../dataContext.ts';
 import type { LinkRequest } from '../dataLinks.ts';
 import { replaceFile, StoreFolder } from '../storeFolder.ts';
@@ -138,7 +139,7 @@ export class KeptFolder implements ClaimedFolder {
     if (existsSync(this.#files) && claim.hasVolumes !== belongsToContainers(this.#files))
       return { reason: 'its folder cannot pass between a process and a container. Rename the service' };
 
-    const isNext = claim.isRun || claim === this.#claims.find(({ task }) => task.service === claim.task.service);
+    const isNext = claim.isRun || claim === this.#claims.find(({ task }) => serviceOf(task) === serviceOf(claim.task));
     if (!isNext || openFor !== claim.token || this.#prepared !== this.#wanted || this.#isOver)
       return { reason: this.#problem || 'it waits for its folder' };
 

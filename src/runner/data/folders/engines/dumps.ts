@@ -4,29 +4,12 @@ import { dirname, join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { syncPath } from '../../../../disk/index.ts';
-import type { Print } from '../../../instance/processGroup.ts';
 import { containerRoot } from '../../../isolation/containerUsers.ts';
 import { privateFileMode } from '../../../isolation/permissions.ts';
+import type { VolumeUser } from '../../../workload/storage.ts';
 import { hasRoom } from '../copier/fileTree.ts';
 import { type DumpMethod, mysqlLoad, mysqlMethod, postgresMethod } from './dumpScripts.ts';
 import type { EngineFolder } from './engineSearch.ts';
-
-export interface ExecuteOptions {
-  readonly signal: AbortSignal;
-  readonly input?: Readable;
-  /** Gets the standard output; missing: that only explains a failure. */
-  readonly onOutput?: Print;
-}
-
-/** A running container with volumes. */
-export interface VolumeUser {
-  /** Whether it has this volume, and a process with one of these names. */
-  serves(volume: string, servers: readonly string[]): boolean;
-  /** Whether it is past its first start and a restore, and accepts clients. */
-  readonly isServing: boolean;
-  /** Runs a command with its user and variables. Returns why that has failed; undefined after a success. */
-  execute(words: readonly string[], options: ExecuteOptions): Promise<string | undefined>;
-}
 
 /** A database whose server writes its part of a backup. */
 export interface Dump extends EngineFolder {

@@ -1,7 +1,7 @@
 import { closeSync, constants, existsSync, lchownSync, openSync, readdirSync, readSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publishSync } from '../../../../disk/index.ts';
-import type { Task } from '../../../messages.ts';
+import type { StorageRequest } from '../../../workload/task.ts';
 import { layoutBytesMax } from '../limits.ts';
 import { withHeldFolder } from './heldFolder.ts';
 
@@ -13,7 +13,7 @@ import { withHeldFolder } from './heldFolder.ts';
 const layoutName = '.selfman-keep';
 export const addedName = '.selfman-kept';
 
-export interface LayoutRequest extends Pick<Task, 'keep' | 'keepList'> {
+export interface LayoutRequest extends Pick<StorageRequest, 'keep' | 'keepList'> {
   /** The kept folder. */
   readonly files: string;
   /** The user of the application; undefined: that of the peer. */

@@ -1,0 +1,60 @@
+import { memoryBytesDefault } from '../../hosting/index.ts';
+import { viewOfRelease } from '../drivers/process/releaseView.ts';
+import type { BuildTask } from '../workload/task.ts';
+import { baseEnvironment, identityVariables, runtimeVariables } from './environment.ts';
+import { exitOf } from './exit.ts';
+import type { Machine, Owner } from './machine.ts';
+import type { Print, ProcessGroup } from './processGroup.ts';
+
+/** Sets the heap of Node. Bundlers need far more than the programs that they build. */
+const memoryBytes = 8 * memoryBytesDefault;
+/** A release gets its number after its build. */
+const noRelease = 0;
+
+/** One build of a project, in the isolation of its application. */
+export class Build {
+  readonly task: BuildTask;
+  readonly code: Promise<number>;
+  readonly #machine: Machine;
+  readonly #owner: Owner;
+  #group: ProcessGroup | undefined;
+  #isStopping = false;
+
+  /** `scratch`: for its temporary files. */
+  constructor(task: BuildTask, scratch: string, machine: Machine, print: Print) {
+    this.task = task;
+    this.#machine = machine;
+    this.#owner = { app: task.app, isolation: 'any' };
+
+    this.code = machine
+      .lend(this.#owner, task.folder, () => this.#run(scratch, print))
+      .catch((error: Error) => {
+        void print(Buffer.from(`${error.message}\n`), true);
+        return 1;
+      });
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    await this.#group?.end(0);
+  }
+
+  async #run(scratch: string, print: Print): Promise<number> {
+    if (this.#isStopping) return 1;
+
+    const { command, folder } = this.task;
+    const home = this.#machine.makeHome(this.#owner, scratch, true);
+    const { shown, hasFixedPath } = viewOfRelease(folder, this.#machine.shownIsolation(this.#owner));
+    const env = {
+      ...baseEnvironment(shown, home),
+      ...runtimeVariables(memoryBytes),
+      ...identityVariables(this.task, noRelease),
+    };
+
+    const request = { release: folder, hasFixedPath, home, env, isBuilding: true };
+    this.#group = this.#machine.start({ ...this.#owner, command }, request, print);
+
+    const { code } = await exitOf(this.#group, 0, print);
+    return code;
+  }
+}

@@ -1,0 +1,42 @@
+import { baseEnvironment } from '../instance/environment.ts';
+import type { Machine } from '../instance/machine.ts';
+import { installErrorLengthMax, installMsMax } from '../limits.ts';
+import type { PackedRelease } from '../workload/task.ts';
+import { installCommand } from './installCommand.ts';
+import { ReleaseFolders } from './releaseFolders.ts';
+
+/** Returns the release folders of a machine. */
+export function releaseFoldersOn(machine: Machine): ReleaseFolders {
+  return new ReleaseFolders({
+    isAlone: machine.isAlone,
+    uidOf: (owner) => machine.uidOf(owner),
+    install: (owner, release, scratch) => install(machine, owner, release, scratch),
+    changed: machine.changed,
+  });
+}
+
+/** Packages may run scripts when they are installed, so the installation is isolated too. */
+function install(machine: Machine, owner: PackedRelease, release: string, scratch: string): Promise<void> {
+  const command = owner.isolation === 'container' ? '' : installCommand(release);
+
+  return machine.lend(owner, release, async () => {
+    if (command === '') return;
+
+    const home = machine.makeHome(owner, scratch, true);
+    let output = '';
+    const request = { release, home, env: baseEnvironment(release, home), isBuilding: true };
+    const group = machine.start({ ...owner, command }, request, (chunk) => {
+      output = (output + String(chunk)).slice(-installErrorLengthMax);
+    });
+
+    const timeout = setTimeout(() => {
+      output = `it took more than ${installMsMax / 60_000} minutes`;
+      void group.end(0);
+    }, installMsMax);
+
+    const { code } = await group.ended;
+    clearTimeout(timeout);
+    await group.end(0);
+    if (code !== 0) throw new Error(`its packages cannot be installed: ${output.trim()}`);
+  });
+}

@@ -1,0 +1,81 @@
+import type { Assignment, Container } from '../../hosting/index.ts';
+import type { Owner } from '../instance/machine.ts';
+
+/** The packed files of a release on this machine, and the owner for which they are installed. */
+export interface PackedRelease extends Owner, Pick<Assignment, 'files'> {
+  /** The path of the packed files. */
+  readonly archive: string;
+}
+
+interface ReleaseTask extends PackedRelease, Pick<Assignment, 'id' | 'release' | 'memoryBytes'> {}
+
+/** A task that starts a process or a container. */
+interface RunnableTask
+  extends ReleaseTask,
+    Pick<Assignment, 'command' | 'shell' | 'stopMs' | 'container' | 'memoryLimitBytes'>,
+    Pick<Assignment, 'environment' | 'references' | 'uses'> {
+  /** The opened values. */
+  readonly secrets: Readonly<Record<string, string>>;
+  /** Addresses of stores, by the names of their services. */
+  readonly stores: Readonly<Record<string, string>>;
+  /** Missing if it keeps no files. */
+  readonly storage?: StorageRequest | undefined;
+}
+
+/** The files of a task that outlive it. */
+export interface StorageRequest extends Pick<Assignment, 'keepList'> {
+  /** The name of the data, `APP.SERVICE`. Several services may share it. */
+  readonly name: string;
+  /** The place of the files in the release. */
+  readonly keep: string;
+}
+
+/** An instance of a service. It has health checks, and is restarted. */
+export interface InstanceTask
+  extends RunnableTask,
+    Pick<Assignment, 'service' | 'path' | 'protocol' | 'isOnce' | 'isStep' | 'reasonToWait'>,
+    Pick<Assignment, 'check' | 'checkRules' | 'startMs' | 'firstStartMs'> {
+  readonly kind: 'instance';
+}
+
+/** An instance of a static site. The runner serves its files itself. */
+export interface SiteTask extends ReleaseTask, Pick<Assignment, 'service' | 'path' | 'folder' | 'fallback'> {
+  readonly kind: 'site';
+}
+
+/** A job, the preparation of a release, or a command of an operator. It runs once. */
+export interface CommandTask extends RunnableTask {
+  readonly kind: 'command';
+}
+
+/** A command that turns a project into the files of a release. */
+export interface BuildTask extends Pick<Assignment, 'app' | 'id' | 'command'> {
+  readonly kind: 'build';
+  /** The unpacked project, which the command may change. */
+  readonly folder: string;
+}
+
+/** The work that a peer gives to its own runner. No other peer sees it, so a change needs no feature level. */
+export type Task = InstanceTask | SiteTask | CommandTask | BuildTask;
+
+/** A task that the manager places on this peer. */
+export type PlacedTask = Exclude<Task, BuildTask>;
+/** A task whose output goes to a waiting client. */
+export type ClientTask = CommandTask | BuildTask;
+/** A task that a driver starts. */
+export type WorkloadTask = InstanceTask | CommandTask;
+export type ContainerTask = WorkloadTask & { readonly container: Container };
+
+export function isContainerTask(task: Task): task is ContainerTask {
+  return (task.kind === 'instance' || task.kind === 'command') && task.container !== undefined;
+}
+
+/** Returns the service of an instance; undefined for a command. */
+export function serviceOf(task: PlacedTask): string | undefined {
+  return task.kind === 'command' ? undefined : task.service;
+}
+
+/** A worker has no health check, and serves no requests. */
+export function servesRequests(task: PlacedTask): boolean {
+  return task.kind === 'site' || (task.kind === 'instance' && task.check !== '');
+}
