@@ -10,7 +10,7 @@ const isolated = [
   // These change the process: its environment, its listeners or its clock.
   'src/cli/switches.test.ts',
   'src/client/transactions/transactionScope.test.ts',
-  'src/runner/data/folders/folderSync.test.ts',
+  'src/runner/folders/folderSync.test.ts',
   // These set a flag of V8 to collect garbage.
   'src/client/watch.test.ts',
   'src/gateway/protocol/requestParser.test.ts',

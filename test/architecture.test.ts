@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { check } from './architecture/rules.ts';
 
@@ -26,6 +26,8 @@ describe('reports one planted violation of each rule', () => {
     ['function length', 'src/router/long.ts', `export function f() {${'f();\n'.repeat(61)}}`],
     ['layer', 'src/router/up.ts', "import { Peer } from '../peer/index.ts';"],
     ['layer', 'src/peer/beside.ts', "import { Store } from '../client/index.ts';"],
+    ['layer', 'src/runner/machine/cycle.ts', "import type { Task } from '../workload/index.ts';"],
+    ['layer', 'src/runner/postgres/beside.ts', "import { KeptFolder } from '../folders/index.ts';"],
     ['entry point', 'src/router/deep.ts', "import { Overlay } from '../membership/membershipPeer.ts';"],
     ['allowed environment', 'src/router/later.ts', "import { exclusive } from '../component/async/index.ts';"],
     ['restricted package', 'src/peer/world.ts', "import { openFolder } from '../world/real/index.ts';"],
@@ -107,8 +109,12 @@ test('no unit test sets a time limit of its own, which a slow machine would exce
   expect(limited).toEqual([]);
 });
 
-test('the build program imports nothing from outside its folder, which is copied into releases', () => {
-  const files = sourceFiles('src/runner/build').filter((file) => !file.endsWith('.test.ts'));
-  const outside = /^import (?!type )[^;]* from '(?!node:|\.\/)/m;
-  expect(files.filter((file) => outside.test(readFileSync(file, 'utf8')))).toEqual([]);
+test.each(['src/runner/build', 'src/runner/copier'])('%s is installed alone, and imports nothing else', (folder) => {
+  const importsOf = (file: string) =>
+    [...readFileSync(file, 'utf8').matchAll(/^import (?!type )[^;]* from '(?!node:)(.+)'/gm)].map(([, source]) =>
+      source.startsWith('.') ? join(dirname(file), source) : source,
+    );
+
+  const files = sourceFiles(folder).filter((file) => !file.endsWith('.test.ts'));
+  expect(files.flatMap(importsOf).filter((path) => !path.startsWith(`${folder}/`))).toEqual([]);
 });

@@ -1,50 +1,49 @@
 /** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
-export type { ImageJob } from './containers/images/imageJobs.ts';
-export { blobFolderOf, checkBlobFolder } from './containers/images/imageStore.ts';
-export { containerSupport } from './containers/tools.ts';
-export { writeLocalCopy } from './data/postgres/restore/localCopy.ts';
-export { isNetwork } from './ingress/trustedProxies.ts';
+export { blobFolderOf, checkBlobFolder, containerSupport, type ImageJob } from './drivers/index.ts';
+export type { HostCertificate } from './ingress/index.ts';
 export {
   hasToken,
+  isNetwork,
+  type PathOrder,
   peerHeader,
   peerPathPrefix,
   relayHeader,
+  type SocketNote,
+  type StreamRequest,
   tokenHeader,
+  type VideoRoute,
   viewerPathPrefix,
-} from './ingress/videoProtocol.ts';
-export { measureBytes } from './instance/diskUsage.ts';
-export { Guard } from './instance/guard.ts';
-export { signal } from './instance/processTable.ts';
-export { remove, removedName } from './instance/removal.ts';
-export { closeInheritedFiles } from './isolation/inheritedFiles.ts';
-export { findProgram, Launcher } from './isolation/launcher.ts';
-export { narrowUnitTasks } from './isolation/machineShares.ts';
+} from './links/index.ts';
 export {
+  closeInheritedFiles,
+  findProgram,
+  Guard,
   imagesName,
+  Launcher,
   makePassage,
   makePrivate,
+  measureBytes,
+  narrowUnitTasks,
   privateFileMode,
+  remove,
+  removedName,
   restrictAppsFolder,
+  signal,
   storesName,
-} from './isolation/permissions.ts';
+} from './machine/index.ts';
 export type {
   ClientEvent,
   CommandOrder,
   CommandReport,
   DataMessage,
-  HostCertificate,
   ImageReport,
   Output,
-  PathOrder,
   RunnerMessage,
   RunnerSettings,
-  SocketNote,
   StateReport,
-  StreamRequest,
   TaskOrder,
-  VideoRoute,
 } from './messages.ts';
-export { pack, unpack } from './release/archive.ts';
-export { buildCommand } from './release/buildCommand.ts';
-export type { ClientTask, CommandTask, PlacedTask } from './workload/task.ts';
+export { writeLocalCopy } from './postgres/index.ts';
+export { buildCommand, pack, unpack } from './release/index.ts';
+export type { ClientTask, CommandTask, PlacedTask } from './workload/index.ts';

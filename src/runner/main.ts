@@ -4,37 +4,17 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { shortDigest, type Throttling } from '../hosting/index.ts';
 import { authenticator, keepTickShape } from '../network/index.ts';
 import { idOfAuthority, PeerCredential, readKeys } from '../security/index.ts';
-import { Containers } from './containers/containers.ts';
-import { type ImageJob, ImageJobs } from './containers/images/imageJobs.ts';
-import { Images } from './containers/images/images.ts';
-import { containerSupport } from './containers/tools.ts';
-import { DataTier } from './data/dataTier.ts';
-import { spaceOf } from './data/storeFolder.ts';
-import { Ingress } from './ingress/ingress.ts';
-import { PeerLinks } from './ingress/peerLinks.ts';
-import { RequestLog } from './ingress/requestLog.ts';
-import { TrustedProxies } from './ingress/trustedProxies.ts';
-import { Machine } from './instance/machine.ts';
+import { DataTier } from './dataTier.ts';
+import { Containers, containerSupport, type ImageJob, ImageJobs, Images } from './drivers/index.ts';
+import { drainMsMax, Ingress, PeerLinks, RequestLog, TrustedProxies } from './ingress/index.ts';
 import { Workloads } from './instance/workloads.ts';
-import { closeInheritedFiles } from './isolation/inheritedFiles.ts';
-import { imagesName, storesName } from './isolation/permissions.ts';
-import {
-  cacheReserveBytes,
-  cleanUpMs,
-  drainMsMax,
-  faultLogMs,
-  heartbeatMs,
-  orphanMsMax,
-  patientDrainMsMax,
-} from './limits.ts';
-import type { ImageReport, PathOrder, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
-import { OlderPeerPort } from './peers/olderPeerPort.ts';
-import { RunnerStreams } from './peers/runnerStreams.ts';
+import { cacheReserveBytes, cleanUpMs, faultLogMs, heartbeatMs, patientDrainMsMax } from './limits.ts';
+import { OlderPeerPort, type PathOrder, RunnerStreams, TcpPorts, TcpRouter } from './links/index.ts';
+import { closeInheritedFiles, imagesName, Machine, orphanMsMax, spaceOf, storesName } from './machine/index.ts';
+import type { ImageReport, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
 import { ServicePorts } from './servicePorts.ts';
 import { TaskList } from './taskList.ts';
-import { TcpPorts } from './tcp/tcpPorts.ts';
-import { TcpRouter } from './tcp/tcpRouter.ts';
-import { type PlacedTask, servesRequests, type WorkloadTask } from './workload/task.ts';
+import { type PlacedTask, servesRequests, type WorkloadTask } from './workload/index.ts';
 
 closeInheritedFiles();
 keepTickShape();

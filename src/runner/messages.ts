@@ -11,10 +11,11 @@ import type {
   WantedImage,
 } from '../hosting/index.ts';
 import type { HandoverMessage } from '../network/index.ts';
-import type { Paths } from '../network/protocol/index.ts';
 import type { Admission } from '../security/index.ts';
-import type { ImageJob } from './containers/images/imageJobs.ts';
-import type { ClientTask, PackedRelease, PlacedTask } from './workload/task.ts';
+import type { ImageJob } from './drivers/index.ts';
+import type { HostCertificate } from './ingress/index.ts';
+import type { PathOrder, SocketNote, StreamRequest, VideoRoute } from './links/index.ts';
+import type { ClientTask, PackedRelease, PlacedTask } from './workload/index.ts';
 
 /** The desired state of the runner. The peer sends all of it each time. */
 export interface TaskOrder {
@@ -39,21 +40,6 @@ export interface TaskOrder {
   readonly authority?: string;
   /** Missing while this peer has no video process. */
   readonly video?: VideoRoute | undefined;
-}
-
-/** The way to the video process of this peer. */
-export interface VideoRoute {
-  /** `host:port` on loopback; empty while the process starts. */
-  readonly address: string;
-  /** Applications can reach loopback ports too, so the runner and the video process prove themselves with it. */
-  readonly token: string;
-}
-
-/** A certificate for the host name of an application, and its key, as PEM. */
-export interface HostCertificate {
-  readonly domain: string;
-  readonly certificate: string;
-  readonly key: string;
 }
 
 /** A command that an operator runs once, beside the instances of an application. */
@@ -89,26 +75,6 @@ export interface DataReport {
   readonly kind: 'data';
   readonly data: MachineData;
 }
-
-/** The paths to other peers. */
-export interface PathOrder {
-  readonly kind: 'paths';
-  readonly paths: Paths;
-  /** The running peers with a version before 0.5.0. Their runners have ports of their own. */
-  readonly olderPeers: readonly string[];
-}
-
-export type StreamRequest =
-  /** Asks for a connection to the port of a peer that the runner cannot dial. */
-  | { readonly kind: 'connect'; readonly request: number; readonly peer: string }
-  /** The channels that have streams of the runner. */
-  | { readonly kind: 'use'; readonly channels: readonly string[] };
-
-/** Comes with a socket that the peer port has accepted, or answers a `connect`. */
-export type SocketNote =
-  | { readonly kind: 'accepted'; readonly channel: string }
-  | { readonly kind: 'connected'; readonly request: number; readonly channel: string }
-  | { readonly kind: 'unreachable'; readonly request: number };
 
 /** All messages from a peer to its runner. */
 export type PeerMessage =

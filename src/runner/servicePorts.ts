@@ -1,6 +1,6 @@
 import type { Server } from 'node:net';
 import type { UsedService } from '../hosting/index.ts';
-import { listen } from './ingress/listeners.ts';
+import { listen } from './links/index.ts';
 
 type Scheme = 'http' | 'tcp';
 

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Backend } from './ingress/backend.ts';
-import { Machine } from './instance/machine.ts';
 import { Workloads } from './instance/workloads.ts';
+import { Machine } from './machine/machine.ts';
 import { TaskList } from './taskList.ts';
 import type { Task } from './workload/task.ts';
 

@@ -2,22 +2,17 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Duplex, PassThrough } from 'node:stream';
 import type { RunnerReport, Traffic } from '../hosting/index.ts';
-import { spaceOf } from './data/storeFolder.ts';
 import { Build } from './instance/build.ts';
 import { Command } from './instance/command.ts';
 import { Files } from './instance/files.ts';
 import type { Instance } from './instance/instance.ts';
-import { KeptLogs } from './instance/keptLogs.ts';
-import type { Machine } from './instance/machine.ts';
-import { machineMemory } from './instance/memoryUse.ts';
-import { processes } from './instance/processTable.ts';
 import { Program } from './instance/program.ts';
-import { remove } from './instance/removal.ts';
 import type { Workloads } from './instance/workloads.ts';
-import { failurePollMs, freeDiskBytesMin, logCleanupMs, measureMs } from './limits.ts';
+import { failurePollMs, freeDiskBytesMin, measureMs } from './limits.ts';
+import { KeptLogs, logCleanupMs, type Machine, machineMemory, processes, remove, spaceOf } from './machine/index.ts';
 import type { ClientEvent, CommandInput, CommandOrder } from './messages.ts';
-import { Standby } from './release/standby.ts';
-import { type CommandTask, isContainerTask, type PackedRelease, type PlacedTask, type Task } from './workload/task.ts';
+import { Standby } from './release/index.ts';
+import { type CommandTask, isContainerTask, type PackedRelease, type PlacedTask, type Task } from './workload/index.ts';
 
 /** A command of an operator. */
 interface ClientCommand {

@@ -1,3 +1,13 @@
+/** The packages below `runner`, the lowest first. All of them need Node. */
+const runnerLayers = [
+  ['runner/build', 'runner/copier'],
+  ['runner/machine'],
+  ['runner/links'],
+  ['runner/workload', 'runner/data'],
+  ['runner/ingress', 'runner/release', 'runner/postgres', 'runner/folders'],
+  ['runner/drivers'],
+];
+
 /** The layers of packages, the lowest first. A package may import only from lower layers. */
 export const layers: readonly (readonly string[])[] = [
   ['base'],
@@ -21,6 +31,7 @@ export const layers: readonly (readonly string[])[] = [
   ['records'],
   ['httpApi', 'backup', 'autopilot', 'client/remote', 'hosting/service'],
   ['gateway', 'appSdk/core', 'httpApi/client', 'hosting', 'autopilot/document', 'backup/lines', 'backup/repository'],
+  ...runnerLayers,
   ['peer', 'client', 'hosting/document', 'runner', 'health', 'maintenance', 'peer/installer'],
   ['client/layers', 'appSdk', 'backup/writer', 'video/server', 'video/native'],
   ['simulator', 'client/node', 'backup/files'],
@@ -57,6 +68,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   'simulator/explorer': 'node',
   cli: 'node',
   runner: 'node',
+  ...Object.fromEntries(runnerLayers.flat().map((pkg) => [pkg, 'node'])),
   'video/server': 'node',
   'video/native': 'node',
   'video/client': 'web',

@@ -67,9 +67,9 @@ export const folderMutants: readonly StoryMutant[] = [
   {
     name: 'send a database unchecked',
     about: 'A database that changed while it was read reaches the copy (KEEP-5).',
-    file: 'runner/data/folders/copier/sending/sqliteFile.ts',
+    file: 'runner/copier/sending/sqliteFile.ts',
     find: 'follower.staleParts.length === 0 &&',
     replace: 'follower.staleParts.length >= 0 &&',
-    story: 'runner/data/folders/copier/sending/sqliteFile.test.ts',
+    story: 'runner/copier/sending/sqliteFile.test.ts',
   },
 ];

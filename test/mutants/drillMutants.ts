@@ -11,7 +11,7 @@ interface DrillMutant extends Mutation {
 export const drillMutants: readonly DrillMutant[] = [
   {
     name: 'a new instance does not find the uploads',
-    file: 'runner/data/folders/keptFolder.ts',
+    file: 'runner/folders/keptFolder.ts',
     find: 'claim.isOpen = true;',
     // Jobs claim the folder too, and would break the instance that runs.
     replace: "claim.isOpen = true; if (!claim.isRun) void remove(join(this.#files, 'uploads'));",

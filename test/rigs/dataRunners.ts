@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import pg from 'pg';
 import { vi } from 'vitest';
 import type { Database, DatabaseState, DataOrder, Folder, MachineData } from '../../src/hosting/index.ts';
-import { DataTier } from '../../src/runner/data/dataTier.ts';
+import { DataTier } from '../../src/runner/dataTier.ts';
 import { openPlainPort } from '../../src/runner/ingress/port.ts';
-import { Machine } from '../../src/runner/instance/machine.ts';
+import { Machine } from '../../src/runner/machine/machine.ts';
 
 export const patience = { timeout: 240_000, interval: 200 };
 

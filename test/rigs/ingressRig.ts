@@ -17,13 +17,13 @@ import { authenticate, dial } from '../../src/network/index.ts';
 import type { Backend } from '../../src/runner/ingress/backend.ts';
 import { forward, newPool } from '../../src/runner/ingress/forward.ts';
 import { Ingress } from '../../src/runner/ingress/ingress.ts';
-import { listen } from '../../src/runner/ingress/listeners.ts';
 import { PeerLinks } from '../../src/runner/ingress/peerLinks.ts';
 import type { Timeouts } from '../../src/runner/ingress/port.ts';
 import { RequestLog } from '../../src/runner/ingress/requestLog.ts';
 import { RequestTracker } from '../../src/runner/ingress/requestTracker.ts';
 import { TrustedProxies } from '../../src/runner/ingress/trustedProxies.ts';
-import type { PeerDialer } from '../../src/runner/peers/peerDialer.ts';
+import { listen } from '../../src/runner/links/listening.ts';
+import type { PeerDialer } from '../../src/runner/links/peerDialer.ts';
 import { newAuthority, type PeerCredential } from '../../src/security/index.ts';
 
 export const ends: (() => unknown)[] = [];

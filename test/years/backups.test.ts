@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { type BackupPart, Sequencer, snapshotAt } from '../../src/backup/index.ts';
-import { chooseBackups } from '../../src/runner/data/postgres/restore/backupChoice.ts';
-import { pairsFor } from '../../src/runner/data/postgres/restore/backupSearch.ts';
-import { rangeOf } from '../../src/runner/data/postgres/restore/backupSources.ts';
+import { chooseBackups } from '../../src/runner/postgres/restore/backupChoice.ts';
+import { pairsFor } from '../../src/runner/postgres/restore/backupSearch.ts';
+import { rangeOf } from '../../src/runner/postgres/restore/backupSources.ts';
 import { BackupModel, peers, type Stored, settings } from './backupModel.ts';
 import { dayMs, hourMs, minuteMs, SteppingClock } from './steppingClock.ts';
 

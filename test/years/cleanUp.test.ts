@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { releasesKept } from '../../src/hosting/index.ts';
 import { ReleaseArchives } from '../../src/peer/process/hosting/releaseArchives.ts';
-import { ReplacedExpiry } from '../../src/runner/data/folders/replacedExpiry.ts';
-import { KeptLogs, logName } from '../../src/runner/instance/keptLogs.ts';
-import { keptLogsMax } from '../../src/runner/limits.ts';
-import { PackageCaches } from '../../src/runner/release/packageCaches.ts';
+import { ReplacedExpiry } from '../../src/runner/folders/replacedExpiry.ts';
+import { KeptLogs, logName } from '../../src/runner/machine/keptLogs.ts';
+import { keptLogsMax } from '../../src/runner/machine/limits.ts';
+import { PackageCaches } from '../../src/runner/machine/packageCaches.ts';
 import { dayMs, SteppingClock } from './steppingClock.ts';
 
 const lengthMs = 730 * dayMs;

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { backupTurnMsMax } from '../limits.ts';
 import { BackupQueue } from './backupQueue.ts';
+import { backupTurnMsMax } from './limits.ts';
 
 test('steps take turns, an aborted one leaves the queue, and a hanging one holds up the next for one turn', async () => {
   vi.useFakeTimers();

@@ -1,4 +1,4 @@
-import { backupTurnMsMax } from '../limits.ts';
+import { backupTurnMsMax } from './limits.ts';
 
 /**
  * Runs the large steps of backups one after the other, which bounds their memory and scratch space. A step that takes

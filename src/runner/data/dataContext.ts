@@ -1,6 +1,6 @@
-import type { Machine } from '../instance/machine.ts';
+import type { DataLinks } from '../links/index.ts';
+import type { Machine } from '../machine/index.ts';
 import type { BackupQueue } from './backupQueue.ts';
-import type { DataLinks } from './dataLinks.ts';
 
 /** The parts of the runner that copies of databases and folders use. */
 export interface DataContext {
@@ -13,25 +13,4 @@ export interface DataContext {
   log(name: string, chunk: Buffer): void;
   /** Called after the state of a copy has changed. */
   changed(): void;
-}
-
-/** A pause that another part of the program can end early. */
-export class Alarm {
-  #isRung = false;
-  #wake: (() => void) | undefined;
-
-  ring(): void {
-    this.#isRung = true;
-    this.#wake?.();
-  }
-
-  /** Resolves after `ms`, or when it rings or has rung since the last pause. */
-  async pause(ms: number): Promise<void> {
-    if (!this.#isRung)
-      await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, ms);
-        this.#wake = () => resolve(clearTimeout(timer));
-      });
-    this.#isRung = false;
-  }
 }

@@ -1,10 +1,12 @@
-import { lchownSync, lstatSync, mkdirSync, readdirSync, statfsSync } from 'node:fs';
+import { lchownSync, lstatSync, mkdirSync, readdirSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { attempt, usableSpaceIn } from '../../base/index.ts';
+import { attempt } from '../../base/index.ts';
 import { draftOf, publish } from '../../disk/index.ts';
-import { remove, removedName } from '../instance/removal.ts';
-import { handOver, makePassage, makePrivate, privateDirectoryMode } from '../isolation/permissions.ts';
+import { handOver, makePassage, makePrivate, privateDirectoryMode, remove, removedName } from '../machine/index.ts';
+
+/** The folder in `stores` with entries `TIME.APP.SERVICE.ID/files`. */
+export const replacedName = 'replaced';
 
 /** The place of one copy: `base` belongs to the peer, and `own` in it to the user of the data. */
 export class StoreFolder {
@@ -34,12 +36,6 @@ export function removeCopies(stores: string, ids: readonly string[], withLeftove
   for (const name of attempt(() => readdirSync(stores)) ?? [])
     if (ids.some((id) => name.endsWith(`.${id}`)) || (withLeftovers && name.startsWith(removedName)))
       void remove(join(stores, name));
-}
-
-/** Returns the free and the total bytes of the disk with a folder; 0 if that is gone. */
-export function spaceOf(folder: string): { readonly free: number; readonly total: number } {
-  const { freeBytes = 0, totalBytes = 0 } = attempt(() => usableSpaceIn(statfsSync(folder))) ?? {};
-  return { free: freeBytes, total: totalBytes };
 }
 
 /** Creates a file that the user `uid` can read, in place of any other. It never writes through a link. */

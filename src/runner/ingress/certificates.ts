@@ -1,6 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import type { HostCertificate } from '../messages.ts';
+
+/** A certificate for the host name of an application, and its key, as PEM. */
+export interface HostCertificate {
+  readonly domain: string;
+  readonly certificate: string;
+  readonly key: string;
+}
 
 const challengePath = '/.well-known/acme-challenge/';
 

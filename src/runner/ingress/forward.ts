@@ -1,9 +1,10 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
 import { type Dispatcher, errors, Pool } from 'undici';
-import { abandonedAfterMs, idleMsMax, responseHeaderBytesMax } from '../limits.ts';
+import { responseHeaderBytesMax } from '../links/index.ts';
 import type { Outcome } from './backend.ts';
 import { hasBody, hasOtherCoding, withoutConnection } from './headers.ts';
+import { abandonedAfterMs, idleMsMax } from './limits.ts';
 import { markBrokenBody } from './requestOutcomes.ts';
 import type { RequestTracker } from './requestTracker.ts';
 import { abortResponse, isOver, isValidStatus, sendHead, sendInterim } from './response.ts';

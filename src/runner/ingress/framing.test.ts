@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { ask, echo, hello, http2To, Place, say, serve, toShop } from '../../../test/rigs/ingressRig.ts';
-import { pipelinedMax } from '../limits.ts';
+import { pipelinedMax } from './limits.ts';
 
 const host = 'Host: shop.test';
 const get = `GET / HTTP/1.1\r\n${host}\r\n\r\n`;

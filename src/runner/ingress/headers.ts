@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
+import { releaseHeader } from '../links/index.ts';
 import type { Origin } from './trustedProxies.ts';
 
 /** Hop-by-hop headers. `expect` is handled by this ingress. */
@@ -9,8 +10,6 @@ const ofConnection = new Set([
   ...['http2-settings', 'proxy-authenticate', 'proxy-authorization'],
 ]);
 
-/** Names the release that the ingress of another peer should route a request to. */
-export const releaseHeader = 'x-selfman-release';
 /** Asks the ingress of another peer whether it has a Socket.IO session. */
 export const sessionHeader = 'x-selfman-session';
 /** Tells the ingress of another peer that a request comes from a service of the application, and not from a client. */
@@ -41,14 +40,6 @@ export function passedHeaders({ headers }: IncomingMessage, origin: Origin | und
   kept['x-forwarded-proto'] = origin.scheme;
   kept['x-request-id'] = headers['x-request-id'] ?? randomUUID();
   return kept;
-}
-
-/** Returns the lines of a response head in HTTP/1.1. */
-export function headOf(status: string, headers: IncomingHttpHeaders): Buffer {
-  const lines = Object.entries(headers).flatMap(([name, value]) =>
-    [value ?? []].flat().map((one) => `${name}: ${one}`),
-  );
-  return Buffer.from([`HTTP/1.1 ${status}`, ...lines, '', ''].join('\r\n'), 'latin1');
 }
 
 /**

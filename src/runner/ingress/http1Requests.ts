@@ -1,7 +1,7 @@
 import type { IncomingMessage, RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
-import { pipelinedMax } from '../limits.ts';
 import { hasOtherCoding } from './headers.ts';
+import { pipelinedMax } from './limits.ts';
 
 /**
  * Returns a listener that passes on the valid requests of a connection one at a time. Node emits pipelined requests at

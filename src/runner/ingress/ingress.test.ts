@@ -22,7 +22,7 @@ import {
   toShop,
 } from '../../../test/rigs/ingressRig.ts';
 import { newAuthority, newKey, PeerCredential, SecureAcceptor, welcomePeer } from '../../security/index.ts';
-import { listen } from './listeners.ts';
+import { listen } from '../links/listening.ts';
 import { PeerLinks } from './peerLinks.ts';
 
 test('a property of Object.prototype is not an ACME challenge', async () => {

@@ -1,19 +1,10 @@
 import type { ServerResponse } from 'node:http';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import { formatAddress, IntMap } from '../../base/index.ts';
-import { closeMsMax, drainPollMs, lingerMs, listenBacklog } from '../limits.ts';
+import { IntMap } from '../../base/index.ts';
+import { listen } from '../links/index.ts';
+import { closeMsMax, drainPollMs, lingerMs } from './limits.ts';
 import { abortResponse, disableKeepAlive } from './response.ts';
-
-/** Starts listening, and returns the address. */
-export function listen(server: Server, host: string, port: number): Promise<string> {
-  return new Promise((resolve, reject) => {
-    server.on('error', reject);
-    server.listen(port, host, listenBacklog, () =>
-      resolve(formatAddress({ host, port: (server.address() as AddressInfo).port })),
-    );
-  });
-}
 
 interface OpenResponse {
   readonly response: ServerResponse;

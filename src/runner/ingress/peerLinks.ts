@@ -1,11 +1,17 @@
 import type { Socket } from 'node:net';
 import type { buildConnector, Pool } from 'undici';
 import type { Route } from '../../hosting/index.ts';
-import { connectMsMax, peerIdleMsMax, responseHeaderBytesMax } from '../limits.ts';
-import type { PeerDialer, RemoteRunner } from '../peers/peerDialer.ts';
+import {
+  connectMsMax,
+  type PeerDialer,
+  type RemoteRunner,
+  releaseHeader,
+  responseHeaderBytesMax,
+} from '../links/index.ts';
 import type { Backend } from './backend.ts';
 import { forward, newPool } from './forward.ts';
-import { releaseHeader, sessionHeader } from './headers.ts';
+import { sessionHeader } from './headers.ts';
+import { peerIdleMsMax } from './limits.ts';
 import { RequestTracker } from './requestTracker.ts';
 import { affinityKeyOf } from './sessionAffinity.ts';
 

@@ -19,7 +19,7 @@ import {
   serve,
   toShop,
 } from '../../../test/rigs/ingressRig.ts';
-import { connectionWindowBytes, streamWindowBytes } from '../limits.ts';
+import { connectionWindowBytes, streamWindowBytes } from './limits.ts';
 
 /** Starts an ingress in front of another one, whose instance responds with these bytes. */
 async function relaying(head: string): Promise<Place> {

@@ -1,4 +1,4 @@
-import { createServer as createHttp1Server, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer as createHttp1Server, type IncomingMessage } from 'node:http';
 import {
   createServer as createHttp2Server,
   type Http2ServerRequest,
@@ -9,35 +9,24 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
 import { SortedConnections } from '../../security/index.ts';
+import { type Handlers, requestHeaderBytesMax, responseHeaderBytesMax, tcpOptions } from '../links/index.ts';
+import type { Certificates } from './certificates.ts';
+import { hasBody } from './headers.ts';
+import { oneAtATime } from './http1Requests.ts';
 import {
   connectionMegabytesMax,
   connectionWindowBytes,
   headersMsMax,
   headersPollMs,
   keepAliveMs,
-  requestHeaderBytesMax,
-  responseHeaderBytesMax,
   silentMsMax,
   streamsMax,
   streamWindowBytes,
-  tcpProbeMs,
-} from '../limits.ts';
-import type { Certificates } from './certificates.ts';
-import { hasBody } from './headers.ts';
-import { oneAtATime } from './http1Requests.ts';
+} from './limits.ts';
 import type { ConnectionGate } from './overload/connectionGate.ts';
 
-/** TCP keep-alive detects websocket and event stream clients that have disappeared. */
-export const tcpOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: tcpProbeMs } as const;
 /** The start of the connection preface of HTTP/2 without TLS (RFC 9113, 3.4). */
 const http2Preface = 'PRI * HTTP/2.0';
-
-/** The request handlers of a port. */
-export interface Handlers {
-  readonly request: (request: IncomingMessage, response: ServerResponse) => void;
-  /** Handles upgrade requests, such as websockets. */
-  readonly upgrade: (request: IncomingMessage, client: Duplex, head: Buffer) => void;
-}
 
 /** Timeouts for the head of a request, and for an idle connection. */
 export interface Timeouts {

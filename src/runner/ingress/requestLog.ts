@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Route } from '../../hosting/index.ts';
-import { pathShownMax, requestLogMs } from '../limits.ts';
+import { pathShownMax, requestLogMs } from './limits.ts';
 
 /** The access log: a line for each request, in a log for each application. */
 export class RequestLog {

@@ -8,8 +8,8 @@ import {
   type Route,
   type Traffic,
 } from '../../hosting/index.ts';
-import { abandonedAfterMs, longPollMsMax, stalledAfterMs } from '../limits.ts';
 import { hasBody } from './headers.ts';
+import { abandonedAfterMs, longPollMsMax, stalledAfterMs } from './limits.ts';
 
 type Service = Pick<Route, 'app' | 'service'>;
 

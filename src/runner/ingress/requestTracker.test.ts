@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { lingerMs } from '../limits.ts';
+import { lingerMs } from './limits.ts';
 import { RequestTracker } from './requestTracker.ts';
 
 test('an instance that had no request yet still waits for those that others are sending', async () => {

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { bucketOf, latencyBuckets, type Traffic } from '../../hosting/index.ts';
-import { drainMsMax, drainPollMs, latencyWeight, lingerMs, streamsMs, warmRequests } from '../limits.ts';
+import { drainMsMax, drainPollMs, latencyWeight, lingerMs, streamsMs, warmRequests } from './limits.ts';
 
 /** Counts the requests to one instance, and tracks those in flight. */
 export class RequestTracker {

@@ -1,6 +1,6 @@
 import { type IncomingHttpHeaders, type ServerResponse, STATUS_CODES } from 'node:http';
 import { constants, type Http2ServerResponse } from 'node:http2';
-import { headOf } from './headers.ts';
+import { headOf } from '../links/index.ts';
 
 /** An HTTP/2 response has the interface of HTTP/1.1, but part of its state is in its stream. */
 function streamOf(response: ServerResponse): Http2ServerResponse['stream'] | undefined {

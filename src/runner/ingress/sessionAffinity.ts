@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Route } from '../../hosting/index.ts';
-import { handshakeBytesMax, sessionsMax } from '../limits.ts';
 import type { ExchangeGuard, ResponseObserver } from './forward.ts';
+import { handshakeBytesMax, sessionsMax } from './limits.ts';
 
 const keyLength = 12;
 const sessionPattern = /^[\w-]{1,64}$/;

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ask, certificate, Instance, Place, route } from '../../../test/rigs/ingressRig.ts';
-import { isNetwork, TrustedProxies } from './trustedProxies.ts';
+import { isNetwork } from '../links/networks.ts';
+import { TrustedProxies } from './trustedProxies.ts';
 
 const headers = {
   'x-forwarded-for': '203.0.113.1, 203.0.113.7:4711, 203.0.113.200',

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
-import { BlockList, isIP } from 'node:net';
+import { type BlockList, isIP } from 'node:net';
+import { familyOf, listOfNetworks } from '../links/index.ts';
 
 /** The address of a client, and the scheme and host that it requested. */
 export interface Origin {
@@ -11,33 +12,13 @@ export interface Origin {
   readonly isProxied: boolean;
 }
 
-const networkPattern = /^([^/%]+)(?:\/(\d{1,3}))?$/;
-
-/** Whether a text is an IP address, or a network such as `203.0.113.0/24`. */
-export function isNetwork(text: string): boolean {
-  const [, address = '', bits = '0'] = networkPattern.exec(text) ?? [];
-  return isIP(address) !== 0 && Number(bits) <= bitsOf(address);
-}
-
-function bitsOf(address: string): number {
-  return isIP(address) === 4 ? 32 : 128;
-}
-
-function familyOf(address: string): 'ipv4' | 'ipv6' {
-  return isIP(address) === 4 ? 'ipv4' : 'ipv6';
-}
-
 /** The proxies in front of the ingress whose `X-Forwarded-*` headers are trusted. */
 export class TrustedProxies {
   readonly #list: BlockList | undefined;
 
   /** Each of `networks` passes `isNetwork`. */
   constructor(networks: readonly string[] = []) {
-    this.#list = networks.length === 0 ? undefined : new BlockList();
-    for (const network of networks) {
-      const [, address = '', bits] = networkPattern.exec(network) ?? [];
-      this.#list?.addSubnet(address, Number(bits ?? bitsOf(address)), familyOf(address));
-    }
+    this.#list = networks.length === 0 ? undefined : listOfNetworks(networks);
   }
 
   originOf({ headers, socket }: IncomingMessage): Origin {

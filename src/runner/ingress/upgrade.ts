@@ -2,14 +2,9 @@ import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:ht
 import type { Socket } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
 import { joinStreams } from '../../network/index.ts';
-import { responseHeaderBytesMax } from '../limits.ts';
+import { headOf, refuseUpgrade, responseHeaderBytesMax } from '../links/index.ts';
 import type { Backend, Outcome } from './backend.ts';
-import { headOf, withoutConnection } from './headers.ts';
-
-/** Rejects an upgrade request with a status. */
-export function refuseUpgrade(client: Duplex, status: string, headers: IncomingHttpHeaders = {}): void {
-  client.end(headOf(status, { ...headers, Connection: 'close', 'Content-Length': '0' }), () => client.destroy());
-}
+import { withoutConnection } from './headers.ts';
 
 /**
  * Proxies an upgrade request, such as a websocket. If the instance accepts it, bytes are piped in both directions.

@@ -3,17 +3,28 @@ import { connect, type Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Pool } from 'undici';
 import { splitAddress } from '../../base/index.ts';
-import { videoRequestsMax } from '../limits.ts';
-import type { VideoRoute } from '../messages.ts';
-import type { PeerDialer } from '../peers/peerDialer.ts';
+import {
+  type Handlers,
+  hasToken,
+  type PeerDialer,
+  peerHeader,
+  peerPathPrefix,
+  refuseUpgrade,
+  relayHeader,
+  releaseHeader,
+  tcpOptions,
+  tokenHeader,
+  type VideoRoute,
+  viewerPathPrefix,
+} from '../links/index.ts';
 import { forward, newPool } from './forward.ts';
-import { passedHeaders, releaseHeader } from './headers.ts';
-import { type Handlers, openPlainPort, tcpOptions } from './port.ts';
+import { passedHeaders } from './headers.ts';
+import { videoRequestsMax } from './limits.ts';
+import { openPlainPort } from './port.ts';
 import { RequestTracker } from './requestTracker.ts';
 import { abortResponse, isOver } from './response.ts';
 import type { TrustedProxies } from './trustedProxies.ts';
-import { passUpgrade, refuseUpgrade } from './upgrade.ts';
-import { hasToken, peerHeader, peerPathPrefix, relayHeader, tokenHeader, viewerPathPrefix } from './videoProtocol.ts';
+import { passUpgrade } from './upgrade.ts';
 
 const unavailable = { 'retry-after': '1', 'access-control-allow-origin': '*', 'content-type': 'text/plain' };
 

@@ -1,10 +1,8 @@
 import { memoryBytesDefault } from '../../hosting/index.ts';
-import { viewOfRelease } from '../drivers/process/releaseView.ts';
-import type { BuildTask } from '../workload/task.ts';
-import { baseEnvironment, identityVariables, runtimeVariables } from './environment.ts';
+import { viewOfRelease } from '../drivers/index.ts';
+import type { Machine, Owner, Print, ProcessGroup } from '../machine/index.ts';
+import { type BuildTask, baseEnvironment, identityVariables, runtimeVariables } from '../workload/index.ts';
 import { exitOf } from './exit.ts';
-import type { Machine, Owner } from './machine.ts';
-import type { Print, ProcessGroup } from './processGroup.ts';
 
 /** Sets the heap of Node. Bundlers need far more than the programs that they build. */
 const memoryBytes = 8 * memoryBytesDefault;

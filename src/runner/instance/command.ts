@@ -1,11 +1,8 @@
 import type { Readable } from 'node:stream';
-import type { StorageClaim } from '../workload/storage.ts';
-import type { CommandTask } from '../workload/task.ts';
-import { ErrorTail } from './errorTail.ts';
+import { ErrorTail, type Print, type ProcessGroup } from '../machine/index.ts';
+import type { CommandTask, StorageClaim, Workload } from '../workload/index.ts';
 import { exitOf } from './exit.ts';
 import { Instance } from './instance.ts';
-import type { Print, ProcessGroup } from './processGroup.ts';
-import type { Workload } from './workload.ts';
 import type { Workloads } from './workloads.ts';
 
 export interface CommandInit {

@@ -1,4 +1,4 @@
-import type { Exit, Print, ProcessGroup } from './processGroup.ts';
+import type { Exit, Print, ProcessGroup } from '../machine/index.ts';
 
 /** Waits until a command or a build has exited, and gives the processes that it leaves `stopMs` to end. */
 export async function exitOf(group: ProcessGroup, stopMs: number, print: Print): Promise<Exit> {

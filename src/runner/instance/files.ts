@@ -1,11 +1,10 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Backend, Outcome } from '../ingress/backend.ts';
-import { RequestTracker } from '../ingress/requestTracker.ts';
+import { Site } from '../drivers/index.ts';
+import { type Backend, type Outcome, RequestTracker } from '../ingress/index.ts';
 import { restartMsMax } from '../limits.ts';
-import type { SiteTask } from '../workload/task.ts';
+import type { SiteTask } from '../workload/index.ts';
 import { Instance } from './instance.ts';
-import { Site } from './site.ts';
 import type { Workloads } from './workloads.ts';
 
 /** An instance that serves the files of a folder. It needs no process of its own. */

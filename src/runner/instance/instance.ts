@@ -1,5 +1,5 @@
 import type { InstanceReport, InstanceState } from '../../hosting/index.ts';
-import { isContainerTask, type PlacedTask, serviceOf } from '../workload/task.ts';
+import { isContainerTask, type PlacedTask, serviceOf } from '../workload/index.ts';
 import type { Workloads } from './workloads.ts';
 
 /** The state and the report that programs, static sites and commands have in common. */

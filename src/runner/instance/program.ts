@@ -4,30 +4,30 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from 'undici';
 import { type InstanceReport, type InstanceState, startMsDefault } from '../../hosting/index.ts';
-import { cutOffStopMs } from '../containers/limits.ts';
-import type { Backend, Outcome } from '../ingress/backend.ts';
-import { forward, newPool, type ResponseObserver } from '../ingress/forward.ts';
-import { RequestTracker } from '../ingress/requestTracker.ts';
-import { affinityKeyOf } from '../ingress/sessionAffinity.ts';
+import { cutOffStopMs } from '../drivers/index.ts';
 import {
+  affinityKeyOf,
+  type Backend,
+  forward,
+  newPool,
+  type Outcome,
+  RequestTracker,
+  type ResponseObserver,
+} from '../ingress/index.ts';
+import { hungMsMax, measuresMax, restartFirstMs, restartMsMax, stableMs } from '../limits.ts';
+import { linkPollMs } from '../links/index.ts';
+import {
+  ErrorTail,
   hardMemoryFactor,
-  hungMsMax,
-  linkPollMs,
-  measuresMax,
+  type InstanceLog,
+  memoryProblem,
+  memoryUseOf,
   outputMsMax,
-  restartFirstMs,
-  restartMsMax,
-  stableMs,
-} from '../limits.ts';
-import type { StorageClaim } from '../workload/storage.ts';
-import type { InstanceTask } from '../workload/task.ts';
-import { ErrorTail } from './errorTail.ts';
+  type Process,
+  type ProcessGroup,
+} from '../machine/index.ts';
+import type { InstanceTask, StorageClaim, Workload } from '../workload/index.ts';
 import { Instance } from './instance.ts';
-import type { InstanceLog } from './instanceLog.ts';
-import { memoryProblem, memoryUseOf } from './memoryUse.ts';
-import type { ProcessGroup } from './processGroup.ts';
-import type { Process } from './processTable.ts';
-import type { Workload } from './workload.ts';
 import type { Workloads } from './workloads.ts';
 
 const safeMethods = ['GET', 'HEAD', 'OPTIONS'];

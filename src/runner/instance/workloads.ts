@@ -1,10 +1,16 @@
-import { releaseFoldersOn } from '../release/installation.ts';
-import type { ReleaseFolders } from '../release/releaseFolders.ts';
-import type { Storage, StorageClaim } from '../workload/storage.ts';
-import { type ContainerTask, isContainerTask, type WorkloadTask } from '../workload/task.ts';
-import type { Machine } from './machine.ts';
-import { processDriver } from './processWorkload.ts';
-import type { Driver, Workload, WorkloadInit } from './workload.ts';
+import { processDriver } from '../drivers/index.ts';
+import type { Machine } from '../machine/index.ts';
+import { type ReleaseFolders, releaseFoldersOn } from '../release/index.ts';
+import {
+  type ContainerTask,
+  type Driver,
+  isContainerTask,
+  type Storage,
+  type StorageClaim,
+  type Workload,
+  type WorkloadInit,
+  type WorkloadTask,
+} from '../workload/index.ts';
 
 export interface WorkloadsInit {
   readonly machine: Machine;

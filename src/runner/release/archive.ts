@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import type { ReadEntry } from 'tar';
-import { makePrivate, privateDirectoryMode, privateFileMode } from '../isolation/permissions.ts';
+import { makePrivate, privateDirectoryMode, privateFileMode } from '../machine/index.ts';
 import { addLink } from './archiveLinks.ts';
 import { dropClientDependency } from './clientDependency.ts';
 

@@ -1,6 +1,6 @@
 import { lstatSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { privateDirectoryMode } from '../isolation/permissions.ts';
+import { privateDirectoryMode } from '../machine/index.ts';
 
 /**
  * Adds a symbolic link to an unpacked release, after all its files. It may lead anywhere, so the peer must never follow

@@ -2,8 +2,8 @@ import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { shellWord } from '../../hosting/index.ts';
-import { type BuildInput, buildFolder, inputFile, programFolder } from '../build/layout.ts';
-import { remove } from '../instance/removal.ts';
+import { type BuildInput, buildFolder, inputFile, programFolder } from '../build/index.ts';
+import { remove } from '../machine/index.ts';
 
 const compiled = fileURLToPath(new URL('../../../dist/runner/build', import.meta.url));
 

@@ -1,8 +1,7 @@
 import { lstatSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, normalize } from 'node:path';
-import { manifestAt } from '../build/projectFiles.ts';
-import { privateFileMode } from '../isolation/permissions.ts';
-import { clientPackageName } from './clientPackage.ts';
+import { manifestAt } from '../build/index.ts';
+import { clientPackageName, privateFileMode } from '../machine/index.ts';
 
 const dependencyFields = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'] as const;
 

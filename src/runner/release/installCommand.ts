@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { npmInstall } from '../build/installCommands.ts';
-import { installScript } from '../build/layout.ts';
+import { installScript, npmInstall } from '../build/index.ts';
 
 /** Returns the command that installs the packages of a release on a peer; empty if there is nothing to do. */
 export function installCommand(folder: string): string {

@@ -1,8 +1,7 @@
-import { baseEnvironment } from '../instance/environment.ts';
-import type { Machine } from '../instance/machine.ts';
-import { installErrorLengthMax, installMsMax } from '../limits.ts';
-import type { PackedRelease } from '../workload/task.ts';
+import type { Machine } from '../machine/index.ts';
+import { baseEnvironment, type PackedRelease } from '../workload/index.ts';
 import { installCommand } from './installCommand.ts';
+import { installErrorLengthMax, installMsMax } from './limits.ts';
 import { ReleaseFolders } from './releaseFolders.ts';
 
 /** Returns the release folders of a machine. */

@@ -1,9 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { publish, syncTree } from '../../disk/index.ts';
-import { remove } from '../instance/removal.ts';
-import { makePrivate } from '../isolation/permissions.ts';
-import type { PackedRelease } from '../workload/task.ts';
+import { makePrivate, remove } from '../machine/index.ts';
+import type { PackedRelease } from '../workload/index.ts';
 import { unpack } from './archive.ts';
 import { findEarlierFolder, folderForNode, isBeyondDoubt } from './earlierFolders.ts';
 

@@ -1,4 +1,4 @@
-import type { PackedRelease } from '../workload/task.ts';
+import type { PackedRelease } from '../workload/index.ts';
 
 /** Installs releases that this peer may have to take over, one at a time. */
 export class Standby {

@@ -1,6 +1,5 @@
 import type { Readable } from 'node:stream';
-import type { Print, ProcessGroup } from '../instance/processGroup.ts';
-import type { Places } from '../isolation/jail.ts';
+import type { Places, Print, ProcessGroup } from '../machine/index.ts';
 import type { StorageRequest, WorkloadTask } from './task.ts';
 
 /** A kind of storage for the files that outlive a workload. Instances and commands know it by this interface alone. */

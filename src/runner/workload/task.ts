@@ -1,5 +1,5 @@
 import type { Assignment, Container } from '../../hosting/index.ts';
-import type { Owner } from '../instance/machine.ts';
+import type { Owner } from '../machine/index.ts';
 
 /** The packed files of a release on this machine, and the owner for which they are installed. */
 export interface PackedRelease extends Owner, Pick<Assignment, 'files'> {

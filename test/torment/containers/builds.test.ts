@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { processWith, readProcFile } from '../../../src/runner/instance/processTable.ts';
-import { containerRoot } from '../../../src/runner/isolation/containerUsers.ts';
+import { containerRoot } from '../../../src/runner/machine/isolation/containerUsers.ts';
+import { processWith, readProcFile } from '../../../src/runner/machine/processTable.ts';
 import { runnerOf, startWithImages } from '../../containers/containerBed.ts';
 import { deployFiles, type Files, runIn, shellOf, writeFiles } from '../../containers/projects.ts';
 import type { Registry } from '../../containers/registry.ts';

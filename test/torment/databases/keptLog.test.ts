@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { Repository } from '../../../src/backup/repository/index.ts';
-import { logReleaseMs } from '../../../src/runner/limits.ts';
+import { logReleaseMs } from '../../../src/runner/postgres/limits.ts';
 import { DataRunners, patience } from '../../rigs/dataRunners.ts';
 import { hideRepository } from '../backups/missingRepository.ts';
 import { bytesIn, pathsIn } from './databaseSystem.ts';

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { isChecked, type RepositoryState } from '../../../src/backup/index.ts';
 import { Repository } from '../../../src/backup/repository/index.ts';
 import { chooseFolderBackup, type Folder } from '../../../src/hosting/index.ts';
-import { chainsIn } from '../../../src/runner/data/postgres/chains/backupChains.ts';
+import { chainsIn } from '../../../src/runner/postgres/chains/backupChains.ts';
 import { DataRunners, patience } from '../../rigs/dataRunners.ts';
 import { moment, newFolder } from './databaseSystem.ts';
 

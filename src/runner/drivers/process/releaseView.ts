@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Isolation } from '../../../hosting/index.ts';
-import { buildFolder } from '../../build/layout.ts';
-import { fixedReleasePath } from '../../isolation/jail.ts';
+import { buildFolder } from '../../build/index.ts';
+import { fixedReleasePath } from '../../machine/index.ts';
 
 interface ReleaseView {
   /** The path at which processes see the release. */

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { listen } from '../listeners.ts';
+import { listen } from '../../links/listening.ts';
 import { TrustedProxies } from '../trustedProxies.ts';
 import { ConnectionGate } from './connectionGate.ts';
 import { Refusals } from './refusals.ts';

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, test } from 'vitest';
 import { ask, ends, hello, http2To, Instance, Place, portOf, say, toShop } from '../../../../test/rigs/ingressRig.ts';
 import type { Route } from '../../../hosting/index.ts';
-import { listen } from '../listeners.ts';
+import { listen } from '../../links/listening.ts';
 
 const protection = { mode: 'act', canGrow: false } as const;
 const rates = [{ method: '', path: '/login', requests: 1, periodMs: 60_000 }];

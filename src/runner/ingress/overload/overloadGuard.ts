@@ -1,12 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { PathRates, type Protection, type Route } from '../../../hosting/index.ts';
+import { refuseUpgrade } from '../../links/index.ts';
 import type { Backend, Outcome } from '../backend.ts';
 import type { RemoteBackend } from '../peerLinks.ts';
 import type { RequestOutcomes } from '../requestOutcomes.ts';
 import { isRemote, type Target } from '../targetChoice.ts';
 import type { TrustedProxies } from '../trustedProxies.ts';
-import { refuseUpgrade } from '../upgrade.ts';
 import { bodyStartOf } from './bodyStart.ts';
 import { ConnectionGate } from './connectionGate.ts';
 import { InstanceGate } from './instanceGate.ts';

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { openedRecords } from '../../../../../test/openedRecords.ts';
 import { web } from '../../../../../test/rigs/appCluster.ts';
 import { newApp, withRelease } from '../../../../hosting/index.ts';
-import { listen } from '../../../../runner/ingress/listeners.ts';
+import { listen } from '../../../../runner/links/listening.ts';
 import { SecretSeal } from '../secretSeal.ts';
 import { CertificateController } from './certificateController.ts';
 import { CertificateRecords } from './certificateRecords.ts';

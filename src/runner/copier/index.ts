@@ -1,0 +1,11 @@
+/** The program that copies kept folders. It is installed for applications, so it imports nothing from outside. */
+
+export { monotonicMs } from './clock.ts';
+export { engineMarks } from './engineMarks.ts';
+export { hasRoom } from './fileTree.ts';
+export { suspendMsMax } from './limits.ts';
+export type { Coverage, Status } from './messages.ts';
+export { ownersVariable } from './owners.ts';
+export { filesName } from './receiving/storedUpdate.ts';
+export { sqlitePackage } from './sqlite/driver.ts';
+export type { Filling } from './volumes/filling.ts';

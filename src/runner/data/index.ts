@@ -1,0 +1,7 @@
+/** The parts that copies of databases and of kept folders share. */
+
+export { Alarm } from './alarm.ts';
+export { BackupQueue } from './backupQueue.ts';
+export type { DataContext } from './dataContext.ts';
+export { busyServerPollMs, dataRetryMs, dataRetryMsMax, diskReserveBytes, serverPollMs } from './limits.ts';
+export { removeCopies, replacedName, replaceFile, StoreFolder } from './storeFolder.ts';

@@ -1,0 +1,205 @@
+import { posix } from 'node:path';
+import { shortDigest } from '../../../../hosting/index.ts';
+import { digestOf } from '../images/imageStore.ts';
+import { canPassAsVariable } from './buildArguments.ts';
+import { expandWord, quoteWord, type Variables } from './expansion.ts';
+import { HereDocuments } from './hereDocuments.ts';
+import { type Instruction, parseDockerfile, splitPair, wordsOf } from './instructions.ts';
+import { type Base, StageScope } from './stageScope.ts';
+
+export interface TranslationHost {
+  /** The build arguments of the deployment. */
+  readonly given: Variables;
+  /** From `platformArguments`. */
+  readonly predefined: Variables;
+  pull(reference: string, platform: string | undefined): Promise<Base>;
+  /** Returns a text that changes with the files at a path of the context. */
+  hashOf(path: string): Promise<string>;
+}
+
+export interface Translated {
+  readonly text: string;
+  /** The files of here-documents, by their paths. */
+  readonly files: ReadonlyMap<string, string>;
+}
+
+interface Stage {
+  readonly from: Instruction;
+  readonly name: string | undefined;
+  readonly steps: Instruction[];
+}
+
+const scratch: Base = { name: 'scratch', environment: new Map(), folder: '/' };
+/** `buildah` refuses these, and they do not change the files of an image. */
+const droppedFlags = ['--link', '--network', '--start-interval'];
+const mountAliases = new Map(
+  Object.entries({ src: 'source', dst: 'target', destination: 'target', readwrite: 'rw', readonly: 'ro' }),
+);
+
+/**
+ * Returns a Dockerfile for `buildah` 1.28 that needs no registry. It has only the stages that the target needs, and ends
+ * with the target.
+ */
+export async function translate(text: string, target: string | undefined, host: TranslationHost): Promise<Translated> {
+  const { continuation, instructions } = parseDockerfile(text);
+  const translation = new Translation(instructions, host);
+  await translation.addTarget(target);
+
+  return {
+    text: [`# escape=${continuation}`, ...translation.lines, ''].join('\n'),
+    files: translation.documents.files,
+  };
+}
+
+class Translation {
+  readonly lines: string[] = [];
+  readonly documents = new HereDocuments();
+  readonly #host: TranslationHost;
+  readonly #stages: Stage[] = [];
+  readonly #global: StageScope;
+  /** The value is undefined while the stage is being added. */
+  readonly #added = new Map<Stage, Base | undefined>();
+
+  constructor(instructions: readonly Instruction[], host: TranslationHost) {
+    this.#host = host;
+    this.#global = new StageScope('', { ...scratch, declared: host.predefined });
+
+    for (const instruction of instructions) {
+      const words = wordsOf(instruction.rest);
+      const stage = this.#stages.at(-1);
+
+      if (instruction.keyword === 'FROM')
+        this.#stages.push({ from: instruction, name: words[2]?.toLowerCase(), steps: [] });
+      else if (stage !== undefined) stage.steps.push(instruction);
+      else if (instruction.keyword !== 'ARG') throw errorAt(instruction, 'only ARG can stand before the first FROM');
+      else for (const word of words) this.#global.declare(word, host.given, host.predefined);
+    }
+  }
+
+  async addTarget(target: string | undefined): Promise<void> {
+    const stage = target ? stageCalled(target, this.#stages) : this.#stages.at(-1);
+    if (stage === undefined) throw new Error(`the Dockerfile has no ${target ? `stage ${target}` : 'FROM'}`);
+
+    await this.#add(stage);
+  }
+
+  /** Adds a stage after those that it uses. */
+  async #add(stage: Stage): Promise<Base> {
+    const known = this.#added.get(stage);
+    if (known !== undefined) return known;
+    if (this.#added.has(stage)) throw errorAt(stage.from, 'the stage depends on itself');
+    this.#added.set(stage, undefined);
+
+    const base = await this.#baseOf(stage);
+    const scope = new StageScope(`${stage.name ?? 'stage'}-${this.#stages.indexOf(stage)}`, base);
+    const inherited = [...scope.declared.keys()].map((name) => this.#argumentLine(name, scope));
+    const lines = [`FROM ${base.name} AS ${scope.name}`, ...inherited];
+
+    // `buildah` discards later writes to a volume.
+    const steps = stage.steps.toSorted((a, b) => Number(a.keyword === 'VOLUME') - Number(b.keyword === 'VOLUME'));
+    for (const step of steps) lines.push(...(await this.#linesOf(step, scope)));
+
+    this.lines.push(...lines);
+    this.#added.set(stage, scope);
+    return scope;
+  }
+
+  async #baseOf(stage: Stage): Promise<Base> {
+    const { from } = stage;
+    const { variables } = this.#global;
+    const reference = expandWord(wordsOf(from.rest)[0] ?? '', variables);
+    if (reference === scratch.name) return scratch;
+
+    const earlier = stageCalled(reference, this.#stages.slice(0, this.#stages.indexOf(stage)));
+    const platform = expandWord(new Map(from.flags.map(splitPair)).get('--platform') ?? '', variables);
+    return earlier === undefined ? this.#pull(from, reference, platform || undefined) : this.#add(earlier);
+  }
+
+  #sourceOf(step: Instruction, name: string): Promise<Base> {
+    const stage = /^\d+$/.test(name) ? this.#stages[Number(name)] : stageCalled(name, this.#stages);
+    return stage === undefined ? this.#pull(step, name, undefined) : this.#add(stage);
+  }
+
+  #pull(step: Instruction, reference: string, platform: string | undefined): Promise<Base> {
+    return this.#host.pull(reference, platform).catch(({ message }: Error) => {
+      throw errorAt(step, message);
+    });
+  }
+
+  async #linesOf(step: Instruction, scope: StageScope): Promise<readonly string[]> {
+    if (step.keyword === 'ARG') {
+      const names = wordsOf(step.rest).map((word) => scope.declare(word, this.#host.given, this.#global.variables));
+      return names.map((name) => this.#argumentLine(name, scope));
+    }
+
+    scope.follow(step);
+
+    const flags: string[] = [];
+    const inputs: string[] = [];
+    for (const flag of step.flags) flags.push(...(await this.#flagsFor(flag, step, scope, inputs)));
+
+    const steps = this.documents.rewrite({ ...step, flags }, scope.variables);
+    return [...cacheKeyLines(inputs), ...steps.map((one) => [one.keyword, ...one.flags, one.rest].join(' '))];
+  }
+
+  /** `buildah` prints the line, so given values stay out of it where they can. */
+  #argumentLine(name: string, { declared }: StageScope): string {
+    const value = declared.get(name);
+    if (value === undefined || (this.#host.given.has(name) && canPassAsVariable(name))) return `ARG ${name}`;
+    if (value.includes('\n')) throw new Error(`the build argument ${name} cannot have several lines`);
+
+    return `ARG ${name}=${quoteWord(value)}`;
+  }
+
+  /** Adds to `inputs` what the step depends on, although `buildah` does not compare it with its cache. */
+  async #flagsFor(flag: string, step: Instruction, scope: StageScope, inputs: string[]): Promise<readonly string[]> {
+    const [name, word = ''] = splitPair(flag);
+    const value = expandWord(word, new Map([...this.#global.variables, ...scope.variables]));
+
+    if (droppedFlags.includes(name)) return [];
+    if (name === '--from') return [`--from=${(await this.#sourceOf(step, value)).name}`];
+    if (name === '--mount') return [`--mount=${await this.#mountFor(value, step, scope, inputs)}`];
+    if (name !== '--chown' && name !== '--chmod') return [flag];
+
+    inputs.push(name, value);
+    return [`${name}=${value}`];
+  }
+
+  async #mountFor(text: string, step: Instruction, { folder }: StageScope, inputs: string[]): Promise<string> {
+    const options = new Map<string, string | undefined>([['type', 'bind']]);
+    for (const [name, value] of text.split(',').map(splitPair)) options.set(mountAliases.get(name) ?? name, value);
+
+    // The steps of an application never run at the same time.
+    options.delete('sharing');
+
+    const target = options.get('target');
+    if (target) options.set('target', posix.resolve('/', folder, target));
+
+    const from = options.get('from');
+    if (from) {
+      options.set('from', (await this.#sourceOf(step, from)).name);
+      inputs.push(...this.lines, ...this.#host.given.values());
+    }
+
+    const mount = [...options].map(([name, value]) => (value === undefined ? name : `${name}=${value}`)).join();
+    if (options.get('type') === 'bind')
+      inputs.push(mount, await this.#host.hashOf(from ? '.' : (options.get('source') ?? '.')));
+
+    // The jail has these flags, and no mount within it can drop them.
+    return ['bind', 'cache'].includes(options.get('type') ?? '') ? `${mount},nosuid,nodev` : mount;
+  }
+}
+
+function stageCalled(name: string, stages: readonly Stage[]): Stage | undefined {
+  return stages.findLast((stage) => stage.name === name.toLowerCase());
+}
+
+/** The names of arguments are part of the cache key of all later steps. */
+function cacheKeyLines(inputs: readonly string[]): readonly string[] {
+  if (inputs.length === 0) return [];
+  return [`ARG CACHE_KEY_${shortDigest(digestOf(Buffer.from(JSON.stringify(inputs))))}=1`];
+}
+
+function errorAt({ line }: Instruction, problem: string): Error {
+  return new Error(`line ${line} of the Dockerfile: ${problem}`);
+}

@@ -1,0 +1,302 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync, writeFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { setTimeout as pause } from 'node:timers/promises';
+import { assert, attempt } from '../../../base/index.ts';
+import { type Container, type Endpoint, shellWord } from '../../../hosting/index.ts';
+import { installCopier, loadDump, mysqlMethod, pendingDumps } from '../../folders/index.ts';
+import { ErrorTail, type Machine, type Places, type ProcessGroup, processes } from '../../machine/index.ts';
+import type {
+  CheckRequest,
+  ContainerTask,
+  ExecuteOptions,
+  OnCheck,
+  Variables,
+  VolumeUser,
+  Workload,
+  WorkloadInit,
+  WorkloadStart,
+} from '../../workload/index.ts';
+import { Bundle, stagedRoot } from './bundle.ts';
+import { runContainerChecks } from './containerChecks.ts';
+import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './containerProcess.ts';
+import { userIn } from './imageFiles.ts';
+import type { UnpackedImage } from './images/imageUnpacking.ts';
+import { portsMax, startingCheckMs } from './limits.ts';
+import { ListenerWatch } from './network/listenerWatch.ts';
+import { PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
+import type { Member, ServiceSwitch } from './network/serviceSwitch.ts';
+import { processLimitsOf } from './processLimits.ts';
+import type { Runc } from './runc.ts';
+import { runtimeSpecOf } from './runtimeSpec.ts';
+import { pathOf } from './tools.ts';
+
+export interface ContainerHost {
+  readonly machine: Machine;
+  readonly runc: Runc;
+  readonly serviceSwitch: ServiceSwitch;
+  /** Passes on a connection that a container has made to a service. */
+  route(socket: Socket, from: ContainerWorkload, endpoint: Endpoint, port: number): void;
+}
+
+const initPath = '/dev/init';
+const killedCode = 137;
+
+/** One start of a container. */
+export class ContainerWorkload implements Workload, Member, VolumeUser {
+  readonly container = this;
+  readonly task: ContainerTask;
+  readonly init: WorkloadInit;
+  readonly variables: Variables;
+  readonly network: PrivateNetwork;
+  readonly #id = `selfman-${randomBytes(8).toString('hex')}`;
+  readonly #host: ContainerHost;
+  readonly #image: UnpackedImage;
+  readonly #settings: Container;
+  readonly #bundle: Bundle;
+  readonly #listeners = new ListenerWatch();
+  readonly #hostsFile: string;
+  #hostsText: string | undefined;
+  #address: string | undefined;
+  #group: ProcessGroup | undefined;
+  #portTimer: NodeJS.Timeout | undefined;
+  #hasListened = false;
+  /** The restored dumps that it has to load, by their volumes. */
+  #dumps = new Map<string, string>();
+  ports: readonly number[] = [];
+  fault: string | undefined;
+
+  constructor(task: ContainerTask, image: UnpackedImage, init: WorkloadInit, host: ContainerHost) {
+    this.task = task;
+    this.init = init;
+    this.variables = containerVariables(task, init.services);
+    this.#host = host;
+    this.#image = image;
+    this.#settings = task.container;
+
+    this.#bundle = new Bundle(join(init.folder, 'container'), image.rootfs);
+    this.#hostsFile = this.#bundle.addText('/etc/hosts', '');
+    this.#bundle.addText('/etc/hostname', `${this.#hostname}\n`);
+    this.#bundle.addText('/etc/resolv.conf', resolverSettings());
+
+    this.network = new PrivateNetwork();
+    this.network.onBroken = () => {
+      this.fault = 'its network has failed';
+      void this.#group?.end(task.stopMs);
+    };
+  }
+
+  get release(): string {
+    return this.init.release;
+  }
+
+  get mayComplete(): boolean {
+    if (this.task.kind === 'command') return true;
+
+    const { mayComplete = false, port } = this.#settings;
+    const { isOnce, isStep } = this.task;
+
+    return isOnce && (isStep ?? (mayComplete && port === undefined && !this.#hasListened));
+  }
+
+  /** Programs such as RabbitMQ name their files after the host, so a single instance always has the same name. */
+  get #hostname(): string {
+    const { task } = this;
+    const isSingle = task.kind === 'instance' && task.isOnce;
+
+    return this.#settings.hostname ?? (isSingle ? task.service : task.id.replaceAll(/\W/g, '-'));
+  }
+
+  start({ kept, print, input }: WorkloadStart): ProcessGroup {
+    const { machine, runc } = this.#host;
+    const home = machine.makeHome(this.task, this.init.folder);
+    this.#writeBundle(home, kept?.source);
+    if (kept !== undefined)
+      this.#dumps = new Map([...pendingDumps(kept.source)].filter(([name]) => this.#mounts(name)));
+
+    const launch = {
+      words: runc.wordsToRun(this.#id, this.network.path, [
+        ...this.#fillCommands(home, kept),
+        ...this.#bundle.commands,
+      ]),
+      uid: undefined,
+      isJailed: true,
+      // The shell of a run would not pass a signal on.
+      ...(this.task.kind === 'instance' && { stopSignal: stopSignalOf(this.#settings, this.#image.config) }),
+    };
+    const openInput = this.#settings.hasOpenInput && this.task.kind === 'instance' ? new PassThrough() : undefined;
+    const options = { cwd: this.#bundle.folder, env: runc.environment, input: input ?? openInput };
+
+    for (const note of processLimitsOf(this.#settings).notes) void print(Buffer.from(note), true);
+    this.#group = machine.spawn(launch, options, print);
+    void this.#group.ended.then(({ code }) => {
+      if (code === killedCode) this.fault ??= `exit code ${code}: it was killed, probably for using too much memory`;
+    });
+
+    return this.#group;
+  }
+
+  async connect(port = this.#settings.port): Promise<Socket | undefined> {
+    const target = port ?? this.ports[0];
+    if (target === undefined || this.#address === undefined) return undefined;
+
+    return this.#host.serviceSwitch.connect(this.#address, target);
+  }
+
+  get isServing(): boolean {
+    return this.ports.length > 0;
+  }
+
+  serves(volume: string, servers: readonly string[]): boolean {
+    const members = this.#mounts(volume) ? this.#group?.membersIn(processes()) : undefined;
+    return members?.some(({ name }) => servers.includes(name)) ?? false;
+  }
+
+  async runChecks(request: CheckRequest, onResult: OnCheck): Promise<string> {
+    assert(this.task.kind === 'instance', 'only an instance has health checks');
+    await this.#loadDumps(request, onResult);
+
+    const { path, protocol, startMs } = this.task;
+    this.#portTimer = setInterval(() => void this.#readPorts(), 2 * startingCheckMs).unref();
+
+    const container = {
+      settings: this.#settings,
+      config: this.#image.config,
+      servesRequests: path !== '' && protocol === undefined,
+      hasStartTimeout: startMs !== undefined,
+      expand: this.variables.expand,
+      readPorts: (isUrgent?: boolean) => this.#readPorts(isUrgent),
+      connect: () => this.connect(),
+      test: (words: readonly string[], ms: number) =>
+        this.execute(words, { signal: AbortSignal.timeout(Math.ceil(ms)) }),
+    };
+    return runContainerChecks(container, request, onResult);
+  }
+
+  async execute(words: readonly string[], { signal, input, onOutput }: ExecuteOptions): Promise<string | undefined> {
+    const { machine, runc } = this.#host;
+    if (this.#group?.hasEnded !== false || signal.aborted) return 'its container does not run';
+
+    const tail = new ErrorTail([]);
+    const launch = { words: runc.wordsToExecute(this.#id, this.#group.id, words), uid: undefined };
+    const group = machine.spawn(launch, { cwd: '/', env: runc.environment, input }, (chunk, isError) =>
+      onOutput === undefined || isError ? tail.append(chunk) : onOutput(chunk, isError),
+    );
+
+    const kill = (): void => void group.kill();
+    signal.addEventListener('abort', kill);
+    const { code, text } = await group.ended;
+    signal.removeEventListener('abort', kill);
+    await group.kill();
+
+    if (code === 0) return undefined;
+    return signal.aborted ? 'it took too long' : tail.explain(text);
+  }
+
+  onNames(addresses: ReadonlyMap<string, string>, own: string): void {
+    this.#address = own;
+
+    const all = new Map([...addresses, [this.#hostname, own], ...Object.entries(this.#settings.extraHosts ?? {})]);
+    const lines = [...all].map(([name, address]) => `${address}\t${name}\n`);
+    const text = `127.0.0.1\tlocalhost\n::1\tip6-localhost ip6-loopback\n${lines.join('')}`;
+    if (text === this.#hostsText) return;
+
+    // The file is mounted and may be read meanwhile, so it is neither replaced nor emptied. A failed write is repeated.
+    attempt(() => {
+      writeFileSync(this.#hostsFile, text.padEnd(this.#hostsText?.length ?? 0, '\n'), { flag: 'r+' });
+      this.#hostsText = text;
+    });
+  }
+
+  onConnection(socket: Socket, endpoint: Endpoint, port: number): void {
+    this.#host.route(socket, this, endpoint, port);
+  }
+
+  close(): void {
+    clearInterval(this.#portTimer);
+    this.ports = [];
+    this.#address = undefined;
+
+    this.#host.serviceSwitch.remove(this);
+    this.network.close();
+    void this.#host.runc.remove(this.#id);
+  }
+
+  #mounts(volume: string): boolean {
+    return this.#settings.mounts.some((mount) => mount.kind === 'volume' && mount.name === volume);
+  }
+
+  /** The entry point first sets an empty database up, with a server that does not listen. Other users of the volume wait. */
+  async #loadDumps({ group }: CheckRequest, onResult: OnCheck): Promise<void> {
+    for (const [volume, path] of this.#dumps) {
+      onResult(false, `it waits until the restored dump of ${volume} is loaded`);
+
+      while (existsSync(path) && !group.hasEnded) {
+        const isUp = (await this.#listeners.portsAt(group.id)).length > 0 && this.serves(volume, mysqlMethod.servers);
+        await (isUp ? loadDump(path, this) : pause(startingCheckMs));
+      }
+    }
+  }
+
+  #writeBundle(home: string, volumes: string | undefined): void {
+    const settings = this.#settings;
+    const { rootfs, config } = this.#image;
+    const { environment, expand } = this.variables;
+    const user = userIn(rootfs, settings.user ?? config.User ?? '', settings.extraGroups);
+
+    for (const mount of settings.mounts)
+      this.#bundle.add(mount, { release: this.release, home, volumes, user, expand });
+    if (settings.hasInit) this.#bundle.addFile(pathOf('catatonit'), initPath, true);
+
+    this.#bundle.writeSpec(
+      runtimeSpecOf({
+        id: this.#id,
+        settings,
+        user,
+        rootfs: stagedRoot,
+        hostname: this.#hostname,
+        words: [...(settings.hasInit ? [initPath, '--'] : []), ...wordsOf(this.task, config, expand)],
+        environment: { HOME: user.home, HOSTNAME: this.#hostname, ...imageVariables(config), ...environment },
+        workingFolder: settings.workingFolder ?? config.WorkingDir ?? '/',
+        mounts: this.#bundle.mounts,
+        memoryLimitBytes: this.task.memoryLimitBytes,
+      }),
+    );
+  }
+
+  /** Containers that share a folder fill it one at a time. */
+  #fillCommands(home: string, kept: Places['kept']): readonly string[] {
+    const { machine } = this.#host;
+    const { fillings } = this.#bundle;
+    if (fillings.length === 0) return [];
+
+    const program = [
+      process.execPath,
+      join(installCopier(machine.provided), 'volumes/main.js'),
+      JSON.stringify(fillings),
+    ];
+    const command = ['flock', kept?.target ?? home, ...program].map(shellWord).join(' ');
+    const places = { release: this.release, own: home, readOnly: [this.#image.rootfs], kept };
+
+    return [`${machine.jailLine(this.task.app, command, places)} < /dev/null`];
+  }
+
+  /** Declared ports come first, in case there are too many. */
+  async #readPorts(isUrgent = false): Promise<readonly number[]> {
+    const { image, port } = this.#settings;
+    const rankOf = (one: number): number => (one === port || image!.ports.includes(one) ? one - 2 ** 16 : one);
+    const group = this.#group!;
+    const found = await this.#listeners.portsAt(group.id, isUrgent);
+    if (group.hasEnded) return [];
+
+    const ports = found.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, portsMax);
+
+    this.#hasListened ||= ports.length > 0;
+    if (ports.join() !== this.ports.join()) this.#host.machine.changed();
+    this.ports = ports;
+
+    return ports;
+  }
+}

@@ -1,0 +1,31 @@
+/** Docker's defaults for a health check. */
+export const checkDefaults = { intervalMs: 30_000, timeoutMs: 30_000, startPeriodMs: 0, retries: 3 } as const;
+/** The interval of a health check until its first success, and the shortest one afterwards. */
+export const startingCheckMs = 500;
+/** A new container gets at least this long to pass its health check, and to answer without an error. */
+export const firstCheckMsMin = 60_000;
+/** A container that stays unhealthy for this long is restarted. */
+export const unhealthyMsMax = 300_000;
+/** Without a health check, an image that declares ports is ready when it listens, or after this time. */
+export const listenMsMax = 30_000;
+/** How often the ports of a container are read until it is ready. */
+export const portPollMs = 50;
+/** The longest pause between two reads of them: while the number of its sockets changes, and while it does not. */
+export const portPauseMsMax = 10_000;
+export const portsKnownMs = 60_000;
+/** Other services reach this many ports of a container. */
+export const portsMax = 128;
+/** On a peer that is cut off, a container is killed this long after it was told to stop. Its successor starts later. */
+export const cutOffStopMs = 4_000;
+/** Docker's size of `/dev/shm`. */
+export const sharedMemoryBytesDefault = 64 * 1024 * 1024;
+/** How often the machine is searched for new addresses, at which a container must not reach the peer either. */
+export const hostAddressPollMs = 1_000;
+/** The size of `/etc/passwd` and `/etc/group` in an image. */
+export const userFileBytesMax = 4 * 1024 * 1024;
+/** How long the list of installed programs is remembered. */
+export const supportMs = 5_000;
+/** The time limit of a program that sets a network up or removes a container. */
+export const toolMsMax = 60_000;
+/** How long a container may take to accept a connection. */
+export const socketConnectMsMax = 10_000;

@@ -1,0 +1,28 @@
+/** Opens sockets in the network namespace in which it runs, and passes them to its parent. No data flows through it. */
+import { connect, createServer } from 'node:net';
+import { socketConnectMsMax } from '../limits.ts';
+
+export interface SocketRequest {
+  readonly id: number;
+  readonly kind: 'listen' | 'connect';
+  readonly host: string;
+  readonly port: number;
+}
+
+function open({ id, kind, host, port }: SocketRequest): void {
+  const refuse = (): void => void process.send!(id);
+
+  if (kind === 'listen') {
+    const server = createServer((early) => early.destroy()).once('error', refuse);
+    server.listen(port, host, () => process.send!(id, server, () => server.close()));
+    return;
+  }
+
+  // A paused socket leaves the greeting of a server to the parent.
+  const socket = connect({ host, port, timeout: socketConnectMsMax }).pause();
+  socket.once('timeout', () => socket.destroy(new Error('timeout'))).once('error', refuse);
+  socket.once('connect', () => process.send!(id, socket.setTimeout(0)));
+}
+
+process.on('message', open);
+process.on('disconnect', () => process.exit());

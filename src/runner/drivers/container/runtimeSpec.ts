@@ -1,0 +1,114 @@
+import { posix } from 'node:path';
+import { type Container, defaultCapabilities } from '../../../hosting/index.ts';
+import {
+  canLimit,
+  containerIdCount,
+  containerRoot,
+  memoryShare,
+  oomScores,
+  taskShare,
+  tasksMaxDefault,
+} from '../../machine/index.ts';
+import type { ContainerUser } from './imageFiles.ts';
+import { sharedMemoryBytesDefault } from './limits.ts';
+import { processLimitsOf } from './processLimits.ts';
+import { systemCallFilter } from './systemCalls.ts';
+
+export interface RuntimeMount {
+  readonly destination: string;
+  readonly type: string;
+  readonly source: string;
+  readonly options: readonly string[];
+}
+
+export interface SpecInput {
+  readonly id: string;
+  readonly settings: Container;
+  readonly rootfs: string;
+  readonly hostname: string;
+  readonly words: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  readonly user: ContainerUser;
+  readonly workingFolder: string;
+  readonly mounts: readonly RuntimeMount[];
+  readonly memoryLimitBytes: number | undefined;
+}
+
+const cpuPeriodMicros = 100_000;
+const inert = ['nosuid', 'noexec', 'nodev'];
+const idMappings = [{ containerID: 0, hostID: containerRoot, size: containerIdCount }];
+const maskedPaths = [
+  ...['acpi', 'asound', 'kcore', 'keys', 'latency_stats', 'timer_list', 'sched_debug', 'scsi'].map(
+    (one) => `/proc/${one}`,
+  ),
+  ...['/sys/firmware', '/sys/devices/virtual/powercap'],
+];
+const readonlyPaths = ['bus', 'fs', 'irq', 'sys', 'sysrq-trigger'].map((one) => `/proc/${one}`);
+
+/** Returns the `config.json` of the OCI runtime specification. The container inherits the network namespace of `runc`. */
+export function runtimeSpecOf(input: SpecInput): object {
+  const { id, settings, rootfs, hostname, mounts } = input;
+  const depthOf = ({ destination }: RuntimeMount): number => posix.resolve(destination).split('/').length;
+
+  return {
+    ociVersion: '1.0.2',
+    hostname,
+    root: { path: rootfs, readonly: settings.isReadOnly ?? false },
+    process: processOf(input),
+    mounts: [...systemMounts(settings), ...mounts].sort((a, b) => depthOf(a) - depthOf(b)),
+    linux: {
+      namespaces: ['user', 'pid', 'ipc', 'uts', 'mount', 'cgroup'].map((type) => ({ type })),
+      uidMappings: idMappings,
+      gidMappings: idMappings,
+      // With version 2 it lies beside the cgroup of the runner: within a delegated unit, but outside a login session.
+      cgroupsPath: id,
+      resources: resourcesOf(input),
+      seccomp: systemCallFilter,
+      maskedPaths,
+      readonlyPaths,
+    },
+  };
+}
+
+function processOf({ settings, words, environment, user: { home: _home, ...user }, workingFolder }: SpecInput): object {
+  const granted = defaultCapabilities.filter((name) => settings.capabilities?.includes(name) ?? true);
+  const capabilities = granted.map((name) => `CAP_${name}`);
+
+  return {
+    args: words,
+    env: Object.entries(environment).map(([name, value]) => `${name}=${value}`),
+    cwd: posix.resolve('/', workingFolder),
+    user: { ...user, umask: 0o022 },
+    capabilities: { bounding: capabilities, effective: capabilities, permitted: capabilities },
+    noNewPrivileges: settings.hasNoNewPrivileges ?? false,
+    oomScoreAdj: oomScores.instance,
+    rlimits: processLimitsOf(settings).limits,
+  };
+}
+
+function resourcesOf({ settings: { cpus, processesMax = tasksMaxDefault }, memoryLimitBytes }: SpecInput): object {
+  const share = memoryShare();
+  const limit = Math.min(memoryLimitBytes ?? share, share);
+  const isLimited = limit < share || canLimit('memory');
+
+  return {
+    devices: [{ allow: false, access: 'rwm' }],
+    pids: { limit: Math.min(processesMax, taskShare()) },
+    // The second number counts memory and swap together. A container without a limit of its own may swap.
+    ...(isLimited && { memory: { limit, ...(canLimit('swap') && limit < share && { swap: limit }) } }),
+    ...(cpus && { cpu: { period: cpuPeriodMicros, quota: Math.round(cpus * cpuPeriodMicros) } }),
+  };
+}
+
+function systemMounts({ sharedMemoryBytes = sharedMemoryBytesDefault }: Container): readonly RuntimeMount[] {
+  const rows: readonly (readonly [destination: string, type: string, options: readonly string[]])[] = [
+    ['/proc', 'proc', inert],
+    ['/dev', 'tmpfs', ['nosuid', 'mode=755', 'size=64m']],
+    ['/dev/pts', 'devpts', ['nosuid', 'noexec', 'newinstance', 'ptmxmode=0666', 'mode=0620', 'gid=5']],
+    ['/dev/shm', 'tmpfs', [...inert, 'mode=1777', `size=${sharedMemoryBytes}`]],
+    ['/dev/mqueue', 'mqueue', inert],
+    ['/sys/fs/cgroup', 'cgroup', [...inert, 'ro']],
+  ];
+
+  return rows.map(([destination, type, options]) => ({ destination, type, source: type, options }));
+}

@@ -1,0 +1,92 @@
+import type { Socket } from 'node:net';
+import { assert } from '../../../base/index.ts';
+import {
+  connectTo,
+  freePort,
+  hardMemoryFactor,
+  type Machine,
+  type MemoryGroup,
+  memoryProblem,
+  type ProcessGroup,
+} from '../../machine/index.ts';
+import {
+  type CheckRequest,
+  type Driver,
+  environmentOf,
+  type OnCheck,
+  runHealthChecks,
+  type Workload,
+  type WorkloadInit,
+  type WorkloadStart,
+  type WorkloadTask,
+} from '../../workload/index.ts';
+import { viewOfRelease } from './releaseView.ts';
+
+/** Runs tasks with the programs of the machine. */
+export function processDriver(machine: Machine): Driver<WorkloadTask> {
+  return {
+    async prepare(task, init) {
+      const port = task.kind === 'instance' ? await freePort() : undefined;
+      return new ProcessWorkload(task, machine, init, port);
+    },
+  };
+}
+
+/** A command that runs with the programs of the machine. */
+class ProcessWorkload implements Workload {
+  readonly #task: WorkloadTask;
+  readonly #machine: Machine;
+  readonly #init: WorkloadInit;
+  readonly #port: number | undefined;
+  #host = '127.0.0.1';
+  #memoryGroup: MemoryGroup | undefined;
+
+  /** `port`: undefined for a command. */
+  constructor(task: WorkloadTask, machine: Machine, init: WorkloadInit, port: number | undefined) {
+    this.#task = task;
+    this.#machine = machine;
+    this.#init = init;
+    this.#port = port;
+  }
+
+  get release(): string {
+    return this.#init.release;
+  }
+
+  get fault(): string | undefined {
+    const { memoryBytes } = this.#task;
+    return this.#memoryGroup?.wasExceeded ? memoryProblem(hardMemoryFactor * memoryBytes, memoryBytes) : undefined;
+  }
+
+  start({ kept, print, input, variables }: WorkloadStart): ProcessGroup {
+    const task = this.#task;
+    const { folder, release, services } = this.#init;
+    const home = this.#machine.makeHome(task, folder);
+
+    const { shown, hasFixedPath } = viewOfRelease(release, this.#machine.shownIsolation(task));
+    const env = { ...environmentOf(task, { port: this.#port, release: shown, home, services }), ...variables };
+
+    const memoryGroups = task.kind === 'instance' ? this.#machine.memoryGroups : undefined;
+    const memoryGroup = memoryGroups?.create(hardMemoryFactor * task.memoryBytes);
+    this.#memoryGroup = memoryGroup;
+
+    return this.#machine.start(task, { release, hasFixedPath, home, env, input, memoryGroup, kept }, print);
+  }
+
+  connect(): Promise<Socket | undefined> {
+    assert(this.#port !== undefined, 'only an instance gets connections');
+    return connectTo(this.#host, this.#port);
+  }
+
+  runChecks(request: CheckRequest, onResult: OnCheck): Promise<string> {
+    assert(this.#port !== undefined, 'only an instance has health checks');
+    return runHealthChecks({ ...request, port: this.#port }, (isReady, problem, host) => {
+      this.#host = host;
+      onResult(isReady, problem);
+    });
+  }
+
+  close(): void {
+    this.#memoryGroup?.remove();
+  }
+}

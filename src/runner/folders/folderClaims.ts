@@ -1,0 +1,57 @@
+import { randomBytes } from 'node:crypto';
+import type { DataContext } from '../data/index.ts';
+import type { Storage, StorageRequest, WorkloadTask } from '../workload/index.ts';
+import { type ClaimedFolder, FolderClaim } from './folderClaim.ts';
+
+interface Queue {
+  /** Random, so that the record never opens the folder for later claims by mistake. */
+  readonly token: string;
+  readonly claims: Set<FolderClaim>;
+}
+
+/** The claims of this machine. Those on one folder share a token until the last one is released. */
+export class FolderClaims implements Storage {
+  readonly #context: DataContext;
+  readonly #folderOf: (name: string) => ClaimedFolder | undefined;
+  readonly #queues = new Map<string, Queue>();
+
+  constructor(context: DataContext, folderOf: (name: string) => ClaimedFolder | undefined) {
+    this.#context = context;
+    this.#folderOf = folderOf;
+  }
+
+  get tokens(): Readonly<Record<string, string>> {
+    return Object.fromEntries([...this.#queues].map(([name, { token }]) => [name, token]));
+  }
+
+  /** Returns the claims on a folder, the oldest first. */
+  of(name: string): readonly FolderClaim[] {
+    return [...(this.#queues.get(name)?.claims ?? [])];
+  }
+
+  claim(task: WorkloadTask, request: StorageRequest): FolderClaim {
+    const { name } = request;
+    const queue = this.#queues.get(name) ?? { token: randomBytes(8).toString('hex'), claims: new Set() };
+    const claim: FolderClaim = new FolderClaim(task, request, {
+      token: queue.token,
+      machine: this.#context.machine,
+      folder: () => this.#folderOf(name),
+      onRelease: () => this.#remove(name, queue, claim),
+    });
+
+    queue.claims.add(claim);
+    this.#queues.set(name, queue);
+    this.#context.changed();
+
+    return claim;
+  }
+
+  #remove(name: string, { claims }: Queue, claim: FolderClaim): void {
+    claims.delete(claim);
+    if (claims.size === 0) this.#queues.delete(name);
+
+    const wasLastWriter = claim.isOpen && ![...claims].some(({ isOpen }) => isOpen);
+    if (wasLastWriter) this.#folderOf(name)?.onRelease();
+    this.#context.changed();
+  }
+}

@@ -1,0 +1,34 @@
+/** Streams between the runners of peers, and the TCP connections that they carry. */
+
+export { DataLinks, type LinkRequest } from './dataLinks.ts';
+export { type Handlers, headOf, refuseUpgrade, releaseHeader } from './httpHandlers.ts';
+export {
+  connectMsMax,
+  linkPollMs,
+  linkRetryMs,
+  movingMsMax,
+  readyMsMax,
+  readyPollMs,
+  requestHeaderBytesMax,
+  responseHeaderBytesMax,
+  tcpConnectionsMax,
+  waitingStreamsMax,
+} from './limits.ts';
+export { listen, tcpOptions } from './listening.ts';
+export type { PathOrder, SocketNote, StreamRequest } from './messages.ts';
+export { familyOf, isNetwork, listOfNetworks } from './networks.ts';
+export { OlderPeerPort } from './olderPeerPort.ts';
+export type { PeerDialer, RemoteRunner } from './peerDialer.ts';
+export { RunnerStreams } from './runnerStreams.ts';
+export { splice } from './tcp/splice.ts';
+export { TcpPorts } from './tcp/tcpPorts.ts';
+export { TcpRouter } from './tcp/tcpRouter.ts';
+export {
+  hasToken,
+  peerHeader,
+  peerPathPrefix,
+  relayHeader,
+  tokenHeader,
+  type VideoRoute,
+  viewerPathPrefix,
+} from './videoProtocol.ts';

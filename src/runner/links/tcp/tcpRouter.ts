@@ -1,0 +1,90 @@
+import type { Duplex } from 'node:stream';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Endpoint, EndpointInstance } from '../../../hosting/index.ts';
+import type { DataLinks } from '../dataLinks.ts';
+import { linkRetryMs, movingMsMax, readyMsMax } from '../limits.ts';
+import { splice } from './splice.ts';
+
+export interface TcpTarget extends Pick<Endpoint, 'app' | 'service'> {
+  /** The port in a container; missing: the one port of the service. */
+  readonly port?: number | undefined;
+  /** The preferred release; missing: the one that serves. */
+  readonly release?: number;
+}
+
+/** Connects to an instance on this peer; undefined if that fails. */
+export type ConnectHere = (app: string, id: string, port: number | undefined) => Promise<Duplex | undefined>;
+
+/** Passes TCP connections to the instances of services, on this peer and on others. */
+export class TcpRouter {
+  readonly #links: DataLinks;
+  readonly #connectHere: ConnectHere;
+  #endpoints = new Map<string, Endpoint>();
+  /** The links to other peers, with their instances as `APP ID`. */
+  readonly #remote = new Map<Duplex, string>();
+
+  constructor(links: DataLinks, connectHere: ConnectHere) {
+    this.#links = links;
+    this.#connectHere = connectHere;
+
+    links.serve('tcp', async ([app = '', id = '', port]) => {
+      const target = await connectHere(app, id, port === undefined ? undefined : Number(port));
+      return target && ((link) => void splice(link, Promise.resolve(target)));
+    });
+  }
+
+  /** A machine that dies closes nothing, so the links to instances that are gone are closed here. */
+  follow(endpoints: readonly Endpoint[]): void {
+    this.#endpoints = new Map(endpoints.map((one) => [`${one.app} ${one.service}`, one]));
+
+    const present = new Set(endpoints.flatMap(({ app, instances }) => instances.map(({ id }) => `${app} ${id}`)));
+    for (const [link, instance] of this.#remote) if (!present.has(instance)) link.destroy();
+  }
+
+  /** The client waits while an instance is replaced, and is closed if none accepts it in time. */
+  pass(client: Duplex, target: TcpTarget): void {
+    void splice(client, this.#connect(target, client));
+  }
+
+  async #connect(target: TcpTarget, client: Duplex): Promise<Duplex | undefined> {
+    const isMoving = this.#endpoints.get(`${target.app} ${target.service}`)?.isMoving;
+    const endMs = performance.now() + (isMoving ? movingMsMax : readyMsMax);
+
+    while (!client.destroyed && performance.now() < endMs) {
+      for (const instance of this.#candidatesFor(target)) {
+        const link = await this.#dial(instance, target);
+        if (link !== undefined) return link;
+      }
+      await pause(linkRetryMs);
+    }
+
+    return undefined;
+  }
+
+  /** As with Docker, an unhealthy container is reached too, if there is no other. Equal ones come in random order. */
+  #candidatesFor({ app, service, port, release }: TcpTarget): readonly EndpointInstance[] {
+    const endpoint = this.#endpoints.get(`${app} ${service}`);
+    if (endpoint === undefined) return [];
+
+    const accepts = ({ state, ports }: EndpointInstance): boolean =>
+      port === undefined ? state === 'ready' : state !== 'stopping' && (ports?.includes(port) ?? false);
+    const rankOf = (one: EndpointInstance): number =>
+      2 * Number(one.state !== 'ready') + Number(one.release !== (release ?? endpoint.release)) + Math.random();
+
+    return endpoint.instances
+      .filter(accepts)
+      .map((instance) => ({ instance, rank: rankOf(instance) }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ instance }) => instance);
+  }
+
+  async #dial({ id, runner }: EndpointInstance, { app, port }: TcpTarget): Promise<Duplex | undefined> {
+    if (runner === undefined) return this.#connectHere(app, id, port);
+
+    const link = await this.#links.open(runner, ['tcp', app, id, ...(port === undefined ? [] : [port])]);
+    if (link === undefined) return undefined;
+
+    this.#remote.set(link, `${app} ${id}`);
+    return link.once('close', () => this.#remote.delete(link));
+  }
+}

@@ -1,0 +1,41 @@
+import { errorLengthMax, errorTailBytesMax } from './limits.ts';
+
+const error = /^(([A-Z]\w*)?(Error|Exception)\b|\[Error:|error:|ERROR:|FATAL:|PANIC:)/;
+
+/** Errors that are caused by a rule for instances, each with advice. */
+const processAdvice: readonly (readonly [RegExp, string])[] = [
+  [/EADDRINUSE|[Aa]ddress already in use|listen EACCES/, 'It must listen on the port in PORT, not on a fixed one'],
+  [
+    // Node's recursive mkdir fails with ENOENT in a read-only folder.
+    /EROFS|[Rr]ead-only file system|EACCES: permission denied|ENOENT.*mkdir|Errno 13|SQLITE_(CANTOPEN|READONLY)|readonly database|unable to open database/,
+    'The files of a release are read-only: write to the folder in TMPDIR, to a store, or to a folder that keep names',
+  ],
+];
+
+/** The last output of an instance or a run, which usually explains a failure. */
+export class ErrorTail {
+  readonly #advice: typeof processAdvice;
+  #text = '';
+
+  /** The default advice does not hold for containers. */
+  constructor(advice = processAdvice) {
+    this.#advice = advice;
+  }
+
+  append(chunk: Buffer): void {
+    this.#text = (this.#text + String(chunk)).slice(-errorTailBytesMax);
+  }
+
+  /** Appends the reason to `ending`: the last line with an error, or else the last line. */
+  explain(ending: string): string {
+    const lines = this.#text.split('\n').map((line) => line.trim());
+    this.#text = '';
+
+    const printed = lines.filter((line) => line !== '' && !line.startsWith('npm notice'));
+    const reason = printed.findLast((line) => error.test(line)) ?? printed.at(-1);
+    if (reason === undefined) return ending;
+
+    const hint = this.#advice.find(([pattern]) => pattern.test(reason))?.[1];
+    return `${ending}, ${reason.slice(0, errorLengthMax)}${hint === undefined ? '' : `. ${hint}`}`;
+  }
+}

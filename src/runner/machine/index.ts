@@ -1,0 +1,46 @@
+/** Processes on this machine: their isolation, users, memory, ports and logs. */
+
+export { clientPackageName } from './clientPackage.ts';
+export { measureBytes, spaceOf } from './diskUsage.ts';
+export { ErrorTail } from './errorTail.ts';
+export { Guard } from './guard.ts';
+export { InstanceLog } from './instanceLog.ts';
+export { belongsToContainers, containerIdCount, containerRoot } from './isolation/containerUsers.ts';
+export { closeInheritedFiles } from './isolation/inheritedFiles.ts';
+export { fixedReleasePath, type KeptPart, type Places } from './isolation/jail.ts';
+export { findProgram, Launcher, nobodyUid } from './isolation/launcher.ts';
+export { memoryShare, narrowUnitTasks, taskShare } from './isolation/machineShares.ts';
+export { MemoryGroup } from './isolation/memoryGroups.ts';
+export { Namespace } from './isolation/namespace.ts';
+export { canLimit, limitIn } from './isolation/ownCgroup.ts';
+export {
+  handOver,
+  imagesName,
+  makePassage,
+  makePrivate,
+  privateDirectoryMode,
+  privateFileMode,
+  restrictAppsFolder,
+  storesName,
+} from './isolation/permissions.ts';
+export { KeptLogs } from './keptLogs.ts';
+export {
+  errorLengthMax,
+  errorTailBytesMax,
+  hardMemoryFactor,
+  logCleanupMs,
+  oomScores,
+  orphanMsMax,
+  outputMsMax,
+  peerConnectMsMax,
+  portFrom,
+  portTo,
+  probeMsMax,
+  tasksMaxDefault,
+} from './limits.ts';
+export { Machine, type Owner, type StartRequest } from './machine.ts';
+export { machineMemory, memoryProblem, memoryUseOf } from './memoryUse.ts';
+export { connectTo, freePort, listeningPorts, loopbackHosts, portsInNetworkOf, portsOfProcesses } from './ports.ts';
+export { type Exit, type Print, ProcessGroup } from './processGroup.ts';
+export { type Process, processes, readProcFile, signal } from './processTable.ts';
+export { remove, removedName } from './removal.ts';

@@ -1,0 +1,56 @@
+/** The ports of instances, below the ephemeral range. */
+export const portFrom = 20_000;
+export const portTo = 31_999;
+/** The grace period for the instances of a dead peer, and the interval at which they are polled. */
+export const orphanMsMax = 5_000;
+export const orphanPollMs = 100;
+/**
+ * Processes that outlive a command may keep its output open. Its own remaining output arrives within this time, not
+ * counting waits for a slow client.
+ */
+export const outputMsMax = 1_000;
+export const outputPollMs = 100;
+/** The log of an instance: size and number of its files. */
+export const logBytesMax = 10 * 1024 * 1024;
+export const logFilesMax = 5;
+/** Retention of logs after an instance or a run has ended: time, number per service or job, and cleanup interval. */
+export const keptLogMs = 86_400_000;
+export const keptLogsMax = 10;
+export const logCleanupMs = 60_000;
+/** The size of the log tail that is searched for the reason of a failure, and the maximum length of the reason. */
+export const errorTailBytesMax = 4_096;
+export const errorLengthMax = 200;
+
+/** How long the peer may take to make a connection for its runner. */
+export const peerConnectMsMax = 10_000;
+/** An instance that uses this multiple of its memory is killed at once. */
+export const hardMemoryFactor = 1.5;
+/** The processes and threads of an instance, a database, a command or a build. */
+export const tasksMaxDefault = 8_192;
+/**
+ * The largest share that one of them gets of the kernel's tasks, and of those of the peer's unit. By default the kernel
+ * gives all containers together half of its tasks.
+ */
+export const kernelTaskShareMax = 0.25;
+export const unitTaskShareMax = 0.5;
+/** The memory that a workload without a limit leaves for the peer, and the largest share of the machine for that. */
+export const peerMemoryBytes = 512 * 1024 * 1024;
+export const peerMemoryShareMax = 0.25;
+/** The values of `oom_score_adj`. When memory runs out, the kernel kills builds first, and the peer, with 0, last. */
+export const oomScores = { build: 1_000, instance: 500, data: 250 } as const;
+/** The interval at which stopping processes are polled, and how often SIGKILL is repeated for processes that fork. */
+export const exitPollMs = 50;
+export const killRoundsMax = 20;
+/** After a suspension, a parent that stops itself within the first time is resumed again, at the second interval. */
+export const resumeMsMax = 10_000;
+export const resumePollMs = 100;
+/** Timeout of a program that probes the features of the machine. */
+export const probeMsMax = 30_000;
+/** The `nice` value of builds and installations: a third of the usual share. With less they starve on a busy machine. */
+export const buildNiceness = 5;
+/** A cache of packages is emptied when it is larger, or when no build has used it for this long. */
+export const packageCacheBytesMax = 2 * 1024 * 1024 * 1024;
+export const packageCacheIdleMsMax = 14 * 86_400_000;
+/** The time and the output of one measurement of folders. */
+export const measureMsMax = 280_000;
+export const measureOutputBytesMax = 16 * 1024 * 1024;

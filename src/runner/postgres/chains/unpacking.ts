@@ -1,0 +1,90 @@
+import { copyFile, mkdir, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { extract } from 'tar';
+import { privateDirectoryMode, spaceOf } from '../../machine/index.ts';
+import { scratchReserveBytes } from '../limits.ts';
+import {
+  finalNameOf,
+  historyPattern,
+  logFolderName,
+  namesIn,
+  readNote,
+  segmentBytes,
+  segmentPattern,
+} from './backupChains.ts';
+
+export const manifestName = 'backup_manifest';
+
+/** A data directory that is ready for recovery. */
+export interface Unpacked {
+  readonly major: number;
+  /** The last timeline of its log. A recovery that names it fails if the history of that timeline is missing. */
+  readonly timeline: number;
+}
+
+/** Makes a data directory of a base backup and the log of its chain. Nothing is verified yet. */
+export async function unpackBackup(base: string, chain: string, directory: string): Promise<Unpacked> {
+  const names = await namesIn(base);
+  const missing = ['base.tar', 'pg_wal.tar', manifestName].find((name) => !names.includes(name));
+  if (missing !== undefined) throw new Error(`its base backup is damaged: ${join(base, missing)} is missing`);
+
+  const log = join(directory, 'pg_wal');
+  await mkdir(log, { recursive: true, mode: privateDirectoryMode });
+
+  await extractFiles(join(base, 'base.tar'), directory);
+  await extractFiles(join(base, 'pg_wal.tar'), log);
+  await copyFile(join(base, manifestName), join(directory, manifestName));
+
+  const major = Number(await readNote(join(directory, 'PG_VERSION')));
+  const first = /\(file ([0-9A-F]{24})\)/.exec((await readNote(join(directory, 'backup_label'))) ?? '')?.[1];
+  if (!(major > 0) || first === undefined) throw new Error(`${join(base, 'base.tar')} is damaged`);
+
+  await copyLog(join(chain, logFolderName), log, first);
+
+  // A backup from a standby has this file, with which the server would wait for more log forever.
+  await rm(join(directory, 'standby.signal'), { force: true });
+  await writeFile(join(directory, 'recovery.signal'), '');
+
+  // The manifest does not protect these settings, and no server of the system has any.
+  await writeFile(join(directory, 'postgresql.auto.conf'), '');
+
+  const last = (await namesIn(log)).toSorted().findLast((name) => segmentPattern.test(name)) ?? first;
+  return { major, timeline: Number.parseInt(last.slice(0, 8), 16) };
+}
+
+/** Throws unless `bytes` fit into a folder without putting the databases on its disk at risk. */
+export function checkRoom(folder: string, bytes: number): void {
+  const missing = bytes + scratchReserveBytes - spaceOf(folder).free;
+  if (missing > 0)
+    throw new Error(`the disk has no room for a second copy: at least ${Math.ceil(missing / 2 ** 20)} MB are missing`);
+}
+
+/** A database has no links or devices, so none are created. */
+async function extractFiles(file: string, cwd: string): Promise<void> {
+  checkRoom(cwd, (await stat(file)).size);
+
+  const filter = (_path: string, entry: object): boolean =>
+    'type' in entry && (entry.type === 'File' || entry.type === 'Directory');
+  await extract({ file, cwd, filter, strict: true, preserveOwner: false, maxReadSize: 2 ** 20 }).catch(
+    (error: Error) => {
+      throw new Error(`${file} cannot be unpacked: ${error.message}`);
+    },
+  );
+}
+
+async function copyLog(from: string, to: string, first: string): Promise<void> {
+  const own = await namesIn(to);
+  for (const name of await namesIn(from)) {
+    const finalName = finalNameOf(name);
+    const isNeeded = historyPattern.test(name) || (segmentPattern.test(name) && finalName >= first);
+
+    // A base backup ends with a complete segment.
+    if (!isNeeded || (name !== finalName && own.includes(finalName))) continue;
+
+    checkRoom(to, segmentBytes);
+
+    // The archiver may have completed the segment meanwhile.
+    const copy = (source: string): Promise<void> => copyFile(join(from, source), join(to, finalName));
+    await copy(name).catch(() => copy(finalName));
+  }
+}

@@ -1,0 +1,174 @@
+import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { attempt } from '../../base/index.ts';
+import { publish, publishSync, syncTree } from '../../disk/index.ts';
+import { type Database, icuMajorMin } from '../../hosting/index.ts';
+import { diskReserveBytes, replacedName, replaceFile, StoreFolder } from '../data/index.ts';
+import { makePassage, nobodyUid, remove, removedName, spaceOf } from '../machine/index.ts';
+import { ownerStatements } from './databaseOwner.ts';
+import { clockSettleMs, oldLineageMs } from './limits.ts';
+import type { PostgresHome } from './postgresHome.ts';
+import { superuser } from './settings.ts';
+
+/** A data directory gets the name of its lineage only when it is complete. */
+const draftName = 'draft';
+/** The suffix of a copy while its successor takes its name. */
+const replacedSuffix = '.replaced';
+const lineagePattern = /^[0-9a-f]+(\.replaced)?$/;
+/** A directory that is out of use since the time in its name. */
+const retiredPattern = /^[0-9a-f]+\.replaced-(\d+)$/;
+/** When this process first saw each such directory, by its path. */
+const sightings = new Map<string, { readonly monotonicMs: number; readonly wasOld: boolean }>();
+
+interface CopyRequest {
+  readonly lineage: string;
+  readonly bytes: number;
+  /** The variables for the gate. */
+  readonly login: Record<string, string>;
+  /** The earlier copy has followed this primary, so it has no commits of its own. */
+  readonly hasFollowed: boolean;
+}
+
+/** Creates a new database with the role of its application. */
+export async function createDirectory(home: PostgresHome, record: Database, signal: AbortSignal): Promise<void> {
+  const draft = home.pathOf(draftName);
+  await remove(draft);
+  await home.folder.prepare(home.uid && nobodyUid);
+
+  // Other collations differ between versions of the C library, and would corrupt the indexes of standbys.
+  const locale = ['--encoding=UTF8', '--locale=C.UTF-8', '--lc-collate=C'];
+  if (record.owner?.sortsByLanguage && record.major >= icuMajorMin)
+    locale.push('--locale-provider=icu', '--icu-locale=en-US');
+
+  const initdb = ['initdb', '-D', draft, '-U', superuser, '--auth=trust', '--data-checksums', ...locale];
+  await home.run(initdb, { isNobody: true }, signal);
+
+  const input = Readable.from(ownerStatements(record).map((statement) => `${statement}\n`));
+  const single = ['postgres', '--single', '-D', draft, '-c', 'exit_on_error=on', 'postgres'];
+  await home.run(single, { input, isNobody: true }, signal);
+  await publish(draft, home.pathOf(record.lineage));
+}
+
+/** Copies the primary. An earlier copy that may have other commits stays for a day (PG-9). */
+export async function copyDirectory(
+  home: PostgresHome,
+  { lineage, bytes, login, hasFollowed }: CopyRequest,
+  signal: AbortSignal,
+): Promise<void> {
+  const draft = home.pathOf(draftName);
+  await remove(draft);
+  await home.folder.prepare(home.uid);
+  if (spaceOf(home.folder.base).free < bytes + diskReserveBytes) {
+    removeExpired(home.folder.own);
+    const isKeeping = hasAnyDirectory(home.folder.own);
+    throw new Error(
+      `the disk has no room for a copy${isKeeping ? ` beside the replaced one in ${home.folder.own}` : ''}`,
+    );
+  }
+
+  try {
+    const words = ['pg_basebackup', '-D', draft, '--checkpoint=fast', '--no-manifest', '--no-password'];
+    await home.run(words, { env: login }, signal);
+  } catch (error) {
+    await remove(draft);
+    throw error;
+  }
+
+  await replaceDirectory(home.folder.own, lineage);
+  if (hasFollowed) await remove(home.pathOf(lineage) + replacedSuffix);
+}
+
+/** Gives the draft the name of a lineage, and sets an earlier directory of that name aside. */
+export async function replaceDirectory(own: string, lineage: string): Promise<void> {
+  const draft = join(own, draftName);
+  const path = join(own, lineage);
+  await syncTree(draft);
+
+  // Both renames happen in one turn. Between them, `hasDirectory` would bring the earlier directory back.
+  if (existsSync(path)) {
+    retire(own, lineage + replacedSuffix);
+    renameSync(path, path + replacedSuffix);
+  }
+  publishSync(draft, path);
+}
+
+/** Whether the files of a lineage are in `own`. It undoes a replacement that a crash has interrupted. */
+export function hasDirectory(own: string, lineage: string): boolean {
+  const path = join(own, lineage);
+  if (!existsSync(path)) attempt(() => renameSync(path + replacedSuffix, path));
+  return existsSync(path);
+}
+
+/** Begins the last day of all directories but those of the given lineages (PG-9). */
+export function retireOthers(own: string, lineages: readonly (string | undefined)[]): void {
+  for (const name of namesIn(own)) if (lineagePattern.test(name) && !lineages.includes(name)) retire(own, name);
+}
+
+/** Removes the directories whose last day is over, and finishes removals that a crash has interrupted. */
+export function removeExpired(own: string, monotonicMs = performance.now()): void {
+  for (const name of namesIn(own)) {
+    const path = join(own, name);
+    const retiredMs = retiredPattern.exec(name)?.[1];
+    const mustGo =
+      retiredMs === undefined ? name.startsWith(removedName) : isDayOver(path, Number(retiredMs), monotonicMs);
+    if (!mustGo) continue;
+
+    sightings.delete(path);
+    void remove(path);
+  }
+}
+
+/**
+ * CLOCK-1: the day is measured by this process. The wall clock only covers restarts, and must have called the directory
+ * old since it was first seen, for longer than it takes to correct a clock after a boot.
+ */
+function isDayOver(path: string, retiredMs: number, monotonicMs: number): boolean {
+  const isOld = Date.now() - retiredMs > oldLineageMs;
+  const first = sightings.get(path) ?? { monotonicMs, wasOld: isOld };
+  sightings.set(path, first);
+
+  return monotonicMs - first.monotonicMs > (first.wasOld && isOld ? clockSettleMs : oldLineageMs);
+}
+
+/** Moves a copy that another peer has replaced to the files that stay for a day. It may have commits of its own (PG-9). */
+export function retireCopy(stores: string, record: Pick<Database, 'name' | 'id'>): void {
+  const { base, own } = new StoreFolder(stores, record);
+  if (!hasAnyDirectory(own)) return;
+
+  // On a full disk this fails, and the copy is removed like any other.
+  attempt(() => {
+    makePassage(join(stores, replacedName));
+    renameSync(base, join(stores, replacedName, `${Date.now()}.${record.name}.${record.id}`));
+  });
+}
+
+function hasAnyDirectory(own: string): boolean {
+  return namesIn(own).some((name) => lineagePattern.test(name) || retiredPattern.test(name));
+}
+
+function retire(own: string, name: string): void {
+  const [lineage] = name.split('.');
+  attempt(() => renameSync(join(own, name), join(own, `${lineage}${replacedSuffix}-${Date.now()}`)));
+}
+
+function namesIn(own: string): readonly string[] {
+  return attempt(() => readdirSync(own)) ?? [];
+}
+
+/** The lineage and the term in which this copy was promoted last. */
+export class Promotion {
+  readonly #path: string;
+
+  constructor(base: string) {
+    this.#path = join(base, 'promoted');
+  }
+
+  isOf({ lineage, term }: { readonly lineage: string; readonly term: number }): boolean {
+    return attempt(() => readFileSync(this.#path, 'utf8')) === `${lineage} ${term}`;
+  }
+
+  note({ lineage, term }: { readonly lineage: string; readonly term: number }): Promise<void> {
+    return replaceFile(this.#path, `${lineage} ${term}`, undefined);
+  }
+}

@@ -1,0 +1,424 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Duplex } from 'node:stream';
+import { assert } from '../../base/index.ts';
+import { publish } from '../../disk/index.ts';
+import {
+  blockAllCommits,
+  type Database,
+  type DatabaseOrder,
+  type DatabaseState,
+  type DataOrder,
+  drainSessionsMs,
+  hasNamedStandby,
+  namesOf,
+} from '../../hosting/index.ts';
+import { joinStreams } from '../../network/index.ts';
+import {
+  Alarm,
+  busyServerPollMs,
+  dataRetryMs,
+  dataRetryMsMax,
+  diskReserveBytes,
+  replaceFile,
+  StoreFolder,
+  serverPollMs,
+} from '../data/index.ts';
+import type { LinkRequest } from '../links/index.ts';
+import { logCleanupMs, spaceOf } from '../machine/index.ts';
+import {
+  assertTransition,
+  isDeposed,
+  noCopy,
+  type Phase,
+  type PhaseOf,
+  reportOf,
+  type ServerRun,
+} from './copyPhase.ts';
+import {
+  copyDirectory,
+  createDirectory,
+  hasDirectory,
+  Promotion,
+  removeExpired,
+  retireOthers,
+} from './dataDirectories.ts';
+import { orderAgeMsMax, standbyExitsMax, standbyReplyMsMax } from './limits.ts';
+import { limitLogOfStandby } from './logRetention.ts';
+import { type DatabaseParts, PostgresHome } from './postgresHome.ts';
+import { PostgresServer } from './postgresServer.ts';
+import { PrimaryControl } from './primaryControl.ts';
+import { Restorer } from './restore/restorer.ts';
+import { type Settings, standbyNameOf, synchronousNames } from './settings.ts';
+
+/** The messages by which a standby says that it can never follow its primary. */
+const divergedPattern =
+  /forked off current database|not a child of this server|not in this server's history|does not contain minimum recovery point|has already been removed|system identifier differs|of the primary is behind|ahead of the WAL flush position/;
+
+/** The pause after a step whose successor is due at once. */
+const noPause = 0;
+
+/**
+ * The copy of a database on this machine: a state machine that takes the role which the record gives to its peer. Only
+ * `#supervise` changes the phase, one step at a time. A new order cancels the step in progress.
+ */
+export class DatabaseCopy {
+  readonly #parts: DatabaseParts;
+  readonly #folder: StoreFolder;
+  readonly #promotion: Promotion;
+  readonly #restorer: Restorer;
+  readonly #alarm = new Alarm();
+  /** The connections to this server. */
+  readonly #links = new Map<Duplex, LinkRequest['purpose']>();
+  readonly #ended: Promise<void>;
+  readonly #self: string;
+  #order: DatabaseOrder;
+  #orderedMs = Number.NEGATIVE_INFINITY;
+  #phase: Phase = { kind: 'starting' };
+  /** Cancels the work for an earlier term. */
+  #work = new AbortController();
+  /** The last failure, and their number since the copy was healthy. */
+  #problem: string | undefined;
+  #failures = 0;
+  /** Why the files of this standby must be copied again; undefined while they are usable. */
+  #copyReason: string | undefined;
+  /** The last term in which this standby has received the timeline of the primary. */
+  #followedTerm: number | undefined;
+  #movingSinceMs: number | undefined;
+  #tidiedMs = Number.NEGATIVE_INFINITY;
+  #isOver = false;
+
+  constructor(parts: DatabaseParts, order: DatabaseOrder, { self }: DataOrder) {
+    this.#parts = parts;
+    this.#order = order;
+    this.#self = self;
+    this.#folder = new StoreFolder(parts.context.stores, order.record);
+    this.#promotion = new Promotion(this.#folder.base);
+    this.#restorer = new Restorer(parts);
+
+    // The server of an earlier runner may still use the files.
+    this.#ended = parts.context.machine.isAlone.then(() => this.#supervise());
+  }
+
+  get state(): DatabaseState {
+    const { record } = this.#order;
+    return {
+      ...reportOf(this.#phase, record),
+      term: record.term,
+      lineage: hasDirectory(this.#folder.own, record.lineage) ? record.lineage : noCopy.lineage,
+      problem: this.#problem ?? noCopy.problem,
+      ...(this.#restorer.outcome && { restored: this.#restorer.outcome }),
+    };
+  }
+
+  follow(order: DatabaseOrder): void {
+    const before = this.#order;
+    const { record, spec } = order;
+    this.#order = order;
+    this.#orderedMs = performance.now();
+
+    const hasNewRole = record.term !== before.record.term || (spec === undefined) !== (before.spec === undefined);
+    if (hasNewRole) this.#cancelWork();
+    if (hasNewRole || order.version !== before.version) this.#alarm.ring();
+
+    this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined);
+  }
+
+  async stop(): Promise<void> {
+    this.#isOver = true;
+    this.#work.abort();
+    this.#alarm.ring();
+    await Promise.all([this.#ended, this.#restorer.stop()]);
+  }
+
+  /** Opens a connection to the server, if that has the right role in the term and may serve the request now. */
+  connect({ purpose, term }: LinkRequest): Duplex | undefined {
+    const { record } = this.#order;
+    const phase = this.#phase;
+    if (purpose === 'backup') {
+      const isFollowing = phase.kind === 'standby' && phase.timeline !== undefined && record.term === term;
+      return isFollowing && phase.run.lineage === record.lineage ? this.#openLink(phase.run, purpose) : undefined;
+    }
+
+    if (phase.kind !== 'primary' || phase.term !== term || record.term !== term) return undefined;
+
+    // PG-6: standbys connect before clients, because their confirmation opens the database.
+    const acceptsClients = phase.control.state.isOpen && !record.isMoving && !this.#isCutOff(phase.control);
+    if (purpose === 'client' && !acceptsClients) return undefined;
+
+    return this.#openLink(phase.run, purpose);
+  }
+
+  #openLink({ server }: ServerRun, purpose: LinkRequest['purpose']): Duplex {
+    const link = server.connect();
+    this.#links.set(link, purpose);
+    return link.on('error', () => link.destroy()).once('close', () => this.#links.delete(link));
+  }
+
+  acceptorOf(request: LinkRequest): ((link: Duplex) => void) | undefined {
+    const server = this.connect(request);
+    return server && ((link) => joinStreams(link, server));
+  }
+
+  #cancelWork(): void {
+    this.#work.abort();
+    this.#work = new AbortController();
+
+    // These concerned the former primary. The files may be able to follow the new one, or must now lead.
+    this.#failures = 0;
+    this.#copyReason = undefined;
+
+    for (const link of this.#links.keys()) link.destroy();
+  }
+
+  async #supervise(): Promise<void> {
+    let reported: string | undefined;
+    while (!this.#isOver) {
+      const { signal } = this.#work;
+      const pauseMs = await this.#step(this.#order, signal).catch((error: Error) => this.#fail(error, signal));
+
+      const text = JSON.stringify({ ...this.state, figures: undefined });
+      if (text !== reported) this.#parts.context.changed();
+      reported = text;
+
+      await this.#alarm.pause(pauseMs);
+    }
+    await this.#endServer('stop');
+  }
+
+  /** Takes one step towards the order. Returns the pause before the next one. */
+  async #step(order: DatabaseOrder, signal: AbortSignal): Promise<number> {
+    const { record, spec } = order;
+    const isPrimary = record.primary === this.#self;
+
+    // A clean shutdown would add a checkpoint to the log, after which a former primary could not follow the new one.
+    const isOutdated = this.#phase.run?.lineage !== record.lineage || isDeposed(this.#phase, record);
+    if (isOutdated || this.#copyReason !== undefined) await this.#endServer('kill');
+
+    // In a planned move the shutdown is clean, so the standbys get the whole log before one of them takes over.
+    this.#movingSinceMs = record.isMoving && isPrimary ? (this.#movingSinceMs ?? performance.now()) : undefined;
+    if (spec === undefined || this.#isDrained) {
+      await this.#endServer('stop');
+      this.#enter({ kind: 'stopped' });
+      return dataRetryMsMax;
+    }
+
+    const phase = this.#phase;
+    const ending = phase.run?.server.ending;
+    if (ending !== undefined) {
+      if (!isPrimary && (this.#failures + 1) % standbyExitsMax === 0) this.#copyReason = 'the standby keeps failing';
+      throw new Error(`the server ended with ${ending}`);
+    }
+
+    switch (phase.kind) {
+      case 'standby':
+        return isPrimary ? this.#beginPromotion(phase, record) : this.#standBy(phase);
+      case 'promoting':
+        return this.#promote(phase, record);
+      case 'primary':
+        return this.#lead(phase, order);
+      default:
+        return this.#start(order, signal);
+    }
+  }
+
+  /** Returns the pause before the next attempt. */
+  async #fail({ message }: Error, signal: AbortSignal): Promise<number> {
+    await this.#endServer('kill');
+    if (signal.aborted) return noPause;
+
+    if (message !== this.#problem) this.#log(message);
+    this.#problem = message;
+    this.#enter({ kind: 'failed' });
+    return Math.min(dataRetryMsMax, dataRetryMs * 2 ** this.#failures++);
+  }
+
+  async #start(order: DatabaseOrder, signal: AbortSignal): Promise<number> {
+    const { record } = order;
+    const { lineage, term } = record;
+    const isPrimary = record.primary === this.#self;
+
+    const home = await PostgresHome.of(this.#parts, order);
+    if (this.#copyReason !== undefined || !hasDirectory(home.folder.own, lineage))
+      await this.#makeDirectory(home, order, signal);
+    await home.folder.prepare(home.uid);
+    if (!isPrimary) this.#checkRoom();
+
+    // PG-1: a copy starts as a standby, unless it was promoted in this very term. So each term has its own timeline.
+    const wasPromoted = isPrimary && this.#promotion.isOf(record);
+    const standbySignal = join(home.pathOf(lineage), 'standby.signal');
+    if (!wasPromoted) await replaceFile(standbySignal, '', home.uid);
+
+    // PG-5: a standby has this setting from its start, so no commit slips through after its promotion.
+    const names = wasPromoted ? namesOf(record) : blockAllCommits;
+    const upstream = isPrimary ? {} : await this.#upstream();
+
+    signal.throwIfAborted();
+    assert(term === this.#order.record.term, 'PG-1: a server starts only for the newest term that its peer has read');
+    assert(wasPromoted || existsSync(standbySignal), 'PG-1: a copy that was not promoted starts as a standby');
+
+    this.#log(
+      wasPromoted
+        ? `Starting as the primary, because this copy was promoted in term ${term}.`
+        : `Starting as a standby, because this copy was not promoted in term ${term}.`,
+    );
+    const server = new PostgresServer(home, home.pathOf(lineage));
+    const run = { home, server, lineage };
+    await server.start({ synchronous_standby_names: synchronousNames(names), ...upstream }, (text) =>
+      this.#onOutput(run, text),
+    );
+
+    if (wasPromoted) this.#enter({ kind: 'primary', run, term, control: new PrimaryControl(server, names) });
+    else this.#enter({ kind: 'standby', run, timeline: undefined });
+    return noPause;
+  }
+
+  #onOutput(run: ServerRun, text: string): void {
+    // A standby that is about to lead may have the only copy of some commits.
+    const isFollowing = this.#phase.kind === 'standby' && this.#order.record.primary !== this.#self;
+    if (isFollowing && this.#phase.run === run && divergedPattern.test(text))
+      this.#copyReason = 'this copy cannot follow the log of the primary';
+  }
+
+  async #makeDirectory(home: PostgresHome, { record, bytes }: DatabaseOrder, signal: AbortSignal): Promise<void> {
+    const { lineage, origin, primary } = record;
+    const reason = this.#copyReason ?? 'this peer has no current copy';
+    this.#copyReason = undefined;
+    this.#enter({ kind: 'copying' });
+    this.#parts.context.changed();
+
+    if (primary !== this.#self) {
+      await this.#parts.gate.whenReachable(signal);
+      this.#log(`Copying the database from ${primary}, because ${reason}.`);
+
+      const login = await this.#parts.gate.adminLogin();
+      await copyDirectory(home, { lineage, bytes, login, hasFollowed: this.#followedTerm === record.term }, signal);
+    } else if (origin === 'new') {
+      this.#log('Creating the database, because it is new.');
+      await createDirectory(home, record, signal);
+    } else if (origin !== '' && hasDirectory(home.folder.own, origin)) {
+      this.#log('Continuing from this copy, because an operator gave up the last commits.');
+      await publish(home.pathOf(origin), home.pathOf(lineage));
+    } else {
+      // An empty database must never take the place of one with data.
+      throw new Error(`its files are missing in ${home.folder.own}`);
+    }
+
+    this.#enter({ kind: 'starting' });
+  }
+
+  /** A standby reaches the primary through the gate, so a failover changes none of its settings. */
+  async #upstream(): Promise<Settings> {
+    const { PGHOST, PGPORT, PGUSER, PGPASSWORD } = await this.#parts.gate.adminLogin();
+    const login = `host=${PGHOST} port=${PGPORT} user=${PGUSER} password=${PGPASSWORD} sslmode=disable`;
+    return { primary_conninfo: `${login} application_name=${standbyNameOf(this.#self)}` };
+  }
+
+  /** PG-4: the timeline that the standby itself receives is the proof that it follows. */
+  async #standBy({ run }: PhaseOf<'standby'>): Promise<number> {
+    this.#checkRoom();
+
+    const query = "select nullif(received_tli, 0) as timeline from pg_stat_wal_receiver where status = 'streaming'";
+    const rows = await run.server.query<{ timeline: number | null }>(query);
+    const timeline = rows?.[0]?.timeline ?? undefined;
+    this.#enter({ kind: 'standby', run, timeline });
+
+    const { record, primaryTimeline } = this.#order;
+    if (timeline === undefined) return rows === undefined || !hasNamedStandby(record) ? busyServerPollMs : serverPollMs;
+
+    if (timeline === primaryTimeline) this.#followedTerm = record.term;
+    this.#onHealthy(run, record);
+    await limitLogOfStandby(run.server, this.#order.bytes);
+    return serverPollMs;
+  }
+
+  /** The phase changes before the request. If its reply is lost, the server must still count as one that has led. */
+  #beginPromotion({ run }: PhaseOf<'standby'>, { term }: Database): number {
+    this.#log(`Promoting this copy, because it is the primary of term ${term}.`);
+    this.#enter({ kind: 'promoting', run, term });
+    return noPause;
+  }
+
+  async #promote({ run, term }: PhaseOf<'promoting'>, record: Database): Promise<number> {
+    assert(record.primary === this.#self && record.term === term, 'PG-2: only the primary of the record is promoted');
+
+    const query = 'select case when pg_is_in_recovery() then pg_promote(false) end as "isPromoting"';
+    const [row] = (await run.server.query<{ isPromoting: boolean | null }>(query)) ?? [];
+    const hasLeftRecovery = row?.isPromoting === null;
+    if (!hasLeftRecovery) return busyServerPollMs;
+
+    // The note follows the promotion. After a crash between the two, the copy is promoted again, which loses nothing.
+    await this.#promotion.note(record);
+    this.#enter({ kind: 'primary', run, term, control: new PrimaryControl(run.server, blockAllCommits) });
+    return noPause;
+  }
+
+  async #lead({ run, term, control }: PhaseOf<'primary'>, order: DatabaseOrder): Promise<number> {
+    const { record } = order;
+    assert(record.primary === this.#self && record.term === term, 'PG-2: only the primary of the record leads');
+
+    const { folder, repository } = this.#parts.places;
+    const places = { hasFolder: folder !== undefined, hasRepository: repository?.dueMs !== undefined };
+    await control.step(order, spaceOf(this.#folder.base).free, places);
+
+    if (this.#isCutOff(control)) this.#closeClients();
+    if (control.state.isOpen && run.server.ending === undefined) this.#onHealthy(run, record);
+    return control.isBusy(order) ? busyServerPollMs : serverPollMs;
+  }
+
+  /** Without the records and without its standby, it cannot know whether another peer leads. Its data may be old. */
+  #isCutOff({ syncSeenMs }: PrimaryControl): boolean {
+    const nowMs = performance.now();
+    const isSilent = hasNamedStandby(this.#order.record) && nowMs - syncSeenMs > standbyReplyMsMax;
+    return isSilent && nowMs - this.#orderedMs > orderAgeMsMax;
+  }
+
+  /** Whether a planned move may stop the primary. */
+  get #isDrained(): boolean {
+    if (this.#movingSinceMs === undefined) return false;
+
+    const hasClients = [...this.#links.values()].includes('client');
+    return !hasClients || performance.now() - this.#movingSinceMs > drainSessionsMs;
+  }
+
+  #checkRoom(): void {
+    if (spaceOf(this.#folder.base).free < diskReserveBytes / 2) throw new Error('the disk is nearly full');
+  }
+
+  #onHealthy({ home, lineage }: ServerRun, record: Database): void {
+    this.#failures = 0;
+    this.#problem = undefined;
+    if (performance.now() - this.#tidiedMs < logCleanupMs) return;
+    this.#tidiedMs = performance.now();
+
+    // A restore may have ended during this step.
+    const newest = this.#order.record;
+    retireOthers(home.folder.own, [lineage, newest.lineage, newest.restore?.lineage]);
+
+    // Older files go only while two machines have all commits, if there are two.
+    if (hasNamedStandby(record) || record.copies.length === 1) removeExpired(home.folder.own);
+  }
+
+  async #endServer(how: 'stop' | 'kill'): Promise<void> {
+    const { run } = this.#phase;
+    if (run === undefined) return;
+
+    if (how === 'kill') this.#closeClients();
+    await run.server[how]();
+
+    this.#enter({ kind: 'starting' });
+  }
+
+  #closeClients(): void {
+    for (const [link, purpose] of this.#links) if (purpose === 'client') link.destroy();
+  }
+
+  #enter(phase: Phase): void {
+    assertTransition(this.#phase, phase);
+    this.#phase = phase;
+  }
+
+  #log(line: string): void {
+    this.#parts.context.log(this.#order.record.name, Buffer.from(`${line}\n`));
+  }
+}

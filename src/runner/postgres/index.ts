@@ -1,0 +1,10 @@
+/** Copies of PostgreSQL databases, their gates, backups and restores. */
+
+export { DatabaseBackups } from './backup/databaseBackups.ts';
+export { DatabaseCopy } from './databaseCopy.ts';
+export { retireCopy } from './dataDirectories.ts';
+export { Gate } from './gate/gate.ts';
+export { frontPostgres, frontRedis } from './gate/storeFronts.ts';
+export { Installations } from './installations.ts';
+export type { DatabaseParts } from './postgresHome.ts';
+export { writeLocalCopy } from './restore/localCopy.ts';

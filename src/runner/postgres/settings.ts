@@ -1,0 +1,121 @@
+import { createHash } from 'node:crypto';
+import { noPeer, type PostgresOptions, partsOfDataName } from '../../hosting/index.ts';
+import { connectionsMax, followedLogBytesMin, keptLogBytesMax, keptLogShareMax } from './limits.ts';
+
+/** No application can have this name. */
+export const superuser = '_selfman';
+
+/** Servers listen only on a socket in their folder, which other users cannot enter. */
+export const accessRules = 'local all all trust\nlocal replication all trust\n';
+
+/** The start of the `application_name` with which an archiver receives the log. */
+export const archiverPrefix = 'archiver-';
+
+export type Settings = Readonly<Record<string, string | number>>;
+
+/** Returns the name of the application's role and database, by the name of its data. */
+export function roleOf(name: string): string {
+  const { app } = partsOfDataName(name);
+  return /^(postgres|template[01]|public|none)$/.test(app) ? `${app}_app` : app;
+}
+
+/** Returns the `application_name` of a peer's standby. PostgreSQL would cut long names, and ignores their case. */
+export function standbyNameOf(peer: string): string {
+  return peer === noPeer ? 'nobody' : `s${createHash('sha256').update(peer).digest('hex').slice(0, 20)}`;
+}
+
+/** Returns the `application_name` by which a base backup asks the gate for the standby on a peer. */
+export function backupNameOf(peer: string): string {
+  return `backup-${standbyNameOf(peer)}`;
+}
+
+export function isStandbyName(name: string): boolean {
+  return /^s[0-9a-f]{20}$/.test(name);
+}
+
+/** Returns the value of `synchronous_standby_names`: each commit waits for all of these peers. */
+export function synchronousNames(peers: readonly string[]): string {
+  return peers.length === 0 ? '' : `FIRST ${peers.length} (${peers.map(standbyNameOf).join(', ')})`;
+}
+
+/** Returns the settings that a server has in any role. */
+export function commonSettings(memoryBytes: number, diskBytes: number, installed: readonly string[]): Settings {
+  return {
+    // The path of a socket is limited to about 100 bytes, so it is given relative to the data.
+    listen_addresses: '',
+    unix_socket_directories: '..',
+    ident_file: '/dev/null',
+    max_connections: connectionsMax,
+    shared_buffers: megabytes(memoryBytes / 4, 8),
+    ...logSettings(diskBytes, Number.POSITIVE_INFINITY),
+    min_wal_size: '32MB',
+    checkpoint_warning: 0,
+    wal_receiver_status_interval: '1s',
+    wal_retrieve_retry_interval: '100ms',
+    wal_sender_timeout: '20s',
+    wal_receiver_timeout: '20s',
+    // PG-6 needs to see each restart. The gate and the standbys read messages, so those are in English.
+    restart_after_crash: 'off',
+    lc_messages: 'C',
+    log_line_prefix: '',
+    log_checkpoints: 'off',
+    timezone: 'UTC',
+    log_timezone: 'UTC',
+    default_text_search_config: 'pg_catalog.english',
+    // Loading it later would need a restart. It records nothing until an application asks for it.
+    shared_preload_libraries: installed.includes('pg_stat_statements') ? 'pg_stat_statements' : '',
+    'pg_stat_statements.track': 'none',
+  };
+}
+
+/** Returns how much log a copy keeps while all follow. One that is further behind is copied again at less cost. */
+export function followedLogBytes(databaseBytes: number): number {
+  return Math.max(followedLogBytesMin, databaseBytes);
+}
+
+/** Returns the settings with which a server keeps `wantedBytes` of log, and as much again between two checkpoints. */
+export function logSettings(diskBytes: number, wantedBytes: number): Settings {
+  const bytesMax = Math.min(keptLogBytesMax, diskBytes * keptLogShareMax);
+
+  // Whole segments, so that a growing database changes them rarely.
+  const bytes = Math.floor(wantedBytes / 2 ** 24) * 2 ** 24;
+  return {
+    wal_keep_size: megabytes(Math.min(bytes, bytesMax), 32),
+    max_slot_wal_keep_size: megabytes(bytesMax, 32),
+    max_wal_size: megabytes(Math.min(bytes, bytesMax / 3), 32),
+  };
+}
+
+function megabytes(bytes: number, least: number): string {
+  return `${Math.max(least, Math.floor(bytes / 2 ** 20))}MB`;
+}
+
+/** Returns the settings that a primary has from the application file. */
+export function applicationSettings({ settings, extensions }: PostgresOptions = {}): Settings {
+  return { ...settings, ...(extensions?.includes('pg_stat_statements') && { 'pg_stat_statements.track': 'top' }) };
+}
+
+/** Returns the options of a session of the superuser. They override the settings of the application. */
+export function sessionOptions(commit: 'local' | 'on'): string {
+  const settings = {
+    synchronous_commit: commit,
+    default_transaction_read_only: 'off',
+    search_path: 'pg_catalog',
+    role: 'none',
+    statement_timeout: 0,
+    lock_timeout: 0,
+    idle_in_transaction_session_timeout: 0,
+    log_min_duration_statement: -1,
+    'pg_stat_statements.track': 'none',
+  };
+  return Object.entries(settings)
+    .map(([name, value]) => `-c ${name}=${value}`)
+    .join(' ');
+}
+
+export function textOfSettings(settings: Settings): string {
+  const quoted = (value: string | number): string => `'${String(value).replace(/['\\]/g, '$&$&')}'`;
+  return Object.entries(settings)
+    .map(([name, value]) => `${name} = ${quoted(value)}\n`)
+    .join('');
+}

@@ -1,0 +1,33 @@
+/** Tasks, the interfaces of drivers and storage, variables and health checks. */
+
+export {
+  addressesOf,
+  baseEnvironment,
+  environmentOf,
+  identityVariables,
+  runtimeVariables,
+  systemVariables,
+  type Variables,
+  variablesOf,
+} from './environment.ts';
+export { type CheckRequest, type OnCheck, runHealthChecks } from './healthCheck.ts';
+export { HealthProbe, noResponse } from './healthProbe.ts';
+export { failuresMax, healthCheckMs, startupCheckMs, workerMs } from './limits.ts';
+export type { ExecuteOptions, Storage, StorageClaim, VolumeUser } from './storage.ts';
+export {
+  type BuildTask,
+  type ClientTask,
+  type CommandTask,
+  type ContainerTask,
+  type InstanceTask,
+  isContainerTask,
+  type PackedRelease,
+  type PlacedTask,
+  type SiteTask,
+  type StorageRequest,
+  servesRequests,
+  serviceOf,
+  type Task,
+  type WorkloadTask,
+} from './task.ts';
+export type { Driver, Workload, WorkloadInit, WorkloadStart } from './workload.ts';

@@ -1,0 +1,50 @@
+import type { Socket } from 'node:net';
+import type { Readable } from 'node:stream';
+import type { Places, Print, ProcessGroup } from '../machine/index.ts';
+import type { CheckRequest, OnCheck } from './healthCheck.ts';
+import type { VolumeUser } from './storage.ts';
+import type { WorkloadTask } from './task.ts';
+
+export interface WorkloadStart {
+  readonly kept: Places['kept'];
+  readonly print: Print;
+  /** Standard input; missing: it is empty. */
+  readonly input?: Readable | undefined;
+  /** Further variables of a process. */
+  readonly variables?: Readonly<Record<string, string>> | undefined;
+}
+
+/** One start of a command or a container, with all that it needs prepared. */
+export interface Workload {
+  /** The folder of its release. */
+  readonly release: string;
+  /** The ports of a container that others can reach. */
+  readonly ports?: readonly number[];
+  readonly container?: VolumeUser;
+  /** Whether it is done if it exits with code 0. */
+  readonly mayComplete?: boolean;
+  /** The reason for its end, if its output would not show that. */
+  readonly fault: string | undefined;
+  start(start: WorkloadStart): ProcessGroup;
+  /** Connects to a port of a container, or else to the one port. Undefined if it refuses. */
+  connect(port?: number): Promise<Socket | undefined>;
+  /** Reports each result. Resolves with the reason only if it fails to start or hangs. */
+  runChecks(request: CheckRequest, onResult: OnCheck): Promise<string>;
+  /** Frees what was prepared, after its processes have ended or if it never starts. */
+  close(): void;
+}
+
+/** A way to run tasks: as processes of the machine, or as containers. */
+export interface Driver<T extends WorkloadTask> {
+  /** Prepares one start. The caller closes the workload. */
+  prepare(task: T, init: WorkloadInit): Promise<Workload>;
+}
+
+/** The input of all drivers. */
+export interface WorkloadInit {
+  /** For its temporary files. */
+  readonly folder: string;
+  readonly release: string;
+  /** The local addresses of the services that it uses, by their names. */
+  readonly services: ReadonlyMap<string, string>;
+}
