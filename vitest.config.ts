@@ -8,6 +8,7 @@ const isolated = [
   // `acmeOrder.ts` configures a global of `acme-client`, and so does its copy in `dist`, which other tests load.
   'src/peer/process/hosting/certificates/*.test.ts',
   // These change the process: its environment, its listeners or its clock.
+  'src/backup/cycle/backupCycle.test.ts',
   'src/cli/switches.test.ts',
   'src/client/transactions/transactionScope.test.ts',
   'src/runner/folders/folderSync.test.ts',

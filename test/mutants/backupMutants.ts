@@ -5,6 +5,22 @@ const story = '../test/years/backups.test.ts';
 /** Defects that show only after weeks, or with a wrong clock. */
 export const backupMutants: readonly StoryMutant[] = [
   {
+    name: 'a backup is accepted without its verification',
+    about: 'A damaged backup replaces a sound one (BACKUP-11).',
+    file: 'backup/cycle/backupCycle.ts',
+    find: 'await steps.verify(backup);',
+    replace: 'await steps.verify(backup).catch(() => undefined);',
+    story: 'backup/cycle/backupCycle.test.ts',
+  },
+  {
+    name: 'the pause after a failed backup keeps doubling',
+    about: 'After an outage of the bucket, no backup begins for hours (BACKUP-12).',
+    file: 'backup/cycle/backoff.ts',
+    find: 'Math.min(this.#longestMs, ',
+    replace: 'Math.min(Infinity, ',
+    story: 'backup/cycle/backupCycle.test.ts',
+  },
+  {
     name: 'a pruning stops after one command line',
     about: 'Busy databases add more snapshots than a pruning removes (BACKUP-9).',
     file: 'backup/retention.ts',

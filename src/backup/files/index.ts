@@ -1,5 +1,13 @@
-/** The files of the store and of the records in a repository. */
+/** Backup files, and the files of the store and of the records in a repository. */
 
+export {
+  type BackupSource,
+  type Contents,
+  checkedRecords,
+  checkMagic,
+  recordsOf,
+  verifyBackupFile,
+} from './backupFile.ts';
 export { type BeforeWrite, checkStoreFiles, readStoreFiles, writeStoreFiles } from './storeFiles.ts';
 export {
   checkSystemFiles,

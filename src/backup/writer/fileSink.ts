@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { createReadStream } from 'node:fs';
 import { type FileHandle, link, lstat, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncPath } from '../../disk/index.ts';
@@ -37,6 +38,12 @@ export class FileSink implements Sink {
   async write(bytes: Uint8Array): Promise<void> {
     // Not `write`: on a nearly full disk it writes only a part and reports success.
     await explained(this.#path, this.#file.appendFile(bytes));
+  }
+
+  /** Syncs the file and reads it, before it has its name. */
+  async *readBack(): AsyncGenerator<Buffer> {
+    await explained(this.#path, this.#file.sync());
+    yield* createReadStream(this.#part);
   }
 
   /** Syncs the complete file and gives it its name. */

@@ -1,10 +1,11 @@
+import { type Contents, checkedRecords, checkMagic, recordsOf, verifyBackupFile } from '../../backup/files/index.ts';
 import type { SystemRecord } from '../../backup/index.ts';
 import type { Row } from '../../backup/lines/index.ts';
 import { rowsIn } from '../../backup/lines/index.ts';
 import type { AppReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson } from '../httpClient.ts';
-import { type Contents, checkedRecords, checkHead, recordsOf, verify } from '../transfer/backupFile.ts';
+import { asBackup } from '../transfer/backupFile.ts';
 import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';
 import { FileSource } from '../transfer/fileSource.ts';
 import { refuseForeign } from '../transfer/foreignFile.ts';
@@ -57,7 +58,7 @@ async function restoreFile(path: string, flags: RestoreFlags): Promise<void> {
   const source = await FileSource.open(path);
   try {
     await refuseForeign(source, 'restore');
-    await checkHead(source);
+    checkMagic(asBackup(source), await source.head());
     if (await source.isRepeatable()) await checkWhole(source, flags);
 
     const rest: Rest = { records: 0, policy: [] };
@@ -89,9 +90,9 @@ async function warnOfEmptyData(flags: RestoreFlags): Promise<void> {
 }
 
 async function checkWhole(source: FileSource, flags: RestoreFlags): Promise<void> {
-  console.error(`${source.name} is complete: ${words(await verify(source))}.`);
+  console.error(`${source.name} is complete: ${words(await verifyBackupFile(asBackup(source)))}.`);
   if (!flags.withSystem) return;
-  for await (const piece of recordsOf(source)) {
+  for await (const piece of recordsOf(asBackup(source))) {
     // They come before the cells.
     if (piece.kind === 'cell') return;
     if (piece.kind === 'records') await sendRecords(piece.records, flags, true);
@@ -108,7 +109,7 @@ function recordWords({ records }: Rest): string {
 }
 
 async function* rowsOf(source: FileSource, flags: RestoreFlags, rest: Rest): AsyncGenerator<Row> {
-  for await (const piece of checkedRecords(source, true)) {
+  for await (const piece of checkedRecords(asBackup(source, true))) {
     yield* rowsIn(piece);
     if (piece.kind === 'system') rest.systemId = piece.systemId;
     if (piece.kind === 'end' && rest.records > 0 && !flags.withSystem)

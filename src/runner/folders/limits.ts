@@ -12,9 +12,6 @@ export const replacedKeptMs = 86_400_000;
 export const replacedPollMs = 600_000;
 /** How long a copy reports that it had no room for replaced files. */
 export const noRoomShownMs = 3_600_000;
-/** The first and the longest pause after a failed backup or verification. */
-export const backupRetryMs = 15_000;
-export const backupRetryMsMax = 3_600_000;
 /** Maximum length of a problem that the copier reports. */
 export const problemLengthMax = 500;
 /** The mirror for backups is removed after this time without a repository. A peer that starts knows none at first. */

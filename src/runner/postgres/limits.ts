@@ -30,9 +30,6 @@ export const oldLineageMs = 86_400_000;
 /** The interval at which an archiver looks for work, and at which a backup or a restore looks for files that arrive. */
 export const archiverPollMs = 250;
 export const baseBackupPollMs = 1_000;
-/** The first and the longest pause after a failed base backup. Each attempt reads the whole database. */
-export const baseRetryMs = 15_000;
-export const baseRetryMsMax = 3_600_000;
 /** The interval between two marks in the backup folder, and the time in which a change reaches the repository. */
 export const folderMarkMs = 10_000;
 export const logUploadMs = 60_000;

@@ -96,6 +96,25 @@ test('a backup that fails leaves no file, and is tried again at the next time', 
   expect(readdirSync(folder)).toEqual([]);
 });
 
+test('BACKUP-11, BACKUP-12: a damaged backup replaces none, and the next attempt does not wait a day', async () => {
+  const old = 'selfman-2020-01-01T00-00-00Z.backup';
+  writeFileSync(join(folder, old), '');
+
+  // The writer overwrites only the beginning of these bytes.
+  const damage = () => {
+    const part = readdirSync(folder).find((name) => name.endsWith('.part'))!;
+    if (told.length === 0) writeFileSync(join(folder, part), Buffer.alloc(100_000, 255));
+    return peer.status();
+  };
+  const told = begin({ keep: 1 }, damage);
+
+  await expect.poll(() => told).toEqual([expect.stringMatching(/is damaged: .* Older backups stay/)]);
+  expect(readdirSync(folder)).toEqual([old]);
+
+  await expect.poll(() => told).toHaveLength(2);
+  expect(backupsIn(folder).map((name) => join(folder, name))).toEqual([told[1].file]);
+});
+
 test('a peer that stops removes what it has written', async () => {
   let resume = (): void => undefined;
   const paused = new Promise<void>((resolve) => (resume = resolve));

@@ -1,23 +1,18 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BackupSettings } from '../../../autopilot/index.ts';
+import { BackupCycle, type BackupSteps } from '../../../backup/cycle/index.ts';
 import { FolderTimer, nextSequence } from '../../../backup/index.ts';
-import { FileSink, writeBackup } from '../../../backup/writer/index.ts';
+import type { SystemEntry } from '../../../backup/writer/index.ts';
 import type { PeerFetch } from '../../../httpApi/client/index.ts';
 import type { StatusReport } from '../../../httpApi/index.ts';
+import { BackupDraft, type WrittenBackup } from './backupDraft.ts';
 import { asSequenced, BackupFolder, type FolderBackup } from './backupFolder.ts';
-import { backupPace } from './backupPace.ts';
 
 /** A complete backup. */
-export interface RegularBackup {
-  readonly file: string;
+export interface RegularBackup extends WrittenBackup {
   /** When it began, in milliseconds since 1970. */
   readonly atMs: number;
   readonly tookMs: number;
-  readonly keys: number;
-  /** Bytes of keys and values. */
-  readonly bytes: number;
-  /** Sentences about missing or unsynced data. */
-  readonly warnings: readonly string[];
 }
 
 /** The interface by which the schedule reaches its peer. */
@@ -37,8 +32,8 @@ interface Target {
   readonly folder: BackupFolder;
   readonly timer: FolderTimer;
   backups: readonly FolderBackup[];
-  /** When the last backup that failed began, on the monotonic clock. The next one is due after the usual time. */
-  failedMs: number;
+  /** The folder was unreadable. Only a new backup ends that reported failure. */
+  isOwed: boolean;
 }
 
 /**
@@ -48,11 +43,10 @@ interface Target {
 export class BackupSchedule {
   readonly #host: BackupHost;
   readonly #stopping = new AbortController();
-  /** Resolves when no backup is being written. */
-  #saving: Promise<void> = Promise.resolve();
+  readonly #cycle = new BackupCycle();
   #target: Target | undefined;
   /** Why the folder could not be read last time. It is reported once. */
-  #unreadable = '';
+  #unreadable: string | undefined;
 
   /** Checks every `intervalMs` whether a backup is due. */
   constructor(host: BackupHost, intervalMs: number) {
@@ -61,9 +55,9 @@ export class BackupSchedule {
   }
 
   /** Cancels the backup that is being written. Resolves when its file is removed. */
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.#stopping.abort();
-    return this.#saving;
+    await this.#cycle.running;
   }
 
   async #run(intervalMs: number): Promise<void> {
@@ -74,13 +68,13 @@ export class BackupSchedule {
       const settings = signal.aborted ? undefined : await this.#host.settings();
       const isDue = settings !== undefined && (await this.#isDue(settings));
       if (signal.aborted) return;
-      if (isDue) await (this.#saving = this.#save(settings));
+      if (isDue) await this.#runCycle(settings);
     }
   }
 
   #targetOf(path: string): Target {
     if (this.#target?.folder.path !== path)
-      this.#target = { folder: new BackupFolder(path), timer: new FolderTimer(), backups: [], failedMs: -Infinity };
+      this.#target = { folder: new BackupFolder(path), timer: new FolderTimer(), backups: [], isOwed: false };
     return this.#target;
   }
 
@@ -90,22 +84,30 @@ export class BackupSchedule {
     if (!found.ok) {
       if (found.error !== this.#unreadable) await this.#host.onFailure(found.error);
       this.#unreadable = found.error;
+      this.#cycle.reset();
       return false;
     }
 
-    // Only a new backup ends the reported failure.
-    const wasUnreadable = this.#unreadable !== '';
     if (found.value.isBusy) return false;
 
-    this.#unreadable = '';
+    target.isOwed ||= this.#unreadable !== undefined;
     target.backups = found.value.backups;
+    this.#unreadable = undefined;
 
-    const monotonicMs = performance.now();
-    const isDue = target.timer.isDue(target.backups[0], everyMs, { nowMs: Date.now(), monotonicMs });
-    return wasUnreadable || (isDue && monotonicMs - target.failedMs >= everyMs);
+    const clocks = { nowMs: Date.now(), monotonicMs: performance.now() };
+    return target.timer.isDue(target.backups[0], everyMs, clocks) || target.isOwed;
   }
 
-  async #save(settings: BackupSettings): Promise<void> {
+  async #runCycle(settings: BackupSettings): Promise<void> {
+    // Each interval is a new goal, so the pause after a failure never outlasts a short one.
+    const interval = Math.floor(performance.now() / settings.everyMs);
+
+    this.#cycle.start(`${interval} ${settings.folder}`, this.#stepsOf(settings), this.#stopping.signal);
+    await this.#cycle.running;
+  }
+
+  #stepsOf(settings: BackupSettings): BackupSteps<BackupDraft> {
+    const { signal } = this.#stopping;
     const target = this.#targetOf(settings.folder);
     const { folder, timer, backups } = target;
     const beganMs = performance.now();
@@ -113,39 +115,30 @@ export class BackupSchedule {
     // Names have whole seconds.
     const atMs = Math.floor(Date.now() / 1000) * 1000;
     const backup = { atMs, sequence: nextSequence(backups.map(asSequenced), atMs), runMs: timer.runMsAt(beganMs) };
-    try {
-      const saved = await this.#write(folder.pathAt(atMs));
-      timer.onSaved(backup, beganMs);
-      await folder.add(backup, settings);
-      await this.#host.onSaved({ ...saved, atMs, tookMs: Math.round(performance.now() - beganMs) });
-    } catch (error) {
-      target.failedMs = beganMs;
-      if (!this.#stopping.signal.aborted) await this.#host.onFailure((error as Error).message);
-    }
+
+    return {
+      save: () => BackupDraft.write(folder.pathAt(atMs), this.#entry, signal),
+      verify: (draft) => draft.verify(signal),
+      accept: async (draft) => {
+        const written = await draft.publish();
+        timer.onSaved(backup, beganMs);
+        target.isOwed = false;
+
+        await folder.add(backup, settings);
+        await this.#host.onSaved({ ...written, atMs, tookMs: Math.round(performance.now() - beganMs) });
+      },
+      onFailure: (problem) => this.#host.onFailure(problem),
+    };
   }
 
-  async #write(file: string): Promise<Omit<RegularBackup, 'atMs' | 'tookMs'>> {
-    const { signal } = this.#stopping;
-    const sink = await FileSink.open(file);
-    const entry = {
+  get #entry(): SystemEntry {
+    return {
       status: () => {
-        signal.throwIfAborted();
+        this.#stopping.signal.throwIfAborted();
         return this.#host.status();
       },
       fetch: this.#host.fetch,
       onWait: () => undefined,
     };
-
-    const pace = backupPace(signal);
-    const write = (bytes: Uint8Array): Promise<void> => sink.write(bytes).then(pace);
-
-    try {
-      const { keys, bytes, warning } = await writeBackup(entry, { write }, () => undefined);
-      const warnings = [warning, await sink.finish()].filter((one) => one !== undefined);
-      return { file, keys, bytes, warnings };
-    } catch (error) {
-      await sink.abandon();
-      throw error;
-    }
   }
 }

@@ -1,4 +1,5 @@
 import type { BackupPolicy, PolicyRecord } from '../../../autopilot/index.ts';
+import { Backoff } from '../../../backup/cycle/index.ts';
 import { countTrials, isPruningDue, isRoundDue, nextRound, RunClock } from '../../../backup/index.ts';
 import { Repository, RepositoryError } from '../../../backup/repository/index.ts';
 import type { SystemEntry } from '../../../backup/writer/index.ts';
@@ -12,7 +13,7 @@ import { recordsCheckMs } from './limits.ts';
 import { localStore, localSystem } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
 import { prune } from './pruning.ts';
-import { RetriedTask } from './retriedTask.ts';
+import { asClause } from './repositoryRecord.ts';
 import type { Scratch } from './scratch.ts';
 import type { SystemRepository } from './systemRepository.ts';
 
@@ -35,8 +36,8 @@ const foreignRepository =
 /** The jobs of one peer: it opens the repository, begins rounds, saves the records and the store, and prunes. */
 export class BackupRounds {
   readonly #init: BackupRoundsInit;
-  readonly #opening = new RetriedTask();
-  readonly #pruning = new RetriedTask();
+  readonly #opening = new Backoff();
+  readonly #pruning = new Backoff();
   readonly #clock = new RunClock();
   readonly #system: PartBackups;
   readonly #store: PartBackups;
@@ -49,7 +50,7 @@ export class BackupRounds {
   }
 
   async reconcile(policy: PolicyRecord | undefined): Promise<void> {
-    const { repository, peer } = this.#init;
+    const { repository, peer, signal } = this.#init;
     const { record, order } = repository;
     const settings = policy?.values.backup;
     const address = settings?.repository;
@@ -60,8 +61,8 @@ export class BackupRounds {
 
     if (order?.dueMs === undefined || order.access.address !== address) {
       const onFailure = (reason: string) =>
-        repository.update(() => ({ problem: `peer ${peer} cannot use the repository: ${reason}` }));
-      return this.#opening.start(address, () => this.#open(address), onFailure);
+        repository.update(() => ({ problem: `peer ${peer} cannot use the repository: ${asClause(reason)}` }));
+      return this.#opening.start(address, signal, () => this.#open(address), onFailure);
     }
 
     // The policy has returned to this address.
@@ -153,7 +154,12 @@ export class BackupRounds {
     if (!isPruningDue(record, record.pruned ?? {}, isRoundOver)) return;
 
     const onFailure = (problem: string) =>
-      repository.update(({ pruned }) => ({ pruned: { atMs: 0, ...pruned, problem } }));
-    this.#pruning.start(String(order.dueMs), () => prune({ repository, order, parts, settings, signal }), onFailure);
+      repository.update(({ pruned }) => ({ pruned: { atMs: 0, ...pruned, problem: asClause(problem) } }));
+    this.#pruning.start(
+      String(order.dueMs),
+      signal,
+      () => prune({ repository, order, parts, settings, signal }),
+      onFailure,
+    );
   }
 }

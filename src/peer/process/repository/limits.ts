@@ -2,9 +2,6 @@
 export const passwordBytes = 32;
 /** How often a peer reads the record of the repository, and the manager looks for work. */
 export const repositoryTickMs = 3_000;
-/** The first and the longest pause after a failed attempt. */
-export const retryMs = 15_000;
-export const retryMsMax = 15 * 60_000;
 /** How often the manager looks whether the records have changed enough for a backup of their own. */
 export const recordsCheckMs = 20_000;
 /** The least time between two trial restores of a video or an image. Its files never change, and are large. */

@@ -76,6 +76,6 @@ function fromScratch(
         await scratch.requireRoom(bytes);
         await pace();
       });
-      await save(directory, total);
+      return save(directory, total);
     });
 }

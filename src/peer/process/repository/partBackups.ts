@@ -1,8 +1,8 @@
+import { BackupCycle, type BackupSteps } from '../../../backup/cycle/index.ts';
 import { type BackupPart, isOfRound, singleSnapshot, startSeries } from '../../../backup/index.ts';
 import { Repository } from '../../../backup/repository/index.ts';
 import type { RepositoryOrder } from '../../../hosting/index.ts';
-import type { PartState } from './repositoryRecord.ts';
-import { RetriedTask } from './retriedTask.ts';
+import { asClause, type PartState } from './repositoryRecord.ts';
 import type { Scratch } from './scratch.ts';
 import type { SystemRepository } from './systemRepository.ts';
 
@@ -13,7 +13,7 @@ export interface LocalPart extends BackupPart {
   /** How long a trial restore holds; missing: until the next backup. */
   readonly checkMs?: number;
   /** Passes a folder with its files to `save`. */
-  provide(save: (directory: string, bytes: number) => Promise<void>): Promise<void>;
+  provide<T>(save: (directory: string, bytes: number) => Promise<T>): Promise<T>;
   /** Throws unless restored files are usable. */
   check(directory: string): Promise<unknown>;
 }
@@ -30,60 +30,53 @@ interface PartBackupsInit {
 export class PartBackups {
   readonly #init: PartBackupsInit;
   /** By the id of the data. */
-  #tasks = new Map<string, RetriedTask>();
+  #cycles = new Map<string, BackupCycle>();
 
   constructor(init: PartBackupsInit) {
     this.#init = init;
   }
 
   follow(parts: readonly LocalPart[], order: RepositoryOrder): void {
-    if ([...this.#tasks.values()].some(({ isRunning }) => isRunning)) return;
-    this.#tasks = new Map(parts.map(({ data }) => [data, this.#tasks.get(data) ?? new RetriedTask()]));
+    if ([...this.#cycles.values()].some(({ running }) => running !== undefined)) return;
+    this.#cycles = new Map(parts.map(({ data }) => [data, this.#cycles.get(data) ?? new BackupCycle()]));
 
     for (const part of parts) {
-      const task = this.#tasks.get(part.data)!;
-      this.#startIfDue(task, part, order);
-      if (task.isRunning) return;
+      const state = this.#init.repository.record?.parts?.[part.data] ?? {};
+      const step = dueStepOf(part, state, order);
+      if (step === undefined) continue;
+
+      const cycle = this.#cycles.get(part.data)!;
+      const steps = this.#stepsOf(part, order, step === 'verify' ? state : undefined);
+      cycle.start(`${order.dueMs} ${part.version}`, steps, this.#init.signal);
+      if (cycle.running !== undefined) return;
     }
   }
 
-  #startIfDue(task: RetriedTask, part: LocalPart, order: RepositoryOrder): void {
+  /** `current`: the backup that lacks only its trial restore. */
+  #stepsOf(part: LocalPart, order: RepositoryOrder, current: PartState | undefined): BackupSteps<PartState> {
     const { peer, repository } = this.#init;
-    const state = repository.record?.parts?.[part.data] ?? {};
-    const { check, version, snapshot, fullMs = 0 } = state;
-    const { runMs = 0, deferred = [] } = order;
-    const goal = `${order.dueMs} ${part.version}`;
-    const hasFailed = check?.problem !== undefined;
-    const isDeferred = deferred.includes(part.data);
+    const trialOf = ({ fullMs }: PartState) => ({ atMs: Date.now(), runMs: order.runMs ?? 0, series: String(fullMs) });
 
-    // Each backup gets its trial restore, even if the next one is due.
-    const series = String(fullMs);
-    const isUnchecked = snapshot !== undefined && check?.series !== series && !isDeferred;
-    const isOutdated = version !== part.version || (hasFailed && !isOfRound(snapshot, { dueMs: order.dueMs! }));
-    if (isOutdated && !isUnchecked) {
-      const onFailure = (reason: string) => this.#update(part, order, { problem: `on peer ${peer}, ${reason}` });
-      return task.start(goal, () => this.#save(part, order), onFailure);
-    }
-
-    const isVerified =
-      check?.series === series && !hasFailed && runMs - (check.runMs ?? 0) < (part.checkMs ?? Infinity);
-    if (isVerified || isDeferred) return;
-
-    const onEnd = (reason?: string) => {
-      const problem = reason === undefined ? {} : { problem: `on peer ${peer}, ${reason}` };
-      return this.#update(part, order, { check: { atMs: Date.now(), runMs, series, ...problem } });
+    return {
+      save: async () => current ?? this.#save(part, order),
+      isDeferred: () => repository.order?.deferred?.includes(part.data) ?? false,
+      verify: (backup) => this.#check(part, order, backup),
+      accept: (backup) => this.#update(part, order, { check: trialOf(backup) }),
+      onFailure: (reason, unverified) => {
+        const problem = `on peer ${peer}, ${asClause(reason)}`;
+        return this.#update(part, order, unverified ? { check: { ...trialOf(unverified), problem } } : { problem });
+      },
     };
-    task.start(goal, () => this.#check(part, order, state).then(() => onEnd()), onEnd);
   }
 
-  async #save(part: LocalPart, order: RepositoryOrder): Promise<void> {
+  async #save(part: LocalPart, order: RepositoryOrder): Promise<PartState> {
     const repository = this.#open(order);
     const { snapshots } = await repository.list();
     const start = startSeries(snapshots, { ...order, dueMs: order.dueMs! }, Date.now());
     const { atMs, sequence, round } = start;
     const former = this.#init.repository.record?.parts?.[part.data]?.snapshot?.id;
 
-    await part.provide(async (directory, bytes) => {
+    return part.provide(async (directory, bytes) => {
       const { id } = await repository.save(
         { ...part, ...singleSnapshot(start), system: order.system, bytes },
         directory,
@@ -91,6 +84,7 @@ export class PartBackups {
 
       const saved = { fullMs: atMs, savedMs: atMs, snapshot: { id, bytes, sequence, round } };
       await this.#update(part, order, { ...saved, version: part.version, problem: undefined }, former);
+      return saved;
     });
   }
 
@@ -119,4 +113,21 @@ export class PartBackups {
         : {};
     });
   }
+}
+
+/** Returns the step with which the next attempt begins; undefined if none is due. */
+function dueStepOf(part: LocalPart, state: PartState, order: RepositoryOrder): 'save' | 'verify' | undefined {
+  const { check, version, snapshot, fullMs } = state;
+  const { runMs = 0, deferred = [] } = order;
+  const hasFailed = check?.problem !== undefined;
+  const isDeferred = deferred.includes(part.data);
+
+  // Each backup gets its trial restore, even if the next one is due.
+  const series = String(fullMs);
+  const isUnchecked = snapshot !== undefined && check?.series !== series && !isDeferred;
+  const isOutdated = version !== part.version || (hasFailed && !isOfRound(snapshot, { dueMs: order.dueMs! }));
+  if (isOutdated && !isUnchecked) return 'save';
+
+  const isVerified = check?.series === series && !hasFailed && runMs - (check.runMs ?? 0) < (part.checkMs ?? Infinity);
+  return isVerified || isDeferred ? undefined : 'verify';
 }

@@ -58,3 +58,8 @@ declare module '../../../records/index.ts' {
     repository: RepositoryRecord;
   }
 }
+
+/** Returns a message as the record stores it: reports continue the sentence. */
+export function asClause(message: string): string {
+  return message.replace(/\.$/, '');
+}

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { Backoff } from '../../../backup/cycle/index.ts';
 import { locationOf, type RepositoryAccess } from '../../../backup/index.ts';
 import { Repository } from '../../../backup/repository/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
@@ -18,7 +19,6 @@ import { PartBackups } from './partBackups.ts';
 import { backlogIn } from './pruning.ts';
 import { Recovery } from './recovery.ts';
 import { hashOfAddress } from './repositoryRecord.ts';
-import { RetriedTask } from './retriedTask.ts';
 import { Scratch } from './scratch.ts';
 import { noRepository, SystemRepository, type SystemRepositoryInit } from './systemRepository.ts';
 
@@ -39,7 +39,7 @@ export class RepositoryService {
   readonly #stopping = new AbortController();
   readonly #rounds: BackupRounds;
   readonly #storedParts: PartBackups;
-  readonly #tidying = new RetriedTask();
+  readonly #tidying = new Backoff();
   /** The time of the last pruning after which this peer has tidied up. */
   #tidiedMs: number | undefined;
 
@@ -120,7 +120,7 @@ export class RepositoryService {
       await new Repository(order.access, { cache: order.cache, signal: this.#stopping.signal }).tidy();
       this.#tidiedMs = prunedMs;
     };
-    this.#tidying.start(String(prunedMs), tidy, async () => undefined);
+    this.#tidying.start(String(prunedMs), this.#stopping.signal, tidy);
   }
 
   async #reconcile(): Promise<void> {

@@ -1,4 +1,5 @@
 import { Duplex, PassThrough } from 'node:stream';
+import { BackupCycle, type BackupSteps } from '../../../backup/cycle/index.ts';
 import {
   isOfRound,
   type RepositoryState,
@@ -16,7 +17,6 @@ import type { VolumeUser } from '../../workload/index.ts';
 import { runCopier, SilentEndError } from '../copierProcess.ts';
 import { planDumps, takeDump } from '../engines/dumps.ts';
 import type { EngineFolder } from '../engines/engineSearch.ts';
-import { backupRetryMs, backupRetryMsMax } from '../limits.ts';
 import { Workspace } from './workspace.ts';
 
 export interface FolderBackupsHost {
@@ -39,13 +39,14 @@ export class FolderBackups {
   readonly #host: FolderBackupsHost;
   readonly #mirror: Workspace;
   readonly #scratch: Workspace;
-  #running: { readonly abort: AbortController; readonly ended: Promise<void> } | undefined;
-  /** The last attempt, and the number of those that have failed in a row. */
-  #last: { readonly order: BackupOrder; readonly failures: number; readonly endMs: number } | undefined;
+  readonly #cycle = new BackupCycle();
+  #stopping = new AbortController();
   /** The newest order. A backup may outlast the one with which it began. */
   #order: BackupOrder | undefined;
-  /** The last backup has not had its trial restore, because that waits for the budget. */
-  #isWaiting = false;
+  /** The repository that `state` describes. */
+  #address: string | undefined;
+  /** The last goal that has a backup, and how far that has come. Undefined after a failure to save. */
+  #reached: { readonly goal: string; readonly stage: 'saved' | 'verified' } | undefined;
   state: RepositoryState | undefined;
   /** The size of the folder in its last backup. */
   bytes = 0;
@@ -61,23 +62,25 @@ export class FolderBackups {
   /** Begins a backup or a verification if one is due. */
   reconcile(order: BackupOrder): void {
     this.#order = order;
-    if (this.#running !== undefined || !this.#isDue(order)) return;
-    if (order.access.address !== this.#last?.order.access.address) this.state = {};
+    const { address } = order.access;
+    const goal = `${order.dueMs} ${address}`;
+    if (this.#cycle.running !== undefined || !this.#isDue(goal)) return;
 
-    const abort = new AbortController();
-    const ended = this.#attempt(order, abort.signal).then((isDone) => {
-      const failures = isDone ? 0 : (this.#last?.failures ?? 0) + 1;
-      this.#last = { order, failures, endMs: performance.now() };
-      this.#running = undefined;
-    });
-    this.#running = { abort, ended };
+    if (address !== this.#address) this.state = {};
+    this.#address = address;
+
+    const { signal } = this.#stopping;
+    this.#cycle.start(goal, this.#stepsOf(goal, order, signal), signal);
   }
 
   async stop(): Promise<void> {
-    this.#running?.abort.abort();
-    await this.#running?.ended;
+    this.#stopping.abort();
+    await this.#cycle.running;
 
-    this.#last = undefined;
+    this.#stopping = new AbortController();
+    this.#cycle.reset();
+    this.#address = undefined;
+    this.#reached = undefined;
     this.state = undefined;
   }
 
@@ -87,47 +90,51 @@ export class FolderBackups {
     void this.#scratch.remove();
   }
 
-  #isDue({ dueMs, access }: BackupOrder): boolean {
-    if (this.#last === undefined) return true;
-
-    const { order, failures, endMs } = this.#last;
-    if (dueMs !== order.dueMs || access.address !== order.access.address) return true;
-
-    if (this.#isWaiting) return !this.#isDeferred;
-
-    return failures > 0 && performance.now() - endMs > Math.min(backupRetryMsMax, backupRetryMs * 2 ** (failures - 1));
+  #isDue(goal: string): boolean {
+    return this.#reached?.goal !== goal || (this.#reached.stage === 'saved' && !this.#isDeferred);
   }
 
   get #isDeferred(): boolean {
     return this.#order?.deferred?.includes(this.#record.id) ?? false;
   }
 
-  /** Returns whether there is a recent backup now, whose trial restore has passed or must wait. */
-  async #attempt(order: BackupOrder, signal: AbortSignal): Promise<boolean> {
-    const { backupQueue } = this.#context;
+  #stepsOf(goal: string, order: BackupOrder, signal: AbortSignal): BackupSteps<Snapshot> {
     const repository = new Repository(order.access, { cache: order.cache, signal });
-    this.#isWaiting = false;
+    const trialOf = ({ series }: Snapshot) => ({ atMs: Date.now(), series });
 
-    try {
-      const { snapshots } = await repository.list();
-      const newest = snapshots.find(
-        ({ kind, data, system }) => kind === 'folder' && data === this.#record.id && system === order.system,
-      );
-      this.#report(stateOf(newest), signal);
+    return {
+      save: async () => {
+        this.#reached = undefined;
+        const snapshot = await this.#findOrSave(repository, order, signal);
+        this.#reached = { goal, stage: 'saved' };
+        return snapshot;
+      },
+      isDeferred: () => this.#isDeferred,
+      verify: (snapshot) => this.#context.backupQueue.run(signal, () => this.#verify(repository, snapshot, signal)),
+      accept: (snapshot) => {
+        this.#reached = { goal, stage: 'verified' };
+        this.#report({ check: trialOf(snapshot) }, signal);
+      },
+      onFailure: (problem, unverified) =>
+        this.#report(unverified ? { check: { ...trialOf(unverified), problem } } : { problem }, signal),
+    };
+  }
 
-      const save = () => this.#save(repository, order.system, startSeries(snapshots, order, Date.now()), signal);
-      const snapshot = newest !== undefined && isOfRound(newest, order) ? newest : await backupQueue.run(signal, save);
-      this.bytes = snapshot.bytes;
-      this.#report({ ...stateOf(snapshot), problem: undefined }, signal);
+  /** Returns the snapshot of this round. An earlier primary may have written it. */
+  async #findOrSave(repository: Repository, order: BackupOrder, signal: AbortSignal): Promise<Snapshot> {
+    const { snapshots } = await repository.list();
+    const newest = snapshots.find(
+      ({ kind, data, system }) => kind === 'folder' && data === this.#record.id && system === order.system,
+    );
+    this.#report(stateOf(newest), signal);
 
-      this.#isWaiting = this.#isDeferred;
-      if (this.#isWaiting) return true;
+    const { backupQueue } = this.#context;
+    const save = () => this.#save(repository, order.system, startSeries(snapshots, order, Date.now()), signal);
+    const snapshot = newest !== undefined && isOfRound(newest, order) ? newest : await backupQueue.run(signal, save);
 
-      return await backupQueue.run(signal, () => this.#verify(repository, snapshot, signal));
-    } catch (error) {
-      this.#report({ problem: (error as Error).message }, signal);
-      return false;
-    }
+    this.bytes = snapshot.bytes;
+    this.#report({ ...stateOf(snapshot), problem: undefined }, signal);
+    return snapshot;
   }
 
   async #save(repository: Repository, system: string, start: SeriesStart, signal: AbortSignal): Promise<Snapshot> {
@@ -180,18 +187,10 @@ export class FolderBackups {
     throw received.reason;
   }
 
-  async #verify(repository: Repository, snapshot: Snapshot, signal: AbortSignal): Promise<boolean> {
-    const { series } = snapshot;
-    if (this.state?.check?.series === series && this.state.check.problem === undefined) return true;
-
+  async #verify(repository: Repository, snapshot: Snapshot, signal: AbortSignal): Promise<void> {
     try {
       await this.#scratch.download(repository, snapshot);
       await this.#scratch.run('check', this.#host.isolation(), signal);
-      this.#report({ check: { atMs: Date.now(), series } }, signal);
-      return true;
-    } catch (error) {
-      this.#report({ check: { atMs: Date.now(), series, problem: (error as Error).message } }, signal);
-      return false;
     } finally {
       void this.#scratch.remove();
     }

@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { Backoff } from '../../../backup/cycle/index.ts';
 import type { Database } from '../../../hosting/index.ts';
 import { type BaseBackup, finalNameOf } from '../chains/backupChains.ts';
-import { baseBackupPollMs, baseRetryMs, baseRetryMsMax } from '../limits.ts';
+import { baseBackupPollMs } from '../limits.ts';
 import type { BackupJob } from './backupProgram.ts';
 import { backUpPrimary, backUpStandby } from './baseBackup.ts';
 
@@ -9,19 +10,18 @@ import { backUpPrimary, backUpStandby } from './baseBackup.ts';
 export class BaseAttempts {
   /** Why the last base backup of the primary failed. Only one that succeeds clears it. */
   problem: string | undefined;
+  readonly #backoff = new Backoff();
   #record: Database;
   #isCopying = false;
   /** Whether a standby has provided the backup that was due. Then the next one that is due does not wait. */
   #isCovered = false;
-  #failures = 0;
-  #retryAtMs = 0;
 
   constructor(record: Database) {
     this.#record = record;
   }
 
   follow(record: Database): void {
-    if (record.term !== this.#record.term) this.#resetBackoff();
+    if (record.term !== this.#record.term) this.#backoff.reset();
     this.#record = record;
   }
 
@@ -32,7 +32,7 @@ export class BaseAttempts {
 
   /** Whether it is time for `take`. `isDue`: the schedule asks for a base backup. */
   mustTry(isDue: boolean): boolean {
-    if (performance.now() < this.#retryAtMs) return isDue && this.#isCovered;
+    if (this.#backoff.isPausing) return isDue && this.#isCovered;
     return isDue || this.problem !== undefined;
   }
 
@@ -61,16 +61,15 @@ export class BaseAttempts {
     try {
       const base = await backUpPrimary(job, first);
       this.problem = undefined;
-      this.#resetBackoff();
+      this.#backoff.reset();
       return base;
     } catch (error) {
+      const { message } = error as Error;
+
       // A failover breaks the backup in progress, and the next primary is tried at once.
-      const isSameTerm = job.record.term === this.#record.term;
-      const backoffMs = isSameTerm ? Math.min(baseRetryMsMax, baseRetryMs * 2 ** this.#failures++) : 0;
-      this.#retryAtMs = performance.now() + backoffMs;
+      if (job.record.term === this.#record.term) this.#backoff.fail(message);
       job.signal.throwIfAborted();
 
-      const { message } = error as Error;
       this.problem ??= message;
       const base = isDue ? await backUpAnyStandby(job) : undefined;
 
@@ -80,11 +79,6 @@ export class BaseAttempts {
     } finally {
       this.#isCopying = false;
     }
-  }
-
-  #resetBackoff(): void {
-    this.#failures = 0;
-    this.#retryAtMs = 0;
   }
 }
 

@@ -1,5 +1,6 @@
 import { basename, join } from 'node:path';
 import type { BackupSettings } from '../../../autopilot/index.ts';
+import { Backoff } from '../../../backup/cycle/index.ts';
 import { FolderTimer, nextSequence } from '../../../backup/index.ts';
 import type { DatabaseState } from '../../../hosting/index.ts';
 import { dataRetryMs, dataRetryMsMax } from '../../data/index.ts';
@@ -17,13 +18,12 @@ import {
   verifiedName,
 } from '../chains/backupChains.ts';
 import type { BackupFolder } from '../chains/backupFolder.ts';
-import { baseRetryMs, baseRetryMsMax, folderMarkMs } from '../limits.ts';
+import { folderMarkMs } from '../limits.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import { folderSource } from '../restore/backupSources.ts';
 import { verifyBackup } from '../restore/verification.ts';
 import { standbyNameOf } from '../settings.ts';
 import { type ArchiveOrder, isAwaited, joinProblems, noReach, repeat } from './archiver.ts';
-import { Backoff } from './backoff.ts';
 import type { BackupJob } from './backupProgram.ts';
 import { BaseAttempts } from './baseAttempts.ts';
 import { LogStream } from './logStream.ts';
@@ -41,7 +41,7 @@ export class FolderArchiver {
   readonly #stopping = new AbortController();
   readonly #streaming = new Backoff(dataRetryMs, dataRetryMsMax);
   readonly #marking = new Backoff(dataRetryMs, dataRetryMsMax);
-  readonly #verifying = new Backoff(baseRetryMs, baseRetryMsMax);
+  readonly #verifying = new Backoff();
   readonly #bases: BaseAttempts;
   readonly #timer = new FolderTimer();
   #order: ArchiveOrder;

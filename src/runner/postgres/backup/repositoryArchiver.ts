@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Backoff } from '../../../backup/cycle/index.ts';
 import {
   beginningOf,
   isOfRound,
@@ -16,21 +17,13 @@ import { finalNameOf, logFolderName, segmentBytes, segmentsIn } from '../chains/
 import { chainFiles } from '../chains/chainFiles.ts';
 import { removeLogBefore } from '../chains/retention.ts';
 import { checkRoom } from '../chains/unpacking.ts';
-import {
-  baseRetryMs,
-  baseRetryMsMax,
-  changePollMs,
-  logUploadMs,
-  seriesLogBytesMin,
-  spoolReserveBytes,
-} from '../limits.ts';
+import { changePollMs, logUploadMs, seriesLogBytesMin, spoolReserveBytes } from '../limits.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import { repositorySource } from '../restore/backupSources.ts';
 import { verifyBackup } from '../restore/verification.ts';
 import { withScratchFolder } from '../scratchFolder.ts';
 import { followedLogBytes } from '../settings.ts';
 import { type ArchiveOrder, isAwaited, joinProblems, noReach, repeat } from './archiver.ts';
-import { Backoff } from './backoff.ts';
 import type { BackupJob } from './backupProgram.ts';
 import { BaseAttempts } from './baseAttempts.ts';
 import { LogStream, type Reading } from './logStream.ts';
@@ -77,7 +70,7 @@ export class RepositoryArchiver {
   readonly #streaming = new Backoff(dataRetryMs, dataRetryMsMax);
   readonly #savingLog = new Backoff(dataRetryMs, dataRetryMsMax);
   readonly #savingBase = new Backoff(dataRetryMs, logUploadMs);
-  readonly #verifying = new Backoff(baseRetryMs, baseRetryMsMax);
+  readonly #verifying = new Backoff();
   readonly #sequencer = new Sequencer();
   readonly #bases: BaseAttempts;
   #order: ArchiveOrder;
