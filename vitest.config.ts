@@ -67,6 +67,8 @@ export default defineConfig({
         test: {
           name: 'torment',
           include: ['test/torment/**/*.test.ts'],
+          // Vitest would turn each import of these long simulations into a getter.
+          server: { deps: { external: [/bench\/autopilot\//] } },
           testTimeout: 120_000,
           hookTimeout: 120_000,
           fileParallelism: false,
