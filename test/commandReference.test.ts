@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 
-test.each(['command-reference.mjs', 'http-reference.mjs', 'condition-reference.mjs'])(
+test.each(['command-reference.mjs', 'http-reference.mjs', 'app-file-reference.mjs', 'condition-reference.mjs'])(
   'the page that scripts/%s writes is up to date',
   (name) => {
     const script = join(resolve(import.meta.dirname, '..'), 'scripts', name);

@@ -120,6 +120,7 @@ export {
   containerLevel,
   domainsMax,
   instancesMax,
+  keeperStartMsDefault,
   memoryBytesDefault,
   partBytes,
   partsMax,

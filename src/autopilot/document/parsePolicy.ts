@@ -1,15 +1,5 @@
-import {
-  type Document,
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  LineCounter,
-  type Node,
-  parseDocument,
-  type YAMLMap,
-} from 'yaml';
-import { failure, type Result, success } from '../../base/index.ts';
+import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type YAMLMap } from 'yaml';
+import { failure, type Result } from '../../base/index.ts';
 import {
   defaultSettings,
   type GivenSettings,
@@ -20,78 +10,57 @@ import {
 } from '../index.ts';
 import { type Field, fieldNamed, fields, groups } from './fields.ts';
 import { backupEveryMs, backupsKept, problemsMax } from './limits.ts';
-import { withoutLookalikes } from './lookalikes.ts';
 import { plainYaml } from './pastedText.ts';
 import { type Problem, quoted } from './problem.ts';
 import { maskedHeading } from './secrets.ts';
 import { similarName } from './suggestion.ts';
-import { isMisread, syntaxProblem } from './syntaxProblem.ts';
 import { exampleIn } from './template.ts';
+import { readYaml, type YamlSource } from './yamlSource.ts';
 
 const maskedProblem =
   'This is a masked copy of the policy. Get the document with a login that may set it: selfman policy --text.';
 
 /** The settings that a document gives a value, or all its problems, in the order of their lines. */
 export function parsePolicy(text: string): Result<GivenSettings, readonly Problem[]> {
-  const unixText = plainYaml(text);
-  const maskedLine = unixText.split('\n').indexOf(maskedHeading) + 1;
+  const maskedLine = plainYaml(text).split('\n').indexOf(maskedHeading) + 1;
   if (maskedLine > 0) return failure([{ line: maskedLine, column: 1, text: maskedProblem }]);
 
-  const { settings, problems: own, lines } = read(unixText);
-  if (own.length === 0) return success(settings);
-
-  // Lookalikes make the parser report problems that the reader of the document cannot see.
-  const { plain, found } = withoutLookalikes(unixText);
-  const named = found.map(({ at, problem }) => ({ at, describe: () => problem }));
-  const sorted = (found.length === 0 ? own : [...named, ...read(plain).problems]).toSorted((a, b) => a.at - b.at);
-  const problems = sorted.slice(0, problemsMax).map(({ at, describe }) => {
-    const { line, col: column } = lines.linePos(at);
-    return { line, column, text: describe() };
-  });
-
-  return failure(problems);
-}
-
-function read(text: string) {
-  const lines = new LineCounter();
-  const options = { schema: 'failsafe', uniqueKeys: false, prettyErrors: false, lineCounter: lines } as const;
-  const reader = new PolicyReader(parseDocument(text, options));
-  return { settings: reader.read(), problems: reader.problems, lines };
+  return readYaml(text, (source) => new PolicyReader(source).read());
 }
 
 class PolicyReader {
   /** `at` is an offset in the text. Only the problems that are shown are described: that takes time. */
-  readonly problems: { readonly at: number; readonly describe: () => string }[] = [];
+  readonly #problems: { readonly at: number; readonly describe: () => string }[] = [];
   readonly #document: Document;
-  /** Whether names may be in an invalid place only because the parser misunderstood the lines before. */
-  readonly #isMisread: boolean;
+  readonly #source: YamlSource;
   /** Where each name was found: an offset in the text. */
   readonly #places = new Map<string, number>();
   readonly #values = new Map<SettingPath, SettingValue>();
 
-  constructor(document: Document) {
-    this.#document = document;
-    this.#isMisread = isMisread(document.errors);
+  constructor(source: YamlSource) {
+    this.#source = source;
+    this.#document = source.documents[0]!;
   }
 
-  read(): GivenSettings {
-    for (const error of [...this.#document.errors, ...this.#document.warnings])
-      this.#report(error.pos[0], () => syntaxProblem(error));
+  read(): { readonly value: GivenSettings; readonly problems: readonly Problem[] } {
     this.#readGroup('', this.#document.contents);
     this.#checkBackup();
     this.#checkMerge();
-    return unflatten(this.#values);
+
+    const shown = this.#problems.toSorted((a, b) => a.at - b.at).slice(0, problemsMax);
+    const problems = shown.map(({ at, describe }) => this.#source.problemAt(at, describe()));
+    return { value: unflatten(this.#values), problems: [...this.#source.syntaxProblems, ...problems] };
   }
 
   #report(at: number, describe: () => string): void {
-    this.problems.push({ at, describe });
+    this.#problems.push({ at, describe });
   }
 
   /** `group`: its name, or empty for the whole document. */
   #readGroup(group: string, node: Node | null): void {
     if (isMap<Node | null, Node | null>(node)) return this.#readPairs(group, node);
     if (node === null || (isScalar(node) && /^(|~|null)$/i.test(String(node.value)))) return;
-    if (!this.#isMisread) this.#report(startOf(node), () => noSettings(group, node));
+    if (!this.#source.isMisread) this.#report(startOf(node), () => noSettings(group, node));
   }
 
   #readPairs(group: string, map: YAMLMap<Node | null, Node | null>): void {
@@ -105,7 +74,7 @@ class PolicyReader {
 
       if (field !== undefined) this.#readValue(...field, node, startOf(value ?? key));
       else if (group === '' && groups.includes(name)) this.#readGroup(name, node);
-      else if (!this.#isMisread) this.#report(at, () => unknownName(name));
+      else if (!this.#source.isMisread) this.#report(at, () => unknownName(name));
     }
   }
 
@@ -117,7 +86,7 @@ class PolicyReader {
 
   #checkBackup(): void {
     const names = [...this.#places.keys()].filter((name) => name.startsWith('backup.'));
-    if (names.length === 0 || this.#isMisread) return;
+    if (names.length === 0 || this.#source.isMisread) return;
 
     const at = this.#places.get('backup') ?? this.#places.get(names[0]!)!;
     const hasRepository = this.#places.has(fields['backup.repository'].name);

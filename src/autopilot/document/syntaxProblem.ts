@@ -6,7 +6,7 @@ const sentences: Readonly<Partial<Record<YAMLError['code'], string>>> = {
   MULTILINE_IMPLICIT_KEY: 'A colon is missing after this name.',
   BLOCK_AS_IMPLICIT_KEY: 'This value contains a colon and a space. Put it in quotes.',
   BAD_SCALAR_START: 'This value begins with a special character. Put it in quotes.',
-  MULTIPLE_DOCS: 'A second document begins here. A policy is one document.',
+  MULTIPLE_DOCS: 'A second document begins here. The file must have only one: remove the line.',
   RESOURCE_EXHAUSTION: 'The document is nested too deeply.',
 };
 

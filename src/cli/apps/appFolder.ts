@@ -36,6 +36,8 @@ export interface AppFolder {
   readonly deadLinks: readonly string[];
   /** Whether its packages include a Redis client. */
   readonly usesRedis: boolean;
+  /** One line for each setting without effect. */
+  readonly warnings: readonly string[];
 }
 
 /** An application in any format, ready to be sent. */
@@ -55,7 +57,7 @@ export function appIn(folder: string, givenName?: string): AppFolder {
   if (files.length === 0) throw new Exit(2, `${resolve(folder)} has no files.`);
 
   const places = placesIn(folder);
-  const { file, source } = planIn(folder, places);
+  const { file, source, warnings } = planIn(folder, places);
   const name = givenName ?? (file.name || nameFrom(folder));
   return {
     name,
@@ -66,6 +68,7 @@ export function appIn(folder: string, givenName?: string): AppFolder {
     secretFiles: secretFilesIn(folder),
     deadLinks,
     usesRedis: hasRedisClient(places),
+    warnings,
   };
 }
 
@@ -102,7 +105,7 @@ export function appFileIn(folder: string): { readonly path: string; readonly isT
   return { path: join(folder, found[0] ?? appFileNames[0]), isThere: found.length > 0 };
 }
 
-function planIn(folder: string, places: PlanFiles): { readonly file: AppFile; readonly source: string } {
+function planIn(folder: string, places: PlanFiles): Pick<AppFolder, 'file' | 'source' | 'warnings'> {
   const problem = packageProblemIn(places);
   if (problem !== undefined) throw new Exit(2, `${problem} Nothing was deployed.`);
 
@@ -112,11 +115,14 @@ function planIn(folder: string, places: PlanFiles): { readonly file: AppFile; re
     const text = textIn(path);
     const parsed = parseAppFile(text, { ...places, read: (named) => new LocalProject(folder).textAt(named) });
     if (!parsed.ok) throw invalidFile(source, text, parsed.error);
-    return { file: withBuild(parsed.value, places), source };
+
+    const { warnings, ...file } = parsed.value;
+    const lines = warnings.map((warning) => `${source}:${warning.line}: warning: ${warning.text}`);
+    return { file: withBuild(file, places), source, warnings: lines };
   }
 
   const found = planFrom(places);
-  if (found !== undefined) return found;
+  if (found !== undefined) return { ...found, warnings: [] };
 
   const procfile = places.has('Procfile') ? parseProcfile(places.read('Procfile')) : undefined;
   if (procfile?.ok === false) throw invalidFile('Procfile', places.read('Procfile'), procfile.error);

@@ -1,13 +1,16 @@
 import { expect, test } from 'vitest';
-import { AppDocument } from './appDocument.ts';
+import { parseAppFile } from './appFile.ts';
+
+const services = 'services: { web: { command: x } }\n';
 
 test('a file that was pasted with its Markdown fence is read', () => {
-  const { problems, root } = new AppDocument('```yaml\nname: shop\n```\n');
-  expect([problems, root.entries?.map(([name, { text }]) => [name, text])]).toEqual([[], [['name', 'shop']]]);
+  expect(parseAppFile(`\`\`\`yaml\nname: shop\n${services}\`\`\`\n`).value.name).toBe('shop');
 });
 
 test('a non-breaking space is named where it breaks a line, and allowed in a value', () => {
   const problem = { line: 1, column: 6, text: expect.stringContaining('non-breaking') };
-  expect(new AppDocument('name:\u00a0shop\nbuild: make\n').problems).toContainEqual(problem);
-  expect(new AppDocument('build: echo a\u00a0b\n').problems).toEqual([]);
+
+  expect(parseAppFile(`name:\u00a0shop\n${services}`).error).toEqual([problem]);
+  expect(parseAppFile(`build: echo a\u00a0b\n${services}`).value.build).toBe('echo a\u00a0b');
+  expect(parseAppFile(`build: echo a\u00a0b\nshell: fish\n${services}`).error).toMatchObject([{ line: 2 }]);
 });

@@ -1,31 +1,20 @@
-import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument } from 'yaml';
-import {
-  isMisread,
-  type Problem,
-  plainYaml,
-  quoted,
-  similarTo,
-  syntaxProblem,
-  withoutLookalikes,
-} from '../../autopilot/document/index.ts';
-import { mergeDepthMax, problemsMax } from './limits.ts';
+import { isAlias, isMap, isScalar, isSeq, type Node } from 'yaml';
+import { type Problem, quoted, similarTo, type YamlSource } from '../../autopilot/document/index.ts';
+import type { Advice, FieldRow, FieldTable, Reading } from './fieldRow.ts';
+import { type FieldValue, listIn } from './fieldValue.ts';
+import { mergeDepthMax } from './limits.ts';
 
-/** How the value of one name is read. Returns why it is invalid; undefined if it is valid. */
-export type ReadValue = (value: Value) => string | undefined;
-
-/** A name in the file, with its likely variants. */
+/** A name in a group, with its likely variants. */
 export interface Field {
-  readonly read: ReadValue;
+  readonly read: (value: Value) => Advice;
   readonly alsoCalled?: readonly string[];
 }
-
-/** A record while its fields are read. */
-export type Open<T> = { -readonly [K in keyof T]: T[K] };
 
 type Entry = readonly [name: string, value: Value, at: number];
 
 /** A value of an application file, with its place. */
-export class Value {
+export class Value implements FieldValue {
+  readonly format = 'selfman';
   readonly #node: Node | null;
   readonly #file: AppDocument;
   readonly at: number;
@@ -52,11 +41,8 @@ export class Value {
     return this.text === undefined ? (isSeq(this.#node) ? 'a list' : 'a group') : quoted(this.text);
   }
 
-  /** The texts of a list, or of a single value; undefined if there is anything else in it. */
   get list(): readonly string[] | undefined {
-    if (this.text !== undefined) return this.text === '' ? [] : this.text.split(/\s*,\s*/);
-    const texts = this.items?.map(({ text }) => text);
-    return texts?.every((text) => text !== undefined) ? texts : undefined;
+    return listIn(this);
   }
 
   /** The values of a list; undefined if it is none. */
@@ -67,6 +53,11 @@ export class Value {
   /** The names with their values, also those that `<<` merges in; undefined if it has none. */
   get entries(): readonly Entry[] | undefined {
     return this.#entries(new Set(), 0);
+  }
+
+  /** Returns the value of a name in this group. */
+  get(name: string): Value | undefined {
+    return this.entries?.find(([one]) => one === name)?.[1];
   }
 
   /** `merged`: the groups that were read already. A second time they add nothing, and a cycle would not end. */
@@ -102,46 +93,41 @@ export class Value {
 /** A YAML document whose problems are all collected, each with its place. */
 export class AppDocument {
   readonly root: Value;
-  readonly #document: ReturnType<typeof parseDocument>;
-  readonly #text: string;
-  readonly #lines = new LineCounter();
-  readonly #problems: { readonly at: number; readonly text: string }[] = [];
+  readonly warnings: Problem[] = [];
+  readonly #source: YamlSource;
+  /** By their places. Further problems in the same place only follow from the first one. */
+  readonly #problems = new Map<string, Problem>();
 
-  constructor(text: string) {
-    this.#text = plainYaml(text);
-    const options = { schema: 'failsafe', uniqueKeys: false, prettyErrors: false, lineCounter: this.#lines } as const;
-    this.#document = parseDocument(this.#text, options);
-    for (const error of [...this.#document.errors, ...this.#document.warnings])
-      this.report(error.pos[0], syntaxProblem(error));
-    this.root = new Value(this.#document.contents, this, 0);
+  constructor(source: YamlSource) {
+    this.#source = source;
+    this.root = new Value(source.documents[0]!.contents, this, 0);
+
+    for (const problem of source.syntaxProblems) this.#add(problem);
+  }
+
+  get problems(): readonly Problem[] {
+    return [...this.#problems.values()];
+  }
+
+  get isMisread(): boolean {
+    return this.#source.isMisread;
   }
 
   resolve(node: Node): Node | undefined {
-    return isAlias(node) ? node.resolve(this.#document) : undefined;
+    return isAlias(node) ? node.resolve(this.#source.documents[0]!) : undefined;
   }
 
   report(at: number, text: string): void {
-    if (!this.#problems.some((one) => one.at === at)) this.#problems.push({ at, text });
+    this.#add(this.#source.problemAt(at, text));
   }
 
-  /** All problems, in the order of their lines. */
-  get problems(): readonly Problem[] {
-    // Values may contain any character, so a lookalike is only named in a line with a problem.
-    const lineOf = ({ at }: { readonly at: number }): number => this.#lines.linePos(at).line;
-    const faultyLines = new Set(this.#problems.map(lineOf));
-    const lookalikes = withoutLookalikes(this.#text).found.filter((one) => faultyLines.has(lineOf(one)));
-
-    const all = [...this.#problems, ...lookalikes.map(({ at, problem }) => ({ at, text: problem }))];
-    const sorted = all.toSorted((a, b) => a.at - b.at).slice(0, problemsMax);
-    return sorted.map(({ at, text }) => {
-      const { line, col: column } = this.#lines.linePos(at);
-      return { line, column, text };
-    });
+  warn(at: number, text: string): void {
+    this.warnings.push(this.#source.problemAt(at, text));
   }
 
-  /** Whether names may be in an invalid place only because the parser misunderstood the lines before. */
-  get isMisread(): boolean {
-    return isMisread(this.#document.errors);
+  #add(problem: Problem): void {
+    const place = `${problem.line}:${problem.column}`;
+    if (!this.#problems.has(place)) this.#problems.set(place, problem);
   }
 
   /** Reads a group of known names. `hints`: advice about names that have a meaning in other tools. */
@@ -171,9 +157,17 @@ export class AppDocument {
       }
 
       const problem = field.read(value);
-      if (problem !== undefined) value.report(`Invalid ${name}${where}: ${value.shown}. ${problem}`);
+      const given = value.text === undefined ? '' : `: ${value.shown}`;
+      if (problem !== undefined) value.report(`Invalid ${name}${where}${given}. ${problem}`);
     }
   }
+}
+
+/** Returns the fields that read the settings of a table into `target`. */
+export function fieldsFor<Target>(table: FieldTable<Target>, target: Target, reading: Reading): Record<string, Field> {
+  const fieldOf = (row: FieldRow<Target>): Field => ({ ...row, read: (value) => row.read(value, target, reading) });
+
+  return Object.fromEntries(Object.entries(table).map(([name, row]) => [name, fieldOf(row)]));
 }
 
 function adviceFor(

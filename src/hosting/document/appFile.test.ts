@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { textOfProblem } from '../../autopilot/document/index.ts';
 import { domainsMax } from '../limits.ts';
-import { newService, parseAppFile } from './appFile.ts';
+import { parseAppFile } from './appFile.ts';
+import { newService } from './defaults.ts';
 import { planSchema } from './planSchema.ts';
 
 const document = `

@@ -1,6 +1,7 @@
 import { shellWord } from '../index.ts';
 import { hasInstances, kindOf, type StoredService } from '../service/index.ts';
-import { type AppFile, newService } from './appFile.ts';
+import type { AppFile } from './appFile.ts';
+import { newService } from './defaults.ts';
 import { buildIn, type PlanFiles, packageIn } from './packageJson.ts';
 import { parseProcfile } from './procfile.ts';
 import { adviceFor, builtProgramIn, isPreview, type SiteTool, siteToolIn } from './siteTool.ts';

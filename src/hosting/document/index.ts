@@ -1,17 +1,21 @@
 /** The formats that describe an application: `selfman.yaml`, a Compose file, a Dockerfile, a `Procfile`, or the usual files of its language. */
 
 export { parseAddress } from './addressText.ts';
-export { type AppFile, appNamePattern, countAdvice, newService, parseAppFile, parseCount } from './appFile.ts';
+export { type AppFile, parseAppFile } from './appFile.ts';
 export { composeFileNames } from './compose/composeModel.ts';
 export { readCompose } from './compose/composePlan.ts';
 export type { ComposeProblem } from './compose/model/findings.ts';
 export type { Location, ProjectFolder } from './compose/projectFolder.ts';
 export { planOfDockerfile } from './containers/dockerfilePlan.ts';
 export { DockerIgnore } from './containers/dockerIgnore.ts';
+export { newService } from './defaults.ts';
 export { adviceIn, commandsOf, type FoundPlan, planFrom, withBuild } from './folderPlan.ts';
 export { textLengthMax } from './limits.ts';
 export { hasRedisClient, type PlanFiles, packageProblemIn } from './packageJson.ts';
 export { isBelow, isWithin } from './paths.ts';
+export { planProblemsOf } from './planProblems.ts';
 export { planSchema, valuesSchema } from './planSchema.ts';
 export { parseProcfile } from './procfile.ts';
-export { literalValueNotes } from './referencesField.ts';
+export { countAdvice, parseCount } from './readers/instanceFields.ts';
+export { appNamePattern } from './readers/names.ts';
+export { literalValueNotes } from './readers/referencesField.ts';

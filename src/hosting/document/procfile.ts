@@ -1,8 +1,9 @@
 import type { Problem } from '../../autopilot/document/index.ts';
 import { failure, type Result, success } from '../../base/index.ts';
 import type { AppPlan } from '../index.ts';
-import { appNamePattern, newService } from './appFile.ts';
+import { newService } from './defaults.ts';
 import { commandLengthMax, problemsMax } from './limits.ts';
+import { appNamePattern } from './readers/names.ts';
 
 /**
  * Reads lines such as `web: npm start`. Each but `release` is a service, and only `web` gets requests. As on Heroku the

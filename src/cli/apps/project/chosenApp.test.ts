@@ -100,3 +100,19 @@ test('a single writable database file is refused', async () => {
   write({ ...web('volumes: ["./app.sqlite3:/app.sqlite3"]'), 'app.sqlite3': '' });
   await expect(read()).rejects.toThrow('Mount its folder');
 });
+
+test('a setting without effect gives a warning, which is no part of the plan', async () => {
+  write({ 'selfman.yaml': 'services:\n  db: { store: postgres, environment: [POSTGRES_PASSWORD=a] }' });
+  const { notes, file } = await read();
+
+  expect(notes).toEqual([
+    'selfman.yaml:2: warning: environment has no effect, because db is a managed database. Remove it',
+  ]);
+  expect(file).not.toHaveProperty('warnings');
+});
+
+test('a plan of any format must pass the schema of the peers', async () => {
+  write({ Procfile: Array.from({ length: 51 }, (_, index) => `w${index}: work\n`).join('') });
+
+  await expect(read()).rejects.toThrow(/^Procfile: Invalid services\..*50/);
+});

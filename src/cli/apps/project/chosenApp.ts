@@ -4,7 +4,9 @@ import {
   composeFileNames,
   literalValueNotes,
   planOfDockerfile,
+  planProblemsOf,
   textLengthMax,
+  valuesSchema,
 } from '../../../hosting/document/index.ts';
 import { Exit } from '../../exit.ts';
 import { counted, shellWord } from '../../format.ts';
@@ -28,6 +30,25 @@ export interface FormatFlags extends ComposeFlags {
 
 /** Reads the application in a folder, in the format that the options or its files choose. */
 export async function chosenAppIn(folder: string, flags: FormatFlags, host: ComposeHost): Promise<DeployedApp> {
+  const app = await readChosenFormat(folder, flags, host);
+  checkAsPeer(app);
+
+  return app;
+}
+
+/** Exits if the schemas of a peer would refuse the application. */
+function checkAsPeer({ source, file, values }: DeployedApp): void {
+  const valueIssues = valuesSchema.safeParse(values).error?.issues ?? [];
+  const problems = [
+    ...planProblemsOf(file).map(({ text }) => `${source}: ${text}`),
+    ...valueIssues.map(({ message }) => `${source}: Invalid value of a variable or a mounted file. ${message}.`),
+  ];
+
+  if (problems.length > 0)
+    throw new Exit(2, [...problems, `${counted(problems.length, 'problem')}. Nothing was deployed.`].join('\n'));
+}
+
+async function readChosenFormat(folder: string, flags: FormatFlags, host: ComposeHost): Promise<DeployedApp> {
   if (!existsSync(folder)) throw new Exit(2, `There is no folder ${folder}.`);
   if (!statSync(folder).isDirectory()) throw new Exit(2, `${folder} is no folder. Name a Compose file with --file.`);
 
@@ -90,6 +111,7 @@ function ownAppIn(folder: string, givenName: string | undefined): DeployedApp {
     ...literalParts.flatMap((part) => literalValueNotes(part, file.services)),
     ...packageAdviceFor(file, found.files),
     ...context.notes,
+    ...found.warnings,
   ];
 
   const files = [...new Set([...found.files, ...context.files])];

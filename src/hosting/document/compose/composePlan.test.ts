@@ -2,6 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { success } from '../../../base/index.ts';
 import { expand } from '../../index.ts';
+import { parseAppFile } from '../appFile.ts';
+import { serviceFields } from '../fields.ts';
 import { planSchema } from '../planSchema.ts';
 import type { ComposeRequest } from './composeModel.ts';
 import { readCompose } from './composePlan.ts';
@@ -225,4 +227,35 @@ test('x-selfman sets rate limits and a body size', () => {
 
   expect(() => read(web('x-selfman: { port: 80, rate_limits: { /login: 5 } }'))).toThrow('Use a rate such as');
   expect(() => read(web('x-selfman: { max_body_size: 1m }'))).toThrow('gets no HTTP requests');
+});
+
+test.each([
+  ...Object.entries(serviceFields).flatMap(([name, row]) => (row.isInCompose ? [[name, row.example]] : [])),
+  ['domains', 'Shop.Example.org'],
+  ['start_timeout', '2 min'],
+])('%s: %s means the same in x-selfman as in selfman.yaml', (name, text) => {
+  const own = parseAppFile(web(`${name}: ${text}`)).value.services[0];
+  const { first } = read(web(`ports: ["80:80"], x-selfman: { ${name}: ${text} }`));
+
+  for (const field of Object.keys(serviceFields[name]!.stored)) expect(first).toMatchObject({ [field]: own[field] });
+});
+
+test('an invalid domain is named as it is written, without the value of its variable', () => {
+  expect(() => read(web('x-selfman: { domains: [example.org, $SITE] }'), { '.env': 'SITE=a:b' })).toThrow(
+    'Invalid domain in service web: $SITE. Use host names',
+  );
+});
+
+test('a non-breaking space is named instead of the syntax error that it causes', () => {
+  const problem = { file: 'compose.yaml', line: 1, column: 6, text: expect.stringContaining('non-breaking') };
+
+  expect(outcomeOf(`name:\u00a0shop\n${web('')}`).plan.error).toEqual([problem]);
+});
+
+test.each([
+  ['services:\n  web:\n    image:\u00a0a\n', 'compose.yaml:3: This is a non-breaking'],
+  [web('ports: [\u201c80\u201d]'), 'compose.yaml:2: This is a curly quote'],
+  ['include: [other.yaml]', 'other.yaml:2: This is a non-breaking'],
+])('the lookalike in %j is named', (text, problem) => {
+  expect(() => read(text, { 'other.yaml': 'services:\n  a:\u00a0b\n  c: d' })).toThrow(problem);
 });

@@ -138,5 +138,5 @@ function serviceOf(draft: Draft, drafts: readonly Draft[]): StoredService {
 
   // The name of a service always leads to that service.
   const aliases = service.aliases?.filter((alias) => drafts.every((one) => one.service.name !== alias));
-  return { ...service, aliases, container, references: [...templates.references].sort() };
+  return { ...service, aliases, references: [...templates.references].sort() };
 }

@@ -1,7 +1,7 @@
-import { routesOf } from '../appFile.ts';
-import { parsePort } from '../containers/tcpFields.ts';
 import { httpPortAmong, isDatabaseImage, isToolImage } from '../containers/wellKnown.ts';
-import { requestLimitProblem } from '../requestLimitFields.ts';
+import { requestLimitProblem } from '../readers/requestLimitFields.ts';
+import { routesOf } from '../readers/routeFields.ts';
+import { parsePort } from '../readers/tcpFields.ts';
 import type { Findings } from './model/findings.ts';
 import { at, membersOf } from './model/setting.ts';
 import type { Draft } from './service/draft.ts';

@@ -1,7 +1,8 @@
+import type { Problem, YamlSource } from '../../../../autopilot/document/index.ts';
 import type { Place, Setting } from './setting.ts';
 
-export interface ComposeProblem extends Place {
-  readonly text: string;
+export interface ComposeProblem extends Problem {
+  readonly file: string;
 }
 
 class Refusal extends Error {
@@ -22,15 +23,33 @@ export function refuse({ place }: Pick<Setting, 'place'>, text: string): never {
 export class Findings {
   readonly notes = new Set<string>();
   readonly #problems = new Map<string, ComposeProblem>();
+  /** The YAML files with problems, by their paths. */
+  readonly #sources = new Map<string, YamlSource>();
 
   get problems(): readonly ComposeProblem[] {
-    return [...this.#problems.values()].sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line);
+    const files = new Set([...this.#problems.values()].map(({ file }) => file));
+    const all = [...files].flatMap((file) => this.#problemsIn(file).map((problem) => ({ file, ...problem })));
+
+    return all.sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line);
+  }
+
+  #problemsIn(file: string): readonly Problem[] {
+    const problems = [...this.#problems.values()].filter((one) => one.file === file);
+    const source = this.#sources.get(file);
+    if (source === undefined) return problems;
+
+    // Only the syntax is read again, because the other problems depend on the whole project.
+    const isParsed = source.syntaxProblems.length === 0;
+    return source.explain(problems, (corrected) => (isParsed ? problems : corrected.syntaxProblems.slice(0, 1)));
   }
 
   /** Further problems in the same place only follow from the first one. */
   report({ place }: Pick<Setting, 'place'>, text: string): void {
-    const id = `${place.file}:${place.line}:${place.column}`;
-    if (!this.#problems.has(id)) this.#problems.set(id, { ...place, text });
+    const { file, line, column, source } = place;
+    if (source !== undefined) this.#sources.set(file, source);
+
+    const id = `${file}:${line}:${column}`;
+    if (!this.#problems.has(id)) this.#problems.set(id, { file, line, column, text });
   }
 
   note({ place }: Pick<Setting, 'place'>, text: string): void {

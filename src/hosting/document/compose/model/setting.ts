@@ -1,7 +1,11 @@
+import type { YamlSource } from '../../../../autopilot/document/index.ts';
+
 export interface Place {
   readonly file: string;
   readonly line: number;
   readonly column: number;
+  /** Missing if the file is not YAML. */
+  readonly source?: YamlSource;
 }
 
 /** A value of a Compose file, after interpolation. It has one of `text`, `items` and `entries`, or none if it is null. */

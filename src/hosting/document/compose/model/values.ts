@@ -1,19 +1,8 @@
 import type { ZodType } from 'zod';
 import { quoted } from '../../../../autopilot/document/index.ts';
+import { parseComposeTime } from '../../composeTime.ts';
 import { refuse } from './findings.ts';
 import { isNull, membersOf, type Setting, secretMark } from './setting.ts';
-
-const unitMs: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-  w: 604_800_000,
-};
-const timePattern = /(\d+(?:\.\d*)?|\.\d+)(ns|us|ms|s|m|h|d|w)/gy;
 
 export function invalid(setting: Setting, advice: string): never {
   return refuse(
@@ -57,11 +46,8 @@ export function numberOf(setting: Setting): number {
 }
 
 export function millisecondsOf(setting: Setting, msMax: number): number {
-  const text = textOf(setting).replace(/^0$/, '0s');
-  if (text === '' || text.replaceAll(timePattern, '') !== '') invalid(setting, 'Use a time such as 30s or 1m30s.');
-
-  const ms = [...text.matchAll(timePattern)].reduce((sum, [, count, unit]) => sum + Number(count) * unitMs[unit!]!, 0);
-  return ms <= msMax ? Math.ceil(ms) : invalid(setting, `Use at most ${msMax / 1_000}s.`);
+  const ms = parseComposeTime(textOf(setting)) ?? invalid(setting, 'Use a time such as 30s or 1m30s.');
+  return ms <= msMax ? ms : invalid(setting, `Use at most ${msMax / 1_000}s.`);
 }
 
 export function bytesOf(setting: Setting): number {

@@ -1,16 +1,5 @@
-import {
-  type Alias,
-  type Document,
-  isAlias,
-  isMap,
-  isScalar,
-  LineCounter,
-  type Node,
-  parseAllDocuments,
-  type Scalar,
-  type YAMLMap,
-} from 'yaml';
-import { plainYaml, quoted, syntaxProblem } from '../../../../autopilot/document/index.ts';
+import { type Alias, type Document, isAlias, isMap, isScalar, type Node, type Scalar, type YAMLMap } from 'yaml';
+import { quoted, YamlSource } from '../../../../autopilot/document/index.ts';
 import { composeDepthMax, composeValuesMax } from '../../limits.ts';
 import { refuse } from './findings.ts';
 import { plainScalarOf } from './plainScalar.ts';
@@ -19,19 +8,15 @@ import { entriesOf } from './values.ts';
 
 /** Returns the documents of a file, with their aliases replaced. `folder`: the start of relative paths. */
 export function parseYamlFile(file: string, text: string, folder: string): readonly Setting[] {
-  const lineCounter = new LineCounter();
-  const placeOf = (offset: number): Place => {
-    const { line, col } = lineCounter.linePos(offset);
-    return { file, line, column: col };
-  };
+  const source = new YamlSource(text, 'stream');
+  const placeOf = (offset: number): Place => ({ file, source, ...source.placeOf(offset) });
 
-  const options = { schema: 'failsafe', uniqueKeys: false, prettyErrors: false, lineCounter } as const;
-  return parseAllDocuments(plainYaml(text), options).map((document) => {
-    const [error] = document.errors;
-    if (error !== undefined) refuse({ place: placeOf(error.pos[0]) }, syntaxProblem(error));
+  const [problem] = source.syntaxProblems;
+  if (problem !== undefined)
+    refuse({ place: { file, source, line: problem.line, column: problem.column } }, problem.text);
 
-    return new TreeReader(document, placeOf).read(document.contents, { key: 'file', place: placeOf(0), folder }, 0);
-  });
+  const root = { key: 'file', place: placeOf(0), folder };
+  return source.documents.map((document) => new TreeReader(document, placeOf).read(document.contents, root, 0));
 }
 
 class TreeReader {

@@ -1,5 +1,5 @@
 import type { Container, StoredService } from '../../../service/index.ts';
-import type { Open } from '../../appDocument.ts';
+import type { Open } from '../../fieldRow.ts';
 import type { Findings } from '../model/findings.ts';
 import type { Setting } from '../model/setting.ts';
 import type { Variables } from '../model/variables.ts';
@@ -19,6 +19,7 @@ export interface Draft extends Surroundings {
   /** Its key is the name in the file. */
   readonly definition: Setting;
   readonly service: Open<StoredService>;
+  /** The container of `service`. */
   readonly container: Open<Container>;
   readonly templates: Templates;
   /** Its variables with their values, also those of `env_file`. */

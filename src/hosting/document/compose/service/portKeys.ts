@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
-import { parsePort } from '../../containers/tcpFields.ts';
 import { publicPortsMax } from '../../limits.ts';
+import { parsePort } from '../../readers/tcpFields.ts';
 import { refuse } from '../model/findings.ts';
 import { checkKeys } from '../model/keys.ts';
 import { at, type Setting } from '../model/setting.ts';

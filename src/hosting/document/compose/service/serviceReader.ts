@@ -1,4 +1,5 @@
-import { newService } from '../../appFile.ts';
+import type { Container } from '../../../service/index.ts';
+import { newService } from '../../defaults.ts';
 import { unlimitedMemoryBytes } from '../../limits.ts';
 import { checkKeys, type Keys } from '../model/keys.ts';
 import { at, type Setting } from '../model/setting.ts';
@@ -64,18 +65,19 @@ export function readService(definition: Setting, surroundings: Surroundings): Dr
 
 function newDraft(definition: Setting, surroundings: Surroundings): Draft {
   const name = normalisedName(definition.key, 'service');
+  const container: Container = {
+    source: { kind: 'registry', reference: '' },
+    mounts: [],
+    mayComplete: true,
+    hasOnlyOwnVariables: true,
+    hasNoMemoryLimit: true,
+  };
 
   return {
     ...surroundings,
     definition,
-    service: { ...newService(name), instances: { min: 1, max: 1 }, memoryBytes: unlimitedMemoryBytes },
-    container: {
-      source: { kind: 'registry', reference: '' },
-      mounts: [],
-      mayComplete: true,
-      hasOnlyOwnVariables: true,
-      hasNoMemoryLimit: true,
-    },
+    service: { ...newService(name), instances: { min: 1, max: 1 }, memoryBytes: unlimitedMemoryBytes, container },
+    container,
     templates: new Templates(name),
     environment: new Map(),
     ports: [],

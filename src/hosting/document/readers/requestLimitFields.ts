@@ -1,54 +1,49 @@
-import { duration, size } from '../../autopilot/document/index.ts';
-import { failure, type Result, success } from '../../base/index.ts';
-import { hasRequestLimits, type RateLimit, type StoredService } from '../service/index.ts';
-import type { Field, Open, Value } from './appDocument.ts';
-import { bodyBytesMax, pathLengthMax, ratePeriodMsMax, ratePeriodMsMin, rateRequestsMax, ratesMax } from './limits.ts';
+import { z } from 'zod';
+import { duration, size } from '../../../autopilot/document/index.ts';
+import { failure, type Result, success } from '../../../base/index.ts';
+import { hasRequestLimits, isPublic, type RateLimit, type StoredService } from '../../service/index.ts';
+import type { Advice, OpenService } from '../fieldRow.ts';
+import type { FieldValue } from '../fieldValue.ts';
+import { bodyBytesMax, pathLengthMax, ratePeriodMsMax, ratePeriodMsMin, rateRequestsMax, ratesMax } from '../limits.ts';
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 const period = duration({ min: ratePeriodMsMin, max: ratePeriodMsMax }, 's');
 const bodySize = size({ min: 1, max: bodyBytesMax });
 
-export const ratesAdvice = `Write up to ${ratesMax} paths with their rates, such as POST /login: 10 per minute.`;
-export const bodySizeAdvice = `Use a size with a unit, such as 10 MB, from ${bodySize.allowed}.`;
+const ratesAdvice = `Write up to ${ratesMax} paths with their rates, such as POST /login: 10 per minute.`;
+const bodySizeAdvice = `Use a size with a unit, such as 10 MB, from ${bodySize.allowed}.`;
 
-/** The fields `rate_limits` and `max_body_size` of a service. */
-export function requestLimitFields(service: Open<StoredService>): Record<string, Field> {
-  return {
-    rate_limits: {
-      alsoCalled: ['rate', 'rates', 'rate_limit', 'limit_req', 'throttle'],
-      read: (group) => readRates(group, service),
-    },
-    max_body_size: {
-      alsoCalled: ['body', 'max_body', 'body_size', 'body_limit', 'client_max_body_size'],
-      read: ({ text = '' }) => {
-        service.bodyBytesMax = parseBodySize(text);
-        return service.bodyBytesMax === undefined ? bodySizeAdvice : undefined;
-      },
-    },
-  };
-}
+export const rateSchema = z.object({
+  method: z.string().max(pathLengthMax),
+  path: z.string().max(pathLengthMax).startsWith('/'),
+  requests: z.number().int().min(1).max(rateRequestsMax),
+  periodMs: z.number().min(ratePeriodMsMin).max(ratePeriodMsMax),
+});
 
-function readRates({ entries }: Value, service: Open<StoredService>): string | undefined {
+export function readRates({ entries }: FieldValue, service: OpenService): Advice {
   if (entries === undefined || entries.length === 0 || entries.length > ratesMax) return ratesAdvice;
 
   const rates: RateLimit[] = [];
-  for (const [subject, value, at] of entries) {
+  for (const [subject, value] of entries) {
     const rate = parseRate(subject, value.text ?? '', rates);
     if (rate.ok) rates.push(rate.value);
-    else value.report(`Invalid rate limit for ${subject}. ${rate.error}`, at);
+    else value.report(`Invalid rate limit for ${subject}. ${rate.error}`);
   }
 
   service.rates = rates;
   return undefined;
 }
 
-export function parseBodySize(text: string): number | undefined {
+export function readBodySize({ text = '' }: FieldValue, service: OpenService): Advice {
   const bytes = bodySize.parse(text);
-  return bytes === undefined ? undefined : Number(bytes);
+  if (bytes === undefined) return bodySizeAdvice;
+
+  service.bodyBytesMax = Number(bytes);
+  return undefined;
 }
 
 /** Parses a subject such as `POST /login` and a text such as `10 per minute`. The error is an advice. */
-export function parseRate(subject: string, text: string, earlier: readonly RateLimit[]): Result<RateLimit, string> {
+function parseRate(subject: string, text: string, earlier: readonly RateLimit[]): Result<RateLimit, string> {
   const [, verb = '', path] = /^(?:([a-z]+)\s+)?(\/\S*)$/i.exec(subject.trim()) ?? [];
   const method = verb.toUpperCase();
   if (path === undefined || path.length > pathLengthMax) return failure('Use a path such as /login or POST /login.');
@@ -71,9 +66,9 @@ export function parseRate(subject: string, text: string, earlier: readonly RateL
 
 /** Returns why the request limits of a service would have no effect; undefined if they have one. */
 export function requestLimitProblem(service: StoredService): string | undefined {
-  const { name, kind, path, rates = [] } = service;
+  const { name, path, rates = [] } = service;
   if (!hasRequestLimits(service)) return undefined;
-  if (path === '' || kind === 'store')
+  if (!isPublic(service))
     return `Service ${name} gets no HTTP requests from clients. Give it a path, or remove rate_limits and max_body_size.`;
 
   const own = path.toLowerCase();

@@ -1,9 +1,25 @@
-import { kindOf, type StoredService } from '../service/index.ts';
-import type { AppDocument, Field, Value } from './appDocument.ts';
-import { backlogKeyLengthMax, backlogKeysMax, perInstanceMax } from './limits.ts';
+import { z } from 'zod';
+import { kindOf, type StoredService } from '../../service/index.ts';
+import type { AppDocument, Field, Value } from '../appDocument.ts';
+import type { OpenService, Reading } from '../fieldRow.ts';
+import { backlogKeyLengthMax, backlogKeysMax, perInstanceMax } from '../limits.ts';
 
-/** Reads the group `backlog` of a service, and reports its problems. */
-export function readBacklog(document: AppDocument, group: Value, service: string): StoredService['backlog'] {
+export const backlogSchema = z.object({
+  keys: z.array(z.string().max(backlogKeyLengthMax)).max(backlogKeysMax),
+  perInstance: z.number().int().min(1).max(perInstanceMax),
+});
+
+export function readBacklog(group: Value, service: OpenService, { document, services, later }: Reading): undefined {
+  service.backlog = backlogIn(document, group, service.name);
+
+  later.push(() => {
+    const problem = backlogProblem(service, services);
+    if (problem !== undefined) group.report(problem);
+  });
+}
+
+/** Reads the group, and reports its problems. */
+function backlogIn(document: AppDocument, group: Value, service: string): StoredService['backlog'] {
   const backlog = { keys: [] as readonly string[], perInstance: 0 };
   const fields: Record<string, Field> = {
     keys: {
@@ -38,7 +54,7 @@ function isKey(text: string): boolean {
 }
 
 /** Returns why a service cannot scale by its backlog; undefined if it can. */
-export function backlogProblem(
+function backlogProblem(
   { name, goalMs, uses, instances }: StoredService,
   all: readonly StoredService[],
 ): string | undefined {

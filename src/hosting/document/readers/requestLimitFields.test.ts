@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseAppFile } from './appFile.ts';
-import { planSchema } from './planSchema.ts';
+import { parseAppFile } from '../appFile.ts';
+import { planSchema } from '../planSchema.ts';
 
 const parse = (fields: string, name = 'web') => parseAppFile(`services:\n  ${name}: { command: x, ${fields} }\n`);
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseAppFile } from '../appFile.ts';
 import { planSchema } from '../planSchema.ts';
-import { literalValueNotes } from '../referencesField.ts';
+import { literalValueNotes } from './referencesField.ts';
 
 function read(fields: string, top = '') {
   const parsed = parseAppFile(`services:\n  web: { ${fields} }\n  db: { store: postgres }\n${top}`);

@@ -1,6 +1,6 @@
-import { addressPartsOf, asUsed, type Job, ownVariables, referencesIn, urlVariablesOf } from '../index.ts';
-import type { StoredService } from '../service/index.ts';
-import type { Value } from './appDocument.ts';
+import { addressPartsOf, asUsed, type Job, ownVariables, referencesIn, urlVariablesOf } from '../../index.ts';
+import type { StoredService } from '../../service/index.ts';
+import type { Value } from '../appDocument.ts';
 
 type Part = Pick<Job, 'name' | 'uses' | 'environment' | 'secrets'> &
   Partial<Pick<StoredService, 'kind' | 'keep' | 'container'>>;

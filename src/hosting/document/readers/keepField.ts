@@ -1,6 +1,8 @@
-import { keptPathsOf, type StoredService } from '../service/index.ts';
-import type { Open, Value } from './appDocument.ts';
-import { keptPathsMax, pathLengthMax } from './limits.ts';
+import { keptPathsOf, runsCode, type StoredService } from '../../service/index.ts';
+import type { Value } from '../appDocument.ts';
+import type { Advice, OpenService } from '../fieldRow.ts';
+import { keptPathsMax, pathLengthMax } from '../limits.ts';
+import { readVolumes } from './containerFields.ts';
 
 /** Whether a path names a folder below that of the application, apart from its packages. */
 export function isKeepable(path: string): boolean {
@@ -13,7 +15,11 @@ export function areApart(paths: readonly string[]): boolean {
   return paths.every((outer) => paths.filter((path) => `${path}/`.startsWith(`${outer}/`)).length === 1);
 }
 
-export function readKeep({ list = [] }: Value, service: Open<StoredService>): string | undefined {
+export function readKeep(value: Value, service: OpenService): Advice {
+  return service.container ? readVolumes(value, service.container, service.name) : readFolders(value, service);
+}
+
+function readFolders({ list = [] }: Value, service: OpenService): Advice {
   const paths = list.map((text) => text.replace(/^\.\//, '').replace(/\/$/, ''));
   if (paths.length === 0 || paths.some((path) => !isKeepable(path) || /^(true|false|yes|no)$/i.test(path)))
     return 'Use a folder inside the application, such as data.';
@@ -31,9 +37,9 @@ export function hasFolder({ keep, container }: StoredService): boolean {
 
 /** Returns why a service cannot keep its folder beside the other services; undefined if it can. */
 export function keepProblem(service: StoredService, others: readonly StoredService[]): string | undefined {
-  const { name, kind, keep, instances } = service;
+  const { name, keep, instances } = service;
   if (!hasFolder(service)) return undefined;
-  if (kind !== 'program') return `Only a service with a command can keep a folder. Remove keep from ${name}.`;
+  if (!runsCode(service)) return `Only a service with a command can keep a folder. Remove keep from ${name}.`;
   if (instances.max > 1) return `A folder has one writer, so ${name} has one instance. Remove instances, or keep.`;
   if (keep === undefined) return undefined;
 

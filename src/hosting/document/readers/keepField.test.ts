@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseAppFile } from './appFile.ts';
+import { parseAppFile } from '../appFile.ts';
 
 const parse = (...services: string[]) => parseAppFile(`services:\n  ${services.join('\n  ')}\n`);
 

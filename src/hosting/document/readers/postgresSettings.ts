@@ -1,4 +1,4 @@
-import { similarTo } from '../../autopilot/document/index.ts';
+import { similarTo } from '../../../autopilot/document/index.ts';
 
 /** The values of a setting, in the notation of PostgreSQL. `allowed` describes them. */
 interface Values {

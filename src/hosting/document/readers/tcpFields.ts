@@ -1,7 +1,9 @@
-import type { PublicPort, StoredService } from '../../service/index.ts';
-import type { Field, Open, Value } from '../appDocument.ts';
+import { kindOf, type PublicPort, runsCode, type StoredService } from '../../service/index.ts';
+import type { Value } from '../appDocument.ts';
+import { portSchema } from '../containers/containerSchema.ts';
+import type { Advice, OpenService } from '../fieldRow.ts';
+import type { FieldValue } from '../fieldValue.ts';
 import { portMax, publicPortsMax } from '../limits.ts';
-import { portSchema } from './containerSchema.ts';
 
 export const portAdvice = `Use a number from 1 to ${portMax}.`;
 
@@ -10,25 +12,17 @@ export function parsePort(text: string): number | undefined {
 }
 
 /** Reads `1883`, or `2222:22` with the public port first. */
-export function parsePublicPort(text: string): PublicPort | undefined {
+function parsePublicPort(text: string): PublicPort | undefined {
   const ports = text.split(':').map(parsePort);
   const [published, target = published] = ports;
 
   return published === undefined || ports.length > 2 || ports.includes(undefined) ? undefined : { published, target };
 }
 
-/** Returns the fields of `selfman.yaml` for other protocols than HTTP. */
-export function tcpFields(service: Open<StoredService>): Record<string, Field> {
-  return {
-    protocol: { read: (value) => readProtocol(value, service) },
-    tcp: { read: (value) => readPublicPorts(value, service) },
-  };
-}
-
 /** Returns why a service cannot have its protocol or its ports beside the other services; undefined if it can. */
 export function tcpProblem(service: StoredService, others: readonly StoredService[]): string | undefined {
-  const { name, kind, protocol, path, publicPorts = [] } = service;
-  if (protocol && kind !== 'program')
+  const { name, protocol, path, publicPorts = [] } = service;
+  if (protocol && !runsCode(service))
     return `Only a command or an image has protocol and tcp. Remove them from ${name}.`;
   if (protocol && path !== '') return `${name} does not speak HTTP, so it has no path and no domains. Remove them.`;
 
@@ -37,19 +31,22 @@ export function tcpProblem(service: StoredService, others: readonly StoredServic
   return twice && `Port ${twice.published} is published twice. Give ${name} another one.`;
 }
 
-function readProtocol({ text = '' }: Value, service: Open<StoredService>): string | undefined {
+export function readProtocol({ text = '' }: Value, service: OpenService): Advice {
   if (/^tcp$/i.test(text)) service.protocol = 'tcp';
   return /^(tcp|http)$/i.test(text) ? undefined : 'Use http or tcp.';
 }
 
-function readPublicPorts({ list = [] }: Value, service: Open<StoredService>): string | undefined {
-  const ports = list.flatMap((text) => parsePublicPort(text) ?? []);
-  if (ports.length === 0 || ports.length < list.length)
+export function readPublicPorts({ list }: FieldValue, service: OpenService): Advice {
+  const isContainer = kindOf(service) === 'container';
+  const ports = list?.flatMap((text) => parsePublicPort(text) ?? []) ?? [];
+
+  // An empty list hides the `ports` of a Compose file.
+  if (list === undefined || ports.length < list.length || (ports.length === 0 && !isContainer))
     return 'Write ports such as [1883], or ["2222:22"] for an image.';
   if (ports.length > publicPortsMax) return `Use at most ${publicPortsMax} ports.`;
 
   service.publicPorts = ports;
-  if (service.container !== undefined) return undefined;
+  if (isContainer) return undefined;
 
   service.protocol = 'tcp';
   service.publicPorts = ports.map(({ published }) => ({ published }));

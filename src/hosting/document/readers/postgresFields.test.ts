@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { parseAppFile } from './appFile.ts';
-import { planSchema } from './planSchema.ts';
+import { parseAppFile } from '../appFile.ts';
+import { planSchema } from '../planSchema.ts';
 
 const parse = (fields: string) => parseAppFile(`services:\n  db: { ${fields} }`);
 

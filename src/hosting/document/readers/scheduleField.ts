@@ -1,0 +1,15 @@
+import { type Job, parseSchedule } from '../../index.ts';
+import type { Value } from '../appDocument.ts';
+import type { Advice, Open } from '../fieldRow.ts';
+import { singleValueAdvice } from './singleValues.ts';
+
+export function readSchedule({ text }: Value, job: Open<Job>): Advice {
+  if (!text) return singleValueAdvice;
+
+  const parsed = parseSchedule(text);
+  if (!parsed.ok) return `${parsed.error.charAt(0).toUpperCase()}${parsed.error.slice(1)}.`;
+
+  // Peers of version 0.3 know only the other name.
+  job.schedule = text.replace(/^@annually$/i, '@yearly');
+  return undefined;
+}
