@@ -9,7 +9,7 @@ export { size } from './figures.ts';
 export { ordersIn } from './governor.ts';
 export { hourId, type Minute, minutesIn } from './history/minute.ts';
 export { type Replayed, replay } from './history/replay.ts';
-export { quarantineLevel, splitCeilingTimes } from './limits.ts';
+export { splitCeilingTimes } from './limits.ts';
 export { isLoopName, type LoopName, loopNames } from './loop.ts';
 export { type LoopAction, LoopControl, type LoopControlHost } from './loopControl.ts';
 export { slownessOf } from './loops/rules.ts';

@@ -118,8 +118,6 @@ export const adviceGapMs = 3_600_000;
 /** Keys that scripts use together stay in one cell until it has this many times the size for a split. */
 export const splitCeilingTimes = 8;
 
-/** The feature level from which peers are quarantined. */
-export const quarantineLevel = 8;
 /** The lengths of a peer's first, second and later quarantines. */
 export const quarantinePeriodsMs = [300_000, 900_000, 3_600_000] as const;
 /** After this time an ended quarantine no longer lengthens the next one. */

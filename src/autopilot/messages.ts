@@ -10,7 +10,7 @@ export const autopilotMessage = union({
   ask: variant(1, { token: u32, what: text, cell: text, load: f64, known: f64 }),
   /** `reason` is empty if the peer agrees. */
   answer: variant(2, { token: u32, reason: text }),
-  /** The sender stops on purpose, or has found damaged data on its disk. From `quarantineLevel` on. */
+  /** The sender stops on purpose, or has found damaged data on its disk. From `levelFor.quarantine` on. */
   notice: variant(3, { event: oneOf(['stopping', 'damage']) }),
 });
 export type AutopilotMessage = Infer<typeof autopilotMessage>;

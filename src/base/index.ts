@@ -36,6 +36,7 @@ export {
   userEnd,
   userKeyBytesMax,
 } from './key.ts';
+export { levelFor } from './levelFor.ts';
 export { orThrow } from './orThrow.ts';
 export { Random } from './random.ts';
 export { MalformedError, Reader } from './reader.ts';

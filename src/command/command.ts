@@ -6,6 +6,7 @@ import {
   fullRange,
   type Infer,
   key,
+  levelFor,
   list,
   oneOf,
   optional,
@@ -32,7 +33,6 @@ import { scoreCombination, selection } from './collections/sortedSetCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
 import { belowDatabases, partOfRange } from './databases.ts';
 import { integer } from './integer.ts';
-import { levelWithLowestCell, levelWithRuns, levelWithScripts } from './limits.ts';
 import { preparation } from './preparation.ts';
 import { scriptRows, storedKeyRows } from './scriptCommand.ts';
 import { streamRows } from './streams/streamCommand.ts';
@@ -63,7 +63,7 @@ export type Condition = Infer<typeof condition>;
 const expiryCondition = oneOf(['always', 'absent', 'present', 'later', 'earlier', 'earlierIfPresent']);
 export type ExpiryCondition = Infer<typeof expiryCondition>;
 
-const lowestCell = { range: () => belowDatabases, split: 'never', level: levelWithLowestCell } as const;
+const lowestCell = { range: () => belowDatabases, split: 'never', level: levelFor.lowestCell } as const;
 
 /**
  * The rows of the commands that are allowed inside a transaction. A row gives the tag, the fields, the use of each field
@@ -105,7 +105,7 @@ export const simpleRows = {
   /** Answers `versions`: 0 for a key that does not exist. */
   versions: query(8, { keys: list(key) }, { keys: 'read' }, { split: 'byKey', isBrief: true }),
   /** Answers `ok`. A transaction that contains it waits until the cell of the key can store long members. */
-  awaitLongNames: query(160, { key }, { key: 'read' }, { isBrief: true, level: 6 }),
+  awaitLongNames: query(160, { key }, { key: 'read' }, { isBrief: true, level: levelFor.largeCollections }),
   /**
    * Answers `integer`: the number of keys in the cell, including expired ones that are not removed yet. It ignores
    * undecided transactions.
@@ -184,7 +184,7 @@ export const simpleRows = {
     71,
     { key, of: collectionKind, rows: list(element), expiresAtMs: optional(f64) },
     { key: 'write', rows: 'data' },
-    { level: ({ of }) => (of === 'stream' ? levelWithScripts : 0) },
+    { level: ({ of }) => (of === 'stream' ? levelFor.scripts : 0) },
   ),
   /** Stores the combination of sets as a set. Answers `integer`: the number of members. */
   combineInto: mutation(72, { keys: list(key), how: combination, to: key }, { keys: 'read', to: 'write' }),
@@ -291,7 +291,7 @@ export const commandRows = {
       result: optional(bytes),
       stop: oneOf(['none', 'apart', 'tooLarge', 'withheld']),
     },
-    { level: levelWithScripts },
+    { level: levelFor.scripts },
   ),
   /**
    * Executes all commands atomically if every check holds. Answers `executed` with their answers, otherwise `conflict`.
@@ -319,7 +319,7 @@ export const commandRows = {
   prepare: protocol(
     46,
     { name: transactionName, pieces: list(keyRange), ...work, how: preparation },
-    { range: rangeOfPieces, level: ({ how }) => (how.isRun ? levelWithRuns : 0) },
+    { range: rangeOfPieces, level: ({ how }) => (how.isRun ? levelFor.runs : 0) },
   ),
   /**
    * Answers `integer`: how many of the first keys have certainly not changed since they were read. Then they had these
@@ -329,7 +329,7 @@ export const commandRows = {
     53,
     { keys: list(key), versions: list(f64), since: f64 },
     { keys: 'read' },
-    { level: levelWithRuns },
+    { level: levelFor.runs },
   ),
   /** Asks for the vote of the cell on these pieces. If it has not voted yet, it never votes yes. Answers `voted`. */
   inquire: protocol(
@@ -363,7 +363,7 @@ export const commandRows = {
    */
   changes: query(50, feed, feedUses, { range: cellOfFeed }),
   /** Like `changes`, but the value of each change is its names in keyspace notifications (see `Cause`). */
-  events: query(134, feed, feedUses, { range: cellOfFeed, level: levelWithScripts }),
+  events: query(134, feed, feedUses, { range: cellOfFeed, level: levelFor.scripts }),
   /** Makes sure that no cell begins at the key, by merging the one that does with the cell below. Answers `ok`. */
   merge: query(51, { at: key }, { at: 'route' }),
   /**

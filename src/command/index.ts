@@ -75,16 +75,7 @@ export { addDecimals, digitsMax, isDecimal } from './decimal.ts';
 export { elementKeyBytes, elementPrefix, elementsOf, namesIn, rowOf, spelled, spelledRange } from './elementRow.ts';
 export { expiryEntry, timeLength, timeOf } from './expiryEntry.ts';
 export { addIntegers, type Integer, isInteger, parseInteger } from './integer.ts';
-export {
-  commandBytesMax,
-  groupBytesMax,
-  highestCommandLevel,
-  levelWithLowestCell,
-  levelWithRuns,
-  levelWithScripts,
-  levelWithVotePauses,
-  partBytesMax,
-} from './limits.ts';
+export { commandBytesMax, groupBytesMax, highestCommandLevel, partBytesMax } from './limits.ts';
 export {
   type AppliedOperation,
   appliedBatch,

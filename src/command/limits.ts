@@ -1,3 +1,5 @@
+import { levelFor } from '../base/index.ts';
+
 /**
  * The largest command of a client, encoded. It is never split. It is sent alone in a message of at most 16 MiB, and is
  * alone in its log entry. A new leader must receive all uncommitted entries at once (`syncBytesMax` of the cells, 14
@@ -12,13 +14,5 @@ export const partBytesMax = 13 * 1024 * 1024;
 /** The largest group of operations that is sent as one message. */
 export const groupBytesMax = 4 * 1024 * 1024;
 
-/** The feature level of Redis streams and of the effects of scripts. */
-export const levelWithScripts = 4;
-/** The feature level from which a leader can decline votes, so that a backup has each transaction wholly. */
-export const levelWithVotePauses = 5;
-/** The feature level from which pipelined commands over several cells are executed as runs. */
-export const levelWithRuns = 6;
-/** The feature level of `countLowest` and `clearLowest`. */
-export const levelWithLowestCell = 6;
 /** No command needs a higher feature level, so from this one on none is checked. */
-export const highestCommandLevel = 6;
+export const highestCommandLevel = levelFor.lowestCell;

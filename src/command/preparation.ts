@@ -9,9 +9,9 @@ export interface Preparation {
    * each. The n-th one writes versions that are higher by n. Empty for a single transaction. Needs feature level 1.
    */
   readonly steps: readonly number[];
-  /** The vote is `busy`. The leader sets this while a backup pins the cells. Needs `levelWithVotePauses`. */
+  /** The vote is `busy`. The leader sets this while a backup pins the cells. Needs `levelFor.votePauses`. */
   readonly isDeclined?: true;
-  /** The commands are separate ones of pipelines, and each must behave as it does alone. Needs `levelWithRuns`. */
+  /** The commands are separate ones of pipelines, and each must behave as it does alone. Needs `levelFor.runs`. */
   readonly isRun?: true;
 }
 

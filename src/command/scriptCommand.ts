@@ -1,8 +1,9 @@
-import { bool, bytes, f64, key, list, optional, record, variant, varint } from '../base/index.ts';
+import { bool, bytes, f64, key, levelFor, list, optional, record, variant, varint } from '../base/index.ts';
 import { element } from './collections/collectionCommand.ts';
 import { mutation, query } from './commandRow.ts';
-import { levelWithScripts as level } from './limits.ts';
 import { valueKind } from './valueKind.ts';
+
+const level = levelFor.scripts;
 
 // The commands and answers of scripts (docs/internals/scripts.md).
 

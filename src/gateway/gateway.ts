@@ -1,10 +1,9 @@
-import { bytesOfText, IntMap, type Key, parse } from '../base/index.ts';
+import { bytesOfText, IntMap, type Key, levelFor, parse } from '../base/index.ts';
 import { cellHint, cellTopicPrefix } from '../cell/index.ts';
 import { type Command, isDatabaseBorder } from '../command/index.ts';
 import { type Context, component } from '../component/index.ts';
 import { type Fact, Membership, type PeerInfo, PeerVersions } from '../membership/index.ts';
 import { type Call, type Reply, StorePort } from '../router/index.ts';
-import { levelWithWaiters } from '../state/index.ts';
 import { type ConnectionId, Listener, patientClockOf, type Timeout, type World } from '../world/index.ts';
 import { mayUseTopics, rightsOf, usableKeys } from './access/accessCheck.ts';
 import type { StoreUsers } from './access/storeSpace.ts';
@@ -437,7 +436,7 @@ class ClientRegistry implements ConnectionHost {
       call: (command, replySlot) => this.call(command, replySlot),
       reply: (replySlot, reply) => replySlot.connection.onReply(replySlot, reply),
       waiterName: () =>
-        this.versions.level < levelWithWaiters ? undefined : this.#commandContext.world.entropy.hex(16),
+        this.versions.level < levelFor.waiters ? undefined : this.#commandContext.world.entropy.hex(16),
       send: (command, connectionOrder) =>
         this.#context.requires.access.emit.call({ command, timeoutMs, reply: ignored, tag: 0, connectionOrder }),
       ask: (command, then) => {

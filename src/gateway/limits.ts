@@ -260,8 +260,6 @@ export const memoryCheckMs = 100;
 export const scriptFailuresMax = 16;
 
 // CLIENT, SLOWLOG, MONITOR and INFO.
-/** The feature level from which CLIENT, SLOWLOG and MONITOR reach the other peers. */
-export const levelWithInspection = 6;
 /** The lines with which one peer answers them. */
 export const inspectedBytesMax = 8 * 1024 * 1024;
 /** The ids in one CLIENT LIST. */

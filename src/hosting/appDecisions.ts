@@ -1,10 +1,9 @@
 import type { DecisionLog, LoopAction, LoopControl } from '../autopilot/index.ts';
-import { minuteText } from '../base/index.ts';
+import { levelFor, minuteText } from '../base/index.ts';
 import { baseOf, countOf, isRollingOut, memoryOf, releaseOf, requestedOf, wantedOf } from './app.ts';
 import type { Change } from './appController.ts';
 import type { Host } from './instance.ts';
 import { jobStatusesOf } from './jobs/jobStatus.ts';
-import { jobDecisionLevel } from './limits.ts';
 import type { BacklogChoice } from './scaling/backlog.ts';
 import type { Choice } from './scaling/scaler.ts';
 import type { StoredService } from './service/index.ts';
@@ -14,7 +13,7 @@ export function noteChange(control: LoopControl, change: Change, hosts: readonly
   for (const action of loopActionsIn(change, hosts)) control.record(action);
   noteRelease(control.log, change);
   noteLimits(control, change);
-  if (level >= jobDecisionLevel) noteStuckJobs(control, change);
+  if (level >= levelFor.jobDecisions) noteStuckJobs(control, change);
 }
 
 /** Returns the parts of a change that the policy can forbid. */

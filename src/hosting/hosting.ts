@@ -1,4 +1,5 @@
-import { LoopControl, quarantineLevel, type Symptoms } from '../autopilot/index.ts';
+import { LoopControl, type Symptoms } from '../autopilot/index.ts';
+import { levelFor } from '../base/index.ts';
 import { type CellReport, CellStatus, isReservedCell, ledRecordCell } from '../cell/index.ts';
 import { type Context, component, type Ref } from '../component/index.ts';
 import { Membership, nameOfPeer, type PeerId, type View } from '../membership/index.ts';
@@ -22,7 +23,6 @@ import {
   leaveMsMax,
   reconcileMs,
   reportMs,
-  stateLevel,
 } from './limits.ts';
 import { orderFor, type PlacedApp, type Runner } from './order.ts';
 import { OverloadLoop } from './overload/overloadLoop.ts';
@@ -184,7 +184,7 @@ class HostingPeer {
     if (this.#isReconciling) return;
 
     this.#isReconciling = true;
-    this.#records.read(this.#isCandidate || this.#init.level() < stateLevel, (stored) => {
+    this.#records.read(this.#isCandidate || this.#init.level() < levelFor.hostStates, (stored) => {
       if (stored !== undefined) {
         if (this.#stored.hasFigures && !stored.hasFigures) this.#traffic = new TrafficHistory(calmMs);
         this.#stored = stored;
@@ -222,7 +222,7 @@ class HostingPeer {
       isOverloaded: (name: string) => this.#members().some(({ peer, isBehind }) => peer === name && isBehind),
     };
 
-    const isOn = this.#stored.hasFigures && this.#control.mayQuarantine && this.#init.level() >= quarantineLevel;
+    const isOn = this.#stored.hasFigures && this.#control.mayQuarantine && this.#init.level() >= levelFor.quarantine;
     if (isOn) this.#diagnoses.observe(this.#placedApps, this.#hosts(), input);
     else this.#diagnoses.clear();
 

@@ -76,9 +76,7 @@ export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/
 export { withFailover } from './data/folderRules.ts';
 export { withKeepHistory } from './data/keepList.ts';
 export {
-  backupLevel,
   copiesWanted,
-  dataLevel,
   dataPeersKnownMs,
   deletedKeptMs,
   drainSessionsMs,
@@ -116,8 +114,6 @@ export { parseSchedule } from './jobs/schedule.ts';
 export {
   appsMax,
   archivePartBytes,
-  backlogLevel,
-  containerLevel,
   domainsMax,
   instancesMax,
   keeperStartMsDefault,
@@ -136,7 +132,7 @@ export type { PlacedApp } from './order.ts';
 export { type Assignment, type Route, type Runner, type RunnerOrder, type RunnerReport, runOf } from './order.ts';
 export { ConnectionShares } from './overload/connectionShares.ts';
 export { FairShares } from './overload/fairShares.ts';
-export { overloadLevel, stuckRequestsMin } from './overload/limits.ts';
+export { stuckRequestsMin } from './overload/limits.ts';
 export { PathRates } from './overload/pathRates.ts';
 export { RefusalPacer } from './overload/refusalPacer.ts';
 export { RemoteRefusals } from './overload/remoteRefusals.ts';
@@ -191,13 +187,7 @@ export {
   urlVariablesOf,
   variablePattern,
 } from './variables.ts';
-export {
-  eventLevel,
-  fileCopies,
-  streamLevel,
-  streamsMax,
-  videoPeersKnownMs,
-} from './video/limits.ts';
+export { fileCopies, streamsMax, videoPeersKnownMs } from './video/limits.ts';
 export {
   audienceOf,
   type FileSource,

@@ -35,8 +35,6 @@ export const reportMs = 5_000;
 export const busyReportMs = 500;
 /** The report of a peer that is gone is removed after this time. */
 export const reportKeptMs = 30_000;
-/** The feature level from which all peers write their state beside their report. */
-export const stateLevel = 4;
 /** The instances of a peer that is alive but has not reported count as running for this long. */
 export const silentMsMax = 15_000;
 /**
@@ -45,17 +43,14 @@ export const silentMsMax = 15_000;
  */
 export const onceStopMs = 10_000;
 export const onceStartMs = 15_000;
-/** The same limit behind a slow command, from the feature level on at which every manager waits for busy peers too. */
+/** The same limit behind a slow command, from `levelFor.busyPeers` on. */
 export const busyStopMs = 300_000;
-export const busyLevel = 6;
 /**
  * When most peers are silent at once, nothing is replaced until they have been gone for the first time, or back for the
  * second one.
  */
 export const massSilenceMsMax = 60_000;
 export const massSilenceCalmMs = 15_000;
-/** The feature level from which all peers can show a decision about a job. */
-export const jobDecisionLevel = 3;
 /** After the first deployment all peers begin to report within this time. */
 export const peersKnownMs = 5_000;
 
@@ -135,15 +130,11 @@ export const leaveMsMax = 60_000;
 export const leaveAloneMs = 5_000;
 /** The window of the rates that operators see. */
 export const figuresMs = 10_000;
-/** The feature level from which all peers scale by a backlog. */
-export const backlogLevel = 3;
 /** Round trips that differ by no more than this count as the same distance. */
 export const sameDistanceMs = 5;
 /** The first and the longest pause between two records of the crashes of a service. */
 export const crashRecordMs = 15_000;
 export const crashRecordMsMax = 3_600_000;
-/** The feature level from which all peers know containers, TCP services, references and lists of kept folders. */
-export const containerLevel = 7;
 /** A container of a new release may be restarted this often, unless an attempt takes longer than that time. */
 export const containerRetriesMax = 2;
 export const containerRetryMsMax = 20_000;

@@ -85,7 +85,7 @@ export interface Route extends RequestLimits {
   readonly canaryShare: number;
   /** Its only instance may be on its way from a peer that stops or is drained, so clients wait longer for it. */
   readonly isMoving?: true;
-  /** Missing below `overloadLevel`. */
+  /** Missing below `levelFor.overload`. */
   readonly protection?: Protection;
   /** Other peers with ready instances, and the releases of those. */
   readonly others: readonly {

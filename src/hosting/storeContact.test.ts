@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { levelFor } from '../base/index.ts';
 import type { View } from '../membership/index.ts';
 import type { World } from '../world/index.ts';
-import { busyLevel, busyStopMs, onceStopMs } from './limits.ts';
+import { busyStopMs, onceStopMs } from './limits.ts';
 import { StoreContact } from './storeContact.ts';
 
 const viewWith = (status: string): View => ({ peers: [{ id: 'b#1', status }] }) as unknown as View;
@@ -21,5 +22,5 @@ test.each([
   now.realMs = ageMs;
   now.patientMs = ageMs - busyMs;
 
-  expect(contact.hasExpired(viewWith(other), busyLevel)).toBe(hasExpired);
+  expect(contact.hasExpired(viewWith(other), levelFor.busyPeers)).toBe(hasExpired);
 });

@@ -1,6 +1,7 @@
+import { levelFor } from '../base/index.ts';
 import type { View } from '../membership/index.ts';
 import { patientClockOf, type World } from '../world/index.ts';
-import { busyLevel, busyStopMs, onceStopMs } from './limits.ts';
+import { busyStopMs, onceStopMs } from './limits.ts';
 import { isAlive } from './peerReports.ts';
 
 /** One successful read of the records. It permits this peer for a while to run instances that must exist only once. */
@@ -27,7 +28,7 @@ export class StoreContact {
    */
   hasExpired(view: View | undefined, level: number): boolean {
     if (this.ageMs <= onceStopMs) return false;
-    if (level < busyLevel) return true;
+    if (level < levelFor.busyPeers) return true;
 
     const patientAgeMs = patientClockOf(this.#world).monotonicMs() - this.#patientAtMs;
     return patientAgeMs > onceStopMs || this.ageMs > busyStopMs || this.#hasLostPeer(view);

@@ -9,7 +9,7 @@ export { type Fact, Membership, type PeerId, type PeerInfo, type PeerStatus, typ
 export { Overlay, type OverlayInit } from './membershipPeer.ts';
 export { overlayProtocol } from './messages.ts';
 export { nameOfPeer, processOf, seatName } from './peerNames.ts';
-export { levelWithoutData, PeersWithoutData, withoutDataHint } from './peersWithoutData.ts';
+export { PeersWithoutData, withoutDataHint } from './peersWithoutData.ts';
 export { isPresent } from './peerTable.ts';
 export { featureLevel, isAboutVersions, levelHint, PeerVersions } from './peerVersions.ts';
 export { belongingIn } from './persistedPeers.ts';

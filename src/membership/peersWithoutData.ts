@@ -2,12 +2,6 @@ import { encode, type Key, parse, u32 } from '../base/index.ts';
 import type { Fact, PeerId, PeerInfo, View } from './membership.ts';
 import { PeerFacts } from './peerFacts.ts';
 
-/**
- * The feature level from which leaders understand these facts. Leaders of a lower level would give such a peer copies
- * of cells.
- */
-export const levelWithoutData = 1;
-
 const topicPrefix = 'withoutData/';
 
 export function withoutDataTopic(peer: PeerId): Key {

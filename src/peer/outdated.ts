@@ -1,5 +1,6 @@
+import { levelFor } from '../base/index.ts';
 import { type CellHint, peersThatCount } from '../cell/index.ts';
-import { levelWithoutData, type PeerVersions, type View } from '../membership/index.ts';
+import type { PeerVersions, View } from '../membership/index.ts';
 
 /** Why a peer without data cannot join yet, as text; undefined if all other peers are recent enough. */
 export function reasonToUpgrade(
@@ -7,7 +8,7 @@ export function reasonToUpgrade(
   cells: readonly CellHint[],
   versions: Pick<PeerVersions, 'of'>,
 ): string | undefined {
-  const outdated = peersThatCount(view, cells).filter((peer) => versions.of(peer).level < levelWithoutData);
+  const outdated = peersThatCount(view, cells).filter((peer) => versions.of(peer).level < levelFor.peersWithoutData);
   if (outdated.length === 0) return undefined;
   const names = outdated.map((peer) => `${peer.name} (version ${versions.of(peer).program})`).join(', ');
   return (

@@ -7,7 +7,7 @@ import {
   type Settings,
   Symptoms,
 } from '../autopilot/index.ts';
-import { type Bytes, failure, parse } from '../base/index.ts';
+import { type Bytes, failure, levelFor, parse } from '../base/index.ts';
 import {
   CellDirectory,
   type CellPolicy,
@@ -32,7 +32,6 @@ import {
   firstMembers,
   foundingProtocol,
   isAboutVersions,
-  levelWithoutData,
   type Membership,
   Overlay,
   type OverlayInit,
@@ -323,7 +322,7 @@ class Assembly {
   /** Reports that the peer is ready after it has joined and knows a cell. It may hear of cells before it has joined. */
   #readyIfServing(): void {
     if (this.#isReady || this.#status === undefined || this.#cells.hints.length === 0) return;
-    if (!this.#holds && this.#versions.level < levelWithoutData) return;
+    if (!this.#holds && this.#versions.level < levelFor.peersWithoutData) return;
     this.#isReady = true;
     this.#context.provides.lifecycle.emit.ready();
   }

@@ -1,7 +1,7 @@
+import { levelFor } from '../base/index.ts';
 import type { Answer, Command } from '../command/index.ts';
 import { resolveOutcome } from './commands/operationOutcome.ts';
 import { executeWrite } from './commands/writes.ts';
-import { levelWithLargeAnswers } from './levels.ts';
 import type { Sessions } from './sessions.ts';
 import type { StateData } from './stateData.ts';
 import { participate } from './transactions/participant.ts';
@@ -11,7 +11,7 @@ import { countUnchanged } from './transactions/unchangedKeys.ts';
 
 /** Executes a command that nothing blocks, at its position in the log, or answers a read. */
 export function dispatch(data: StateData, sessions: Sessions, command: Command): Answer {
-  if (data.level >= levelWithLargeAnswers) data.answerRoom.widenFor(command);
+  if (data.level >= levelFor.largeAnswers) data.answerRoom.widenFor(command);
 
   switch (command.kind) {
     case 'transaction':

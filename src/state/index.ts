@@ -6,7 +6,6 @@ export { early as earlyResult, locked as lockedResult } from './commands/cachedR
 export type { TransactionFigures } from './figures.ts';
 export { History } from './history.ts';
 export { itemCodec, noExpiry } from './item.ts';
-export { levelOfBoundIds, levelWithLargeCollections, levelWithWaiters } from './levels.ts';
 export {
   historyBytesMax,
   keyBytesMax,

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { bytesOfText } from '../base/index.ts';
+import { bytesOfText, levelFor } from '../base/index.ts';
 import { forgotten } from './commands/cachedResults.ts';
-import { levelWithManySessions } from './levels.ts';
 import { sessionIdleMsMin, sessionResultBytesMax, sessionResultsMax, sessionsKept } from './limits.ts';
 import { Sessions } from './sessions.ts';
 
@@ -71,8 +70,8 @@ test('a session is restored from its row unchanged', () => {
 
 test('from feature level 3 on thousands of starts within an hour all get a session, and idle ones are removed', () => {
   const sessions = new Sessions();
-  for (let i = 0; i < 3 * sessionsKept; i++) expect(sessions.open(`s${i}`, i, levelWithManySessions)).toBeDefined();
+  for (let i = 0; i < 3 * sessionsKept; i++) expect(sessions.open(`s${i}`, i, levelFor.manySessions)).toBeDefined();
   expect(sessions.get('s0')).toBeDefined();
-  sessions.open('later', 2 * sessionIdleMsMin, levelWithManySessions);
+  sessions.open('later', 2 * sessionIdleMsMin, levelFor.manySessions);
   expect([...sessions.rows('')]).toHaveLength(sessionsKept);
 });

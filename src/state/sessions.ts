@@ -7,13 +7,13 @@ import {
   f64,
   IntMap,
   type Key,
+  levelFor,
   list,
   parse,
   record,
   varint,
 } from '../base/index.ts';
 import { forgotten } from './commands/cachedResults.ts';
-import { levelWithManySessions } from './levels.ts';
 import {
   resultBytesMax,
   sessionIdleMsMin,
@@ -64,7 +64,7 @@ export class Sessions {
 
     // After a merge there can be more sessions than the limit. The unused ones are removed here.
     const hasRoom = this.#sessions.size < sessionsKept || this.#makeRoom(timeMs);
-    if (!hasRoom && (level < levelWithManySessions || this.#sessions.size >= sessionsMax)) return undefined;
+    if (!hasRoom && (level < levelFor.manySessions || this.#sessions.size >= sessionsMax)) return undefined;
 
     const session: Session = { id, floor: 0, lastUsedMs: timeMs, results: new IntMap(), resultBytes: 0 };
     this.#sessions.set(id, session);

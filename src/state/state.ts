@@ -7,6 +7,7 @@ import {
   intersection,
   type Key,
   keyOfBytes,
+  levelFor,
   lowestKey,
   parse,
   type Range,
@@ -40,7 +41,6 @@ import { dispatch } from './dispatch.ts';
 import type { TransactionFigures } from './figures.ts';
 import { History } from './history.ts';
 import { noExpiry } from './item.ts';
-import { levelWithLargeAnswers, levelWithLargeCollections } from './levels.ts';
 import { entryResultBytesMax } from './limits.ts';
 import { LoadSampler } from './loadSampler.ts';
 import type { MergeStage } from './mergeStage.ts';
@@ -238,7 +238,7 @@ class State implements CellState {
 
   raise(position: LogPosition, level: number): void {
     this.#moveTo(position);
-    const beginsConversion = this.#data.level < levelWithLargeCollections && level >= levelWithLargeCollections;
+    const beginsConversion = this.#data.level < levelFor.largeCollections && level >= levelFor.largeCollections;
     this.#data.level = Math.max(this.#data.level, level);
     if (!beginsConversion) return;
 
@@ -533,7 +533,7 @@ class State implements CellState {
 
   /** Every replica holds all results of an entry in memory (TX-30). */
   get #isEntryFull(): boolean {
-    return this.#entryResultBytes > entryResultBytesMax && this.#data.level >= levelWithLargeAnswers;
+    return this.#entryResultBytes > entryResultBytesMax && this.#data.level >= levelFor.largeAnswers;
   }
 
   #isOutdated(command: Command): boolean {

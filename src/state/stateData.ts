@@ -6,6 +6,7 @@ import {
   intersection,
   type Key,
   keyAfter,
+  levelFor,
   must,
   type Range,
   reservedFrom,
@@ -29,7 +30,6 @@ import { type Cause, causeOf, causeOfRows, replacedCause } from './commands/caus
 import type { StateFigures } from './figures.ts';
 import { History } from './history.ts';
 import { type Item, itemCodec, makeItem, noExpiry } from './item.ts';
-import { levelWithBulkRemoval, levelWithLargeCollections } from './levels.ts';
 import { purgedPerBatchMin } from './limits.ts';
 import { expiryPrefix, homePrefix, reservationPrefix } from './stateRanges.ts';
 import type { CellRow } from './storage/cellRow.ts';
@@ -285,7 +285,7 @@ export class StateData {
 
   /** Rows that were computed before the cell was raised may arrive after the conversion has passed their key (COL-4). */
   #checkConverted(key: Key, item: Item): void {
-    if (this.isInTrial || this.level < levelWithLargeCollections) return;
+    if (this.isInTrial || this.level < levelFor.largeCollections) return;
     const isPassed = this.unconvertedFrom === undefined || key < this.unconvertedFrom;
     if (isPassed && hasLegacyRows(item.kind, item.collectionHeader)) this.unconvertedFrom = key;
   }
@@ -403,7 +403,7 @@ export class StateData {
     if (hasSteps) this.#step = new Set();
     this.deferredLookups.resolveAll();
     this.#trial = new Map();
-    this.elements.beginTrial(this.level >= levelWithBulkRemoval);
+    this.elements.beginTrial(this.level >= levelFor.bulkRemoval);
   }
 
   /** Runs a trial at a later log time that other replicas do not run, so nothing of it may remain (SCRIPT-2). */

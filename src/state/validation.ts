@@ -1,4 +1,5 @@
 import type { Key } from '../base/index.ts';
+import { levelFor } from '../base/index.ts';
 import {
   type Combination,
   type Command,
@@ -11,7 +12,6 @@ import {
   type ValueKind,
 } from '../command/index.ts';
 import { isNamed, nameOfRow, spelledPlace } from './collections/namedRows.ts';
-import { levelWithLargeCollections } from './levels.ts';
 import {
   combinedBytesMax,
   combinedElementsMax,
@@ -45,7 +45,7 @@ export function validateEdit(
 /** The feature level that the members or field names of a command need. */
 export function levelOfNames(command: Command): number {
   if (command.kind !== 'collectionEdit' || validateEdit(command, 0) === undefined) return 0;
-  return validateEdit(command, levelWithLargeCollections) === undefined ? levelWithLargeCollections : 0;
+  return validateEdit(command, levelFor.largeCollections) === undefined ? levelFor.largeCollections : 0;
 }
 
 const growing: ReadonlySet<Edit['kind']> = new Set(['add', 'score', 'increment', 'incrementDecimal', 'push', 'insert']);
@@ -92,7 +92,7 @@ function heldBytesOf(data: StateData, keys: readonly Key[], how: Combination): n
 
 /** An error if a command would keep too many long members in memory. */
 export function validateHeldBytes(data: StateData, bytes: number): SimpleAnswer | undefined {
-  if (bytes <= combinedBytesMax || data.level < levelWithLargeCollections) return undefined;
+  if (bytes <= combinedBytesMax || data.level < levelFor.largeCollections) return undefined;
   return { kind: 'error', problem: 'tooLarge', text: `the members take more than ${combinedBytesMax} bytes together` };
 }
 
@@ -106,7 +106,7 @@ export function fitsAnyRow(key: Key): boolean {
 
 /** An error if the elements of a key cannot be stored at another key. */
 export function validateRows(data: StateData, key: Key, to: Key): SimpleAnswer | undefined {
-  if (data.level >= levelWithLargeCollections && fitsAnyRow(to)) return undefined;
+  if (data.level >= levelFor.largeCollections && fitsAnyRow(to)) return undefined;
   return firstProblem(data.elements.entries(key, { from: '', to: undefined }), ([row]) =>
     validateElement(to, '', 0, row),
   );
@@ -121,9 +121,9 @@ export function validateNamed(
   of: ValueKind,
   name: Key,
   valueLength: number,
-  level = levelWithLargeCollections,
+  level: number = levelFor.largeCollections,
 ): SimpleAnswer | undefined {
-  const hasDigestRows = level >= levelWithLargeCollections && isNamed(of);
+  const hasDigestRows = level >= levelFor.largeCollections && isNamed(of);
   if (hasDigestRows && name.length > valueBytesMax) return tooLongName;
 
   const inKey = hasDigestRows ? name.slice(0, inlineNameBytesMax) : name;
@@ -141,7 +141,7 @@ export function validateContents(
   to: Key,
   of: ValueKind,
   rows: readonly Element[],
-  level = levelWithLargeCollections,
+  level: number = levelFor.largeCollections,
 ): SimpleAnswer | undefined {
   const refused = validateKey(to);
   if (refused !== undefined || of === 'plain') return refused;

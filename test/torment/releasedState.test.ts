@@ -2,13 +2,12 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
-import { type Bytes, bytesOfKey, fullRange, type Key, type Range } from '../../src/base/index.ts';
+import { type Bytes, bytesOfKey, fullRange, type Key, levelFor, type Range } from '../../src/base/index.ts';
 import { type Command, type SimpleCommand, sessionNameOf } from '../../src/command/index.ts';
 import type { AppliedEntry } from '../../src/simulator/observedState.ts';
 import { runSeed } from '../../src/simulator/run.ts';
 import { scenarios } from '../../src/simulator/scenario.ts';
 import { type CellState, makeState, stateRanges } from '../../src/state/index.ts';
-import { levelWithLargeCollections } from '../../src/state/levels.ts';
 import { bulkRemovalRowsMin, sessionsKept } from '../../src/state/limits.ts';
 import { isLaidOutByKey } from '../../src/state/storage/slotLayout.ts';
 import { anyCollectionCommand } from '../anyCollectionCommand.ts';
@@ -171,7 +170,7 @@ describe.each(releases)('at feature level $level this build computes what $commi
     released.checkpoint();
 
     const expected = released.read(all);
-    const current = new LoggedState(released.storage, { index: released.index }).raise(levelWithLargeCollections);
+    const current = new LoggedState(released.storage, { index: released.index }).raise(levelFor.largeCollections);
     for (let dueMs = current.state.nextExpiryMs(); dueMs !== undefined; dueMs = current.state.nextExpiryMs()) {
       current.timeMs = dueMs;
       current.apply([]);

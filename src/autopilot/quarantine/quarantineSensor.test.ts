@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { levelFor } from '../../base/index.ts';
 import type { View } from '../../membership/index.ts';
-import { quarantineLevel } from '../limits.ts';
 import { QuarantineSensor } from './quarantineSensor.ts';
 import { type Quarantine, quarantinesAfter } from './quarantines.ts';
 import { Symptoms } from './symptoms.ts';
@@ -14,7 +14,7 @@ function viewWith(suspected = ''): View {
 
 class Observer {
   nowMs = 0;
-  level = quarantineLevel;
+  level = levelFor.quarantine;
   readonly receivers: string[] = [];
   readonly symptoms = new Symptoms();
   readonly sensor = new QuarantineSensor({
@@ -76,7 +76,7 @@ test('a disk is harmful from its second separate damage, for five minutes', () =
 
 test('below its feature level the sensor sends nothing, and gives the loop no input', () => {
   const observer = new Observer();
-  observer.level = quarantineLevel - 1;
+  observer.level = levelFor.quarantine - 1;
   observer.sensor.announce('stopping');
 
   expect(observer.receivers).toEqual([]);

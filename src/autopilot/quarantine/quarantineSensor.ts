@@ -1,7 +1,7 @@
+import { levelFor } from '../../base/index.ts';
 import type { CellReport } from '../../cell/index.ts';
 import { isPresent, type PeerInfo, type View } from '../../membership/index.ts';
 import type { Address } from '../../world/index.ts';
-import { quarantineLevel } from '../limits.ts';
 import type { AutopilotMessage } from '../messages.ts';
 import type { QuarantineSnapshot } from '../snapshot.ts';
 import { activeIn, isQuarantined, type Quarantine } from './quarantines.ts';
@@ -32,7 +32,7 @@ export class QuarantineSensor {
   /** Tells all peers, including this one. */
   announce(event: Notice['event']): void {
     const view = this.#host.view();
-    if (view === undefined || this.#host.level() < quarantineLevel) return;
+    if (view === undefined || this.#host.level() < levelFor.quarantine) return;
 
     const notice = { kind: 'notice', event } as const;
     for (const { id, address, status } of view.peers) {
@@ -51,7 +51,7 @@ export class QuarantineSensor {
 
   /** Returns undefined below the feature level. `view` has only the peers that hold data. */
   sense(view: View, replicas: readonly CellReport[], all: readonly Quarantine[] = []): QuarantineSnapshot | undefined {
-    if (this.#host.level() < quarantineLevel) return undefined;
+    if (this.#host.level() < levelFor.quarantine) return undefined;
 
     this.#announceDamage(replicas);
     this.#clearReadmitted(all);

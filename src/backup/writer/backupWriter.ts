@@ -1,5 +1,4 @@
-import { bytesOfText } from '../../base/index.ts';
-import { levelWithScripts } from '../../command/index.ts';
+import { bytesOfText, levelFor } from '../../base/index.ts';
 import { version } from '../../httpApi/index.ts';
 import {
   type Amount,
@@ -42,7 +41,7 @@ export async function writeBackup(
     streams.push(...source.cells);
 
     // The level is read after the cells are pinned, so no stream can be older than it.
-    const mayHaveStreams = (await entry.status()).featureLevel >= levelWithScripts;
+    const mayHaveStreams = (await entry.status()).featureLevel >= levelFor.scripts;
     const writer = new PieceWriter();
     const put: Put = (piece) => sink.write(writer.write(piece));
     const begin = async (magic: string): Promise<void> => {

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { levelWithVotePauses } from '../../command/index.ts';
+import { levelFor } from '../../base/index.ts';
 import { type PeerFetch, runningPeer } from '../../httpApi/client/index.ts';
 import { type CellReport, type StatusReport, systemHeader } from '../../httpApi/index.ts';
 import type { BackupRecord } from '../index.ts';
@@ -75,7 +75,7 @@ async function openAll(report: StatusReport, entry: SystemEntry): Promise<Source
 
   const fetch = fetchOf(report, entry);
   const isSingle = report.cells.length === 1;
-  const mustPause = !isSingle && report.featureLevel >= levelWithVotePauses;
+  const mustPause = !isSingle && report.featureLevel >= levelFor.votePauses;
   const pins = report.cells.map(({ cell, leader }) => ({
     cell,
     leader: runningPeer(report, leader),

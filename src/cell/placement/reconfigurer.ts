@@ -1,4 +1,5 @@
 import type { Key } from '../../base/index.ts';
+import { levelFor } from '../../base/index.ts';
 import type { PeerId, PeerInfo, View } from '../../membership/index.ts';
 import { type CellConfig, isMember, type Member, sameMembers } from '../cellConfig.ts';
 import { changesMax, hintVersion } from '../cellHint.ts';
@@ -19,7 +20,6 @@ import {
   usualReplicas,
 } from '../limits.ts';
 import type { ReplicaContext } from '../replicaContext.ts';
-import { levelWithReservedCell } from '../splitMerge/reservedCell.ts';
 import { membersChange } from './membersChange.ts';
 import { type Placement, place } from './placement.ts';
 import { replicasFor } from './replicationFactor.ts';
@@ -197,7 +197,7 @@ export class Reconfigurer {
     const lost = this.#findLost(view, now, isHeard);
     const { config } = this.#acceptor;
     const { self, policy, replicaTarget } = this.#context;
-    const hasRecords = level >= levelWithReservedCell;
+    const hasRecords = level >= levelFor.reservedCell;
     const usual = hasRecords ? replicaTarget.for(config.members.length, this.#leadsSinceMs) : policy.replicas;
     const replicas = replicasFor(config.degrees, usual);
     const requested = this.#alignment(view, lost, now);

@@ -1,12 +1,5 @@
-import { type Bytes, type Key, keyAfter, keyOfBytes, type Range } from '../../base/index.ts';
-import {
-  type Element,
-  elementPrefix,
-  elementsOf,
-  levelWithVotePauses,
-  namesIn,
-  type ValueKind,
-} from '../../command/index.ts';
+import { type Bytes, type Key, keyAfter, keyOfBytes, levelFor, type Range } from '../../base/index.ts';
+import { type Element, elementPrefix, elementsOf, namesIn, type ValueKind } from '../../command/index.ts';
 import {
   elementIn,
   homePrefix,
@@ -174,7 +167,7 @@ export class PinnedSnapshots {
     }
 
     const { state } = replica.applier;
-    if (pauseId !== undefined && state.level < levelWithVotePauses) return then(refused('the cell is being upgraded'));
+    if (pauseId !== undefined && state.level < levelFor.votePauses) return then(refused('the cell is being upgraded'));
 
     reachFailpoint(this.#world.log, 'backup/1 wished for');
     const pause = pauseId === undefined ? undefined : this.#pause(pauseId, replica);

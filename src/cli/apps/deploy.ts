@@ -1,13 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import {
-  backlogLevel,
-  containerLevel,
-  dataKindOf,
-  dataLevel,
-  hasRequestLimits,
-  needsContainerLevel,
-  overloadLevel,
-} from '../../hosting/index.ts';
+import { levelFor } from '../../base/index.ts';
+import { dataKindOf, hasRequestLimits, needsContainerLevel } from '../../hosting/index.ts';
 import type { AppReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
@@ -43,12 +36,17 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   });
   const { name, file } = app;
   if (file.services.some(({ backlog }) => backlog !== undefined))
-    await checkLevel('backlog', backlogLevel, 'version 0.4.0', flags);
-  if (file.services.some(dataKindOf)) await checkLevel('postgres or keep', dataLevel, 'version 0.4.0', flags);
+    await checkLevel('backlog', levelFor.backlog, 'version 0.4.0', flags);
+  if (file.services.some(dataKindOf)) await checkLevel('postgres or keep', levelFor.dataTier, 'version 0.4.0', flags);
   if (needsContainerLevel(file))
-    await checkLevel('an image, tcp, references or a list under keep', containerLevel, 'the current version', flags);
+    await checkLevel(
+      'an image, tcp, references or a list under keep',
+      levelFor.containers,
+      'the current version',
+      flags,
+    );
   if (file.services.some(hasRequestLimits))
-    await checkLevel('rate_limits or max_body_size', overloadLevel, 'the current version', flags);
+    await checkLevel('rate_limits or max_body_size', levelFor.overload, 'the current version', flags);
 
   const files = await packedRelease(app);
   for (const line of [releaseLine(app, files), ...app.notes]) console.log(line);

@@ -1,4 +1,4 @@
-import { eventLevel } from '../../hosting/index.ts';
+import { levelFor } from '../../base/index.ts';
 import { refusalIn } from '../../httpApi/client/index.ts';
 import { checkLevel } from '../apps/deploy.ts';
 import { firstResponse, linesOf } from '../apps/deployLines.ts';
@@ -8,7 +8,7 @@ import { summaryOf } from './publish.ts';
 
 /** Ends a live stream, and waits until its recording plays. */
 export async function endStream(name: string, flags: PeerFlags): Promise<void> {
-  await checkLevel('tv end', eventLevel, 'the current version', flags, 'changed');
+  await checkLevel('tv end', levelFor.videoEvents, 'the current version', flags, 'changed');
 
   const { response } = await firstResponse(`/tv/${encodeURIComponent(name)}/end`, 'POST', flags, undefined);
   if (!response.ok) throw new Exit(1, await refusalIn(response));

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { parse } from 'node:path';
-import { eventLevel } from '../../hosting/index.ts';
+import { levelFor } from '../../base/index.ts';
 import { refusalIn } from '../../httpApi/client/index.ts';
 import { type PublishRequest, type StreamReport, uploadPartBytes } from '../../httpApi/index.ts';
 import { checkLevel } from '../apps/deploy.ts';
@@ -44,14 +44,14 @@ export async function publish(given: string | undefined, flags: PublishFlags): P
   if (isPrivate || sites || details)
     await checkLevel(
       '--private, --sites, --title or --captions',
-      eventLevel,
+      levelFor.videoEvents,
       'the current version',
       flags,
       'published',
     );
 
   if (isRecorded || listen?.startsWith(srtScheme))
-    await checkLevel('--record or SRT', eventLevel, 'the current version', flags, 'published');
+    await checkLevel('--record or SRT', levelFor.videoEvents, 'the current version', flags, 'published');
 
   const put = await connect(name, flags);
   const source = await sourceOf(given, file, flags, put);

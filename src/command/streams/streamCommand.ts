@@ -4,6 +4,7 @@ import {
   f64,
   type Infer,
   key,
+  levelFor,
   list,
   oneOf,
   optional,
@@ -13,8 +14,9 @@ import {
   varint,
 } from '../../base/index.ts';
 import { mutation, query } from '../commandRow.ts';
-import { levelWithScripts as level } from '../limits.ts';
 import { streamId } from './streamId.ts';
+
+const level = levelFor.scripts;
 
 /**
  * Which of the oldest entries to remove: those beyond `lengthMax`, or those below `idMin`. With `blockLimit` only whole

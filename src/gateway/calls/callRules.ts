@@ -1,6 +1,7 @@
 import type { Key, Range } from '../../base/index.ts';
+import { levelFor } from '../../base/index.ts';
 import { type Command, type CommandOf, footprintOf, rangesOf, type SimpleAnswer } from '../../command/index.ts';
-import { leaseMsMax, levelWithLargeCollections, rangeRowsMax, validateKey, validateNamed } from '../../state/index.ts';
+import { leaseMsMax, rangeRowsMax, validateKey, validateNamed } from '../../state/index.ts';
 import { rangeBytesMax } from '../limits.ts';
 
 /** The name of a Redis command in ACL rules, such as `get` or `selfman|range`. */
@@ -29,7 +30,7 @@ export function keysOf(command: Command): readonly Range[] {
  * peers. The library cannot know that, and the store would execute the other writes.
  */
 export function tooLongIn(command: Command, prefix: Key, level: number): SimpleAnswer | undefined {
-  if (command.kind !== 'transaction' || (prefix === '' && level >= levelWithLargeCollections)) return undefined;
+  if (command.kind !== 'transaction' || (prefix === '' && level >= levelFor.largeCollections)) return undefined;
   const errors = command.commands.flatMap((one) => {
     if (one.kind === 'put' || one.kind === 'increment') return [validateKey(prefix + one.key)];
     if (one.kind !== 'collectionEdit' || one.does.kind !== 'add') return [];

@@ -1,4 +1,4 @@
-import { encode, fullRange, parse, prefixRange, type Range } from '../../base/index.ts';
+import { encode, fullRange, levelFor, parse, prefixRange, type Range } from '../../base/index.ts';
 import {
   type ClientReply,
   type ClientRequest,
@@ -9,7 +9,6 @@ import {
   isRead,
 } from '../../command/index.ts';
 import type { Reply } from '../../router/index.ts';
-import { levelOfBoundIds } from '../../state/index.ts';
 import { rightsOf } from '../access/accessCheck.ts';
 import { type IdSigner, signedOperation, unsigned, verifiedOperation } from '../access/operationId.ts';
 import type { Client } from '../client.ts';
@@ -43,7 +42,11 @@ export function planCall(request: Request, client: Client, context: CommandConte
   if (reason !== undefined) return answerWith(denial(0, reason));
   if (parsed.value.kind === 'phase')
     return answerWith({ ...parsed.value, unavailable: unavailableTo(client, context) });
-  return answerWith({ kind: 'welcome', systemId: context.systemId(), bindsTokens: context.level() >= levelOfBoundIds });
+  return answerWith({
+    kind: 'welcome',
+    systemId: context.systemId(),
+    bindsTokens: context.level() >= levelFor.boundIds,
+  });
 }
 
 /** The keys of the client's user that cannot be committed now, as that user names them. */

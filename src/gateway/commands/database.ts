@@ -1,5 +1,5 @@
-import { type Key, prefixRange } from '../../base/index.ts';
-import { databaseCount, levelWithScripts, type SimpleCommand } from '../../command/index.ts';
+import { type Key, levelFor, prefixRange } from '../../base/index.ts';
+import { databaseCount, type SimpleCommand } from '../../command/index.ts';
 import { noKey } from '../access/accessCheck.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
@@ -23,7 +23,7 @@ import { keysOf } from './wholeSpace.ts';
 /** Commands that select a database, or end what the connection began before. */
 const allowed = new Set(['select', 'reset', 'quit', 'exec', 'discard']);
 const outOfRange = fail('ERR DB index is out of range');
-const needsLevel = { kind: 'postponed', level: levelWithScripts } as const;
+const needsLevel = { kind: 'postponed', level: levelFor.scripts } as const;
 export const sameObjects = fail('ERR source and destination objects are the same');
 
 export const databaseCommands: readonly CommandEntry[] = [
@@ -39,7 +39,7 @@ export function databaseAt(request: Request, index: number, { level }: CommandCo
   if (database < -(2 ** 31) || database >= 2 ** 31)
     return fail('ERR value is out of range, value must between -2147483648 and 2147483647');
   if (database < 0 || database >= databaseCount) return outOfRange;
-  return database > 0 && level() < levelWithScripts ? needsLevel : database;
+  return database > 0 && level() < levelFor.scripts ? needsLevel : database;
 }
 
 function planSelect(request: Request, client: Client, context: CommandContext): Plan {

@@ -1,4 +1,5 @@
-import { commandBytesMax, isSimple, levelWithLowestCell, type SimpleCommand } from '../../command/index.ts';
+import { levelFor } from '../../base/index.ts';
+import { commandBytesMax, isSimple, type SimpleCommand } from '../../command/index.ts';
 import { type Client, Transaction } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { allKeys, type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
@@ -150,7 +151,7 @@ function asTransaction(plans: readonly ReadyPlan[], checks: Checks, afterCommit:
 /** `next` makes later commands of the connection wait for all attempts (TX-8). */
 function overAnyCells(plan: Ask, program: () => Ask, { level }: CommandContext): Ask {
   const mayBeApart = plan.command.kind === 'transaction' && plan.command.commands.some(needsOneCell);
-  if (!mayBeApart || level() < levelWithLowestCell) return plan;
+  if (!mayBeApart || level() < levelFor.lowestCell) return plan;
   return { ...plan, next: () => undefined, ifApart: () => inLowestCell(plan, program) };
 }
 

@@ -1,8 +1,8 @@
-import { type Bytes, bytesOfText, type Key } from '../../base/index.ts';
+import { type Bytes, bytesOfText, type Key, levelFor } from '../../base/index.ts';
 import type { Address, Clock } from '../../world/index.ts';
 import type { UserDirectory } from '../access/userDirectory.ts';
 import type { Client } from '../client.ts';
-import { levelWithInspection, monitorLeaseMs, monitorRenewMs } from '../limits.ts';
+import { monitorLeaseMs, monitorRenewMs } from '../limits.ts';
 import type { Broker } from '../pubsub/broker.ts';
 import type { MonitorLine } from '../pubsub/messages.ts';
 import { type CommandExcerpt, maySee } from './commandExcerpt.ts';
@@ -99,7 +99,7 @@ export class Monitors {
   }
 
   #askPeers(done: () => void): void {
-    if (this.#host.level() < levelWithInspection) done();
+    if (this.#host.level() < levelFor.inspection) done();
     else this.#host.broker.announce({ kind: 'monitor' }, done);
   }
 

@@ -1,8 +1,8 @@
-import { unreachable } from '../../base/index.ts';
+import { levelFor, unreachable } from '../../base/index.ts';
 import type { Address } from '../../world/index.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { actOnClients } from '../commands/client/clientActions.ts';
-import { inspectedBytesMax, levelWithInspection } from '../limits.ts';
+import { inspectedBytesMax } from '../limits.ts';
 import { deferred, type Plan } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { OnAnswer } from './broker.ts';
@@ -68,7 +68,7 @@ export function planInspection(
   say: (reply: ReplyWriter, lines: readonly string[]) => void,
 ): Plan {
   const plan = deferred<readonly string[]>((done) => {
-    if (context.level() >= levelWithInspection) context.broker.gather(announcement, done);
+    if (context.level() >= levelFor.inspection) context.broker.gather(announcement, done);
     else onAnnouncement(announcement, context, (lines = []) => done(lines));
   }, say);
   return { ...plan, isExclusive: true };

@@ -1,10 +1,9 @@
-import { bytesOfKey, fullRange, type Key, keyOfBytes, type Range, textOfBytes } from '../../base/index.ts';
+import { bytesOfKey, fullRange, type Key, keyOfBytes, levelFor, type Range, textOfBytes } from '../../base/index.ts';
 import {
   type ChangePosition,
   type ChangeRow,
   type Command,
   databaseOfKey,
-  levelWithScripts,
   prefixOfDatabase,
 } from '../../command/index.ts';
 import { systemRecords } from '../../records/index.ts';
@@ -85,7 +84,7 @@ export class KeyspaceEvents {
       this.onSetting(flags);
       done();
     };
-    if (this.#host.level() < levelWithScripts) return end('');
+    if (this.#host.level() < levelFor.scripts) return end('');
     this.#host.askRecords({ kind: 'get', key: systemRecords.keyspaceEvents.key }, (reply) => {
       if (reply.kind !== 'done') return done();
       end(reply.answer.kind === 'value' ? textOfBytes(reply.answer.value) : '');

@@ -45,7 +45,7 @@ export type CommandOrigin = Infer<typeof commandOrigin>;
 const monitorLine = record({ origin: commandOrigin, text: key });
 export type MonitorLine = Infer<typeof monitorLine>;
 
-/** News and questions for the gateways of all peers. Those from tag 20 on need `levelWithInspection`. */
+/** News and questions for the gateways of all peers. Those from tag 20 on need `levelFor.inspection`. */
 const announcement = union({
   scriptsFlushed: variant(1, { space: key }),
   keyspaceEvents: variant(2, { flags: key }),

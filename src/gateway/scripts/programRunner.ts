@@ -1,6 +1,5 @@
 import { defaultSettings } from '../../autopilot/index.ts';
-import { encode, parse, Random } from '../../base/index.ts';
-import { levelWithScripts } from '../../command/index.ts';
+import { encode, levelFor, parse, Random } from '../../base/index.ts';
 import type { Heap, Script } from '../../lua/index.ts';
 import type { ScriptRequest, ScriptResult, ScriptRunner, ScriptStore } from '../../state/index.ts';
 import { Rights } from '../access/rights.ts';
@@ -33,7 +32,7 @@ export class ProgramRunner implements ScriptRunner {
   /** Called by the gateway when it starts. */
   serve(context: CommandContext): void {
     // A peer that has just started may not know the level yet, but a cell runs scripts only from that level on.
-    this.#context = { ...context, level: () => Math.max(context.level(), levelWithScripts) };
+    this.#context = { ...context, level: () => Math.max(context.level(), levelFor.scripts) };
   }
 
   get isPausing(): boolean {

@@ -1,4 +1,4 @@
-import { levelWithScripts } from '../../command/index.ts';
+import { levelFor } from '../../base/index.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
@@ -77,7 +77,7 @@ function evalShaOf(isReadOnly: boolean): CommandEntry['plan'] {
 }
 
 function mayBeLoaded(sha: string, { level }: CommandContext): boolean {
-  return /^[0-9a-f]{40}$/.test(sha) && level() >= levelWithScripts;
+  return /^[0-9a-f]{40}$/.test(sha) && level() >= levelFor.scripts;
 }
 
 function planRun(
@@ -112,7 +112,7 @@ function planRun(
 }
 
 function planLoad(request: Request, client: Client, context: CommandContext): Plan {
-  if (context.level() < levelWithScripts) return { kind: 'postponed', level: levelWithScripts };
+  if (context.level() < levelFor.scripts) return { kind: 'postponed', level: levelFor.scripts };
   const cached = context.scripts.add(client.space, request.key(2));
   if (!cached.ok) return fail(cached.error);
   return deferred<boolean>(
@@ -146,7 +146,7 @@ function planFlush(request: Request, { space }: Client, context: CommandContext)
   const flushCaches = (done: () => void): void => context.broker.announce({ kind: 'scriptsFlushed', space }, done);
   return deferred<boolean>(
     (done) => {
-      if (context.level() < levelWithScripts) flushCaches(() => done(true));
+      if (context.level() < levelFor.scripts) flushCaches(() => done(true));
       else deleteScripts(space, context, (isDone) => flushCaches(() => done(isDone)));
     },
     (reply, isDone) => (isDone ? reply.ok() : reply.error(noRecords)),

@@ -37,7 +37,7 @@ export function canRunOn(
   return spec?.kind !== 'container' || obstacleTo(spec.container, host.containers) === undefined;
 }
 
-/** Whether a plan has a field that peers below `containerLevel` would ignore. */
+/** Whether a plan has a field that peers below `levelFor.containers` would ignore. */
 export function needsContainerLevel({ services, jobs }: AppPlan): boolean {
   const hasReferences = [...services, ...jobs].some(({ references }) => references !== undefined);
   return (

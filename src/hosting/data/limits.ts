@@ -1,7 +1,3 @@
-/** The feature level from which all peers run databases and keep folders. */
-export const dataLevel = 4;
-/** The feature level from which all peers back up to a repository, and restore from it. */
-export const backupLevel = 5;
 /** The oldest version of PostgreSQL that works. */
 export const postgresMajorMin = 13;
 /** The number of copies, if there are enough peers. */

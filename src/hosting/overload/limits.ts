@@ -1,6 +1,3 @@
-/** The feature level from which all peers know the request limits of a service, and decisions about clients. */
-export const overloadLevel = 8;
-
 /** The unanswered requests that a client may have at an instance before anything is known about its capacity. */
 export const firstShare = 16;
 /** While requests wait, that share doubles after four usual latencies within this range, or later if the latency rises. */

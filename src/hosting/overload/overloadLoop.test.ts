@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { LoopControl } from '../../autopilot/index.ts';
-import { decisionGapMs, decisionsMax, overloadLevel } from './limits.ts';
+import { levelFor } from '../../base/index.ts';
+import { decisionGapMs, decisionsMax } from './limits.ts';
 import { OverloadLoop } from './overloadLoop.ts';
 
 const route = { app: 'shop', service: 'web' };
@@ -16,11 +17,11 @@ function loopWith(protect, held = []) {
 }
 
 test.each([
-  ['act', [], overloadLevel, 'act'],
-  ['advise', [], overloadLevel, 'advise'],
-  ['off', [], overloadLevel, 'off'],
-  ['act', ['overload'], overloadLevel, 'off'],
-  ['act', [], overloadLevel - 1, undefined],
+  ['act', [], levelFor.overload, 'act'],
+  ['advise', [], levelFor.overload, 'advise'],
+  ['off', [], levelFor.overload, 'off'],
+  ['act', ['overload'], levelFor.overload, 'off'],
+  ['act', [], levelFor.overload - 1, undefined],
 ])('with %s, the holds %j and level %i, the mode is %s', (authority, held, level, mode) => {
   expect(loopWith(authority, held).protect([route], [], level)[0].protection?.mode).toBe(mode);
 });

@@ -1,8 +1,9 @@
 import type { LoopControl } from '../../autopilot/index.ts';
+import { levelFor } from '../../base/index.ts';
 import { type App, countOf, releaseOf, wantedOf } from '../app.ts';
 import type { PlacedApp, Route } from '../order.ts';
 import { scalingOf } from '../service/index.ts';
-import { decisionGapMs, decisionsMax, overloadLevel } from './limits.ts';
+import { decisionGapMs, decisionsMax } from './limits.ts';
 import type { Throttling } from './requestLimits.ts';
 
 type Control = Pick<LoopControl, 'mayAct' | 'isAdvising' | 'record' | 'advise' | 'reportOf'>;
@@ -24,7 +25,7 @@ export class OverloadLoop {
 
   /** `level`: the feature level of the system. Older peers do not mark the requests between services that they relay. */
   protect(routes: readonly Route[], apps: readonly PlacedApp[], level: number): readonly Route[] {
-    if (level < overloadLevel) return routes;
+    if (level < levelFor.overload) return routes;
 
     const control = this.#control;
     const mode = control.mayAct('overload') ? 'act' : control.isAdvising('overload') ? 'advise' : 'off';

@@ -1,7 +1,3 @@
-/** The feature level from which all peers serve streams and can show decisions about them. */
-export const streamLevel = 3;
-/** The feature level of private streams, named sites, titles, captions, SRT, and the end and recording of a stream. */
-export const eventLevel = 8;
 export const streamsMax = 50;
 /** Number of peers that store a file. */
 export const fileCopies = 3;

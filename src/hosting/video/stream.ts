@@ -53,7 +53,7 @@ export interface Stream {
   readonly isEnded?: boolean;
   /** Only a private stream has one. It is random, and a new one revokes all links. */
   readonly linkSeries?: string;
-  /** Missing if the stream was published below `eventLevel`. Its viewers then report no usage. */
+  /** Missing if the stream was published below `levelFor.videoEvents`. Its viewers then report no usage. */
   readonly sites?: readonly SiteRange[];
   readonly title?: string;
   readonly captions?: readonly StoredCaptions[];

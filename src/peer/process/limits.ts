@@ -11,11 +11,8 @@ export const namePageBytesMax = 8 * 1024 * 1024;
 export const recordEntriesShownMax = 100;
 export const shownValueLengthMax = 1_000;
 export const shownStateLengthMax = 256 * 1024;
-/** The feature level from which the records of the system have a cell, and the time within which a peer hears of it. */
-export const levelOfRecords = 2;
+/** The time within which a peer hears of the cell with the records of the system. */
 export const recordCellMsMax = 10_000;
-/** The feature level from which the authority of a system can be replaced. */
-export const levelOfRotation = 3;
 /** Maximum number of addresses in an invitation. */
 export const contactsMax = 3;
 /** How long an invitation works. */

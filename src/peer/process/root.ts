@@ -1,13 +1,14 @@
 import { release, totalmem } from 'node:os';
 import type { Loops } from '../../autopilot/index.ts';
 import type { Range } from '../../base/index.ts';
+import { levelFor } from '../../base/index.ts';
 import { BridgeComponent, type PeerBridge } from '../../client/index.ts';
 import { component, type InsideRequired, type Ref, type System } from '../../component/index.ts';
 import type { Figures, StoreUsers, UserDirectory } from '../../gateway/index.ts';
 import type { Apps } from '../../hosting/index.ts';
 import { version } from '../../httpApi/index.ts';
 import { featureLevel } from '../../membership/index.ts';
-import { levelOfBoundIds, makeState, type RowReader, type ScriptRunner } from '../../state/index.ts';
+import { makeState, type RowReader, type ScriptRunner } from '../../state/index.ts';
 import type { RealPlatform } from '../../world/real/index.ts';
 import { type Lifecycle, PeerComponent, type PeerComponentInit, type PeerState } from '../index.ts';
 import { reportMsMax } from './limits.ts';
@@ -111,7 +112,7 @@ function systemIdReader(read: () => Promise<PeerState>, pause: () => Promise<voi
   let id = '';
   return async () => {
     const state = id === '' ? await Promise.race([read(), pause()]) : undefined;
-    if (state && state.versions.level >= levelOfBoundIds) id = state.view?.systemId ?? '';
+    if (state && state.versions.level >= levelFor.boundIds) id = state.view?.systemId ?? '';
     return id;
   };
 }

@@ -1,4 +1,5 @@
-import { levelWithRuns, type SimpleAnswer } from '../../command/index.ts';
+import { levelFor } from '../../base/index.ts';
+import type { SimpleAnswer } from '../../command/index.ts';
 import type { OrderedCalls } from '../ordering/orderedCalls.ts';
 import { type Destination, type Pending, renewTimeout, unknownReply } from '../pending.ts';
 import type { Routes } from '../routing/routes.ts';
@@ -32,7 +33,7 @@ export class Runs {
   }
 
   get arePossible(): boolean {
-    return this.#routes.count > 1 && this.#host.level >= levelWithRuns;
+    return this.#routes.count > 1 && this.#host.level >= levelFor.runs;
   }
 
   /** The run that the first waiting calls form, if any. */

@@ -1,13 +1,12 @@
 import { beforeAll, expect, test } from 'vitest';
 import { edit, elementRows, namesFrom, query, rename, sadd, scoring, zadd } from '../../../test/collectionCommands.ts';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { bytesOfText, emptyBytes } from '../../base/index.ts';
+import { bytesOfText, emptyBytes, levelFor } from '../../base/index.ts';
 import { type Edit, elementPrefix, type SimpleCommand, type Span } from '../../command/index.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 
 const count = 8_000;
 const names = namesFrom(0, count);
-const cell = new LoggedState().raise(levelWithLargeCollections);
+const cell = new LoggedState().raise(levelFor.largeCollections);
 const scores: Span = { kind: 'scores', from: 10, withoutFrom: false, to: count - 10, withoutTo: false };
 const middle: Span = { kind: 'places', first: count / 2, last: count / 2 + 1 };
 const select = (span: Span, skip: number) =>
@@ -49,7 +48,7 @@ test.each<[string, SimpleCommand, number]>([
 });
 
 test('a small sorted set has one row besides its members', () => {
-  const small = new LoggedState().raise(levelWithLargeCollections);
+  const small = new LoggedState().raise(levelFor.largeCollections);
   small.run(zadd('z', namesFrom(0, 50)));
   small.checkpoint();
   expect(elementRows(small)).toHaveLength(51);
@@ -57,7 +56,7 @@ test('a small sorted set has one row besides its members', () => {
 
 test('any damaged row of a sorted set marks the state as damaged, and fails no assertion', () => {
   const long = namesFrom(0, 40).map((name) => name.padStart(200));
-  const damaged = new LoggedState().raise(levelWithLargeCollections);
+  const damaged = new LoggedState().raise(levelFor.largeCollections);
   damaged.run(edit('z', 'sortedSet', scoring(long.map((name) => ({ name, score: 0 })))));
   damaged.checkpoint();
 

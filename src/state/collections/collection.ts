@@ -1,7 +1,6 @@
-import { assert, type Bytes, copyBytes, fullRange, type Key, type Range } from '../../base/index.ts';
+import { assert, type Bytes, copyBytes, fullRange, type Key, levelFor, type Range } from '../../base/index.ts';
 import type { CollectionHead, CollectionKind, Element, ValueKind } from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
-import { levelWithBulkRemoval, levelWithLargeCollections } from '../levels.ts';
 import {
   bulkRemovalRowsMin,
   elementKeyBytesMax,
@@ -60,7 +59,7 @@ export class Collection {
 
     // A script over several cells may run at a peer that has not heard of the cell's level yet.
     const hasNewRows = isNamed(kind) && head.first > 0;
-    this.writesLegacyRows = data.level < levelWithLargeCollections && !hasNewRows;
+    this.writesLegacyRows = data.level < levelFor.largeCollections && !hasNewRows;
 
     const isNewTable = !isLive && (kind === 'set' || kind === 'hash');
     this.first = isNewTable && !this.writesLegacyRows ? noLegacyRows : head.first;
@@ -176,7 +175,7 @@ export class Collection {
 
   /** Removes all elements in bulk, if there are many and the feature level allows it. Returns false otherwise. */
   tryRemoveAll(): boolean {
-    if (this.#count < bulkRemovalRowsMin || this.#data.level < levelWithBulkRemoval) return false;
+    if (this.#count < bulkRemovalRowsMin || this.#data.level < levelFor.bulkRemoval) return false;
     this.#beginChange();
     this.#data.elements.clearOf(this.#key);
     this.#count = 0;

@@ -1,4 +1,4 @@
-import { type Bytes, fullRange, type Key, lowerBound, Random, unreachable } from '../../base/index.ts';
+import { type Bytes, fullRange, type Key, levelFor, lowerBound, Random, unreachable } from '../../base/index.ts';
 import type {
   CollectionQuery,
   Combination,
@@ -8,7 +8,6 @@ import type {
   SimpleAnswer,
 } from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 import {
   answerBytesMax,
   answerOverheadBytes,
@@ -79,7 +78,7 @@ export function combine(data: StateData, keys: readonly Key[], how: Combination)
     sets.push(set);
   }
 
-  if (how === 'intersection' && data.level >= levelWithLargeCollections) sets.sort((a, b) => a.count - b.count);
+  if (how === 'intersection' && data.level >= levelFor.largeCollections) sets.sort((a, b) => a.count - b.count);
 
   const sources = how === 'union' ? sets : sets.slice(0, 1);
   const filters = sets.slice(sources.length);
@@ -211,7 +210,7 @@ function values(data: StateData, collection: Collection, names: readonly Key[]):
 /** A page ends only between two positions, so that the next one misses nothing. */
 function page(data: StateData, collection: Collection, from: number, rowsMax: number): SimpleAnswer {
   const found: Element[] = [];
-  const bytesMax = data.level >= levelWithLargeCollections ? pagedBytesMax : Number.POSITIVE_INFINITY;
+  const bytesMax = data.level >= levelFor.largeCollections ? pagedBytesMax : Number.POSITIVE_INFINITY;
   let bytes = 0;
   let last = -1;
 

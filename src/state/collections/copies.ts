@@ -1,8 +1,7 @@
 // Commands that write a whole collection: copy, rename and replace.
-import { fullRange, type Key } from '../../base/index.ts';
+import { fullRange, type Key, levelFor } from '../../base/index.ts';
 import type { CollectionKind, CommandOf, Element, SimpleAnswer } from '../../command/index.ts';
 import { type Item, noExpiry } from '../item.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 import { displacedKeysMax, rehomedBytesMin } from '../limits.ts';
 import { scoreIn } from '../sortedSets/member.ts';
 import { SortedSet } from '../sortedSets/sortedSet.ts';
@@ -44,7 +43,7 @@ export function move(data: StateData, key: Key, item: Item, to: Key): void {
   }
 
   // Redis reports the old key first. Older peers do not, and all replicas must have the same change feed.
-  const removesFirst = data.level >= levelWithLargeCollections;
+  const removesFirst = data.level >= levelFor.largeCollections;
   const writeTo = readForCopy(data, key, item);
   if (removesFirst) data.remove(key, item);
   writeTo(to);
@@ -52,7 +51,7 @@ export function move(data: StateData, key: Key, item: Item, to: Key): void {
 }
 
 function canSwapHomes(data: StateData, key: Key, item: Item, to: Key): boolean {
-  if (data.level < levelWithLargeCollections || !data.elements.canSwapHomes) return false;
+  if (data.level < levelFor.largeCollections || !data.elements.canSwapHomes) return false;
   if (item.weight < rehomedBytesMin || hasLegacyRows(item.kind, item.collectionHeader)) return false;
   if (!fitsAnyRow(key) || !fitsAnyRow(to)) return false;
 
@@ -77,7 +76,7 @@ function readForCopy(data: StateData, key: Key, item: Item): (to: Key) => void {
   if (kind === 'plain') return (to) => data.put(to, data.find(to), item.value, expiresAtMs);
 
   const head = item.collectionHeader;
-  if (data.level >= levelWithLargeCollections && hasLegacyRows(kind, head)) {
+  if (data.level >= levelFor.largeCollections && hasLegacyRows(kind, head)) {
     const elements = [...Collection.of(data, key, kind)!.elements()];
     return (to) => writeNamed(data, to, kind, elements, expiresAtMs);
   }
@@ -136,7 +135,7 @@ export function replace(data: StateData, { key, of, rows, expiresAtMs }: Command
   else {
     const elements = rows.map(({ name, value }) => ({ name: nameOfRow(name), value }));
     // Older peers report the expiry of a sorted set as a second change.
-    const expiresLater = of === 'sortedSet' && data.level < levelWithLargeCollections;
+    const expiresLater = of === 'sortedSet' && data.level < levelFor.largeCollections;
     writeNamed(data, key, of, elements, expiresLater ? noExpiry : expiresAtMs);
 
     const item = expiresLater ? data.find(key) : undefined;

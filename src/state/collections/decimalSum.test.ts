@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { textOfBytes } from '../../base/index.ts';
+import { levelFor, textOfBytes } from '../../base/index.ts';
 import type { Command } from '../../command/index.ts';
-import { levelWithEvenRounding } from '../levels.ts';
 
 const commands: readonly ((by: string) => Command)[] = [
   (by) => ({ kind: 'incrementDecimal', key: 'f', by }),
@@ -16,11 +15,11 @@ function sums(level: number, commandOf: (by: string) => Command, number: string)
 }
 
 test.each(commands)('a number with 18 decimals and its negative add up to 0', (commandOf) => {
-  expect(sums(levelWithEvenRounding, commandOf, '0.024390243902439025')).toEqual(['0.02439024390243902', '0']);
-  expect(sums(levelWithEvenRounding, commandOf, '0.024390243902439035')).toEqual(['0.02439024390243904', '0']);
+  expect(sums(levelFor.evenRounding, commandOf, '0.024390243902439025')).toEqual(['0.02439024390243902', '0']);
+  expect(sums(levelFor.evenRounding, commandOf, '0.024390243902439035')).toEqual(['0.02439024390243904', '0']);
 });
 
 test.each(commands)('UP-3: below that feature level a half is rounded up', (commandOf) => {
   const released = ['0.02439024390243903', '0.00000000000000001'];
-  expect(sums(levelWithEvenRounding - 1, commandOf, '0.024390243902439025')).toEqual(released);
+  expect(sums(levelFor.evenRounding - 1, commandOf, '0.024390243902439025')).toEqual(released);
 });

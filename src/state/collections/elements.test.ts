@@ -2,9 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { elementRows, membersOf, namesFrom, sadd } from '../../../test/collectionCommands.ts';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { bytesOfText, emptyBytes, type Key } from '../../base/index.ts';
+import { bytesOfText, emptyBytes, type Key, levelFor } from '../../base/index.ts';
 import { type Command, type Edit, elementPrefix, type SimpleCommand } from '../../command/index.ts';
-import { levelWithBulkRemoval } from '../levels.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';
 
 const large = 2 * bulkRemovalRowsMin;
@@ -51,7 +50,7 @@ test.each<[string, Command, (cell: LoggedState) => void]>([
     },
   ],
 ])('a large collection that %s leaves its rows to the engine', (_how, fill, removeIn) => {
-  const cell = new LoggedState().raise(levelWithBulkRemoval);
+  const cell = new LoggedState().raise(levelFor.bulkRemoval);
   cell.run(fill);
   cell.checkpoint();
   removeIn(cell);
@@ -63,7 +62,7 @@ test.each<[string, Command, (cell: LoggedState) => void]>([
 });
 
 test('a sorted set keeps the members outside of a span that has only one of its ends', () => {
-  const cell = new LoggedState().raise(levelWithBulkRemoval);
+  const cell = new LoggedState().raise(levelFor.bulkRemoval);
   cell.run(sorted);
   const answer = cell.run(edit('sortedSet', { kind: 'removeIn', span: { ...everyScore, from: 1 } }));
   expect(answer).toEqual({ kind: 'integer', value: names.length - 1 });
@@ -82,7 +81,7 @@ const anyStep = fc.record({
 });
 
 test('sets that are removed and filled again stay right across votes, checkpoints and a split', () => {
-  const anyLevel = fc.constantFrom(levelWithBulkRemoval - 1, levelWithBulkRemoval);
+  const anyLevel = fc.constantFrom(levelFor.bulkRemoval - 1, levelFor.bulkRemoval);
   const property = fc.property(anyLevel, fc.array(anyStep, { minLength: 3, maxLength: 9 }), (level, steps) => {
     const cell = new LoggedState().raise(level);
     const model = new Map<Key, readonly Key[]>(keys.map((key) => [key, []]));

@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest';
 import { edit, elementRows, membersOf, rename } from '../../../test/collectionCommands.ts';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { type Key, Random } from '../../base/index.ts';
+import { type Key, levelFor, Random } from '../../base/index.ts';
 import type { SimpleCommand } from '../../command/index.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 import { displacedKeysMax, rehomedBytesMin } from '../limits.ts';
 import { homePrefix } from '../stateRanges.ts';
 
@@ -46,7 +45,7 @@ test.each([1, 2, 3])('renamed collections stay whole across votes, restarts, spl
     for (const key of among) expect(membersOf(one, key, 'hash')).toEqual(model.get(key) ?? []);
   };
 
-  const cell = new LoggedState().raise(levelWithLargeCollections);
+  const cell = new LoggedState().raise(levelFor.largeCollections);
   for (const name of ['2', '3', '4']) {
     exercise(cell, keys);
     cell.split(name, 'm');
@@ -63,7 +62,7 @@ test.each([1, 2, 3])('renamed collections stay whole across votes, restarts, spl
 });
 
 test('a cell releases the homes of keys that no longer exist', () => {
-  const cell = new LoggedState().raise(levelWithLargeCollections);
+  const cell = new LoggedState().raise(levelFor.largeCollections);
   const last = displacedKeysMax + 10;
   cell.run(addLarge('k0', 'field'));
   cell.apply(
@@ -76,7 +75,7 @@ test('a cell releases the homes of keys that no longer exist', () => {
 });
 
 test('a cell reports between which keys a split would copy a collection', () => {
-  const cell = new LoggedState().raise(levelWithLargeCollections);
+  const cell = new LoggedState().raise(levelFor.largeCollections);
   cell.run(addLarge('x', 'field'));
   cell.run(rename('x', 'b'));
   expect(cell.state.displacements()).toEqual([{ from: 'b', to: 'x\0', bytes: cell.state.size.bytes - 1 }]);

@@ -2,9 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyListEdit } from '../../../test/anyListCommand.ts';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { textOfBytes } from '../../base/index.ts';
+import { levelFor, textOfBytes } from '../../base/index.ts';
 import type { Answer, Edit } from '../../command/index.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 
 /** The same list as an array: applies the change and returns the expected answer. */
 function changed(values: string[], does: Edit): string {
@@ -61,7 +60,7 @@ function told(answer: Answer | string): string {
 test('every change of a list has the same effect as on an array, whether rows are in memory or on disk', () => {
   const anyStep = fc.record({ does: anyListEdit, isSaved: fc.boolean() });
   fc.assert(
-    fc.property(fc.array(anyStep, { maxLength: 40 }), fc.constantFrom(0, levelWithLargeCollections), (steps, level) => {
+    fc.property(fc.array(anyStep, { maxLength: 40 }), fc.constantFrom(0, levelFor.largeCollections), (steps, level) => {
       const state = new LoggedState().raise(level);
       const values: string[] = [];
       for (const { does, isSaved } of steps) {

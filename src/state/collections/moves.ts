@@ -1,6 +1,5 @@
-import { copyBytes } from '../../base/index.ts';
+import { copyBytes, levelFor } from '../../base/index.ts';
 import type { CommandOf, SimpleAnswer } from '../../command/index.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 import { editSortedSet } from '../sortedSets/sortedSetEdits.ts';
 import type { StateData } from '../stateData.ts';
 import { validateElement, validateKey } from '../validation.ts';
@@ -26,7 +25,7 @@ export function moveElement(data: StateData, { key, to, fromEnd, toEnd }: Comman
   editList(data, target, { kind: 'push', values: [value], atEnd: toEnd, whenPresent: false });
 
   // Redis reports the push first. Older peers do not, and all replicas must have the same change feed.
-  const [first, second] = data.level >= levelWithLargeCollections ? [target, from] : [from, target];
+  const [first, second] = data.level >= levelFor.largeCollections ? [target, from] : [from, target];
   first.close();
   if (second !== first) second.close();
 

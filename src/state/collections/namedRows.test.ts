@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { edit, elementRows, membersOf, rename, sadd, zadd } from '../../../test/collectionCommands.ts';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { levelWithLargeCollections } from '../levels.ts';
+import { levelFor } from '../../base/index.ts';
 import { valueBytesMax } from '../limits.ts';
 import { digestRowOf, nameOfRow } from './namedRows.ts';
 
@@ -20,7 +20,7 @@ test.each(kinds)('a %s keeps names of any length, and finds those from before fe
 
   // The last name looks like the row key of the long one.
   const all = [...old, long, nameOfRow(digestRowOf(long))];
-  cell.raise(levelWithLargeCollections);
+  cell.raise(levelFor.largeCollections);
   expect(cell.run(add('k', all))).toMatchObject({ value: 2 });
   cell.run(rename('k', longKey));
 
@@ -39,7 +39,7 @@ test.each(kinds)('a %s keeps names of any length, and finds those from before fe
 });
 
 test('a name that is longer than a value is refused, and so are the others of its command', () => {
-  const cell = new LoggedState().raise(levelWithLargeCollections);
+  const cell = new LoggedState().raise(levelFor.largeCollections);
   const answer = cell.run(sadd('k', ['short', 'x'.repeat(valueBytesMax + 1)]));
   expect(answer).toMatchObject({ text: `the member or field name is longer than ${valueBytesMax} bytes` });
   expect(membersOf(cell, 'k')).toEqual([]);

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { bytesOfText } from '../../base/index.ts';
+import { bytesOfText, levelFor } from '../../base/index.ts';
 import type { Command, SimpleCommand } from '../../command/index.ts';
-import { levelWithWaiters } from '../levels.ts';
 import { claimMs } from '../limits.ts';
 
 const pop: SimpleCommand = { kind: 'popFirst', keys: ['q'], of: 'list', count: 1, atEnd: false };
@@ -18,7 +17,7 @@ function attempt(waiter: string): Command {
 }
 
 function cellAfter(...commands: Command[]): LoggedState {
-  const cell = new LoggedState().raise(levelWithWaiters);
+  const cell = new LoggedState().raise(levelFor.waiters);
   for (const command of commands) cell.run(command);
   return cell;
 }
@@ -65,5 +64,5 @@ test('nothing is kept for a client that has left or timed out, or after a split'
 });
 
 test('UP-3: a lower feature level registers no client', () => {
-  expect(new LoggedState().raise(levelWithWaiters - 1).run(wait('a')).kind).toBe('notDone');
+  expect(new LoggedState().raise(levelFor.waiters - 1).run(wait('a')).kind).toBe('notDone');
 });

@@ -4,6 +4,7 @@ import {
   f64,
   type Infer,
   type Key,
+  levelFor,
   list,
   oneOf,
   optional,
@@ -18,7 +19,6 @@ import {
   type SimpleCommand,
   type ValueKind,
 } from '../../command/index.ts';
-import { levelWithWaiters } from '../levels.ts';
 import { awaitedKeysMax, claimMs, keyWaitersMax, leaseMsMax, waiterNameMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import type { CellRow } from '../storage/cellRow.ts';
@@ -166,7 +166,7 @@ export class Waiters {
 export function wait(data: StateData, { key, of, waiter: id, leaseMs, target }: Wait): SimpleAnswer {
   const isValid = id.length <= waiterNameMax && leaseMs >= 0 && validateKey(key) === undefined;
   const isLocal = !data.isInTrial && (target === undefined || data.holds(target));
-  if (data.level < levelWithWaiters || !isValid || !isLocal) return { kind: 'notDone' };
+  if (data.level < levelFor.waiters || !isValid || !isLocal) return { kind: 'notDone' };
 
   data.waiters.current = id;
   const waiter = { id, of, untilMs: data.timeMs + Math.min(leaseMs, leaseMsMax) };

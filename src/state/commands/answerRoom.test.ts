@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { levelWithLargeAnswers } from '../levels.ts';
+import { levelFor } from '../../base/index.ts';
 import { valueBytesMax } from '../limits.ts';
 
 const read = { kind: 'getMany', keys: Array(5).fill('k') };
@@ -12,11 +12,11 @@ function withLargeValue(level) {
 }
 
 test('UP-3: below its feature level an answer must fit a message', () => {
-  expect(withLargeValue(levelWithLargeAnswers - 1).run(read).text).toBe('the answer is larger than 12582912 bytes');
+  expect(withLargeValue(levelFor.largeAnswers - 1).run(read).text).toBe('the answer is larger than 12582912 bytes');
 });
 
 test('TX-30: an entry takes a limited size of results, and sessions keep no large one', () => {
-  const cell = withLargeValue(levelWithLargeAnswers);
+  const cell = withLargeValue(levelFor.largeAnswers);
   const operations = [10, 11, 12].map((sequence) => ({ sequence, command: read }));
   const apply = () => cell.apply(operations).map(({ kind }) => kind);
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { namesFrom, sadd, zadd } from '../../../test/collectionCommands.ts';
 import { LoggedState } from '../../../test/loggedState.ts';
+import { levelFor } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 import type { MultiCellCommand } from './multiCellCommand.ts';
 import { planMultiCell } from './multiCellPlan.ts';
 
@@ -10,7 +10,7 @@ const scored = { kind: 'combineScores', weights: [2, 3], aggregate: 'sum' } as c
 const intersection: Command = { kind: 'combine', keys: ['set', 'small'], how: 'intersection' };
 
 function filledCell(): LoggedState {
-  const cell = new LoggedState().raise(levelWithLargeCollections);
+  const cell = new LoggedState().raise(levelFor.largeCollections);
   const names = namesFrom(0, 100);
   for (const command of [sadd('set', names), zadd('sorted', names), sadd('small', ['n7', 'n9', 'other'])])
     cell.run(command);
@@ -19,7 +19,7 @@ function filledCell(): LoggedState {
 
 /** Executes each transaction of the plan in the one cell. */
 function runPlan(cell: LoggedState, command: Command, beforeStep: (step: MultiCellCommand) => void): Answer {
-  let next: Answer | MultiCellCommand = planMultiCell(command, levelWithLargeCollections)!;
+  let next: Answer | MultiCellCommand = planMultiCell(command, levelFor.largeCollections)!;
   while ('work' in next) {
     beforeStep(next);
     const executed = cell.run({ kind: 'transaction', ...next.work });

@@ -1,6 +1,6 @@
 import type { Key } from '../../base/index.ts';
+import { levelFor } from '../../base/index.ts';
 import type { Answer, SimpleAnswer, SimpleCommand, Work } from '../../command/index.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 
 /** A command over several cells, converted to a transaction: what to execute, and how to compute the answer. */
 export interface MultiCellCommand {
@@ -23,5 +23,5 @@ export function reading(
 
 /** A cell may be raised later than the system. This makes a transaction wait that writes new rows of a collection there. */
 export function levelCheck(key: Key, level: number): SimpleCommand[] {
-  return level >= levelWithLargeCollections ? [{ kind: 'awaitLongNames', key }] : [];
+  return level >= levelFor.largeCollections ? [{ kind: 'awaitLongNames', key }] : [];
 }

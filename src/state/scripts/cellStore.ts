@@ -1,4 +1,4 @@
-import { assert, type Bytes, type Key, type Range } from '../../base/index.ts';
+import { assert, type Bytes, type Key, levelFor, type Range } from '../../base/index.ts';
 import {
   databaseOfKey,
   databaseOfRange,
@@ -12,7 +12,6 @@ import {
 import { doneBytes, locked } from '../commands/cachedResults.ts';
 import { coversKeys } from '../commands/rangeCheck.ts';
 import { executeWrite } from '../commands/writes.ts';
-import { levelWithLargeAnswers } from '../levels.ts';
 import { answerBytesMax, scriptReadBytesMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { lockConflictOf } from '../transactions/lockConflicts.ts';
@@ -76,5 +75,5 @@ export function readByScript(cell: ScriptCell, request: ScriptRequest): Bytes {
   if (end instanceof ScriptStop) return end.reason;
   return end === undefined
     ? sendAgain
-    : doneBytes({ kind: 'ran', result: end.result }, data.level >= levelWithLargeAnswers);
+    : doneBytes({ kind: 'ran', result: end.result }, data.level >= levelFor.largeAnswers);
 }

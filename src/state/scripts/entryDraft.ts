@@ -1,4 +1,4 @@
-import { type Bytes, encode, type Key, parse } from '../../base/index.ts';
+import { type Bytes, encode, type Key, levelFor, parse } from '../../base/index.ts';
 import {
   appliedGroup,
   command,
@@ -13,7 +13,6 @@ import {
   scriptTag,
 } from '../../command/index.ts';
 import { coversKeys } from '../commands/rangeCheck.ts';
-import { levelWithLargeAnswers } from '../levels.ts';
 import {
   checkedKeysMax,
   effectsBytesMax,
@@ -179,7 +178,7 @@ export class EntryDraft {
 
   #encodedWithoutResult(effects: ScriptEffects): Bytes | undefined {
     const { result, stop } = effects;
-    if (result === undefined || stop === 'withheld' || this.#data.level < levelWithLargeAnswers)
+    if (result === undefined || stop === 'withheld' || this.#data.level < levelFor.largeAnswers)
       return encode(command, { ...effects, checks: [], commands: [], result: undefined, stop: 'tooLarge' });
 
     if (!this.#isAlone) return undefined;

@@ -7,6 +7,7 @@ import {
   type Key,
   keyAfter,
   keyOfBytes,
+  levelFor,
   type Range,
 } from '../../base/index.ts';
 import {
@@ -19,7 +20,6 @@ import {
   footprintOf,
   type Intended,
   type IntendedElement,
-  levelWithScripts,
   namesIn,
   type RowAnswer,
   type SimpleAnswer,
@@ -67,7 +67,7 @@ export class RemoteRun {
 
   /** `level`: the feature level of the system, which decides the format of new rows. */
   constructor(request: ScriptRequest, level: number) {
-    this.#level = Math.max(level, levelWithScripts);
+    this.#level = Math.max(level, levelFor.scripts);
     this.#request = request;
   }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { elementRows, membersOf, namesFrom, query, zadd } from '../../../test/collectionCommands.ts';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { levelWithLargeCollections } from '../levels.ts';
+import { levelFor } from '../../base/index.ts';
 import { conversionWorkMax } from '../limits.ts';
 
 const names = namesFrom(0, 1.5 * conversionWorkMax);
@@ -24,7 +24,7 @@ function idle(cell: LoggedState): void {
 test('sorted sets that nothing writes are converted in steps, also in both parts of a split', () => {
   const cell = new LoggedState();
   for (const key of ['a', 'z']) cell.run(zadd(key, names));
-  cell.raise(levelWithLargeCollections);
+  cell.raise(levelFor.largeCollections);
   cell.split('2', 'm');
   idle(cell);
   expect(orderRowCount(cell)).toBe(names.length);
@@ -45,7 +45,7 @@ test('a cell that is raised by a merge is converted', () => {
   cell.checkpoint();
 
   const upper = new LoggedState(cell.storage, { cell: '2', range: { from: 'm', to: undefined }, index: cell.index });
-  cell.raise(levelWithLargeCollections).absorb(upper);
+  cell.raise(levelFor.largeCollections).absorb(upper);
   idle(cell);
   expect(orderRowCount(cell)).toBe(0);
 });
@@ -54,7 +54,7 @@ test('rows of a vote from before the raise are converted after its outcome', () 
   const cell = new LoggedState();
   cell.run(zadd('b', ['one']));
   const settle = cell.prepare([zadd('a', ['new']), zadd('b', ['two'])]);
-  cell.raise(levelWithLargeCollections);
+  cell.raise(levelFor.largeCollections);
   idle(cell);
   expect(orderRowCount(cell)).toBe(1);
 

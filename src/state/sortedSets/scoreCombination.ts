@@ -1,8 +1,8 @@
 import type { Bytes } from '../../base/index.ts';
+import { levelFor } from '../../base/index.ts';
 import type { Aggregate, CollectionKind, SimpleCommand } from '../../command/index.ts';
 import { Collection } from '../collections/collection.ts';
 import { NameMap } from '../collections/nameMap.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 import type { StateData } from '../stateData.ts';
 import { compareMembers, type Member, scoreIn } from './member.ts';
 
@@ -24,7 +24,7 @@ export function combineScores(data: StateData, { keys, weights, how, aggregate }
   }
 
   // Redis begins with the smallest input too. The order affects how sums are rounded.
-  if (how !== 'difference' && data.level >= levelWithLargeCollections)
+  if (how !== 'difference' && data.level >= levelFor.largeCollections)
     inputs.sort((a, b) => a.rows.count - b.rows.count);
 
   let combined: Scores | undefined;

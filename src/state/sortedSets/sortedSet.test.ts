@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { anySortedEdit, anySortedQuery } from '../../../test/anySortedCommand.ts';
 import { scoring } from '../../../test/collectionCommands.ts';
 import { LoggedState } from '../../../test/loggedState.ts';
-import { Random } from '../../base/index.ts';
+import { levelFor, Random } from '../../base/index.ts';
 import {
   type Answer,
   type CollectionQuery,
@@ -12,7 +12,6 @@ import {
   type Span,
   scoreOf,
 } from '../../command/index.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 import { inlineNameBytesMax } from '../limits.ts';
 
 interface Member {
@@ -140,7 +139,7 @@ function toldOf(answer: Answer | string): string {
 test('every command for a sorted set has the same effect as on a sorted map, whether rows are in memory or on disk', () => {
   const anyStep = fc.record({ does: anySortedEdit, at: anySortedQuery, isSaved: fc.boolean() });
   fc.assert(
-    fc.property(fc.array(anyStep, { maxLength: 40 }), fc.constantFrom(0, levelWithLargeCollections), (steps, level) => {
+    fc.property(fc.array(anyStep, { maxLength: 40 }), fc.constantFrom(0, levelFor.largeCollections), (steps, level) => {
       const state = new LoggedState().raise(level);
       const model = new Model();
       const read = (at: CollectionQuery): string =>
@@ -236,7 +235,7 @@ test.each([1, 3, 1_000])(
       expect(toldOf(cell.run({ kind: 'collectionEdit', key: 'z', of: 'sortedSet', does }))).toBe(model.edit(does));
 
     run(add(1_200));
-    cell.raise(levelWithLargeCollections);
+    cell.raise(levelFor.largeCollections);
     expect(cell.state.nextExpiryMs()).toBeDefined();
 
     for (let step = 0; step < 40; step++) {

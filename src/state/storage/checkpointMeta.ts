@@ -1,7 +1,6 @@
-import { type Bytes, bytesOfKey, encode, f64, type Key, parse, record, varint } from '../../base/index.ts';
+import { type Bytes, bytesOfKey, encode, f64, type Key, levelFor, parse, record, varint } from '../../base/index.ts';
 import type { LogPosition } from '../cellState.ts';
 import type { StateFigures } from '../figures.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 import { type MergeStage, stage } from '../mergeStage.ts';
 import { metaPrefix } from '../stateRanges.ts';
 import type { CellRow } from './cellRow.ts';
@@ -51,7 +50,7 @@ export function levelRows(cell: string, level: number): CellRow[] {
 
 /** The row with the key at which the conversion of sorted sets continues. It is removed at the end. */
 export function conversionRows(cell: string, level: number, from: Key | undefined): CellRow[] {
-  if (level < levelWithLargeCollections) return [];
+  if (level < levelFor.largeCollections) return [];
   return [{ key: conversionKey(cell), value: from === undefined ? undefined : bytesOfKey(from) }];
 }
 

@@ -1,8 +1,7 @@
-import { fullRange, type Key, type Range } from '../../base/index.ts';
+import { fullRange, type Key, levelFor, type Range } from '../../base/index.ts';
 import { bytesOfRecord } from '../../command/index.ts';
 import type { LogPosition, MergedRows } from '../cellState.ts';
 import { History } from '../history.ts';
-import { levelWithLargeCollections } from '../levels.ts';
 import type { Sessions } from '../sessions.ts';
 import type { StateData } from '../stateData.ts';
 import { expiryPrefix, homePrefix, reservationPrefix, sessionPrefix, transactionPrefix } from '../stateRanges.ts';
@@ -79,7 +78,7 @@ export function mergeStates(cell: string, position: LogPosition, lower: MergeSid
 
 /** The first key of a cell that may hold a sorted set with order rows. */
 function unconvertedFrom({ level, range, data }: MergeSide): Key | undefined {
-  if (level < levelWithLargeCollections) return range.from;
+  if (level < levelFor.largeCollections) return range.from;
   const from = data.unconvertedFrom;
   return from === undefined || (range.to !== undefined && from >= range.to) ? undefined : from;
 }

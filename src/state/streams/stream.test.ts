@@ -1,14 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LoggedState, startMs } from '../../../test/loggedState.ts';
-import { encode } from '../../base/index.ts';
+import { encode, levelFor } from '../../base/index.ts';
 import {
   type Command,
   entryFields,
   highestId,
   idOf,
   levelOf,
-  levelWithScripts,
   lowestId,
   msOfId,
   type StreamEdit,
@@ -110,7 +109,7 @@ test('entries, pending entries and their counters follow a model, across checkpo
   const step = fc.tuple(kinds, fc.integer({ min: 1, max: 8 }), fc.constantFrom('', 'a', 'ab'), fc.boolean());
   const numbers = (items: readonly { id: string }[]) => items.map((item) => Number(msOfId(item.id)));
   const property = fc.property(fc.array(step, { minLength: 30, maxLength: 60 }), (steps) => {
-    const cell = new LoggedState().raise(levelWithScripts);
+    const cell = new LoggedState().raise(levelFor.scripts);
     const model = new Model();
     cell.run(createGroup);
     for (const [kind, n, consumer, isSaved] of steps) {
@@ -130,14 +129,14 @@ test('entries, pending entries and their counters follow a model, across checkpo
 });
 
 test('new ids follow log time and never go back', () => {
-  const cell = new LoggedState().raise(levelWithScripts);
+  const cell = new LoggedState().raise(levelFor.scripts);
   const ids = [add(), add(), add(startMs + 9), add()].map((command) => cell.run(command));
   const texts = ids.map((answer) => answer.kind === 'entryId' && textOfId(answer.id));
   expect(texts).toEqual([`${startMs}-0`, `${startMs}-1`, `${startMs + 9}-0`, `${startMs + 9}-1`]);
 });
 
 test('approximate trimming removes whole blocks, up to its limit', () => {
-  const cell = new LoggedState().raise(levelWithScripts);
+  const cell = new LoggedState().raise(levelFor.scripts);
   for (let ms = 1; ms <= 450; ms++) cell.run(add(ms));
   const trims = [
     { lengthMax: 440 },
@@ -152,7 +151,7 @@ test('approximate trimming removes whole blocks, up to its limit', () => {
 });
 
 test('a retry that delivers nothing changes nothing', () => {
-  const cell = new LoggedState().raise(levelWithScripts);
+  const cell = new LoggedState().raise(levelFor.scripts);
   cell.run(createGroup);
   const before = cell.run({ kind: 'versions', keys: ['s'] });
   cell.run(readGroup('a', 1, true));
@@ -160,7 +159,7 @@ test('a retry that delivers nothing changes nothing', () => {
 });
 
 test('a consumer gets only the entries that fit into one answer, and a range that does not fit is refused', () => {
-  const cell = new LoggedState().raise(levelWithScripts);
+  const cell = new LoggedState().raise(levelFor.scripts);
   cell.run(createGroup);
   for (let ms = 1; ms <= 2; ms++) cell.run(add(ms, undefined, 7 * 2 ** 20));
   cell.run(readGroup('a', deliveredEntriesMax));

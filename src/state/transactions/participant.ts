@@ -1,3 +1,4 @@
+import { levelFor } from '../../base/index.ts';
 import {
   type Answer,
   barOf,
@@ -13,7 +14,6 @@ import {
 } from '../../command/index.ts';
 import { blindWritesOf } from '../commands/blindWrites.ts';
 import { done, executeWrite } from '../commands/writes.ts';
-import { levelWithLargeAnswers } from '../levels.ts';
 import {
   answerBytesMax,
   intendedBytesMax,
@@ -77,7 +77,7 @@ function prepare(data: StateData, command: CommandOf<'prepare'>): Answer {
   const { version, timeMs: sinceMs } = data;
   const trial = trialOf(data, command);
   if (trial === undefined || sizeOfIntended(trial) > intendedBytesMax) return tooMuchIntended;
-  if (data.answerRoom.overflows > 0 && data.level >= levelWithLargeAnswers)
+  if (data.answerRoom.overflows > 0 && data.level >= levelFor.largeAnswers)
     return data.answerRoom.overflow('read less in a transaction over several cells. Nothing was changed'); // TX-29
 
   // Every field is named, here and where the outcome is delivered. Records are created for each vote, and spreading

@@ -1,4 +1,5 @@
 import type { Key } from '../../base/index.ts';
+import { levelFor } from '../../base/index.ts';
 import {
   type Answer,
   type Command,
@@ -8,7 +9,6 @@ import {
   type Work,
 } from '../../command/index.ts';
 import { executeWrite } from '../commands/writes.ts';
-import { levelWithLargeAnswers } from '../levels.ts';
 import type { StateData } from '../stateData.ts';
 import { checkReservations, holdersIn } from './reservationCommands.ts';
 
@@ -39,7 +39,7 @@ function executeAll(data: StateData, commands: readonly SimpleCommand[]): Simple
 
     const { overflows } = answerRoom;
     const answer = executeWrite(data, command);
-    if (answerRoom.overflows === overflows || data.level < levelWithLargeAnswers) return answer;
+    if (answerRoom.overflows === overflows || data.level < levelFor.largeAnswers) return answer;
 
     const { reads, writes } = footprintOf(command);
     unread ??= new Set();

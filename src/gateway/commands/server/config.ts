@@ -1,5 +1,5 @@
-import { bytesOfText } from '../../../base/index.ts';
-import { databaseCount, levelWithScripts } from '../../../command/index.ts';
+import { bytesOfText, levelFor } from '../../../base/index.ts';
+import { databaseCount } from '../../../command/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { valueBytesMax } from '../../../state/index.ts';
 import { setDefaultPassword } from '../../access/userChanges.ts';
@@ -164,7 +164,7 @@ function setFailure(name: string, reason: string): Plan {
 
 /** The setting belongs to the system: it is stored with its records, and announced to all peers. */
 function planEventsSetting(flags: string, { level, askRecords, broker }: CommandContext): Plan {
-  if (level() < levelWithScripts) return flags === '' ? sayOk : { kind: 'postponed', level: levelWithScripts };
+  if (level() < levelFor.scripts) return flags === '' ? sayOk : { kind: 'postponed', level: levelFor.scripts };
 
   const { key } = systemRecords.keyspaceEvents;
   const when = { kind: 'always' } as const;

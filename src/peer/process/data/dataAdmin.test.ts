@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { success } from '../../../base/index.ts';
-import { dataLevel } from '../../../hosting/index.ts';
+import { levelFor, success } from '../../../base/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { DataAdmin } from './dataAdmin.ts';
 
@@ -12,7 +11,7 @@ test('the first deploy of a database waits for a runner that misses the first su
     list: async (family) => success(new Map(family === systemRecords.data && surveys > 1 ? [['peer/a', report]] : [])),
   };
   const admin = new DataAdmin({
-    root: { records, state: async () => ({ versions: { level: dataLevel } }) },
+    root: { records, state: async () => ({ versions: { level: levelFor.dataTier } }) },
     members: async () => ['a'],
     backupFolder: async () => undefined,
     changed: () => undefined,
@@ -29,7 +28,7 @@ test('deploy names a peer that has not reported, if the database needs it for a 
     list: async (family) => success(new Map(family === systemRecords.data ? reports : [])),
   };
   const admin = new DataAdmin({
-    root: { records, state: async () => ({ versions: { level: dataLevel } }) },
+    root: { records, state: async () => ({ versions: { level: levelFor.dataTier } }) },
     members: async () => ['a', 'b', 'c'],
     backupFolder: async () => undefined,
     changed: () => undefined,
@@ -51,7 +50,7 @@ test.each([
     list: async (family) => success(new Map(family === systemRecords.data ? reports : [])),
   };
   const admin = new DataAdmin({
-    root: { records, state: async () => ({ versions: { level: dataLevel } }) },
+    root: { records, state: async () => ({ versions: { level: levelFor.dataTier } }) },
     members: async () => ['a', 'b', 'c'],
     backupFolder: async () => undefined,
     changed: () => undefined,

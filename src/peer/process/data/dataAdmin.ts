@@ -1,15 +1,13 @@
 import { randomBytes } from 'node:crypto';
-import { failure, type Result, success } from '../../../base/index.ts';
+import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
   type AppPlan,
-  backupLevel,
   checkLeftData,
   commonBuildOf,
   copiesWanted,
   type Database,
   type DataPeerReport,
   dataKindOf,
-  dataLevel,
   dataNameOf,
   dataPeersKnownMs,
   dataSpecsOf,
@@ -82,10 +80,10 @@ export class DataAdmin {
     const { root } = this.#host;
     if (!services.some(dataKindOf)) return success('');
 
-    if (!(await reachesLevel(root, dataLevel)))
+    if (!(await reachesLevel(root, levelFor.dataTier)))
       return failure('postgres and keep need version 0.4.0 on all peers. Upgrade them first');
 
-    if (services.some(({ postgres }) => postgres) && !(await reachesLevel(root, backupLevel)))
+    if (services.some(({ postgres }) => postgres) && !(await reachesLevel(root, levelFor.repository)))
       return failure('version, extensions and settings need version 0.5.0 on all peers. Upgrade them first');
 
     const { sets = [], hosts } = (await this.#read()) ?? {};
@@ -205,7 +203,7 @@ export class DataAdmin {
   async restore(name: string, request: DatabaseRestoreRequest): Promise<Result<Data, string>> {
     const { root } = this.#host;
     const isPlain = request.atMs !== undefined && (request.snapshot ?? request.from) === undefined;
-    if (!isPlain && !(await reachesLevel(root, backupLevel)))
+    if (!isPlain && !(await reachesLevel(root, levelFor.repository)))
       return failure('this restore needs version 0.5.0 on all peers. Upgrade them first');
 
     const repository = await root.records.get(systemRecords.repository);

@@ -1,7 +1,6 @@
 import type { Snapshot } from '../../../backup/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
+import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
-  backupLevel,
   chooseFolderBackup,
   type DataPeerReport,
   type Folder,
@@ -36,7 +35,7 @@ export async function beginFolderRestore(
   name: string,
   request: FolderRestoreRequest,
 ): Promise<Result<Folder, string>> {
-  if (!(await reachesLevel(host.root, backupLevel)))
+  if (!(await reachesLevel(host.root, levelFor.repository)))
     return failure('this restore needs version 0.5.0 on all peers. Upgrade them first');
 
   const listed = await host.repository.list();

@@ -1,6 +1,6 @@
 import type { Result } from '../../../base/index.ts';
+import { levelFor } from '../../../base/index.ts';
 import { emptySources, type StoredObservation, unknownSources } from '../../../health/index.ts';
-import { levelOfRecords } from '../limits.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 import { storedSourceMsMax } from './limits.ts';
@@ -33,7 +33,7 @@ export class StoredSources {
     const { cells, reservedCell, featureLevel, backups: lastBackups } = await peer.status.get();
 
     // After a restart the format of the folder tells the level sooner than other peers do.
-    const hasRecords = Math.max(featureLevel, this.#folder.format - 1) >= levelOfRecords;
+    const hasRecords = Math.max(featureLevel, this.#folder.format - 1) >= levelFor.reservedCell;
     if (reservedCell === undefined && cells.length > 0 && !hasRecords) return emptySources;
     if (reservedCell === undefined || reservedCell.survivesFailuresNow < 0)
       return { ...unknownSources, backups: lastBackups };

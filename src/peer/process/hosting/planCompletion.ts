@@ -1,13 +1,11 @@
-import { failure, type Result, success } from '../../../base/index.ts';
+import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
   type AppPlan,
   type Container,
-  containerLevel,
   hasRequestLimits,
   keeperOf,
   lostFolderProblem,
   needsContainerLevel,
-  overloadLevel,
   renamedVolumeProblem,
   withImageVolumes,
   withKeepHistory,
@@ -47,12 +45,12 @@ const steps: readonly Step[] = [withManagedStores, withImages, withHttpPorts, wi
 /** Adds to a plan what only the system knows. */
 export async function completePlan(completion: Completion): Promise<Result<AppPlan, string>> {
   const { plan } = completion.deployment;
-  if (plan.services.some(hasRequestLimits) && !(await reachesLevel(completion.root, overloadLevel)))
+  if (plan.services.some(hasRequestLimits) && !(await reachesLevel(completion.root, levelFor.overload)))
     return failure('rate_limits and max_body_size need the current version on all peers. Upgrade them first');
 
   if (!needsContainerLevel(plan)) return success(plan);
 
-  if (!(await reachesLevel(completion.root, containerLevel)))
+  if (!(await reachesLevel(completion.root, levelFor.containers)))
     return failure('this application needs the current version on all peers. Upgrade them first');
 
   let { services } = plan;

@@ -11,9 +11,8 @@ import {
   minutesIn,
   ordersIn,
   type Quarantine,
-  quarantineLevel,
 } from '../../../autopilot/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
+import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import type { Watch } from '../../../client/index.ts';
 import type { LoadReport } from '../../../httpApi/index.ts';
 import { nameOfPeer } from '../../../membership/index.ts';
@@ -119,7 +118,7 @@ export class LoopAdmin {
       return failure(`there is no loop ${loop}. The loops are ${loopNames.join(', ')}`);
 
     // An older peer could not resume a loop that it does not know.
-    const known = loopNames.filter((name) => name !== 'quarantine' || !isHeld || level >= quarantineLevel);
+    const known = loopNames.filter((name) => name !== 'quarantine' || !isHeld || level >= levelFor.quarantine);
     if (loop !== undefined && !known.includes(loop))
       return failure(`the loop ${loop} starts when all peers are upgraded`);
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { locationOf } from '../../../backup/index.ts';
-import { attempt } from '../../../base/index.ts';
-import { backupLevel, streamNamePattern } from '../../../hosting/index.ts';
+import { attempt, levelFor } from '../../../base/index.ts';
+import { streamNamePattern } from '../../../hosting/index.ts';
 import { shareScopes } from '../../../video/stream/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { lines } from '../http/lineStream.ts';
@@ -82,7 +82,8 @@ export const backupOperations: readonly Operation[] = [
     async run({ root, repository: { recovery } }, { check, restored }, { req }) {
       const { data } = recoverySchema.safeParse(await req.json().catch(() => undefined));
       if (data === undefined) return reply('Invalid body. Use JSON with id, address and password.', 400);
-      if (!(await reachesLevel(root, backupLevel))) return reply('A recovery needs version 0.5.0 on all peers.', 409);
+      if (!(await reachesLevel(root, levelFor.repository)))
+        return reply('A recovery needs version 0.5.0 on all peers.', 409);
 
       return jsonOr(
         'Nothing was restored',

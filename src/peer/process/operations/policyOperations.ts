@@ -17,8 +17,7 @@ import {
   replay,
   textOfProposal,
 } from '../../../autopilot/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
-import { backupLevel } from '../../../hosting/index.ts';
+import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import { type PolicyReport, policyBytesMax } from '../../../httpApi/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { loginReportOf } from '../http/httpAccess.ts';
@@ -67,7 +66,7 @@ export const policyOperations: readonly Operation[] = [
 
       const values = parsePolicy(text.value);
       if (!values.ok) return reply(values.error.map(textOfProblem).join('\n'), 400);
-      if (values.value.backup?.repository !== undefined && !(await reachesLevel(peer.root, backupLevel)))
+      if (values.value.backup?.repository !== undefined && !(await reachesLevel(peer.root, levelFor.repository)))
         return reply('backup.repository needs version 0.5.0 on all peers. Upgrade them first.', 409);
 
       if (test) return dryRun(peer, values.value);

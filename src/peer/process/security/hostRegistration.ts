@@ -1,3 +1,4 @@
+import { levelFor } from '../../../base/index.ts';
 import type { PeerInfo, View } from '../../../membership/index.ts';
 import { dial } from '../../../network/index.ts';
 import { systemRecords } from '../../../records/index.ts';
@@ -14,9 +15,6 @@ import { announcementMsMax, appHostsMax, hostAddressesMax, levelMsMax } from '..
 import type { Root } from '../root.ts';
 import { poll } from '../timeLimit.ts';
 import type { PeerKeyCopy } from './peerKeyCopy.ts';
-
-/** The feature level from which all peers can prove the peer key. */
-const peerKeyLevel = 9;
 
 export interface HostRegistrationInit {
   /** The id of this peer. */
@@ -87,9 +85,9 @@ export class HostRegistration implements Clearance {
   /** Returns undefined while the level is about to be raised, as in a new system. */
   async #hasLevel(): Promise<boolean | undefined> {
     const { view, versions } = await this.#init.root.state();
-    if (Math.max(versions.level, this.#init.folderLevel()) >= peerKeyLevel) return true;
+    if (Math.max(versions.level, this.#init.folderLevel()) >= levelFor.peerKey) return true;
 
-    const hasOlderPeer = view?.peers.some((peer) => isRunning(peer) && versions.of(peer).level < peerKeyLevel);
+    const hasOlderPeer = view?.peers.some((peer) => isRunning(peer) && versions.of(peer).level < levelFor.peerKey);
     return hasOlderPeer ? false : undefined;
   }
 

@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
-import { assert, failure, type Result, splitAddress, success } from '../../../base/index.ts';
+import { assert, failure, levelFor, type Result, splitAddress, success } from '../../../base/index.ts';
 import { hostOf, type UserDirectory } from '../../../gateway/index.ts';
 import type { RotationReport, StatusReport } from '../../../httpApi/index.ts';
 import {
@@ -22,11 +22,10 @@ import {
   type Welcome,
   writeKeys,
 } from '../../../security/index.ts';
-import { levelOfBoundIds } from '../../../state/index.ts';
 import type { Log } from '../../../world/index.ts';
 import type { PlatformOptions } from '../../../world/real/index.ts';
 import { SecretSeal } from '../hosting/secretSeal.ts';
-import { levelOfRotation, peerRefreshMs, signatureDigits } from '../limits.ts';
+import { peerRefreshMs, signatureDigits } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { AuditTrail } from './auditTrail.ts';
@@ -153,7 +152,7 @@ export class PeerSecurity {
   /** Replaces the authority by the given one, or by a new one. Without one, an unfinished rotation just continues. */
   async rotate(given: Credential | undefined): Promise<Result<undefined, string>> {
     const { host, register, rotation } = this.services;
-    if ((await host.membership()).level < levelOfRotation)
+    if ((await host.membership()).level < levelFor.authorityRotation)
       return failure('some peers run an older version. Upgrade them first: selfman status shows the versions');
 
     const known = await register.reconcile();
@@ -195,7 +194,7 @@ export class PeerSecurity {
   async #reconcile(): Promise<void> {
     const { host, register, rotation } = this.services;
     const { level, alive } = await host.membership();
-    this.#hasOlderPeers = level < levelOfBoundIds;
+    this.#hasOlderPeers = level < levelFor.boundIds;
 
     const known = await register.reconcile();
     if (!known.ok || this.#isReconciling) return;

@@ -1,4 +1,4 @@
-import { attempt } from '../../../base/index.ts';
+import { attempt, levelFor } from '../../../base/index.ts';
 import type { Figures } from '../../../gateway/index.ts';
 import { backupWarning, type MachineReport } from '../../../health/index.ts';
 import {
@@ -13,7 +13,7 @@ import {
 import type { EventualFigures } from '../../../router/index.ts';
 import type { RealPlatform } from '../../../world/real/index.ts';
 import type { PeerState } from '../../index.ts';
-import { levelOfRecords, recordCellMsMax } from '../limits.ts';
+import { recordCellMsMax } from '../limits.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
 import { sentence } from '../startup/startupStatus.ts';
 import { cellReports } from './cellReports.ts';
@@ -54,7 +54,7 @@ export function statusReport(sources: Sources): StatusReport {
   const warnings = [
     cells.cells.length > 0 &&
     cells.reservedCell === undefined &&
-    (state?.versions.level ?? 0) >= levelOfRecords &&
+    (state?.versions.level ?? 0) >= levelFor.reservedCell &&
     self.uptimeMs > recordCellMsMax
       ? noRecordCellKnown
       : undefined,

@@ -1,12 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { failure, type Result, success } from '../../../base/index.ts';
+import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
-  eventLevel,
   type FileSource,
   fileCopies,
   type Stream,
   type StreamPeer,
-  streamLevel,
   streamsMax,
   videoPeersKnownMs,
 } from '../../../hosting/index.ts';
@@ -31,7 +29,7 @@ const { streams, streamPlacements } = systemRecords;
 const noHost = 'this peer has no ingress. Publish through another one';
 const unknown = (name: string): string => `there is no stream ${name}. selfman tv list shows them`;
 const notPrivate = (name: string): string => `the stream ${name} is public. Publish it with --private to use links`;
-const noEventLevel = `SRT, recordings, tv end, private streams, sites, titles and captions need feature level ${eventLevel}. Upgrade all peers first`;
+const noEventLevel = `SRT, recordings, tv end, private streams, sites, titles and captions need feature level ${levelFor.videoEvents}. Upgrade all peers first`;
 const newLinkSeries = (): string => randomBytes(8).toString('hex');
 
 export interface StreamAdminHost {
@@ -103,7 +101,8 @@ export class StreamAdmin {
     const stream = saved.linkSeries === undefined ? saved : { ...saved, linkSeries: newLinkSeries() };
     const known = await this.#host.root.records.get(streams.at(stream.name));
     if (!known.ok || known.value?.id === stream.id) return known;
-    if (stream.sites !== undefined && !(await reachesLevel(this.#host.root, eventLevel))) return failure(noEventLevel);
+    if (stream.sites !== undefined && !(await reachesLevel(this.#host.root, levelFor.videoEvents)))
+      return failure(noEventLevel);
     if (stream.source.kind !== 'file') return this.#store(stream);
 
     const obstacle = await this.#obstacleOf(stream.name);
@@ -142,7 +141,7 @@ export class StreamAdmin {
   /** Ends a live stream for good. Resolves when its recording plays. */
   async end(name: string): Promise<Result<StreamReport, string>> {
     const { root, peer, name: self } = this.#host;
-    if (!(await reachesLevel(root, eventLevel))) return failure(noEventLevel);
+    if (!(await reachesLevel(root, levelFor.videoEvents))) return failure(noEventLevel);
 
     const changed = await this.#change(name, async ({ source, isEnded }) =>
       source.kind === 'file' && !isEnded ? failure(`${name} is a file, not a live stream`) : success({ isEnded: true }),
@@ -220,7 +219,7 @@ export class StreamAdmin {
   }
 
   async setDetails(name: string, details: StreamDetails): Promise<Result<unknown, string>> {
-    if (!(await reachesLevel(this.#host.root, eventLevel))) return failure(noEventLevel);
+    if (!(await reachesLevel(this.#host.root, levelFor.videoEvents))) return failure(noEventLevel);
     return this.#change(name, (stream) => changedDetails(stream, details));
   }
 
@@ -259,8 +258,8 @@ export class StreamAdmin {
 
     const isPlain =
       !isRecorded && source.kind !== 'srt' && !isPrivate && !title && sites.length + captions.length === 0;
-    if (isPlain) return success((await root.state()).versions.level >= eventLevel ? { sites } : {});
-    if (!(await reachesLevel(root, eventLevel))) return failure(noEventLevel);
+    if (isPlain) return success((await root.state()).versions.level >= levelFor.videoEvents ? { sites } : {});
+    if (!(await reachesLevel(root, levelFor.videoEvents))) return failure(noEventLevel);
 
     const details = await changedDetails({ source }, request);
     return details.ok
@@ -278,8 +277,8 @@ export class StreamAdmin {
     const { root, local } = this.#host;
     if (local === undefined) return noHost;
 
-    if (!(await reachesLevel(root, streamLevel)))
-      return `video needs feature level ${streamLevel}, and a peer still runs an older version. Upgrade all peers first`;
+    if (!(await reachesLevel(root, levelFor.video)))
+      return `video needs feature level ${levelFor.video}, and a peer still runs an older version. Upgrade all peers first`;
 
     const found = await root.records.list(streams);
     return found.ok ? conflictOf(name, found.value) : unreachable;

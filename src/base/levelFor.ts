@@ -1,0 +1,68 @@
+/**
+ * The feature level from which all peers support each feature (docs/internals/upgrade.md). Below it, a peer sends and
+ * computes only what the released programs do (UP-3). A released number never changes.
+ */
+export const levelFor = {
+  /** Leaders give no copy of a cell to a peer without data. */
+  peersWithoutData: 1,
+
+  /** The reserved keys, which hold the records of the system, have a cell of their own. */
+  reservedCell: 2,
+
+  /** The command `wait`, for blocked clients. */
+  waiters: 3,
+  /** More than 1,024 sessions in use. */
+  manySessions: 3,
+  /** Decimal sums round a half to the even digit. */
+  evenRounding: 3,
+  /** A large collection is removed as one write. */
+  bulkRemoval: 3,
+  /** Resume tokens name their system, and ids of operations are signed for their user. */
+  boundIds: 3,
+  /** Decisions about stuck jobs. */
+  jobDecisions: 3,
+  /** Autoscaling by a backlog. */
+  backlog: 3,
+  /** Video streams, and decisions about them. */
+  video: 3,
+  /** The authority of a system can be replaced. */
+  authorityRotation: 3,
+
+  /** Redis streams, and the effects of scripts. */
+  scripts: 4,
+  /** PostgreSQL and kept folders. */
+  dataTier: 4,
+  /** Peers write their state beside their report. */
+  hostStates: 4,
+
+  /** Backups to a repository, and restores from it. */
+  repository: 5,
+  /** A leader can decline votes, so that a backup has each transaction wholly. */
+  votePauses: 5,
+
+  /** Long names, the rank index of sorted sets, and renaming without a copy. */
+  largeCollections: 6,
+  /** Pipelined commands over several cells are executed as runs. */
+  runs: 6,
+  /** The commands `countLowest` and `clearLowest`. */
+  lowestCell: 6,
+  /** Answers above the size of a message. */
+  largeAnswers: 6,
+  /** CLIENT, SLOWLOG and MONITOR reach the other peers. */
+  inspection: 6,
+  /** The manager waits for a busy peer before it replaces a worker. */
+  busyPeers: 6,
+
+  /** Containers, TCP services, references and lists of kept folders. */
+  containers: 7,
+
+  /** Peers are quarantined. */
+  quarantine: 8,
+  /** Private streams, named sites, titles, captions, SRT, and the end and recording of a stream. */
+  videoEvents: 8,
+  /** The request limits of a service, and decisions about clients. */
+  overload: 8,
+
+  /** Peers can prove the peer key. */
+  peerKey: 9,
+} as const;
