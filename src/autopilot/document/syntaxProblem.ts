@@ -23,3 +23,11 @@ export function syntaxProblem({ code, message }: YAMLError): string {
 export function isMisread(errors: readonly YAMLError[]): boolean {
   return errors.some(({ code }) => !harmless.has(code));
 }
+
+/** Drops the errors that follow from a tab: after one, the parser finds fault with the indentation of correct lines. */
+export function withoutConsequences(errors: readonly YAMLError[]): readonly YAMLError[] {
+  const isTab = ({ code }: YAMLError): boolean => code === 'TAB_AS_INDENT';
+  const firstTab = errors.find(isTab);
+
+  return firstTab === undefined ? errors : errors.filter((error) => isTab(error) || error.pos[0] < firstTab.pos[0]);
+}

@@ -4,7 +4,7 @@ import { problemsMax } from './limits.ts';
 import { withoutLookalikes } from './lookalikes.ts';
 import { plainYaml } from './pastedText.ts';
 import type { Problem } from './problem.ts';
-import { isMisread, syntaxProblem } from './syntaxProblem.ts';
+import { isMisread, syntaxProblem, withoutConsequences } from './syntaxProblem.ts';
 
 /** `single`: one document with the standard tags. `stream`: any number of documents, with tags such as `!reset`. */
 type YamlForm = 'single' | 'stream';
@@ -29,7 +29,7 @@ export class YamlSource {
     const options = { schema: 'failsafe', uniqueKeys: false, prettyErrors: false, lineCounter: this.#lines } as const;
     this.documents = form === 'single' ? [parseDocument(this.#text, options)] : parseAllDocuments(this.#text, options);
 
-    const errors = this.documents.flatMap((document) => document.errors);
+    const errors = this.documents.flatMap((document) => withoutConsequences(document.errors));
     const warnings = form === 'single' ? this.documents[0]!.warnings : [];
     this.syntaxProblems = [...errors, ...warnings].map((error) => this.problemAt(error.pos[0], syntaxProblem(error)));
     this.isMisread = isMisread(errors);

@@ -122,7 +122,7 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     read: readVersion,
     stored: { postgres },
     example: '17',
-    default: 'chosen among the installed ones',
+    default: 'the highest that most peers have',
     help: `The major version of a new database, from ${postgresMajorMin} on. A database keeps its version.`,
   },
   extensions: {

@@ -22,7 +22,7 @@ export function readStore({ text = '' }: Value, service: OpenService): Advice {
   service.kind = 'store';
 
   if (/^postgres(ql)?$/i.test(text)) service.engine = 'postgres';
-  else if (text !== 'redis') return 'Use redis or postgres.';
+  else if (text.toLowerCase() !== 'redis') return 'Use redis or postgres.';
   return undefined;
 }
 

@@ -35,7 +35,7 @@ export function amountInto<Name extends string>(
 /** Returns the reader of a setting that has one value besides its default. */
 export function wordInto<Name extends string>(field: Name, word: string): Reader<{ [K in Name]?: string | undefined }> {
   return ({ text }, target) => {
-    if (text !== word) return `Use ${word}, or remove the line.`;
+    if (text?.toLowerCase() !== word) return `Use ${word}, or remove the line.`;
 
     target[field] = word;
     return undefined;
