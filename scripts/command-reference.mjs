@@ -13,9 +13,20 @@ function help(...words) {
   return execFileSync(process.execPath, command, { encoding: 'utf8' }).trimEnd();
 }
 
-const overview = help();
-const names = [...overview.matchAll(/^ {2}([a-z]+)\b/gm)].map(([, name]) => name).filter((name) => name !== 'help');
-const sections = names.map((name) => `## ${name}\n\n\`\`\`text\n${help(name)}\n\`\`\`\n`);
+function subcommandsIn(text) {
+  return text.slice(text.indexOf('\nOptions:')).match(/(?<=^ {2})(?!help )[a-z][a-z-]*/gm) ?? [];
+}
+
+/** Returns the sections of a command and its subcommands. */
+function sectionsOf(words) {
+  const text = help(...words);
+  const heading = words.length === 0 ? '## Overview' : `#${'#'.repeat(words.length)} ${words.join(' ')}`;
+  const below = subcommandsIn(text).flatMap((name) => sectionsOf([...words, name]));
+
+  return [`${heading}\n\n\`\`\`text\n${text}\n\`\`\`\n`, ...below];
+}
+
+const sections = sectionsOf([]);
 const intro =
   'The help of every command. Most options of `start` can also come from the environment: `--member-dead-ms` from `SELFMAN_MEMBER_DEAD_MS`.';
 const text = `# Commands\n\n<!-- Made from the command line by \`${self}\`. -->\n\n${intro}\n\n${sections.join('\n')}`;

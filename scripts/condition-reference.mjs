@@ -36,7 +36,7 @@ function expressionOf(row) {
 function ruleOf(row) {
   const { id, alert, severity, when, nextStep } = row;
   const subject = id.includes('/') ? '{{ $labels.subject }}' : 'Selfman';
-  const step = plain(nextStep).replace(/APP( NAME)?/g, '{{ $labels.app }}');
+  const step = plain(nextStep).replace(/APP(\.NAME)?/g, '{{ $labels.app }}');
 
   return {
     alert: `Selfman${alert.name}`,

@@ -1,4 +1,5 @@
 // Rewrites the tables at the end of bench/results/README.md from the stored results: node scripts/result-index.mjs
+// `--check` writes nothing and fails if the page is not up to date.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 const folder = new URL('../bench/results/', import.meta.url);
@@ -20,5 +21,12 @@ for (const file of files.sort()) {
   results.push(`| ${link} | ${title} | ${commit} |`);
 }
 
-const [head] = readFileSync(index, 'utf8').split(heading);
-writeFileSync(index, `${head}${heading}\n\n${missed.join('\n')}\n\n## All results\n\n${results.join('\n')}\n`);
+const stored = readFileSync(index, 'utf8');
+const [head] = stored.split(heading);
+const current = `${head}${heading}\n\n${missed.join('\n')}\n\n## All results\n\n${results.join('\n')}\n`;
+
+if (!process.argv.includes('--check')) writeFileSync(index, current);
+else if (stored !== current) {
+  console.error('bench/results/README.md is not up to date: run node scripts/result-index.mjs');
+  process.exitCode = 1;
+}

@@ -106,12 +106,13 @@ function addRemoteCommands(program: Command, [anyHttp, dataOfPeers]: readonly [h
     });
 
   program
-    .command('page')
+    .command('console')
+    .alias('page')
     .description(
       'Serve the console of a peer at a secret address on this machine, without a certificate warning or a password.',
     )
     .option('--port <number>', 'port on this machine (default: a free one)', Number)
     .addOption(anyHttp)
     .addOption(dataOfPeers)
-    .action(async (options) => (await import('./access/page.ts')).page(options));
+    .action(async (options) => (await import('./access/console.ts')).serveConsole(options));
 }

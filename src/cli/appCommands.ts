@@ -1,12 +1,12 @@
-import { type Command, Option } from 'commander';
+import { type Command, type CommandOptions, Option } from 'commander';
 import { wholeNumber } from './wholeNumber.ts';
 
 /** The options that select a peer. */
 type OfPeers = readonly [http: Option, data: Option];
 
 export function addAppCommands(program: Command, ofPeers: OfPeers): void {
-  const add = (parent: Command, line: string, about: string): Command => {
-    const command = parent.command(line).description(about);
+  const add: Add = (parent, line, about, visibility) => {
+    const command = parent.command(line, visibility).description(about);
     for (const option of ofPeers) command.addOption(option);
     return command;
   };
@@ -15,11 +15,12 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
   add(program, 'rollback <name>', 'Go back to an earlier release of an application.')
     .option('--to <release>', 'number of the release (default: the one before)')
     .action(async (name, options) => (await import('./apps/apps.ts')).rollback(name, options));
-  add(program, 'scale <name> <service=instances...>', 'Set how many instances a service has, such as web=3-10.').action(
-    async (name, requests, options) => (await import('./apps/apps.ts')).scale(name, requests, options),
-  );
-  add(program, 'logs <name>', 'Show what the instances and jobs of an application print, also after their end.')
-    .argument('[part]', 'a service, a job or an instance, such as web, tick or web.3 (default: all)')
+  add(program, 'scale', 'Set how many instances a service has.')
+    .argument('<app.service=instances...>', 'a number or a range, such as shop.web=3-10; or shop web=3 api=2')
+    .action(async (words, options) => (await import('./apps/scale.ts')).scale(words, options));
+  add(program, 'logs', 'Show what the instances and jobs of an application print, also after their end.')
+    .argument('<name>', 'an application, or its service, job or instance: shop, shop.web or shop.web.3')
+    .argument('[part]', 'the service, job or instance, if the name has none')
     .option('-f, --follow', 'show what they print from now on')
     .option('-n, --lines <number>', 'how many of the last lines (default: 100, with --follow 0)', wholeNumber)
     .option('--since <time>', 'only lines from this time on, such as 10m or 2026-12-21T03:00')
@@ -27,8 +28,10 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
   add(program, 'open <name>', 'Open an application in the browser.').action(async (name, options) =>
     (await import('./apps/apps.ts')).open(name, options),
   );
-  add(program, 'run <name> <command...>', 'Run a command with the files and settings of an application.')
-    .option('--service <name>', 'use the image or the kept folder of this service (default: the first one)')
+  add(program, 'run', 'Run a command with the files and settings of an application.')
+    .argument('<name>', 'the application; APP.SERVICE uses the image or the kept folder of that service')
+    .argument('<command...>', 'the command and its arguments')
+    .option('--service <name>', 'the service, if the name has none (default: the first one)')
     .passThroughOptions()
     .action(async (name, words, options) => (await import('./apps/apps.ts')).run(name, words, options));
   addAppsCommand(program, add);
@@ -38,7 +41,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
   addCertificateCommand(program, add);
 }
 
-type Add = (parent: Command, line: string, about: string) => Command;
+type Add = (parent: Command, line: string, about: string, visibility?: CommandOptions) => Command;
 
 function addDeployCommand(program: Command, add: Add): void {
   const repeated = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
@@ -85,14 +88,31 @@ function addAppsCommand(program: Command, add: Add): void {
   add(apps, 'data', 'show the databases and kept folders, also those of removed applications')
     .option('--json', 'print them as JSON')
     .action(async (options) => (await import('./apps/appData.ts')).listData(options));
-  add(apps, 'lead <name> <service> <peer>', 'make a peer the primary of a database')
-    .option('--lose-commits', 'if the primary is lost: go on with the copy of this peer, also of a folder')
-    .action(async (name, service, peer, options) =>
-      (await import('./apps/appData.ts')).lead(name, service, peer, options),
-    );
-  add(apps, 'delete-data <name> <service>', 'delete a database or a folder that is unused, on all peers').action(
-    async (name, service, options) => (await import('./apps/appData.ts')).deleteData(name, service, options),
+  addPromoteCommand(apps, add);
+  add(apps, 'delete-data', 'delete a database or a folder that is unused, on all peers')
+    .argument('<app.service>', 'the database or the folder, such as shop.db')
+    .argument('[service]', 'the service, if the first argument names only the application')
+    .action(async (name, service, options) => (await import('./apps/appData.ts')).deleteData(name, service, options));
+}
+
+function addPromoteCommand(apps: Command, add: Add): void {
+  const about = 'make a peer the primary of a database';
+  const loseCommits = new Option(
+    '--lose-commits',
+    'if the primary is lost: go on with the copy of this peer, also of a folder',
   );
+
+  add(apps, 'promote <app.service> <peer>', about)
+    .addOption(loseCommits)
+    .action(async (name, peer, options) => (await import('./apps/appData.ts')).promote(name, peer, options));
+
+  // The spelling of released versions. With two arguments it reads them as `promote` does.
+  add(apps, 'lead <name> <service> [peer]', about, { hidden: true })
+    .addOption(loseCommits)
+    .action(async (name, second, peer, options) => {
+      const { promote } = await import('./apps/appData.ts');
+      return peer === undefined ? promote(name, second, options) : promote(`${name}.${second}`, peer, options);
+    });
 }
 
 function addFilesCommand(program: Command, add: Add): void {

@@ -2,48 +2,51 @@ import type { Command } from 'commander';
 
 /** The commands in the order of `selfman --help`, each with a short summary. `COMMAND --help` has the description. */
 const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'Every day:': {
+    deploy: 'run a folder or a Compose file on the peers',
+    status: 'show problems, peers and repairs',
+    apps: 'list, start, stop or remove applications',
+    logs: 'show what an application prints',
+    rollback: 'go back to an earlier release',
+    secrets: 'set values that only an application sees',
+    run: 'run a command beside an application',
+    scale: 'set the number of instances',
+    backups: 'list, make or restore backups of all data',
+    why: 'explain an application, a peer or a cell',
+    console: 'serve the web console on this machine',
+  },
   'Run peers:': {
     cluster: 'start several peers on this machine',
     start: 'start one peer',
     invite: 'print the line that adds a machine',
     join: 'join a system with that line',
     service: 'start a peer at boot, with systemd',
+    // Peers refuse to install a version whose help lacks this line.
     upgrade: 'install a new version on all peers',
     drain: 'prepare a machine for a reboot',
     leave: 'remove a peer after it has handed over its data',
     expel: 'remove a peer without its help',
   },
   'Applications:': {
-    deploy: 'run a folder on the peers',
-    apps: 'list, start, stop or remove applications',
-    logs: 'show what an application prints',
     open: 'open an application in the browser',
-    run: 'run a command beside an application',
     files: 'copy files into and out of a kept folder',
-    scale: 'set the number of instances',
-    rollback: 'go back to an earlier release',
-    secrets: 'set values that only an application sees',
     domains: 'show or change which application has a domain',
     certificate: 'manage TLS for domains',
   },
   'Video:': { tv: 'publish, list, stop or remove video streams' },
-  'Data:': {
+  'Key-value store:': {
     redis: 'send one Redis command',
     watch: 'print changes of keys',
-    backups: 'list off-site backups, or restore a whole system',
     backup: 'save the store to a file',
-    restore: 'load a backup',
+    restore: 'load the store from a file',
     export: 'write all keys as JSON or Redis commands',
     import: 'load JSON, CSV or the keys of a Redis server',
   },
   'Observe:': {
-    status: 'show peers, cells and repairs',
     alerts: 'send a test to the receivers of alerts',
     network: 'show the paths between peers, and blocked ports',
     disk: 'show what the peers store',
-    page: 'open the web page of a peer',
     decisions: 'show what the system did by itself',
-    why: 'explain a cell, a peer or an application',
     loops: 'list the control loops',
     ring: 'show the peers on the ring',
     components: 'show the components of a peer',
@@ -54,10 +57,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     resume: 'let a control loop continue',
     readmit: 'end the quarantine of a peer',
     replicas: 'show or set the number of replicas',
-    split: 'split a cell at a key',
-    merge: 'merge two cells',
-    move: 'move a replica to another peer',
-    lead: 'make a peer the leader of a cell',
+    cells: 'split, merge, move or recover cells',
   },
   'Access:': {
     user: 'add, list or remove users',
@@ -67,7 +67,6 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Repair:': {
     doctor: 'check the folder of a stopped peer',
-    recover: 'continue a cell that has lost its majority',
     adopt: 'accept a folder that was moved',
   },
   'Develop:': {
@@ -77,6 +76,12 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Help:': { completion: 'print completion for bash, zsh or fish' },
 };
 
+/** Returns the subcommands that the help lists, without `help` itself. */
+export function visibleCommands(parent: Command): Command[] {
+  const visible = parent.createHelp().visibleCommands(parent);
+  return parent.commands.filter((command) => visible.includes(command));
+}
+
 /** Sorts the commands into their groups. Throws for a command without one. */
 export function groupHelp(program: Command): void {
   const rows = Object.entries(groups).flatMap(([group, all]) =>
@@ -84,7 +89,7 @@ export function groupHelp(program: Command): void {
   );
   const placeOf = (command: Command): number => rows.findIndex(({ name }) => name === command.name());
 
-  for (const command of program.commands) {
+  for (const command of visibleCommands(program)) {
     const row = rows[placeOf(command)];
     if (row === undefined) throw new Error(`the command ${command.name()} has no group in the help`);
     command.helpGroup(row.group).summary(row.summary);

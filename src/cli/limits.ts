@@ -95,7 +95,7 @@ export const ingressPortsAbove = 1_679;
 export const ingressDefault = '127.0.0.1:8080';
 /** Entries of a stream that are read from Redis at once, and items of a stream that one transaction writes. */
 export const streamPageEntries = 256;
-/** How long `apps lead` waits for the new primary. */
+/** How long `apps promote` waits for the new primary. */
 export const leadMsMax = 45_000;
 /** How long `deploy` waits for the feature level that a file needs. */
 export const featureLevelMsMax = 8_000;

@@ -22,9 +22,24 @@ function output(...words: string[]): string {
 
 test('the help has groups, and one short line for each command', () => {
   const help = output('--help');
-  const commands = help.slice(help.indexOf('Run peers:')).trim().split('\n');
+  const commands = help.slice(help.indexOf('Every day:')).trim().split('\n');
   expect(commands.filter((line) => line.endsWith(':')).length).toBeGreaterThan(5);
   expect(commands.filter((line) => !/^$|^[A-Z].*:$|^ {2}[a-z]+ {2,}\S.{0,50}$/.test(line))).toEqual([]);
+});
+
+test('the first screen of the help has the daily commands', () => {
+  const screen = output('--help').split('\n').slice(0, 24).join('\n');
+
+  for (const name of ['deploy', 'status', 'apps', 'logs', 'rollback', 'backups', 'console'])
+    expect(screen).toContain(`\n  ${name} `);
+});
+
+test('the help hides old spellings, and lists upgrade for the installers of peers', () => {
+  const help = output('--help');
+
+  expect(help + output('apps', '--help')).not.toMatch(/^ {2}(page|split|merge|move|lead|recover) /m);
+  expect(help).toMatch(/^ +upgrade /m);
+  expect(output('page', '--help')).toBe(output('console', '--help'));
 });
 
 test('join has the options of start that describe a peer', () => {

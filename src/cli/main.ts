@@ -4,6 +4,9 @@ import { version } from '../httpApi/index.ts';
 import { addAccessCommands } from './accessCommands.ts';
 import { addAppCommands } from './appCommands.ts';
 import { addBackupCommands } from './backups/backupCommands.ts';
+import { addBackupsHint } from './backups/backupsHint.ts';
+import { partOptions } from './backups/partOptions.ts';
+import { addCellCommands } from './commands/cellCommands.ts';
 import { Exit } from './exit.ts';
 import { exitOfFile } from './fileError.ts';
 import { groupHelp } from './helpGroups.ts';
@@ -22,7 +25,7 @@ const program = new Command('selfman')
     preferNamed(command);
     readSwitches(command);
   })
-  .description('One program that you start on each machine, and the machines become one system that runs itself.')
+  .description('Host applications and their data on servers that manage themselves.')
   .version(version)
   .enablePositionalOptions()
   .showHelpAfterError('Run selfman --help or selfman COMMAND --help for the commands and options.')
@@ -82,6 +85,7 @@ for (const option of [...peerOptions(), ...systemOptions()]) startCommand.addOpt
 addAccessCommands(program, [anyHttp, dataOfPeers]);
 addAppCommands(program, [anyHttp, dataOfPeers]);
 addBackupCommands(program, [anyHttp, dataOfPeers]);
+addCellCommands(program, [anyHttp, dataOfPeers]);
 addMaintenanceCommands(program, [anyHttp, dataOfPeers]);
 addTvCommands(program, [anyHttp, dataOfPeers]);
 addSetupCommands(program, dataOfPeers);
@@ -90,19 +94,10 @@ program
   .command('leave')
   .description('Move the data of a peer to the others, remove the peer from its system for good, and stop it.')
   .addOption(named('--http <url>', 'the HTTP address of the peer', 'SELFMAN_HTTP'))
-  .option('--name <name>', 'name of the peer, to find it in --data or to check it at --http')
+  .argument('[peer]', 'name of the peer, to find it in --data or to check it at --http')
+  .option('--name <name>', 'the same as the argument')
   .addOption(dataOfPeers)
-  .action(async (options) => (await import('./commands/leave.ts')).leave(options));
-
-program
-  .command('recover <cell>')
-  .description('Recover a cell from the copy of one peer after a majority of its members is lost for good.')
-  .addOption(named('--http <url>', 'the HTTP address of the peer that holds the copy', 'SELFMAN_HTTP'))
-  .option('--name <name>', 'name of the peer, to find it in --data or to check it at --http')
-  .addOption(dataOfPeers)
-  .option('--unsafe', 'accept the loss of writes that only the lost members had')
-  .option('--loss <sentence>', 'the sentence that confirms the loss; without this option the command prints it')
-  .action(async (cell, options) => (await import('./commands/recover.ts')).recover(cell, options));
+  .action(async (peer, options) => (await import('./commands/leave.ts')).leave(peer, options));
 
 program
   .command('status')
@@ -155,41 +150,6 @@ program
   .addOption(anyHttp)
   .addOption(dataOfPeers)
   .action(async (options) => (await import('./commands/ring.ts')).ring(options));
-
-program
-  .command('split')
-  .description('Split a cell at a key. Nothing changes if a cell already begins there.')
-  .argument('<key>', 'the first key of the new cell')
-  .addOption(anyHttp)
-  .addOption(dataOfPeers)
-  .action(async (key, options) => (await import('./commands/cellAdmin.ts')).split(key, options));
-
-program
-  .command('merge')
-  .description('Merge the cell that begins at a key with the cell below it. Nothing changes if no cell begins there.')
-  .argument('<key>', 'the first key of the upper cell')
-  .addOption(anyHttp)
-  .addOption(dataOfPeers)
-  .action(async (key, options) => (await import('./commands/cellAdmin.ts')).merge(key, options));
-
-program
-  .command('move')
-  .description('Replace a member of a cell by another peer, which gets its copy first.')
-  .argument('<key>', 'a key that the cell holds')
-  .requiredOption('--from <peer>', 'name of the member to replace')
-  .requiredOption('--to <peer>', 'name of the new member')
-  .addOption(anyHttp)
-  .addOption(dataOfPeers)
-  .action(async (key, options) => (await import('./commands/cellAdmin.ts')).move(key, options));
-
-program
-  .command('lead')
-  .description('Make a member the leader of its cell.')
-  .argument('<key>', 'a key that the cell holds')
-  .argument('<peer>', 'name of the member')
-  .addOption(anyHttp)
-  .addOption(dataOfPeers)
-  .action(async (key, peer, options) => (await import('./commands/cellAdmin.ts')).lead(key, peer, options));
 
 program
   .command('replicas')
@@ -303,24 +263,19 @@ const intoFilled = [
   'write into a store that already has keys; keys with the same names are overwritten',
 ] as const;
 
-program
+const backupCommand = program
   .command('backup')
   .description('Save all keys and values to a file while the system serves clients. selfman restore loads it again.')
   .argument('<file>', fileOut)
   .addOption(anyHttp)
   .addOption(dataOfPeers)
   .action(async (file, options) => (await import('./commands/backup.ts')).backup(file, options));
+addBackupsHint(backupCommand);
 
-program
+const restoreCommand = program
   .command('restore')
   .description('Load a backup into a running system. Nothing is written if the file is damaged or incomplete.')
   .argument('[file]', fileIn)
-  .option('--database <app.service>', 'restore this PostgreSQL database from its backups, instead of a file')
-  .option('--folder <app.service>', 'restore this kept folder from its backups, instead of a file')
-  .option('--at <time>', 'the time in UTC, such as 2026-12-22T13:00Z, or 10m for ten minutes ago')
-  .option('--snapshot <id>', 'take this backup, even if another system wrote it')
-  .option('--as <app.service>', 'restore into this other service, and leave the original as it is')
-  .option('--to <directory>', 'restore into a new directory on this machine')
   .option(...intoFilled)
   .option(
     '--with-system',
@@ -329,6 +284,7 @@ program
   .addOption(anyHttp)
   .addOption(dataOfPeers)
   .action(async (file, options) => (await import('./commands/restore.ts')).restore(file, options));
+for (const option of partOptions()) restoreCommand.addOption(option);
 
 program
   .command('export')

@@ -50,7 +50,11 @@ function found({ name, data }: NamedFlags): { readonly name: string; readonly ur
   }
 
   const peer = name === undefined ? peers[0] : peers.find((one) => one.name === name);
-  if (peer === undefined) throw new Exit(2, `There is no peer ${name} in ${data}. Choose from ${names.join(', ')}.`);
+  if (peer === undefined)
+    throw new Exit(
+      2,
+      `There is no peer ${name} in ${data}. Choose from ${names.join(', ')}. For a peer on another machine, run the command there or add its --http address.`,
+    );
 
   useSystem(peer.systemId ?? '');
   return { name: peer.name, url: urlOf(peer.http) };

@@ -79,6 +79,6 @@ export function majorityAdvice(report: StatusReport): string[] {
 
     // A wrong clock is no reason to give up data.
     if (troubles.some((text) => text.includes('clock'))) return first;
-    return `${first} If they are lost for good, run selfman recover ${cell} --unsafe --http ${self.http || 'ADDRESS'} to see what a recovery would lose.`;
+    return `${first} If they are lost for good, run selfman cells recover ${cell} --unsafe --http ${self.http || 'ADDRESS'} to see what a recovery would lose.`;
   });
 }

@@ -116,7 +116,7 @@ describe('folders and ports that cannot be used', () => {
   test('fewer peers than there are', async () => {
     const outcome = await selfman(['cluster', '--peers', '2', '--data', processes.folder]);
     expectRefusal(outcome, /has 3 peers, more than --peers 2/);
-    expect(outcome.said).toContain(`npx selfman leave --name c --data ${processes.folder}`);
+    expect(outcome.said).toContain(`npx selfman leave c --data ${processes.folder}`);
   });
 });
 

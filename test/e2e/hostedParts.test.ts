@@ -187,7 +187,7 @@ test('jobs run by themselves, and one that fails is shown with its reason', asyn
   await until('a job', ended('tick@', 'done'), 90_000);
   await until('a job that fails', ended('print@', 'failed'), 90_000);
   expect(await apps.selfman('apps')).toMatch(
-    /shop +v1 +print +job +failed\n.*shop\.print failed: exit code 2, Error: no paper\..* See selfman logs shop print/s,
+    /shop +v1 +print +job +failed\n.*shop\.print failed: exit code 2, Error: no paper\..* See selfman logs shop.print/s,
   );
 });
 

@@ -58,7 +58,7 @@ test('a cell without its majority is unavailable until somebody spells out what 
   await until('writes again', async () => (await redis('SET', 'new', 'y')) === 'OK\n' || undefined);
   for (let i = 0; i < 20; i++) expect(await redis('GET', `kept:${i}`)).toBe(`${i}\n`);
   // The records of the system have a cell of their own, which is lost too.
-  const advice = /which has the applications, users and policy, is unavailable.* selfman recover (\S+) --unsafe/;
+  const advice = /which has the applications, users and policy, is unavailable.* selfman cells recover (\S+) --unsafe/;
   const reserved = advice.exec(recovered)![1]!;
   for (const command of ['status', 'decisions', 'apps'])
     expect(await selfman(command, '--http', a.http)).toMatch(advice);

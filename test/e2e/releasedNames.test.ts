@@ -25,14 +25,29 @@ async function exportsOf(checkout: string): Promise<string[]> {
   return (await run(process.execPath, ['--input-type=module', '-e', script], undefined, checkout)).trim().split('\n');
 }
 
-/** The options of each command and subcommand, from their help. */
-async function optionsOf(checkout: string, words: readonly string[] = []): Promise<string[]> {
-  const help = await run(process.execPath, [join(checkout, 'dist/cli/main.js'), ...words, '--help']);
+const helps = new Map<string, Promise<string>>();
+
+function helpOf(checkout: string, words: readonly string[]): Promise<string> {
+  const line = [join(checkout, 'dist/cli/main.js'), ...words, '--help'];
+  const key = line.join(' ');
+  if (!helps.has(key)) helps.set(key, run(process.execPath, line));
+
+  return helps.get(key)!;
+}
+
+/** The options in `checkout` of each command that the help of `released` lists. This build hides old spellings. */
+async function optionsOf(checkout: string, released: string, words: readonly string[] = []): Promise<string[]> {
+  const help = await helpOf(checkout, words);
+  // An unknown command prints the help of its parent.
+  if (words.length > 0 && help === (await helpOf(checkout, words.slice(0, -1)))) return [];
+
   const names = [...help.matchAll(/^ {2}(?:-\w, )?(--[a-z-]+)|\benv:\s+(\w+)/gm)].map(([, option, variable]) =>
     [...words, option ?? variable].join(' '),
   );
-  const commands = help.slice(help.indexOf('\nOptions:')).match(/(?<=^ {2})(?!help )[a-z][a-z-]*/gm) ?? [];
-  for (const command of commands) names.push(...(await optionsOf(checkout, [...words, command])));
+
+  const listing = await helpOf(released, words);
+  const commands = listing.slice(listing.indexOf('\nOptions:')).match(/(?<=^ {2})(?!help )[a-z][a-z-]*/gm) ?? [];
+  for (const command of commands) names.push(...(await optionsOf(checkout, released, [...words, command])));
   return names;
 }
 
@@ -40,14 +55,10 @@ describe.each([
   ['exports', exportsOf],
   ['commands and options', optionsOf],
 ])('this build has all %s', (_, namesOf) => {
-  let now: string[];
-
-  beforeAll(async () => {
-    now = await namesOf(root);
-  });
-
-  test.concurrent.each(commits)('of commit %s', async (commit) => {
-    const before = await namesOf(builtCommit(commit));
+  test.concurrent.each(commits)('of commit %s', { timeout: 240_000 }, async (commit) => {
+    const released = builtCommit(commit);
+    const before = await namesOf(released, released);
+    const now = await namesOf(root, released);
 
     expect(before.length).toBeGreaterThan(200);
     expect(before.filter((name) => !now.includes(name))).toEqual([]);

@@ -235,9 +235,7 @@ describe('numbers of seats', () => {
     const leaving = processes.peers[1]!;
     await leaving.stop();
     const { said } = await begin('start', '--name', 'b', '--data', leaving.data).ended;
-    expect(said).toMatch(
-      /has 2 peers\. With the option --seats at 1, b\/2 would not start\. .*selfman leave --name b\/2/,
-    );
+    expect(said).toMatch(/has 2 peers\. With the option --seats at 1, b\/2 would not start\. .*selfman leave b\/2/);
     await leaving.start();
     expect(await run('node', [program, 'leave', '--data', processes.folder, '--name', 'b/2'], 90_000)).toContain(
       'left',

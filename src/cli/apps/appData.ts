@@ -7,6 +7,7 @@ import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { deployPollMs, leadMsMax } from '../limits.ts';
 import { deployKeyIn } from './deployKey.ts';
 import { PatientReader } from './patientReader.ts';
+import { parseServiceName } from './serviceName.ts';
 
 /** Returns the state of a database or a folder, and its copies. */
 export function dataStateText(report: DataReport): string {
@@ -42,18 +43,19 @@ export async function listData({ json, ...flags }: PeerFlags & { readonly json?:
   console.log(table(['APP', 'SERVICE', 'KIND', 'STATE'], rows));
 }
 
-export async function deleteData(app: string, service: string, flags: PeerFlags): Promise<void> {
+export async function deleteData(name: string, separateService: string | undefined, flags: PeerFlags): Promise<void> {
+  const { app, service } = parseServiceName(name, separateService);
   const { kind } = await change(app, service, '', flags, 'DELETE');
   console.log(`The ${kind} ${app}.${service} is deleted.${kind === 'database' ? ' Its backups stay.' : ''}`);
 }
 
-/** Makes a peer the primary, and waits until it is. */
-export async function lead(
-  app: string,
-  service: string,
+/** Makes a peer the primary, and waits until it is. `name`: `APP.SERVICE`. */
+export async function promote(
+  name: string,
   peer: string,
   { loseCommits, ...flags }: PeerFlags & { readonly loseCommits?: boolean },
 ): Promise<void> {
+  const { app, service } = parseServiceName(name);
   const query = new URLSearchParams({ peer, ...(loseCommits && { 'lose-commits': '' }) });
   const { kind } = await change(app, service, `/lead?${query}`, flags);
   const reader = new PatientReader(flags, `The move to ${peer}`);

@@ -10,6 +10,7 @@ import { AppLogs, sinceMsOf } from './appLogs.ts';
 import { deployKeyIn } from './deployKey.ts';
 import { runRemotely } from './remoteCommand.ts';
 import { followRollout } from './rollout.ts';
+import { parseAppName } from './serviceName.ts';
 
 interface Range {
   readonly min: number;
@@ -41,7 +42,7 @@ export async function removeApp(name: string, flags: PeerFlags): Promise<void> {
   const all = await fetchJson<readonly DataReport[]>('/app-data', flags).catch(() => []);
   for (const { app, service, kind } of all)
     if (app === name)
-      console.log(`The ${kind} of ${service} stays. To delete it: selfman apps delete-data ${name} ${service}`);
+      console.log(`The ${kind} of ${service} stays. To delete it: selfman apps delete-data ${name}.${service}`);
 }
 
 /** Back to an earlier release. */
@@ -51,33 +52,17 @@ export async function rollback(name: string, { to, ...flags }: PeerFlags & { rea
   await followRollout(name, release, flags);
 }
 
-/** Sets numbers of instances, such as `web=3-40`. */
-export async function scale(name: string, assignments: readonly string[], flags: PeerFlags): Promise<void> {
-  for (const assignment of assignments) {
-    const [service = '', instances = ''] = assignment.split('=');
-    if (instances === '')
-      throw new Exit(2, `Invalid number of instances: ${assignment}. Write SERVICE=NUMBER, such as web=3-10.`);
-
-    const given = await change(`/apps/${name}/scale?${new URLSearchParams({ service, instances })}`, flags);
-    const { min, max } = given.instances!;
-    const range = min === max ? `${min}` : `${min}-${max}`;
-    const limit = range === instances.replace(/\s/g, '') ? '' : ', as many as the policy allows';
-    console.log(`${name}: ${service} gets ${range} instances${limit}, until the number in its file changes.`);
-  }
-}
-
 /** Runs a command with the files and settings of an application, and passes on input, output and the exit code. */
 export async function run(
   name: string,
   given: readonly string[],
   flags: PeerFlags & { readonly service?: string },
 ): Promise<void> {
+  const { app, part: service } = parseAppName(name, flags.service);
   const words = given[0] === '--' ? given.slice(1) : given;
   const command = words.length === 1 ? words[0]! : words.map(shellWord).join(' ');
-  await runRemotely(
-    { app: name, command, service: flags.service, input: process.stdin, output: process.stdout },
-    flags,
-  );
+
+  await runRemotely({ app, command, service, input: process.stdin, output: process.stdout }, flags);
 }
 
 export async function appNamed(name: string, flags: PeerFlags): Promise<AppReport> {
@@ -88,8 +73,8 @@ export async function appNamed(name: string, flags: PeerFlags): Promise<AppRepor
 
 /** Shows what the instances and runs of an application have printed, or those of one service or job. */
 export async function logs(
-  name: string,
-  part: string | undefined,
+  target: string,
+  separatePart: string | undefined,
   {
     follow,
     lines,
@@ -97,6 +82,7 @@ export async function logs(
     ...flags
   }: PeerFlags & { readonly follow?: boolean; readonly lines?: number; readonly since?: string },
 ): Promise<void> {
+  const { app: name, part } = parseAppName(target, separatePart);
   const byDefault = since !== undefined ? Number.POSITIVE_INFINITY : follow ? 0 : logLinesDefault;
   const sinceMs = since === undefined ? 0 : sinceMsOf(since, Date.now());
   const all = new AppLogs(name, part, { lines: lines ?? byDefault, sinceMs }, flags);

@@ -11,6 +11,7 @@ import { deployPollMs, newDatabaseMsMax } from '../limits.ts';
 import { change, reportOf } from './appData.ts';
 import { sinceMsOf } from './appLogs.ts';
 import { PatientReader } from './patientReader.ts';
+import { parseServiceName } from './serviceName.ts';
 
 export interface DatabaseRestoreFlags extends PeerFlags {
   /** Missing: the end of the backup. */
@@ -24,8 +25,8 @@ export interface DatabaseRestoreFlags extends PeerFlags {
 /** Restores a database, and waits until it serves. `name`: `APP.SERVICE`. */
 export async function restoreDatabase(name: string, flags: DatabaseRestoreFlags): Promise<void> {
   const { at, snapshot, as = name, to } = flags;
-  checkName('--database', name);
-  checkName('--as', as);
+  parseServiceName(name);
+  parseServiceName(as);
   if (flags.as !== undefined && to !== undefined) throw new Exit(2, 'Use either --as or --to.');
   if (flags.as === name) throw new Exit(2, `--as needs another database. To replace ${name}, leave it out.`);
   if (snapshot === '' || to === '') throw new Exit(2, `The option ${to === '' ? '--to' : '--snapshot'} is empty.`);
@@ -34,11 +35,6 @@ export async function restoreDatabase(name: string, flags: DatabaseRestoreFlags)
 
   const atMs = at === undefined ? undefined : sinceMsOf(at, Date.now(), '--at');
   return to === undefined ? replaceDatabase(as, name, atMs, flags) : writeDirectory(resolve(to), name, atMs, flags);
-}
-
-function checkName(option: string, name: string): void {
-  if (!/^[^.]+\.[^.]+$/.test(name))
-    throw new Exit(2, `Invalid option ${option}: ${name}. Use APP.SERVICE, such as shop.db.`);
 }
 
 async function replaceDatabase(

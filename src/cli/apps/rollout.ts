@@ -96,7 +96,7 @@ function showDelays({ instances }: AppReport, number: number, dueMs: Map<string,
 
 function failureText(name: string, { to, reason, isUnprepared }: Rollout): string {
   const next = isUnprepared
-    ? `Nothing starts before the release command has succeeded. See selfman logs ${name} prepare, fix the cause and deploy again.`
+    ? `Nothing starts before the release command has succeeded. See selfman logs ${name}.prepare, fix the cause and deploy again.`
     : 'The peers keep trying to start its instances.';
   return `v${to}: ${reason}.\n${next}`;
 }

@@ -1,4 +1,5 @@
 import type { Command, Option } from 'commander';
+import { partOptions } from './partOptions.ts';
 
 /** Adds the commands for the repository. `ofPeers`: the options that select a peer. */
 export function addBackupCommands(program: Command, ofPeers: readonly Option[]): void {
@@ -30,18 +31,18 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
     (await import('./recoveryFile.ts')).printRecoveryFile(options),
   );
 
-  add(backups, 'restore', 'restore all data into a new system, after a total loss or as a rehearsal')
-    .argument('<file>', 'the recovery file')
+  const restore = add(backups, 'restore', 'restore one database or kept folder, or all data into a new system')
+    .argument('[file]', 'the recovery file: restores all data, by default from the latest backups')
     .option(
       '--take-over',
       'the old system is gone: start its applications, and continue its backups, alerts and certificate',
     )
     .option(...from)
-    .option('--at <time>', 'a time in UTC such as 2026-12-22T13:00Z, or 10m for ten minutes ago (default: the latest)')
     .option('--system <id>', 'the system to restore, if several have written backups side by side')
     .option(
       '--allow-missing',
       'go on without parts whose backups are missing or damaged. Their applications stay stopped',
     )
-    .action(async (file, options) => (await import('./recovery.ts')).recover(file, options));
+    .action(async (file, options) => (await import('./backupsRestore.ts')).restoreBackups(file, options));
+  for (const option of partOptions()) restore.addOption(option);
 }

@@ -24,7 +24,7 @@ import { type RecoveryFile, readRecoveryFile } from './recoveryFile.ts';
 import { RecoveryPlan } from './recoveryPlan.ts';
 import { policyWithout, policyWithRepository } from './restoredPolicy.ts';
 
-interface RecoveryFlags extends PeerFlags {
+export interface RecoveryFlags extends PeerFlags {
   readonly from?: string;
   readonly at?: string;
   readonly system?: string;
@@ -80,7 +80,7 @@ export async function recover(
 
   for (const { kind, name, id } of plan.snapshotsOf(recovery.saved.unused ?? []))
     console.log(
-      `No application used the ${kind} ${name}, so it stays in the repository. To get it, deploy one and run: selfman restore --${kind} ${name} --snapshot ${id.slice(0, 8)}`,
+      `No application used the ${kind} ${name}, so it stays in the repository. To get it, deploy one and run: selfman backups restore --${kind} ${name} --snapshot ${id.slice(0, 8)}`,
     );
 
   if (plan.missing.length > 0)

@@ -75,7 +75,7 @@ function plan({ peers, port, data }: ClusterFlags): Member[] {
   if (port < 1 || port > portsMax) throw new Exit(2, `Invalid --port ${port}. Use 1 to ${portsMax}.`);
   if (wanted < existing.length) {
     const where = data === dataDefault ? '' : ` --data ${data}`;
-    const surplus = existing.slice(wanted).map((name) => `${ownCommand} leave --name ${name}${where}`);
+    const surplus = existing.slice(wanted).map((name) => `${ownCommand} leave ${name}${where}`);
     throw new Exit(
       2,
       `${data} has ${existing.length} peers, more than --peers ${wanted}. Start them all, then remove the surplus ones, ` +

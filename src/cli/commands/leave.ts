@@ -4,8 +4,10 @@ import { type NamedFlags, namedPeer } from '../namedPeer.ts';
 import { fetchPeer } from '../peerLogin.ts';
 
 /** Makes a peer leave its system, and waits until it has left. */
-export async function leave(flags: NamedFlags): Promise<void> {
-  const { name, url } = await namedPeer(flags);
+export async function leave(peer: string | undefined, flags: NamedFlags): Promise<void> {
+  if (peer !== undefined && flags.name !== undefined) throw new Exit(2, 'Name the peer once: selfman leave PEER.');
+
+  const { name, url } = await namedPeer(peer === undefined ? flags : { ...flags, name: peer });
   console.log(`Peer ${name} moves its data to other peers ...`);
 
   const response = await fetchPeer(`${url}/leave`, { method: 'POST' }).catch(() => undefined);

@@ -3,6 +3,7 @@ import type { SystemRecord } from '../../backup/index.ts';
 import type { Row } from '../../backup/lines/index.ts';
 import { rowsIn } from '../../backup/lines/index.ts';
 import type { AppReport, StatusReport } from '../../httpApi/index.ts';
+import type { PartFlags } from '../backups/partOptions.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson } from '../httpClient.ts';
 import { asBackup } from '../transfer/backupFile.ts';
@@ -11,16 +12,9 @@ import { FileSource } from '../transfer/fileSource.ts';
 import { refuseForeign } from '../transfer/foreignFile.ts';
 import { sendRecords } from '../transfer/systemRecords.ts';
 
-interface RestoreFlags extends FillingFlags {
+interface RestoreFlags extends FillingFlags, PartFlags {
   /** Restore the system's own records too. */
   readonly withSystem?: boolean;
-  /** Restore a PostgreSQL database or a kept folder instead. */
-  readonly database?: string;
-  readonly folder?: string;
-  readonly at?: string;
-  readonly snapshot?: string;
-  readonly as?: string;
-  readonly to?: string;
 }
 
 /** The counts and the deferred records that a restore collects while it writes the keys. */
@@ -85,7 +79,7 @@ async function warnOfEmptyData(flags: RestoreFlags): Promise<void> {
   const apps = await fetchJson<readonly AppReport[]>('/apps', flags).catch(() => []);
   if (apps.length > 0)
     console.error(
-      'The file has no databases, kept folders or videos. Restore those before you start the applications: see selfman restore --help.',
+      'The file has no databases, kept folders or videos. Restore those before you start the applications: see selfman backups restore --help.',
     );
 }
 

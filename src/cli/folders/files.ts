@@ -7,10 +7,10 @@ import { createGzip } from 'node:zlib';
 import { attempt } from '../../base/index.ts';
 import { appNamed } from '../apps/apps.ts';
 import { runRemotely } from '../apps/remoteCommand.ts';
+import { parseServiceName } from '../apps/serviceName.ts';
 import { Exit } from '../exit.ts';
 import { shellWord } from '../format.ts';
 import type { PeerFlags } from '../httpClient.ts';
-import { parseFolderName } from './folderNames.ts';
 import { writeNewDirectory } from './newDirectory.ts';
 
 /** The runner gives these variables to a command that has a kept folder. */
@@ -18,7 +18,7 @@ const remoteProgram = `exec "\${SELFMAN_NODE:?this needs version 0.5.0 on all pe
 
 /** Copies a file or the content of a subfolder out of a kept folder, into a new directory. */
 export async function getFiles(name: string, directory: string, path: string, flags: PeerFlags): Promise<void> {
-  const folder = parseFolderName(name);
+  const folder = parseServiceName(name);
   const command = `${remoteProgram} get ${shellWord(checkedPath(path))}`;
 
   await writeNewDirectory(directory, async (scratch) => {
@@ -40,7 +40,7 @@ export async function getFiles(name: string, directory: string, path: string, fl
 
 /** Copies a file or the content of a directory into a subfolder of a kept folder. */
 export async function putFiles(name: string, source: string, path: string, flags: PeerFlags): Promise<void> {
-  const folder = parseFolderName(name);
+  const folder = parseServiceName(name);
   const into = checkedPath(path);
   const stats = attempt(() => statSync(source));
   if (!stats?.isFile() && !stats?.isDirectory()) throw new Exit(2, `${source} is no file and no directory.`);

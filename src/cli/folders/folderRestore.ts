@@ -4,11 +4,12 @@ import type { DataReport } from '../../httpApi/index.ts';
 import { sinceMsOf } from '../apps/appLogs.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { PatientReader } from '../apps/patientReader.ts';
+import { parseServiceName } from '../apps/serviceName.ts';
 import { openRepository } from '../backups/openRepository.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { deployPollMs } from '../limits.ts';
-import { folderIn, parseFolderName } from './folderNames.ts';
+import { folderIn } from './folderNames.ts';
 import { writeNewDirectory } from './newDirectory.ts';
 
 export interface FolderRestoreFlags extends PeerFlags {
@@ -23,7 +24,7 @@ export interface FolderRestoreFlags extends PeerFlags {
 /** Restores a kept folder, and waits until the verified files are in place. `name`: `APP.SERVICE`. */
 export async function restoreFolder(name: string, flags: FolderRestoreFlags): Promise<void> {
   const { at, snapshot, as, to } = flags;
-  parseFolderName(name);
+  parseServiceName(name);
   if (as !== undefined && to !== undefined) throw new Exit(2, 'Use either --as or --to.');
   if (as === name) throw new Exit(2, `--as needs another folder. To replace ${name}, leave it out.`);
   if (snapshot === '') throw new Exit(2, 'The option --snapshot is empty.');
@@ -40,7 +41,7 @@ async function replaceFolder(
   atMs: number | undefined,
   flags: FolderRestoreFlags,
 ): Promise<void> {
-  const { app, service } = parseFolderName(name);
+  const { app, service } = parseServiceName(name);
   const query = new URLSearchParams({ from });
   if (atMs !== undefined) query.set('at', new Date(atMs).toISOString());
   if (flags.snapshot !== undefined) query.set('snapshot', flags.snapshot);

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { visibleCommands } from '../helpGroups.ts';
 
 /** The completions after the words of one command, such as `selfman user`. */
 interface Choices {
@@ -10,12 +11,16 @@ interface Choices {
 }
 
 function choicesOf(command: Command, path: string): readonly Choices[] {
-  const commands = command.commands.map((one) => one.name());
+  const commands = visibleCommands(command).map((one) => one.name());
   const options = [...command.options.flatMap(({ long }) => long ?? []), '--help'];
   const valued = command.options.flatMap(({ long, required }) => (required && long) || []);
+
+  // Old spellings are not offered, but their options are completed.
   return [
     { path, commands, options, valued },
-    ...command.commands.flatMap((one) => choicesOf(one, `${path} ${one.name()}`)),
+    ...command.commands.flatMap((one) =>
+      [one.name(), ...one.aliases()].flatMap((name) => choicesOf(one, `${path} ${name}`)),
+    ),
   ];
 }
 

@@ -12,7 +12,7 @@ import { candidates, fetchFirst, presentPeers } from '../httpClient.ts';
 import { type LocalPeer, localPeers } from '../localPeers.ts';
 import { nodeFlags } from '../nodeFlags.ts';
 import { peerOptions, systemOptions } from '../startOptions.ts';
-import { isUnitOf, unitFile } from './unitFile.ts';
+import { folderOfUnit, unitFile } from './unitFile.ts';
 
 interface ServiceFlags {
   readonly data: string;
@@ -56,15 +56,7 @@ export async function service(words: readonly string[], { data, install, uninsta
 
 /** Stops the peer of a folder, which need not exist any more. The peer remains a member of its system. */
 function removeUnit(folder: string): void {
-  const units = (attempt(() => readdirSync(unitFolder)) ?? []).filter((name) => /^selfman-.*\.service$/.test(name));
-  const unit = units.find((name) =>
-    isUnitOf(attempt(() => readFileSync(`${unitFolder}/${name}`, 'utf8')) ?? '', folder),
-  );
-  if (unit === undefined)
-    throw new Exit(
-      1,
-      `Nothing was removed: no unit in ${unitFolder} runs ${folder}. Give the folder of the peer with --data.`,
-    );
+  const unit = unitToRemove(folder, unitFolder);
 
   checkRoot();
   systemctl('disable', '--now', unit);
@@ -73,6 +65,19 @@ function removeUnit(folder: string): void {
   systemctl('daemon-reload');
 
   console.log(`${unit} is stopped and removed.${existsSync(folder) ? ` Its data stays in ${folder}.` : ''}`);
+}
+
+/** Returns the unit in `directory` that runs a data folder. Throws with the folders that have a unit if none does. */
+export function unitToRemove(folder: string, directory: string): string {
+  const names = (attempt(() => readdirSync(directory)) ?? []).filter((name) => /^selfman-.*\.service$/.test(name));
+  const folders = names.map((name) => folderOfUnit(attempt(() => readFileSync(`${directory}/${name}`, 'utf8')) ?? ''));
+
+  const unit = names[folders.indexOf(folder)];
+  if (unit !== undefined) return unit;
+
+  const others = folders.filter((one) => one !== undefined).sort();
+  const advice = others.length === 0 ? 'No other folder has a unit.' : `Folders with a unit: ${others.join(', ')}.`;
+  throw new Exit(1, `Nothing was removed: no unit in ${directory} runs ${folder}. ${advice}`);
 }
 
 function unitNameOf({ name }: LocalPeer): string {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { writeNote } from '../../peer/folder/index.ts';
-import { isUnitOf, unitFile } from './unitFile.ts';
+import { folderOfUnit, unitFile } from './unitFile.ts';
 
 test('the condition of the unit fails only for a peer that has left', () => {
   const data = mkdtempSync(join(tmpdir(), 'selfman-unit-'));
@@ -20,8 +20,8 @@ test('the condition of the unit fails only for a peer that has left', () => {
   }
 });
 
-test('a unit belongs only to the folder that it runs', () => {
-  const unit = unitFile({ name: 'a', data: '/srv/new 100%', command: ['selfman'], user: 0, group: 0, path: '/bin' });
+test.each(['/srv/a', '/srv/new 100%', '/srv/"a\\b" %%'])('a unit tells that it runs the folder %j', (data) => {
+  const unit = unitFile({ name: 'a', data, command: ['selfman'], user: 0, group: 0, path: '/bin' });
 
-  expect(['/srv/new 100%', '/srv/new', '/srv/old'].map((data) => isUnitOf(unit, data))).toEqual([true, false, false]);
+  expect(folderOfUnit(unit)).toBe(data);
 });

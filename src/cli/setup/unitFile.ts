@@ -21,7 +21,7 @@ export function unitFile({ name, data, command, user, group, path }: Unit): stri
 Description=Selfman peer ${name}
 Wants=network-online.target
 After=network-online.target
-${folderLine(data)}
+RequiresMountsFor=${quoted(data)}
 StartLimitIntervalSec=0
 
 [Service]
@@ -51,13 +51,10 @@ WantedBy=multi-user.target
 `;
 }
 
-/** Whether the text of a unit runs the peer in this folder. Peers in two folders may have the same name. */
-export function isUnitOf(text: string, data: string): boolean {
-  return text.split('\n').includes(folderLine(data));
-}
-
-function folderLine(data: string): string {
-  return `RequiresMountsFor=${quoted(data)}`;
+/** Returns the data folder in the text of a unit. Peers in two folders may have the same name. */
+export function folderOfUnit(text: string): string | undefined {
+  const word = /^RequiresMountsFor=(.+)$/m.exec(text)?.[1];
+  return word === undefined ? undefined : unquoted(word);
 }
 
 function commandLine(words: readonly string[]): string {
@@ -69,4 +66,9 @@ function quoted(word: string): string {
   if (/\p{Cc}/u.test(word)) throw new TypeError(`${JSON.stringify(word)} has a control character`);
   const escaped = word.replaceAll('%', '%%');
   return /^[\w./:@%+=,-]+$/.test(word) ? escaped : `"${escaped.replaceAll(/["\\]/g, '\\$&')}"`;
+}
+
+function unquoted(word: string): string {
+  const escaped = word.startsWith('"') ? word.slice(1, -1).replaceAll(/\\(.)/g, '$1') : word;
+  return escaped.replaceAll('%%', '%');
 }

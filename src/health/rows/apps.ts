@@ -16,7 +16,7 @@ import type { Interval } from '../observation.ts';
 import { type Row, row } from '../row.ts';
 import { counted, percent, seconds, timeOf } from '../words.ts';
 
-const readLog = 'See `selfman logs APP NAME`.';
+const readLog = 'See `selfman logs APP.NAME`.';
 
 export const appRows: readonly Row[] = [
   row({
@@ -128,7 +128,7 @@ export const appRows: readonly Row[] = [
     severity: 'warning',
     alert: { name: 'CheckRefused', afterMs: 20 * secondMs },
     when: 'a running instance answers its explicit `check` with a 4xx that would fail a new release. It keeps its requests',
-    nextStep: 'See `selfman logs APP NAME`, or correct the path of its `check`.',
+    nextStep: 'See `selfman logs APP.NAME`, or correct the path of its `check`.',
     source: 'apps',
     *find(apps) {
       for (const { app, name, instances } of liveServices(apps)) {

@@ -22,7 +22,7 @@ export const backupRows: readonly Row[] = [
     severity: 'warning',
     alert: { name: 'DatabaseBackupFailing', afterMs: 30 * secondMs },
     when: 'the backups of a database fail, or are overdue',
-    nextStep: 'Check the backup folder, and see `selfman logs APP NAME`.',
+    nextStep: 'Check the backup folder, and see `selfman logs APP.NAME`.',
     source: 'apps',
     *find(apps, { nowMs, settings }) {
       const ageMsMax =

@@ -177,7 +177,9 @@ export class DataAdmin {
       if (set.kind === 'database' && isUp) return success({ ...set, preferred: peer });
       if (isUp) return failure('a folder moves only with its instance');
       if (set.kind === 'folder' && set.pinnedBy !== undefined)
-        return failure(`no copy follows the files of ${set.pinnedBy}. Use selfman restore --folder ${name} --at 0s`);
+        return failure(
+          `no copy follows the files of ${set.pinnedBy}. Use selfman backups restore --folder ${name} --at 0s`,
+        );
 
       const { databases, folders } = hosts.get(peer)!;
       const hasData = set.kind === 'folder' ? folders[set.id]?.hasData : databases[set.id]?.lineage === set.lineage;

@@ -142,7 +142,7 @@ function outageOf({ id, name, term, primary, sync, isMoving }: Database, hosts: 
 
 function waitingText(name: string, primary: string, what: string): string {
   const { app, service } = partsOfDataName(name);
-  const way = `selfman apps lead ${app} ${service} PEER --lose-commits`;
+  const way = `selfman apps promote ${app}.${service} PEER --lose-commits`;
   return `it waits for ${primary}, which alone has the last ${what}. If that is lost for good: ${way}`;
 }
 
@@ -188,7 +188,7 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
 function pinnedDetails({ name, primary }: Folder, engine: string, isPresent: boolean): Partial<Details> {
   const problem = isPresent
     ? `it has the files of ${engine}, so it does not survive a failure of ${primary}`
-    : `it waits for ${primary}, which alone has the files of ${engine}. If that is lost for good: selfman restore --folder ${name} --at 0s`;
+    : `it waits for ${primary}, which alone has the files of ${engine}. If that is lost for good: selfman backups restore --folder ${name} --at 0s`;
 
   return { engine, problem, isPinned: true, copies: [], spareCopies: 0 };
 }

@@ -9,7 +9,7 @@ test('a peer that starts without a majority says which members are missing', () 
   const well = { cell: '1', survivesFailuresNow: 0, repairs: [] } as unknown as CellReport;
   const self = { http: '127.0.0.1:8401' } as SelfReport;
   expect(missingPeers({ self, cells: [well, away], reservedCell: undefined })).toMatch(
-    /cell 7 \(b is away, c is away\)\. Start them\. .+ start this peer with --join .+ selfman recover 7 --unsafe --http 127\.0\.0\.1:8401 to/,
+    /cell 7 \(b is away, c is away\)\. Start them\. .+ start this peer with --join .+ selfman cells recover 7 --unsafe --http 127\.0\.0\.1:8401 to/,
   );
   expect(missingPeers({ self, cells: [well], reservedCell: well })).toBeUndefined();
   const alone = { ...away, members: ['a'], repairs: [] };

@@ -18,7 +18,7 @@ export function missingPeers({
   return (
     `Waiting for a majority of the members of cell ${stuck.cell}${missing}. Start them. ` +
     'If their addresses have changed, start this peer with --join and the --listen address of one of them. ' +
-    `If they are lost for good, run selfman recover ${stuck.cell} --unsafe --http ${self.http || 'ADDRESS'} to see what a recovery would lose.`
+    `If they are lost for good, run selfman cells recover ${stuck.cell} --unsafe --http ${self.http || 'ADDRESS'} to see what a recovery would lose.`
   );
 }
 

@@ -49,9 +49,9 @@ test('a number lower than that of the existing peers is rejected', () => {
   wasThere(2);
   wasThere(3);
   expect(planned(2, { http: '127.0.0.1:8401' })).toBe(
-    `${data} has 3 peers. With the option \`seats\` at 2, a/3 would not start. Set it to 3. To remove peers for good, run selfman leave --name a/3 --http 127.0.0.1:8601 after the start.`,
+    `${data} has 3 peers. With the option \`seats\` at 2, a/3 would not start. Set it to 3. To remove peers for good, run selfman leave a/3 --http 127.0.0.1:8601 after the start.`,
   );
-  expect(planned(2, { http: '127.0.0.1:0' })).toMatch(/ selfman leave --name a\/3 --http ADDRESS after/);
+  expect(planned(2, { http: '127.0.0.1:0' })).toMatch(/ selfman leave a\/3 --http ADDRESS after/);
 });
 
 test('the number of a peer thread that left is not reused until its folder is deleted', () => {

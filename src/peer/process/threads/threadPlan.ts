@@ -61,7 +61,7 @@ function tooFew(options: CheckedOptions, known: readonly number[]): string {
   const there = known.length + 1;
   const surplus = known.slice(seats - 1);
   const names = surplus.map((seat) => seatName(name, seat));
-  const commands = surplus.map((seat, i) => `selfman leave --name ${names[i]} --http ${pageOf(options, seat)}`);
+  const commands = surplus.map((seat, i) => `selfman leave ${names[i]} --http ${pageOf(options, seat)}`);
   return (
     `${data} has ${there} peers. With the option \`seats\` at ${seats}, ${names.join(' and ')} would not start. Set it to ${there}. ` +
     `To remove peers for good, run ${commands.join(' and ')} after the start.`

@@ -31,7 +31,7 @@ export function scaleButton(
     title: `Scale ${name} of ${app}`,
     verb: 'Scale',
     fields: [{ label: 'Instances: a number, or a range such as 2-6', value: min === max ? `${min}` : `${min}-${max}` }],
-    command: `selfman scale ${app} ${name}=INSTANCES`,
+    command: `selfman scale ${app}.${name}=INSTANCES`,
   };
   const scale = async ([instances]: readonly string[]): Promise<string> => {
     await withDeployKey(login, 'POST', pathWith(`apps/${app}/scale`, { service: name, instances }));
@@ -65,7 +65,7 @@ export function primaryButton(
     verb: 'Move',
     text: 'Open connections to the database break.',
     fields: [{ label: 'New primary', choices }],
-    command: `selfman apps lead ${app} ${service} PEER`,
+    command: `selfman apps promote ${app}.${service} PEER`,
   };
 
   const move = async ([peer]: readonly string[]): Promise<string> => {

@@ -64,7 +64,7 @@ export async function withDeployKey({ isSecured }: LoginReport, method: string, 
     const [key] =
       (await ask({
         title: deployKey === '' ? 'This change needs the deploy key' : 'That is not the deploy key',
-        text: 'Paste the content of deploy.key from the folder of a peer. Or open the console with selfman page, which adds the key.',
+        text: 'Paste the content of deploy.key from the folder of a peer. Or open the console with selfman console, which adds the key.',
         fields: [{ label: 'Deploy key', kind: 'secret' }],
         verb: 'Continue',
       })) ?? [];

@@ -24,7 +24,7 @@ export interface Loaded<T> {
 /** Counts the changes that this page has made. Each makes the views read again. */
 export const changes = new Shared(0);
 
-/** Sends a request to the peer. Paths are relative, because `selfman page` serves the console below a prefix. */
+/** Sends a request to the peer. Paths are relative, because `selfman console` serves the console below a prefix. */
 export async function request(path: string, init: RequestInit = {}): Promise<Response> {
   // The address of the page may contain a login, and `fetch` refuses such a URL.
   const url = new URL(path, location.origin + location.pathname);

@@ -28,7 +28,7 @@ interface Access {
  * Serves the page of a peer at an address of this machine until it is stopped. The login is added on the way, for
  * browsers that have opened the printed address: other users and applications on this machine reach the port too.
  */
-export async function page(flags: PageFlags): Promise<void> {
+export async function serveConsole(flags: PageFlags): Promise<void> {
   const url = await answeringPeer(flags);
   const access = { secret: randomBytes(24).toString('hex'), path: `/${randomBytes(8).toString('hex')}` };
   const server = createServer((request, response) => {
@@ -68,7 +68,7 @@ function isAdmitted(request: IncomingMessage, response: ServerResponse, { secret
   ) {
     return true;
   } else {
-    response.writeHead(403).end('Open the whole address that selfman page printed.\n');
+    response.writeHead(403).end('Open the whole address that selfman console printed.\n');
   }
   return false;
 }

@@ -1,0 +1,40 @@
+import { Exit } from '../exit.ts';
+import type { PeerFlags } from '../httpClient.ts';
+import { change } from './apps.ts';
+import { parseServiceName } from './serviceName.ts';
+
+interface Scaling {
+  readonly app: string;
+  readonly service: string;
+  /** A number, or a range such as `3-10`. */
+  readonly instances: string;
+}
+
+/** Sets the numbers of instances of services. */
+export async function scale(words: readonly string[], flags: PeerFlags): Promise<void> {
+  for (const { app, service, instances } of parseScalings(words)) {
+    const given = await change(`/apps/${app}/scale?${new URLSearchParams({ service, instances })}`, flags);
+
+    const { min, max } = given.instances!;
+    const range = min === max ? `${min}` : `${min}-${max}`;
+    const limit = range === instances.replace(/\s/g, '') ? '' : ', as many as the policy allows';
+    console.log(`${app}: ${service} gets ${range} instances${limit}, until the number in its file changes.`);
+  }
+}
+
+/** Reads `shop.web=3 shop.api=2`, `shop web=3 api=2` or `shop.web 3`. */
+function parseScalings(words: readonly string[]): Scaling[] {
+  const [first = '', ...rest] = words;
+  if (first.includes('=') || rest.length === 0) return words.map(parseScaling);
+  if (!first.includes('.')) return rest.map((word) => parseScaling(`${first}.${word}`));
+
+  return [`${first}=${rest[0]}`, ...rest.slice(1)].map(parseScaling);
+}
+
+function parseScaling(word: string): Scaling {
+  const [name = '', instances = ''] = word.split('=');
+  if (instances === '')
+    throw new Exit(2, `Invalid number of instances: ${word}. Write APP.SERVICE=NUMBER, such as shop.web=3-10.`);
+
+  return { ...parseServiceName(name), instances };
+}
