@@ -62,7 +62,8 @@ try {
     const result = await measurement.run(lab);
     const command = `npm run bench -- store ${name} --seconds ${seconds} --rounds ${rounds}`;
     const spent = Math.round((performance.now() - startedMs) / 1_000);
-    const whole = { ...result, method: `${lab.setting}\n\n${result.method}` };
+    const setting = measurement.hasOwnWorkload ? lab.machine : lab.setting;
+    const whole = { ...result, method: `${setting}\n\n${result.method}` };
     console.log(printed(measurement, whole, command, spent));
     await writeResult(results, name, measurement, whole, command, spent);
   }

@@ -30,11 +30,11 @@ async function run(lab) {
   rows.push([`memory of the peers, MiB: ${megabytes.join(', ')}`, '', '', '', '', '']);
   const columns = ['what', ...cellNames('selfman'), 'generator'];
   return {
-    method: `128-byte values. They are written with ${lines * inFlight} requests under way.`,
+    method: `Three peers over loopback; a write is acknowledged when it is synced at a majority. Closed loop, callers spread evenly. CPU is that of all peers. The keys have 128-byte values, and are written with ${lines * inFlight} requests under way.`,
     columns,
     rows,
     goals: [],
   };
 }
 
-export const measurement = { leavesMuch: 3, title: 'Ten million keys', run };
+export const measurement = { leavesMuch: 3, title: 'Ten million keys', hasOwnWorkload: true, run };

@@ -70,8 +70,9 @@ export class Lab {
     this.#seconds = seconds;
     this.#rounds = rounds;
     this.#roundsMax = otherBuild === undefined ? rounds : 2 * rounds;
+    this.machine = machineOf(folder);
     this.setting =
-      `${machineOf(folder)} Three peers (or members; of Redis Cluster three masters with a replica each) over loopback; ` +
+      `${this.machine} Three peers (or members; of Redis Cluster three masters with a replica each) over loopback; ` +
       'a write is acknowledged when it is synced at a majority (Redis: by the master, with a replica that has it), 128-byte values, 10,000 keys, ' +
       `closed loop unless said otherwise, callers spread evenly; every store has worked for ${warmUpMs / 1_000} s at puts, gets and pairs before. Medians of ${rounds} rounds, the stores in turn in each. CPU is that of all processes of a store.`;
   }

@@ -48,11 +48,11 @@ async function run(lab) {
     seen.push([await measure(stores[0], lab.seconds), await measure(stores[1], lab.seconds)]);
   const figure = Number(median(seen.map(([ours, redis]) => ours.cpuMs / redis.cpuMs)).toFixed(2));
   return {
-    method: `One client publishes 128 bytes to ${subscribers} subscribers, and waits until all have them. Ours are spread over the three peers, whose CPU counts together. Redis is one server.`,
+    method: `One client publishes 128 bytes to ${subscribers} subscribers, and waits until all have them. Ours are spread over three peers on loopback, whose CPU counts together. Redis is one server.`,
     columns: ['round', 'selfman messages/s', 'CPU ms/message', 'redis messages/s', 'CPU ms/message'],
     rows: seen.map((both, i) => [i + 1, ...both.flatMap(({ rate, cpuMs }) => [Math.round(rate), cpuMs.toFixed(2)])]),
     goals: [{ what: 'CPU of a message, times that of Redis', figure, goal: 'at most 1.5', isMet: figure <= 1.5 }],
   };
 }
 
-export const measurement = { title: 'Publishing to many subscribers', beside: ['redis'], run };
+export const measurement = { title: 'Publishing to many subscribers', beside: ['redis'], hasOwnWorkload: true, run };
