@@ -14,7 +14,7 @@ In a system [with passwords](../operate/secure.md) a request needs a user with t
 |---|---|
 | 400 | invalid request |
 | 401 | no login, or a wrong password |
-| 403 | not allowed, or a [request of another web site](../operate/run.md#addresses) |
+| 403 | not allowed, or a [request of another web site](peers.md#addresses) |
 | 404, 405 | unknown path; a path that needs POST |
 | 413 | the body is too large |
 | 421 | the header \`x-selfman-system\` names another system than the same header of the peer's responses |

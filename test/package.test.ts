@@ -166,8 +166,7 @@ test('its examples run where it is installed, and where they are copied to', () 
 });
 
 test('it holds what runs, and nothing of what it is made from', () => {
-  const wanted =
-    /^(bin\/|dist\/|docs\/(concepts\.md|limits\.md|operate\/|program\/)|examples\/|LICENSE|README\.md|CHANGELOG\.md|package\.json)/;
+  const wanted = /^(bin\/|dist\/|docs\/|bench\/results\/|examples\/|LICENSE|README\.md|CHANGELOG\.md|package\.json)/;
   const strange = files.filter(({ path }) => !wanted.test(path));
   expect(strange).toEqual([]);
   expect(files.filter(({ path }) => path.includes('.test.'))).toEqual([]);

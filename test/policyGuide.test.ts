@@ -1,22 +1,23 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { fields } from '../src/autopilot/document/fields.ts';
 import { parsePolicy, settingsReport } from '../src/autopilot/document/index.ts';
 import { effectiveSettings } from '../src/autopilot/index.ts';
-
-const page = readFileSync(join(import.meta.dirname, '../docs/operate/policy.md'), 'utf8');
+import { readGuide } from './guideBlock.ts';
 
 test('the page of the policy lists every setting as the program knows it', () => {
   const defaults = new Map(settingsReport(effectiveSettings({}, {})).map(({ name, value }) => [name, value]));
   const rows = Object.values(fields).map(
     ({ name, notation, about }) => `| \`${name}\` | ${notation.allowed} | ${defaults.get(name)} | ${about} |`,
   );
-  const shown = page.split('\n').filter((line) => line.startsWith('| `'));
+  const shown = readGuide('reference/policy')
+    .split('\n')
+    .filter((line) => line.startsWith('| `'));
   expect(shown.join('\n')).toBe(rows.join('\n'));
 });
 
 test('the documents on the page are valid', () => {
-  const documents = [...page.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, text = '']) => parsePolicy(text));
+  const documents = [...readGuide('operate/policy').matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, text = '']) =>
+    parsePolicy(text),
+  );
   expect(documents).toEqual([{ ok: true, value: { copies: 5, memberDeadMs: 300_000, authority: { tune: 'advise' } } }]);
 });

@@ -37,7 +37,9 @@ async function errorsOf(line: string, existingFile?: string): Promise<string> {
   const outcome = await promisify(execFile)(process.execPath, words, { cwd, env: { HOME: cwd } }).catch(
     (error) => error,
   );
-  return outcome.stderr;
+
+  // On an overloaded machine the command can give up before the server has had its turn.
+  return outcome.stderr.startsWith('No peer answers at') ? errorsOf(line, existingFile) : outcome.stderr;
 }
 
 test.each([

@@ -1,4 +1,4 @@
-/** The kinds of files in the folder of a peer. `docs/operate/disk.md` has the bound of each. */
+/** The kinds of files in the folder of a peer. `docs/reference/disk.md` has the bound of each. */
 export const storedKinds = [
   'store',
   'databases',

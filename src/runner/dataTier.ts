@@ -158,7 +158,7 @@ export class DataTier {
     for (const endMs = performance.now() + newDatabaseMsMax; !findReady(); await pause(readyPollMs))
       if (performance.now() > endMs)
         throw new Error(
-          `the database ${service} is not ready. selfman apps and selfman logs ${app} ${service} show why`,
+          `the database ${service} is not ready. selfman apps and selfman logs ${app}.${service} show why`,
         );
     return this.#gateOf(name).url(findReady()!.record.owner);
   }

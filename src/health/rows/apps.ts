@@ -74,7 +74,7 @@ export const appRows: readonly Row[] = [
     id: 'requests/APP.NAME',
     severity: 'critical',
     alert: { name: 'ApplicationFailing', afterMs: 5 * secondMs },
-    when: `at some peer, more than ${percent(failedShareMax)} of the requests keep failing, or ${percent(abandonedShareMax)} get [no response](../operate/monitor.md#health)`,
+    when: `at some peer, more than ${percent(failedShareMax)} of the requests keep failing, or ${percent(abandonedShareMax)} get [no response](monitoring.md#health)`,
     nextStep: readLog,
     source: 'machine',
     *find({ peer, intervals }) {
@@ -162,7 +162,7 @@ export const appRows: readonly Row[] = [
     id: 'domain/APP',
     severity: 'warning',
     alert: { name: 'DomainConflict', afterMs: 5 * minuteMs },
-    when: 'an application names a domain or a path that [another one owns](../operate/app-requests.md#domains)',
+    when: 'an application names a domain or a path that [another one owns](requests.md#domains)',
     nextStep: 'Deploy it without that domain, or run `selfman domains transfer`.',
     source: 'apps',
     *find(apps) {

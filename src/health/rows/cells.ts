@@ -163,7 +163,7 @@ export const cellRows: readonly Row[] = [
     id: 'copies-differ',
     severity: 'warning',
     alert: { name: 'CopiesDiffer', afterMs: 0 },
-    when: '[scrubbing](../operate/recover.md#compare-copies) has found different copies in the last hour',
+    when: '[scrubbing](recovery.md#compare-copies) has found different copies in the last hour',
     nextStep:
       'The logs name the peer: check its disk and its memory. If no majority of the copies agrees, restore a backup.',
     source: 'machine',

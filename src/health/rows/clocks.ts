@@ -26,7 +26,7 @@ export const clockRows: readonly Row[] = [
     id: 'store-time/PEER',
     severity: 'warning',
     alert: { name: 'StoreTimeAhead', afterMs: minuteMs },
-    when: `the time of the store is more than ${seconds(clockSkewMsMax)} ahead, because [most clocks were](../operate/run.md#clocks)`,
+    when: `the time of the store is more than ${seconds(clockSkewMsMax)} ahead, because [most clocks were](peers.md#clocks)`,
     nextStep: 'Check the clock. If it is right and the lead is long, restore a backup into a new system.',
     source: 'machine',
     *find(machine) {

@@ -45,7 +45,7 @@ export const machineRows: readonly Row[] = [
   row({
     id: 'surge/PEER',
     severity: 'info',
-    when: 'a peer gets [several times its usual traffic](../operate/console.md#limits)',
+    when: 'a peer gets [several times its usual traffic](console.md#limits)',
     nextStep: 'Watch the latency.',
     source: 'machine',
     *find({ peer, surges }) {

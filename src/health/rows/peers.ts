@@ -14,7 +14,7 @@ export const peerRows: readonly Row[] = [
     id: 'peer/PEER',
     severity: 'warning',
     alert: { name: 'PeerDead', afterMs: 20 * secondMs },
-    when: 'a peer answers very late or not at all, until it returns, is expelled or is [hidden](../operate/monitor.md)',
+    when: 'a peer answers very late or not at all, until it returns, is expelled or is [hidden](monitoring.md#hidden-peers)',
     nextStep: 'Start it, or check its machine and `selfman network`.',
     source: 'status',
     *find({ peers }, { slowPeers = [] }) {

@@ -140,7 +140,7 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     stored: { postgres },
     example: '{ work_mem: 16MB }',
     default: 'none',
-    help: 'Parameters of the server. Only [some](../operate/databases.md) can be set.',
+    help: 'Parameters of the server. Only [some](databases.md#settings) can be set.',
   },
   keep: {
     kinds: codeKinds,

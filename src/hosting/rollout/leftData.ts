@@ -34,7 +34,7 @@ export function checkLeftData(
   return success(
     left.map(({ kind, name }) => {
       const { service } = partsOfDataName(name);
-      return `This release does not use the ${kind} ${name}. It stays, without new backups, until: selfman apps delete-data ${app.name} ${service}`;
+      return `This release does not use the ${kind} ${name}. It stays, without new backups, until: selfman apps delete-data ${app.name}.${service}`;
     }),
   );
 }

@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { program } from '../../../bench/hosting/deployedApps.mjs';
+import { readGuide } from '../../guideBlock.ts';
 import type { DatabaseSystem } from './databaseSystem.ts';
 
-const manual = readFileSync(new URL('../../../docs/operate/databases.md', import.meta.url), 'utf8');
+const manual = readGuide('operate/databases') + readGuide('reference/databases');
 
 /** Returns the blocks of code below a heading of the manual. */
 export function blocksBelow(heading: string): string[] {

@@ -54,7 +54,7 @@ test('each file counts once, for its kind and its application', async () => {
 });
 
 test('the manual has the bound of each kind', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../../../docs/operate/disk.md'), 'utf8');
+  const page = readFileSync(join(import.meta.dirname, '../../../../docs/reference/disk.md'), 'utf8');
 
   expect(storedKinds.filter((kind) => !page.includes(`\n| \`${kind}\` |`))).toEqual([]);
 });

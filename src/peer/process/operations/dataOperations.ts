@@ -67,7 +67,7 @@ export const dataOperations: readonly Operation[] = [
     input: { check: flag },
     bodyBytesMax: recordsBytesMax,
     summary:
-      'Restores [records of the system](../operate/backup.md#records-of-the-system) from a piece of a backup in the body. `check` only says whether that is possible. Without passwords, applications need the deploy key once the system has run one',
+      'Restores [records of the system](backups.md#records-of-the-system) from a piece of a backup in the body. `check` only says whether that is possible. Without passwords, applications need the deploy key once the system has run one',
     async run(peer, { check }, { req }) {
       const records = recordsIn(new Uint8Array(await req.arrayBuffer()));
       if (records === undefined) return reply('The body is not a piece of a backup with records.', 400);

@@ -10,7 +10,7 @@ export const domainOperations: readonly Operation[] = [
   operation({
     route: 'GET /domains',
     role: 'read',
-    summary: 'JSON: the [owners](../operate/app-requests.md#domains) of domains and paths (type `DomainReport`)',
+    summary: 'JSON: the [owners](requests.md#domains) of domains and paths (type `DomainReport`)',
     run: async ({ apps }) => jsonOr('Cannot list the domains', await apps.domains.list()),
   }),
   operation({

@@ -1,0 +1,43 @@
+/** Lines that a command prints only on a slow or busy machine. */
+const noise = [
+  /^Waiting for a peer that is busy or restarts\./,
+  /^It is not known yet whether PostgreSQL is on /,
+  /^Warning: The machine of peer \w is overloaded: /,
+  /^Note: Peer \w is busy: /,
+];
+
+/** The phases of a rollout. A command polls, so it can miss any of them. */
+const phase =
+  /^((one instance of )?v\d starts|v\d is prepared|v\d gets some of the requests, beside v\d|v\d replaces v\d)$/;
+
+const masks: readonly (readonly [RegExp, string])[] = [
+  [/ +/g, ' '],
+  [/\d{4}-\d\d-\d\d[T ][\d:.]+Z?/g, 'TIME'],
+  [/\b([\da-f]{16}|[\da-f]{8})\b/g, 'ID'],
+  [/\b[\d.]+ (B|KiB|MiB)\b/g, 'SIZE'],
+  [/\b\d+\.\d s\b/g, 'DURATION'],
+  [/:([678]40)\d\b/g, ':$1N'],
+  [/\b[abc]\b/g, 'PEER'],
+  [/\bweb\.\d+/g, 'INSTANCE'],
+  [/\d+ (?=PEER 3 of 3)/, 'EPOCH '],
+  [/\d+(?=, SIZE nothing)/, 'KEYS'],
+  [/postgres \d+/, 'postgres MAJOR'],
+  // Either standby can be the named one.
+  [/(PEER \(lag SIZE\)) (PEER \(named, lag SIZE\))/, '$2 $1'],
+];
+
+export function withoutNoise(text: string): string {
+  const lines = text.split('\n').filter((line) => !noise.some((pattern) => pattern.test(line)));
+  return lines.join('\n');
+}
+
+/** Returns the text without the parts that differ between two runs. */
+export function masked(text: string): string {
+  const lines = text
+    .split('\n')
+    .filter((line) => !phase.test(line))
+    .map((line) => masks.reduce((rest, [pattern, mask]) => rest.replace(pattern, mask), line));
+
+  // The number of snapshots depends on timing.
+  return lines.filter((line, i) => !line.endsWith(' TIME') || line !== lines[i - 1]).join('\n');
+}
