@@ -3,19 +3,25 @@ import { levelFor, success } from '../../../base/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { DataAdmin } from './dataAdmin.ts';
 
-test('the first deploy of a database waits for a runner that misses the first survey', async () => {
+/** `reportsAfter` returns the reports that the store has after a number of surveys. */
+function adminOf(members, reportsAfter) {
   let surveys = 0;
-  const report = { kind: 'peer', peer: 'a', majors: [15], freeBytes: 2 ** 40 };
   const records = {
     put: async () => surveys++,
-    list: async (family) => success(new Map(family === systemRecords.data && surveys > 1 ? [['peer/a', report]] : [])),
+    list: async (family) => success(new Map(family === systemRecords.data ? reportsAfter(surveys) : [])),
   };
-  const admin = new DataAdmin({
+
+  return new DataAdmin({
     root: { records, state: async () => ({ versions: { level: levelFor.dataTier } }) },
-    members: async () => ['a'],
+    members: async () => members,
     backupFolder: async () => undefined,
     changed: () => undefined,
   });
+}
+
+test('the first deploy of a database waits for a runner that misses the first survey', async () => {
+  const report = { kind: 'peer', peer: 'a', majors: [15], freeBytes: 2 ** 40 };
+  const admin = adminOf(['a'], (surveys) => (surveys > 1 ? [['peer/a', report]] : []));
 
   const services = [{ name: 'db', kind: 'store', engine: 'postgres' }];
   expect(await admin.check('shop', { services })).toEqual(success(''));
@@ -23,16 +29,7 @@ test('the first deploy of a database waits for a runner that misses the first su
 
 test('deploy names a peer that has not reported, if the database needs it for a copy', async () => {
   const reports = ['a', 'b'].map((peer) => [peer, { kind: 'peer', peer, majors: [15], freeBytes: 2 ** 40 }]);
-  const records = {
-    put: async () => undefined,
-    list: async (family) => success(new Map(family === systemRecords.data ? reports : [])),
-  };
-  const admin = new DataAdmin({
-    root: { records, state: async () => ({ versions: { level: levelFor.dataTier } }) },
-    members: async () => ['a', 'b', 'c'],
-    backupFolder: async () => undefined,
-    changed: () => undefined,
-  });
+  const admin = adminOf(['a', 'b', 'c'], () => reports);
 
   const warning = await admin.check('shop', { services: [{ name: 'db', kind: 'store', engine: 'postgres' }] });
   expect(warning).toEqual(success(expect.stringContaining('not known yet whether PostgreSQL is on c.')));
@@ -45,16 +42,7 @@ test.each([
 ])('deploy says why a peer with %o gets no copy', async (difference, need) => {
   const usual = { kind: 'peer', majors: [15], architecture: 'linux x64', freeBytes: 2 ** 40 };
   const reports = ['a', 'b', 'c'].map((peer) => [peer, { ...usual, peer, ...(peer === 'c' && difference) }]);
-  const records = {
-    put: async () => undefined,
-    list: async (family) => success(new Map(family === systemRecords.data ? reports : [])),
-  };
-  const admin = new DataAdmin({
-    root: { records, state: async () => ({ versions: { level: levelFor.dataTier } }) },
-    members: async () => ['a', 'b', 'c'],
-    backupFolder: async () => undefined,
-    changed: () => undefined,
-  });
+  const admin = adminOf(['a', 'b', 'c'], () => reports);
 
   const warning = await admin.check('shop', { services: [{ name: 'db', kind: 'store', engine: 'postgres' }] });
   expect(warning).toEqual(success(`The database gets only 2 of 3 copies. For another one, ${need}.`));
