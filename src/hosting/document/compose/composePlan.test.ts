@@ -259,3 +259,7 @@ test.each([
 ])('the lookalike in %j is named', (text, problem) => {
   expect(() => read(text, { 'other.yaml': 'services:\n  a:\u00a0b\n  c: d' })).toThrow(problem);
 });
+
+test.each(['domains', 'tcp'])('an empty variable does not remove the %s of a service', (name) => {
+  expect(() => read(web(`x-selfman: { ${name}: $VALUE }`), { '.env': 'VALUE=' })).toThrow(name);
+});

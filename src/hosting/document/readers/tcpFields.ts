@@ -36,12 +36,13 @@ export function readProtocol({ text = '' }: Value, service: OpenService): Advice
   return /^(tcp|http)$/i.test(text) ? undefined : 'Use http or tcp.';
 }
 
-export function readPublicPorts({ list }: FieldValue, service: OpenService): Advice {
+export function readPublicPorts({ list, items }: FieldValue, service: OpenService): Advice {
   const isContainer = kindOf(service) === 'container';
   const ports = list?.flatMap((text) => parsePublicPort(text) ?? []) ?? [];
 
   // An empty list hides the `ports` of a Compose file.
-  if (list === undefined || ports.length < list.length || (ports.length === 0 && !isContainer))
+  const mayBeEmpty = isContainer && items !== undefined;
+  if (list === undefined || ports.length < list.length || (ports.length === 0 && !mayBeEmpty))
     return 'Write ports such as [1883], or ["2222:22"] for an image.';
   if (ports.length > publicPortsMax) return `Use at most ${publicPortsMax} ports.`;
 

@@ -33,7 +33,8 @@ function fieldValueOf(setting: Setting, findings: Findings): FieldValue {
     format: 'compose',
     text,
     items,
-    list: listIn({ text, items }),
+    // A variable that is not set must not take a live service off its domains or ports.
+    list: text === '' ? undefined : listIn({ text, items }),
     entries: setting.entries && membersOf(setting).map((member) => [member.key, fieldValueOf(member, findings)]),
     shown: quoted(setting.written || 'nothing'),
     report: (problem) => findings.report(setting, problem),
