@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { type FileHandle, link, lstat, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncPath } from '../../disk/index.ts';
+import { touchMs } from './limits.ts';
 import { SavingError } from './savingError.ts';
 
 /** Takes the data that is saved, in order. */
@@ -43,7 +44,16 @@ export class FileSink implements Sink {
   /** Syncs the file and reads it, before it has its name. */
   async *readBack(): AsyncGenerator<Buffer> {
     await explained(this.#path, this.#file.sync());
-    yield* createReadStream(this.#part);
+
+    let touchedMs = performance.now();
+    for await (const chunk of createReadStream(this.#part)) {
+      yield chunk;
+      if (performance.now() - touchedMs < touchMs) continue;
+
+      // Another manager removes an unfinished file whose time stands still. Some network disks refuse this call.
+      await this.#file.utimes(new Date(), new Date()).catch(() => undefined);
+      touchedMs = performance.now();
+    }
   }
 
   /** Syncs the complete file and gives it its name. */

@@ -5,3 +5,5 @@ export const cellOpenMsMax = 30_000;
 export const openAgainMs = 300;
 /** After this time the caller gets the reason for the wait. Most waits are shorter. */
 export const silentMsMax = 2_000;
+/** How often a file that is read back gets a new time. */
+export const touchMs = 5_000;

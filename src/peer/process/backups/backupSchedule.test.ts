@@ -115,6 +115,20 @@ test('BACKUP-11, BACKUP-12: a damaged backup replaces none, and the next attempt
   expect(backupsIn(folder).map((name) => join(folder, name))).toEqual([told[1].file]);
 });
 
+test('a failed removal of older backups is repeated without another backup', async () => {
+  const obstacle = join(folder, 'selfman-order.txt.new');
+  mkdirSync(obstacle);
+  writeFileSync(join(folder, 'selfman-2020-01-01T00-00-00Z.backup'), '');
+
+  const told = begin({ keep: 1 });
+  await expect.poll(() => told).toEqual([expect.stringContaining('EISDIR')]);
+  const [, written] = backupsIn(folder).sort();
+
+  rmSync(obstacle, { recursive: true });
+  await expect.poll(() => told).toHaveLength(2);
+  expect(backupsIn(folder)).toEqual([written]);
+});
+
 test('a peer that stops removes what it has written', async () => {
   let resume = (): void => undefined;
   const paused = new Promise<void>((resolve) => (resume = resolve));

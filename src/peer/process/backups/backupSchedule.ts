@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BackupSettings } from '../../../autopilot/index.ts';
-import { BackupCycle, type BackupSteps } from '../../../backup/cycle/index.ts';
+import { Backoff, BackupCycle, type BackupSteps } from '../../../backup/cycle/index.ts';
 import { FolderTimer, nextSequence } from '../../../backup/index.ts';
 import type { SystemEntry } from '../../../backup/writer/index.ts';
 import type { PeerFetch } from '../../../httpApi/client/index.ts';
@@ -34,6 +34,8 @@ interface Target {
   backups: readonly FolderBackup[];
   /** The folder was unreadable. Only a new backup ends that reported failure. */
   isOwed: boolean;
+  /** A verified backup that has its name, until the older ones are removed and it is reported. */
+  unrecorded?: { readonly backup: FolderBackup; readonly saved: RegularBackup } | undefined;
 }
 
 /**
@@ -44,6 +46,7 @@ export class BackupSchedule {
   readonly #host: BackupHost;
   readonly #stopping = new AbortController();
   readonly #cycle = new BackupCycle();
+  readonly #recording = new Backoff();
   #target: Target | undefined;
   /** Why the folder could not be read last time. It is reported once. */
   #unreadable: string | undefined;
@@ -69,6 +72,7 @@ export class BackupSchedule {
       const isDue = settings !== undefined && (await this.#isDue(settings));
       if (signal.aborted) return;
       if (isDue) await this.#runCycle(settings);
+      else if (settings !== undefined) await this.#recordAgain(settings);
     }
   }
 
@@ -88,10 +92,10 @@ export class BackupSchedule {
       return false;
     }
 
+    target.backups = found.value.backups;
     if (found.value.isBusy) return false;
 
     target.isOwed ||= this.#unreadable !== undefined;
-    target.backups = found.value.backups;
     this.#unreadable = undefined;
 
     const clocks = { nowMs: Date.now(), monotonicMs: performance.now() };
@@ -124,11 +128,31 @@ export class BackupSchedule {
         timer.onSaved(backup, beganMs);
         target.isOwed = false;
 
-        await folder.add(backup, settings);
-        await this.#host.onSaved({ ...written, atMs, tookMs: Math.round(performance.now() - beganMs) });
+        const saved = { ...written, atMs, tookMs: Math.round(performance.now() - beganMs) };
+        target.unrecorded = { backup, saved };
+        await this.#record(target, settings);
       },
       onFailure: (problem) => this.#host.onFailure(problem),
     };
+  }
+
+  async #record(target: Target, settings: BackupSettings): Promise<void> {
+    const { backup, saved } = target.unrecorded!;
+    await target.folder.add(backup, settings);
+    await this.#host.onSaved(saved);
+    target.unrecorded = undefined;
+  }
+
+  /** Repeats only the last step, because each new backup would add a file that nothing removes. */
+  async #recordAgain(settings: BackupSettings): Promise<void> {
+    const target = this.#targetOf(settings.folder);
+    const { unrecorded, backups } = target;
+    if (unrecorded === undefined || this.#unreadable !== undefined) return;
+
+    // Its file may be gone, or another manager may have written a newer one.
+    if (backups[0]?.atMs !== unrecorded.backup.atMs) return;
+
+    await this.#recording.attempt(this.#stopping.signal, () => this.#record(target, settings));
   }
 
   get #entry(): SystemEntry {

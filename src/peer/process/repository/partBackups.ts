@@ -107,8 +107,9 @@ export class PartBackups {
       // A former manager may finish after its successor.
       const { id, sequence = 0 } = parts?.[data]?.snapshot ?? {};
       const isOvertaken = id !== former && (change.snapshot?.sequence ?? Infinity) < sequence;
+      const isStaleTrial = change.check !== undefined && change.check.series !== String(parts?.[data]?.fullMs);
 
-      return !isOvertaken && repository.isAt(record, order.access.address)
+      return !isOvertaken && !isStaleTrial && repository.isAt(record, order.access.address)
         ? { parts: { ...parts, [data]: { ...parts?.[data], ...change } } }
         : {};
     });
