@@ -166,6 +166,13 @@ test('no command has a file of its peer open, and a runner ends even if its peer
   rmSync(folder, { recursive: true });
 });
 
+test('commands take APP.SERVICE, or say that they act on the whole application', async () => {
+  expect(await apps.selfman('run', 'shop.web', 'echo "[$API_URL]"')).toContain('[http://');
+  expect(await apps.selfman('run', 'shop.worker', 'echo "[$API_URL]"')).toContain('[]');
+  await expect(apps.selfman('open', 'shop.worker')).rejects.toThrow('shop has no public service worker');
+  await expect(apps.selfman('rollback', 'shop.web')).rejects.toThrow('acts on a whole application. Use shop');
+});
+
 test('an operator sets numbers, goes back to an earlier release, and sees why', async () => {
   await apps.selfman('scale', 'shop', 'api=3');
   await until('three instances', async () => {

@@ -6,7 +6,7 @@ import { outcomeMsMax } from '../limits.ts';
 import { decide, type LoopName } from '../loop.ts';
 import { loops } from '../loops/index.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { asOf, type Decision, textOfDecision, textOfProposal } from './decision.ts';
+import { asOf, concerns, type Decision, textOfDecision, textOfProposal } from './decision.ts';
 
 const uneven = [seenPeer('a', 0.9), seenPeer('b', 0.4), seenPeer('c', 0.2)];
 const idle = (names: string) => [...names].map((id) => seenPeer(id, 0));
@@ -121,4 +121,10 @@ test('a decision whose peer never reports the outcome is neither done nor in pro
 test('the name of a peer keeps its case at the start of a sentence', () => {
   const action = { kind: 'damp', peer: 'a', band: 2 } as const;
   expect(textOfProposal({ action, loop: 'supervisor', evidence: {} })).toMatch(/^Peer a gives load away later/);
+});
+
+test('a decision about a service is found by its application, and by APP.SERVICE', () => {
+  const decision = { by: 'a', action: { kind: 'instances', app: 'shop', service: 'web' } };
+
+  expect(['shop', 'shop.web', 'shop.api'].filter((one) => concerns(decision, one))).toEqual(['shop', 'shop.web']);
 });

@@ -226,9 +226,11 @@ function capital(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** Whether a decision is about a cell or a peer, which may be given by its name. */
+/** Whether a decision is about a subject, such as a cell, a peer, an application or `APP.SERVICE`. */
 export function concerns({ action, by }: Decision, subject: string): boolean {
   const isNamed = (peer: string): boolean => peer === subject || nameOfPeer(peer) === subject;
+  if ('service' in action && `${action.app}.${action.service}` === subject) return true;
+
   switch (action.kind) {
     case 'lead':
     case 'move':

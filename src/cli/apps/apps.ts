@@ -98,9 +98,15 @@ export async function logs(
   }
 }
 
-/** Opens an application in the browser, where there is one. */
+/** Opens an application or one of its services in the browser, where there is one. */
 export async function open(name: string, flags: PeerFlags): Promise<void> {
-  const addresses = await addressesOf(await appNamed(name, flags), flags);
+  const { app, part } = parseAppName(name);
+  const report = await appNamed(app, flags);
+  const service = report.services.find((one) => one.name === part && one.path !== '');
+  if (part !== undefined && service === undefined)
+    throw new Exit(1, `${app} has no public service ${part}. selfman apps ${app} lists its services.`);
+
+  const addresses = await addressesOf(service ? { ...report, services: [service] } : report, flags, service?.path);
   if (addresses.length === 0) throw new Exit(1, noIngressText);
   console.log(addresses.join('\n'));
   const program = process.platform === 'darwin' ? 'open' : 'xdg-open';

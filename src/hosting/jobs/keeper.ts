@@ -5,12 +5,17 @@ import type { AppSnapshot } from '../placement.ts';
 import { keeperOf, kindOf } from '../service/index.ts';
 import { modelOf } from './runModel.ts';
 
-/** Returns the folder that a run gets: that of its container, or of the first process among `preferred`, or among all. */
+/**
+ * Returns the folder that a run gets: that of its container, of the `chosen` process, or of the first process among
+ * `preferred`, or among all.
+ */
 export function keeperFor(plan: AppPlan, preferred: readonly string[] = [], chosen?: string): string | undefined {
   const model = modelOf(plan, undefined, chosen);
   if (model !== undefined && kindOf(model) === 'container') return model.keeper;
 
   const keepers = plan.services.filter((one) => kindOf(one) === 'process' && one.keep !== undefined);
+  if (chosen !== undefined) return keepers.find(({ name }) => name === chosen)?.name;
+
   return (keepers.find(({ name }) => preferred.includes(name)) ?? keepers[0])?.name;
 }
 

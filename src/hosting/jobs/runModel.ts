@@ -1,19 +1,38 @@
 import type { AppPlan } from '../app.ts';
-import { isPublic, keeperOf, kindOf, type StoredService } from '../service/index.ts';
+import { isPublic, keeperOf, kindOf, runsCode, type StoredService } from '../service/index.ts';
 
 /**
- * Returns the service whose image and variables a run gets: the `chosen` container, one that uses the folder of the run,
- * the first process, or else the container that serves requests.
+ * Returns the service whose image and variables a run gets: the `chosen` one, a container that uses the folder of the
+ * run, the first process, or else the container that serves requests.
  */
 export function modelOf({ services }: AppPlan, keeper?: string, chosen?: string): StoredService | undefined {
+  const named = services.find((one) => one.name === chosen && runsCode(one));
+  const firstProcess = services.find((one) => kindOf(one) === 'process');
+
+  // In version 0.5.0 the name of such a process chooses only the folder. Commands may rely on the usual variables.
+  if (named?.keep !== undefined && kindOf(named) === 'process') return withVariablesOf(firstProcess!, named);
+
   const containers = services
     .filter((one) => kindOf(one) === 'container')
     .sort((a, b) => Number(isPublic(b)) - Number(isPublic(a)));
 
   return (
-    containers.find(({ name }) => name === chosen) ??
+    named ??
     containers.find((one) => one.keep !== undefined && keeperOf(one) === keeper) ??
-    services.find((one) => kindOf(one) === 'process') ??
+    firstProcess ??
     containers[0]
   );
+}
+
+/** The variables of `service` itself have priority. */
+function withVariablesOf(other: StoredService, service: StoredService): StoredService {
+  const union = (own: readonly string[], others: readonly string[] = []): string[] => [...new Set([...own, ...others])];
+
+  return {
+    ...service,
+    environment: { ...other.environment, ...service.environment },
+    secrets: union(service.secrets, other.secrets),
+    uses: union(service.uses, other.uses),
+    ...(service.references && { references: union(service.references, other.references) }),
+  };
 }

@@ -28,7 +28,7 @@ import {
   withRelease,
   withUnchanged,
 } from '../../../hosting/index.ts';
-import { hasInstances, kindOf, type StoredService } from '../../../hosting/service/index.ts';
+import { hasInstances, runsCode, type StoredService } from '../../../hosting/service/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { AppStore } from './appStore.ts';
 import type { SecretSeal } from './secretSeal.ts';
@@ -64,7 +64,10 @@ export type AppChange = 'start' | 'stop' | 'restart';
 
 const { subtle } = webcrypto;
 const idBytes = 4;
-const unknown = (name: string): string => `there is no application ${name}. selfman apps lists them`;
+const unknown = (name: string): string =>
+  name.includes('.')
+    ? `${name} names a service, but this command acts on a whole application. Use ${name.split('.')[0]}`
+    : `there is no application ${name}. selfman apps lists them`;
 
 /** The operations of operators on applications. */
 export class AppAdmin {
@@ -279,11 +282,11 @@ export class AppAdmin {
     if (app === undefined || release === undefined)
       return failure(app === undefined ? unknown(name) : `${name} does not run`);
 
-    const keeper = keeperFor(release, service === undefined ? [] : [service], service);
+    const keeper = keeperFor(release, [], service);
     const chosen = release.services.find((one) => one.name === service);
-    const isContainer = chosen !== undefined && kindOf(chosen) === 'container';
-    if (service !== undefined && chosen?.keep === undefined && (files || !isContainer))
-      return failure(`${name} has no service ${service} with keep${files ? ' or volumes' : ' or an image'}`);
+    const isUsable = chosen !== undefined && (files ? chosen.keep !== undefined : runsCode(chosen));
+    if (service !== undefined && !isUsable)
+      return failure(`${name} has no service ${service} with ${files ? 'keep or volumes' : 'a command or an image'}`);
 
     const id = `run-${randomBytes(idBytes).toString('hex')}`;
     const run = runOf(app, release, { id, command, ...(keeper && { keeper }) }, service);
