@@ -73,6 +73,7 @@ export {
   varint,
 } from './schema.ts';
 export { sha256 } from './sha256.ts';
+export { shellWord } from './shellWord.ts';
 export {
   allocate,
   allocateLongLived,

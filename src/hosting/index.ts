@@ -173,7 +173,6 @@ export {
   type Template,
   volumeNamePattern,
 } from './service/index.ts';
-export { shellWord } from './shellWord.ts';
 export {
   type AddressPart,
   addressPartsOf,

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
-import { shellWord } from '../../hosting/index.ts';
+import { shellWord } from '../../base/index.ts';
 import type { AppReport, DataReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { attempt } from '../../base/index.ts';
-import { partsOfDataName, shellWord } from '../../hosting/index.ts';
+import { attempt, shellWord } from '../../base/index.ts';
+import { partsOfDataName } from '../../hosting/index.ts';
 import type { AppReport, DataReport, RepositoryReport } from '../../httpApi/index.ts';
 import { openRepository } from '../backups/openRepository.ts';
 import { Exit } from '../exit.ts';

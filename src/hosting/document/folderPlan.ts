@@ -1,4 +1,4 @@
-import { shellWord } from '../index.ts';
+import { shellWord } from '../../base/index.ts';
 import { hasInstances, kindOf, type StoredService } from '../service/index.ts';
 import type { AppFile } from './appFile.ts';
 import { newService } from './defaults.ts';

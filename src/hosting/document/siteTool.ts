@@ -1,4 +1,4 @@
-import { shellWord } from '../index.ts';
+import { shellWord } from '../../base/index.ts';
 import { jsonIn, type Package, type PlanFiles, packageIn, packagesOf } from './packageJson.ts';
 
 /** A tool that builds pages. */

@@ -1,7 +1,8 @@
 import { existsSync, lchownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { type Assignment, type Isolation, shellWord } from '../../hosting/index.ts';
+import { shellWord } from '../../base/index.ts';
+import type { Assignment, Isolation } from '../../hosting/index.ts';
 import { installClientPackage } from './clientPackage.ts';
 import { Guard } from './guard.ts';
 import { InstanceLog } from './instanceLog.ts';

@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
-import { type DatabaseOrder, shellWord } from '../../hosting/index.ts';
+import { shellWord } from '../../base/index.ts';
+import type { DatabaseOrder } from '../../hosting/index.ts';
 import { type DataContext, StoreFolder } from '../data/index.ts';
 import { ErrorTail, type Owner, type ProcessGroup, type StartRequest } from '../machine/index.ts';
 import type { Gate } from './gate/gate.ts';

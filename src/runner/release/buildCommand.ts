@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { shellWord } from '../../hosting/index.ts';
+import { shellWord } from '../../base/index.ts';
 import { type BuildInput, buildFolder, inputFile, programFolder } from '../build/index.ts';
 import { remove } from '../machine/index.ts';
 

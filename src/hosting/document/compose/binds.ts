@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { shellWord } from '../../index.ts';
+import { shellWord } from '../../../base/index.ts';
 import { type DeployedPath, volumeNamePattern } from '../../service/index.ts';
 import { isDatabaseImage } from '../containers/wellKnown.ts';
 import { isBelow } from '../paths.ts';

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { success } from '../../../base/index.ts';
-import { shellWord } from '../../index.ts';
+import { shellWord, success } from '../../../base/index.ts';
 import { splitCommand } from './commandWords.ts';
 
 test.each([

@@ -1,6 +1,7 @@
 import { chmodSync, lchownSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type DeployedPath, type Mount, shellWord } from '../../../hosting/index.ts';
+import { shellWord } from '../../../base/index.ts';
+import type { DeployedPath, Mount } from '../../../hosting/index.ts';
 import type { Filling } from '../../copier/index.ts';
 import { containerRoot, makePrivate, privateFileMode } from '../../machine/index.ts';
 import { type ContainerUser, resolveIn } from './imageFiles.ts';

@@ -1,4 +1,4 @@
-import { shellWord } from '../../../hosting/index.ts';
+import { shellWord } from '../../../base/index.ts';
 import { readProcFile } from '../../machine/index.ts';
 
 const root = '/sys/fs/cgroup';

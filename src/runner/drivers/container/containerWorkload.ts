@@ -4,8 +4,8 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { assert, attempt } from '../../../base/index.ts';
-import { type Container, type Endpoint, shellWord } from '../../../hosting/index.ts';
+import { assert, attempt, shellWord } from '../../../base/index.ts';
+import type { Container, Endpoint } from '../../../hosting/index.ts';
 import { installCopier, loadDump, mysqlMethod, pendingDumps } from '../../folders/index.ts';
 import { ErrorTail, type Machine, type Places, type ProcessGroup, processes } from '../../machine/index.ts';
 import type {

@@ -1,7 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { attempt } from '../../../base/index.ts';
-import { shellWord } from '../../../hosting/index.ts';
+import { attempt, shellWord } from '../../../base/index.ts';
 import { makePrivate, remove } from '../../machine/index.ts';
 import { cgroupMounts } from './cgroupMounts.ts';
 import { pathOf, runTool } from './tools.ts';

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { type Database, shellWord } from '../../../hosting/index.ts';
+import { shellWord } from '../../../base/index.ts';
+import type { Database } from '../../../hosting/index.ts';
 import { ErrorTail } from '../../machine/index.ts';
 import type { BasePlace } from '../chains/backupChains.ts';
 import type { ChainFiles } from '../chains/chainFiles.ts';

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { shellWord } from '../../../hosting/index.ts';
+import { shellWord } from '../../../base/index.ts';
 import { findProgram, Guard, Launcher, remove, signal } from '../../../runner/index.ts';
 import { errorBytesMax, errorLengthMax, trialMs } from '../limits.ts';
 import { videoFolders } from '../media/folders.ts';

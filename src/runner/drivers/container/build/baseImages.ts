@@ -1,4 +1,5 @@
-import { shellWord, shortDigest } from '../../../../hosting/index.ts';
+import { shellWord } from '../../../../base/index.ts';
+import { shortDigest } from '../../../../hosting/index.ts';
 import { type PullRequest, pullImage } from '../images/imagePull.ts';
 import { parseReference } from '../images/imageReference.ts';
 import { blobFolderOf } from '../images/imageStore.ts';

@@ -1,6 +1,6 @@
 import { chmodSync, lchownSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { shellWord } from '../../../../hosting/index.ts';
+import { shellWord } from '../../../../base/index.ts';
 import { containerRoot } from '../../../machine/index.ts';
 import { type ImageWork, jailHomeOf, startInJail, supervise } from '../images/imageWork.ts';
 import { PrivateNetwork, resolverSettings } from '../network/privateNetwork.ts';

@@ -1,4 +1,4 @@
-import { shellWord } from '../../../../hosting/index.ts';
+import { shellWord } from '../../../../base/index.ts';
 import { digestOf, hexOf } from '../images/imageStore.ts';
 import { expandDocument, type Variables } from './expansion.ts';
 import { type Instruction, wordsOf } from './instructions.ts';

@@ -1,6 +1,6 @@
 import { lchownSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellWord } from '../../../../hosting/index.ts';
+import { shellWord } from '../../../../base/index.ts';
 import {
   containerRoot,
   errorTailBytesMax,
