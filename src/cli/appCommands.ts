@@ -1,4 +1,5 @@
 import { type Command, type CommandOptions, Option } from 'commander';
+import { Exit } from './exit.ts';
 import { wholeNumber } from './wholeNumber.ts';
 
 /** The options that select a peer. */
@@ -25,11 +26,11 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     .option('-n, --lines <number>', 'how many of the last lines (default: 100, with --follow 0)', wholeNumber)
     .option('--since <time>', 'only lines from this time on, such as 10m or 2026-12-21T03:00')
     .action(async (name, part, options) => (await import('./apps/apps.ts')).logs(name, part, options));
-  add(program, 'open <name>', 'Open an application in the browser.').action(async (name, options) =>
+  add(program, 'open <name>', 'Open an application or APP.SERVICE in the browser.').action(async (name, options) =>
     (await import('./apps/apps.ts')).open(name, options),
   );
   add(program, 'run', 'Run a command with the files and settings of an application.')
-    .argument('<name>', 'the application; APP.SERVICE uses the image or the kept folder of that service')
+    .argument('<name>', 'the application; APP.SERVICE uses the variables, image and folder of that service')
     .argument('<command...>', 'the command and its arguments')
     .option('--service <name>', 'the service, if the name has none (default: the first one)')
     .passThroughOptions()
@@ -72,7 +73,7 @@ function addDeployCommand(program: Command, add: Add): void {
 
 function addAppsCommand(program: Command, add: Add): void {
   const apps = add(program, 'apps', 'Show the applications, or change one.')
-    .argument('[name]', 'show only this application')
+    .argument('[name]', 'show only this application, or APP.SERVICE')
     .option('--long', 'show each instance')
     .option('--json', 'print them as JSON')
     .action(async (name, options) => (await import('./apps/appList.ts')).listApps(name, options));
@@ -102,9 +103,19 @@ function addPromoteCommand(apps: Command, add: Add): void {
     'if the primary is lost: go on with the copy of this peer, also of a folder',
   );
 
-  add(apps, 'promote <app.service> <peer>', about)
+  // Without arguments it shows an application named promote, as in released versions.
+  add(apps, 'promote [app.service] [peer]', about)
+    .usage('[options] <app.service> <peer>')
     .addOption(loseCommits)
-    .action(async (name, peer, options) => (await import('./apps/appData.ts')).promote(name, peer, options));
+    .addOption(new Option('--long').hideHelp())
+    .addOption(new Option('--json').hideHelp())
+    .action(async (name, peer, options) => {
+      if (peer !== undefined) return (await import('./apps/appData.ts')).promote(name, peer, options);
+
+      const { hasApp, listApps } = await import('./apps/appList.ts');
+      if (name === undefined && (await hasApp('promote', options))) return listApps('promote', options);
+      throw new Exit(2, 'Name the database and the peer, such as: selfman apps promote shop.db b');
+    });
 
   // The spelling of released versions. With two arguments it reads them as `promote` does.
   add(apps, 'lead <name> <service> [peer]', about, { hidden: true })

@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from 'vitest';
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 
 const reports: Readonly<Record<string, unknown>> = {
-  '/apps': [{ name: 'shop' }],
+  '/apps': [{ name: 'shop', services: [] }, { name: 'promote' }],
   '/app-data': [{ kind: 'database', app: 'shop', service: 'db' }],
   '/status': { self: { name: 'b' }, peers: [], cells: [] },
 };
@@ -38,8 +38,7 @@ async function errorsOf(line: string, existingFile?: string): Promise<string> {
     (error) => error,
   );
 
-  // On an overloaded machine the command can give up before the server has had its turn.
-  return outcome.stderr.startsWith('No peer answers at') ? errorsOf(line, existingFile) : outcome.stderr;
+  return outcome.stderr;
 }
 
 test.each([
@@ -64,6 +63,8 @@ test.each([
 test.each([
   ['leave c', 'is b, not c'],
   ['leave b --name c', 'Name the peer once'],
+  ['apps promote shop.db', 'Name the database and the peer'],
+  ['apps shop.web', 'shop has no service web'],
   ['apps promote shop b', 'Invalid service: shop.'],
   ['apps delete-data shop.db web', 'The service is named twice'],
   ['logs shop.', 'Invalid service: shop..'],
@@ -89,4 +90,8 @@ test.each(['recovery.json', '--database shop.db'])('the error of backup restore 
 
 test('another file name gets no hint', async () => {
   expect(await errorsOf('backup ./now', 'now')).not.toContain('Did you mean');
+});
+
+test('an application named promote can still be shown', async () => {
+  expect(await errorsOf('apps promote --json')).toBe('');
 });

@@ -169,6 +169,7 @@ test('no command has a file of its peer open, and a runner ends even if its peer
 test('commands take APP.SERVICE, or say that they act on the whole application', async () => {
   expect(await apps.selfman('run', 'shop.web', 'echo "[$API_URL]"')).toContain('[http://');
   expect(await apps.selfman('run', 'shop.worker', 'echo "[$API_URL]"')).toContain('[]');
+  expect((await apps.selfman('apps', 'shop.api')).match(/(?<=^shop +v\d+ +)\w+/gm)).toEqual(['api']);
   await expect(apps.selfman('open', 'shop.worker')).rejects.toThrow('shop has no public service worker');
   await expect(apps.selfman('rollback', 'shop.web')).rejects.toThrow('acts on a whole application. Use shop');
 });

@@ -7,11 +7,13 @@ import {
   severityLabels,
   textOfCondition,
 } from '../../httpApi/index.ts';
+import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { assessHere } from '../systemHealth.ts';
 import { dataStateText } from './appData.ts';
 import { appNamed } from './apps.ts';
+import { parseAppName } from './serviceName.ts';
 
 type Service = AppReport['services'][number];
 
@@ -24,12 +26,28 @@ export async function listApps(
   { long, json, ...flags }: PeerFlags & { readonly long?: boolean; readonly json?: boolean },
 ): Promise<void> {
   const apps =
-    name === undefined ? await fetchJson<readonly AppReport[]>('/apps', flags) : [await appNamed(name, flags)];
+    name === undefined ? await fetchJson<readonly AppReport[]>('/apps', flags) : [await reportOf(name, flags)];
   if (json) return console.log(JSON.stringify(apps, null, 2));
   if (apps.length === 0) return console.log('There are no applications. selfman deploy runs what is in a folder.');
   if (long) return console.log(table(longTitles, apps.flatMap(instanceRows)));
 
   console.log(appsText(apps, await conditionsOf(apps, flags)));
+}
+
+export async function hasApp(name: string, flags: PeerFlags): Promise<boolean> {
+  return (await fetchJson<readonly AppReport[]>('/apps', flags)).some((one) => one.name === name);
+}
+
+/** Returns the report of `APP`, or its part for `APP.SERVICE`. */
+async function reportOf(name: string, flags: PeerFlags): Promise<AppReport> {
+  const { app, part } = parseAppName(name);
+  const report = await appNamed(app, flags);
+  if (part === undefined) return report;
+
+  const services = report.services.filter((one) => one.name === part);
+  if (services.length === 0) throw new Exit(1, `${app} has no service ${part}. selfman apps ${app} lists them.`);
+
+  return { ...report, services, instances: report.instances.filter(({ service }) => service === part) };
 }
 
 /** Returns the table of services, and below it their problems. */
