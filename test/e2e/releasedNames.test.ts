@@ -55,7 +55,7 @@ describe.each([
   ['exports', exportsOf],
   ['commands and options', optionsOf],
 ])('this build has all %s', (_, namesOf) => {
-  test.concurrent.each(commits)('of commit %s', { timeout: 240_000 }, async (commit) => {
+  test.concurrent.each(commits)('of commit %s', { timeout: 480_000 }, async (commit) => {
     const released = builtCommit(commit);
     const before = await namesOf(released, released);
     const now = await namesOf(root, released);

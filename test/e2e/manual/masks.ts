@@ -4,18 +4,25 @@ const noise = [
   /^It is not known yet whether PostgreSQL is on /,
   /^Warning: The machine of peer \w is overloaded: /,
   /^Note: Peer \w is busy: /,
+  // Repairs among the decisions that `why` lists.
+  /^[\d-]+ [\d:]+ {2}(?!release )\w+ /,
 ];
 
-/** The phases of a rollout. A command polls, so it can miss any of them. */
+/** The phases of a rollout or a drain. A command polls, so it can miss any of them. */
 const phase =
-  /^((one instance of )?v\d starts|v\d is prepared|v\d gets some of the requests, beside v\d|v\d replaces v\d)$/;
+  /^((one instance of )?v\d starts|v\d is prepared|v\d gets some of the requests, beside v\d|v\d replaces v\d|Waiting: .*)$/;
 
 const masks: readonly (readonly [RegExp, string])[] = [
   [/ +/g, ' '],
   [/\d{4}-\d\d-\d\d[T ][\d:.]+Z?/g, 'TIME'],
   [/\b([\da-f]{16}|[\da-f]{8})\b/g, 'ID'],
-  [/\b[\d.]+ (B|KiB|MiB)\b/g, 'SIZE'],
-  [/\b\d+\.\d s\b/g, 'DURATION'],
+  [/\b[\d.]+ (B|[KMGT]iB)\b/g, 'SIZE'],
+  [/\b[\d.]+ (ms|s|min)\b/g, 'DURATION'],
+  // A peer may have no files of a kind.
+  [/ -(?=( (SIZE|-))*$)/g, ' SIZE'],
+  [/\d+ %/g, 'SHARE'],
+  [/^journal: \d+ valid records in \d+ files? (.*) \d+$/, 'journal: RECORDS $1 OFFSET'],
+  [/\d+ whole \d+ \d+ \d+,/, 'EPOCH whole POSITIONS KEYS,'],
   [/:([678]40)\d\b/g, ':$1N'],
   [/\b[abc]\b/g, 'PEER'],
   [/\bweb\.\d+/g, 'INSTANCE'],
@@ -39,5 +46,5 @@ export function masked(text: string): string {
     .map((line) => masks.reduce((rest, [pattern, mask]) => rest.replace(pattern, mask), line));
 
   // The number of snapshots depends on timing.
-  return lines.filter((line, i) => !line.endsWith(' TIME') || line !== lines[i - 1]).join('\n');
+  return lines.filter((line, i) => !/ TIME( \(SIZE\)\.)?$/.test(line) || line !== lines[i - 1]).join('\n');
 }

@@ -11,12 +11,18 @@ import { readSamples, type Sample, writeSample } from './samples.ts';
 const isUpdating = process.env['SELFMAN_UPDATE_SAMPLES'] === '1';
 const patience = { timeout: hangMs, interval: 500 };
 
+export const server = `require('node:http')
+  .createServer((request, response) => response.end('Welcome'))
+  .listen(process.env.PORT, () => console.log('The shop is open'));
+`;
+
 /** Types the commands of the manual into a shell, and compares their output with the pages. */
 export class Reader {
   readonly folder = mkdtempSync(join(tmpdir(), 'selfman-manual-'));
   readonly unchecked = new Map(readSamples().map((sample) => [sample.name, sample]));
-  /** The system that commands reach, through its first peer. */
-  readonly system: Processes;
+  /** The system that commands reach, through its first peer unless `data` names a folder. */
+  system: Processes;
+  data: string | undefined;
 
   constructor(system: Processes) {
     this.system = system;
@@ -36,11 +42,17 @@ export class Reader {
   /** Runs a line, checks its exit code, and returns both of its output streams. */
   async run(line: string, exitCode = 0): Promise<string> {
     const script = `exec 2>&1; selfman() { "$NODE" "$PROGRAM" "$@"; }; ${line}`;
-    const env = { ...process.env, NODE: process.execPath, PROGRAM: program, SELFMAN_DATA: this.system.peers[0]!.data };
+    const data = this.data ?? this.system.peers[0]!.data;
+    const env = { ...process.env, NODE: process.execPath, PROGRAM: program, SELFMAN_DATA: data };
     const { code, out } = await outcomeOf('sh', ['-c', script], { cwd: this.folder, env, timeout: hangMs });
 
     expect(code, `${line}\n${out}`).toBe(exitCode);
     return out;
+  }
+
+  async setPolicy(policy: object): Promise<void> {
+    this.write({ 'current.yaml': JSON.stringify(policy) });
+    await this.run('selfman policy set current.yaml');
   }
 
   /** Runs a sample once. */
@@ -82,6 +94,9 @@ export class Reader {
     return transcript
       .replace(/(127\.0\.0\.1:\d+)( {2})?/g, (all, address, gap) => shown(address).padEnd(gap ? all.length : 0))
       .replace(/\.localhost:\d+/g, '.localhost:8080')
+      .replace(/:\d+(?=\/\.tv\/)|(?<=example\.org):\d+/g, ':8080')
+      .replace(/(?<=:\/\/\w+:)[^@\s]+(?=@)/g, 'PASSWORD')
+      .replace(/sl1-\S+/g, 'sl1-...')
       .replaceAll(this.system.folder, '/srv')
       .replaceAll(this.folder, '/srv');
   }

@@ -5,15 +5,10 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { hangMs } from '../../hangLimit.ts';
 import { Processes } from '../processes.ts';
-import { Reader } from './reader.ts';
-import { filesIn } from './samples.ts';
+import { Reader, server } from './reader.ts';
+import { filesIn, isLong } from './samples.ts';
 
 vi.setConfig({ testTimeout: 2 * hangMs, hookTimeout: hangMs });
-
-const server = `require('node:http')
-  .createServer((request, response) => response.end('Welcome'))
-  .listen(process.env.PORT, () => console.log('The shop is open'));
-`;
 
 let reader: Reader;
 
@@ -28,11 +23,6 @@ afterAll(async () => {
   await reader.system.stop();
   reader.removeFiles();
 });
-
-async function setPolicy(policy: object): Promise<void> {
-  reader.write({ 'current.yaml': JSON.stringify(policy) });
-  await reader.run('selfman policy set current.yaml');
-}
 
 test('checks of folders', async () => {
   for (const name of ['check', 'compose', 'image']) await reader.check(name);
@@ -52,17 +42,17 @@ test('alerts', async () => {
   onTestFinished(() => void receiver.close());
 
   const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`;
-  await setPolicy({ alerts: { slack: url, heartbeat: url } });
+  await reader.setPolicy({ alerts: { slack: url, heartbeat: url } });
   await reader.checkEventually('alerts');
 });
 
 test('backups', async () => {
-  await setPolicy({ backup: { repository: `${reader.folder}/backups` } });
+  await reader.setPolicy({ backup: { repository: `${reader.folder}/backups` } });
   await reader.run('selfman backups now && selfman backups key > recovery.json');
   await reader.checkEventually('backups');
 
   // The trial restore of a database would take longer than all samples together.
-  await setPolicy({});
+  await reader.setPolicy({});
 });
 
 test('the first release', async () => {
@@ -79,9 +69,10 @@ test('later releases', async () => {
 
   reader.write({ 'shop/server.js': "throw new Error('STRIPE_KEY is not set');" });
   await reader.check('failure', 1);
+  await reader.checkEventually('why');
   await reader.check('scale');
 });
 
 test('no sample is left out', () => {
-  expect([...reader.unchecked.keys()]).toEqual([]);
+  expect([...reader.unchecked.keys()].filter((name) => !isLong(name))).toEqual([]);
 });

@@ -35,3 +35,8 @@ export function filesIn(guide: string): Record<string, string> {
   const blocks = readFileSync(join(folder, guide), 'utf8').matchAll(filePattern);
   return Object.fromEntries([...blocks].map(([, path, text]) => [path, text]));
 }
+
+/** These samples take minutes together, so a torment checks them. */
+export function isLong(name: string): boolean {
+  return name.startsWith('long/');
+}
