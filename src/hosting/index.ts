@@ -110,7 +110,7 @@ export {
 export { type JobStatus, jobStatusesOf } from './jobs/jobStatus.ts';
 export { keeperFor } from './jobs/keeper.ts';
 export { modelOf } from './jobs/runModel.ts';
-export { parseSchedule } from './jobs/schedule.ts';
+export { isNeverDue, parseSchedule } from './jobs/schedule.ts';
 export {
   appsMax,
   archivePartBytes,

@@ -16,7 +16,12 @@ const harmless: ReadonlySet<YAMLError['code']> = new Set(['BAD_SCALAR_START', 'T
 /** An error of the parser as a sentence that says what to do. */
 export function syntaxProblem({ code, message }: YAMLError): string {
   if (/closing .quote/.test(message)) return 'The closing quote is missing.';
+  if (isStrayAlias(message)) return 'YAML reads this * as an alias. Put the value in quotes.';
   return sentences[code] ?? `Invalid YAML: ${message.replace(/\.$/, '')}.`;
+}
+
+function isStrayAlias(message: string): boolean {
+  return message.startsWith('Unexpected alias');
 }
 
 /** Whether settings may have been read in another group than they were meant in. */
@@ -24,8 +29,13 @@ export function isMisread(errors: readonly YAMLError[]): boolean {
   return errors.some(({ code }) => !harmless.has(code));
 }
 
-/** Drops the errors that follow from a tab: after one, the parser finds fault with the indentation of correct lines. */
-export function withoutConsequences(errors: readonly YAMLError[]): readonly YAMLError[] {
+/**
+ * Drops the errors that follow from others. After a tab, the parser finds fault with the indentation of correct lines.
+ * In a schedule without quotes, it does so with each asterisk.
+ */
+export function withoutConsequences(all: readonly YAMLError[]): readonly YAMLError[] {
+  const errors = all.filter(({ message }, i) => !isStrayAlias(message) || message !== all[i - 1]?.message);
+
   const isTab = ({ code }: YAMLError): boolean => code === 'TAB_AS_INDENT';
   const firstTab = errors.find(isTab);
 

@@ -41,6 +41,13 @@ export class Value implements FieldValue {
     return this.text === undefined ? (isSeq(this.#node) ? 'a list' : 'a group') : quoted(this.text);
   }
 
+  /** The advice for an alias without an anchor; undefined for any other value. */
+  get aliasProblem(): Advice {
+    if (!isAlias(this.#node)) return undefined;
+
+    return `${quoted(`*${this.#node.source}`)} names no anchor. If it is a text, put the value in quotes.`;
+  }
+
   get list(): readonly string[] | undefined {
     return listIn(this);
   }
@@ -144,6 +151,8 @@ export class AppDocument {
     }
     const seen = new Set<string>();
     for (const [name, value, at] of entries) {
+      if (name === 'x-selfman') this.warn(at, `${name} has no effect outside of a Compose file. Move its settings up`);
+
       // As in Compose files, such a name only holds an anchor.
       if (name.startsWith('x-')) continue;
 
@@ -156,7 +165,7 @@ export class AppDocument {
         continue;
       }
 
-      const problem = field.read(value);
+      const problem = value.aliasProblem ?? field.read(value);
       const given = value.text === undefined ? '' : `: ${value.shown}`;
       if (problem !== undefined) value.report(`Invalid ${name}${where}${given}. ${problem}`);
     }

@@ -79,7 +79,11 @@ test.each([
     'domains: [example.org, "http://example.org"]',
     'line 4, column 28: Invalid domain in service web: http://example.org.',
   ],
-  [`secrets: ${'A'.repeat(257)}`, 'line 4, column 14: Invalid secrets in service web. Too big'],
+  [`secrets: ${'A'.repeat(257)}`, 'line 4, column 14: Invalid secrets in service web. Use at most 256 characters'],
+  ['domains: "*.example.org"', 'Wildcards are not supported'],
+  ['domains: a_b.example.org', 'underscore'],
+  ['domains: bücher.example.org', 'Punycode'],
+  ['environment: *nope', '*nope names no anchor'],
 ])('problem %# names its setting and its place', (line, problem) => {
   const { error } = parseAppFile(`services:\n  web:\n    command: x\n    ${line}`);
 
@@ -115,4 +119,19 @@ test('a peer accepts each file that the client accepts, and each refusal names t
     else expect(parsed.error.map(textOfProblem).join()).toMatch(new RegExp(subjects[name] ?? name));
   });
   fc.assert(property, { seed: 1, numRuns: 2_000 });
+});
+
+test.each([
+  ['services: { web: { command: x, environment: { PORT: 3000 } } }', 'PORT hides the port'],
+  ['services: { web: { command: x, x-selfman: { path: /a } } }', 'x-selfman has no effect'],
+  ['services: { web: { static: ./nope } }', 'There is no folder nope'],
+  ['jobs: { report: { command: x, schedule: "0 0 30 2 *" } }', 'report never runs'],
+])('%s deploys with a warning', (file, text) => {
+  expect(parseAppFile(file).value.warnings).toMatchObject([{ text: expect.stringContaining(text) }]);
+});
+
+test('each problem of a schedule without quotes asks for them', () => {
+  const { error } = parseAppFile('jobs:\n  report:\n    command: x\n    schedule: */5 * * * *');
+
+  expect(error.map(textOfProblem)).toEqual(Array(2).fill(expect.stringContaining('the value in quotes')));
 });

@@ -81,7 +81,7 @@ const partFields = {
     stored: { environment: z.record(z.string(), z.string().max(valueLengthMax)) },
     example: '{ LOG_LEVEL: info }',
     default: 'none',
-    help: 'Variables, as names with their values or as a list of `NAME=value`.',
+    help: 'Variables, as names with their values or as a list of `NAME=value`. Leave out `PORT` for a process: its peer sets that.',
   },
   secrets: {
     read: readSecrets,
@@ -257,7 +257,7 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     stored: { domains: z.array(shortText).max(domainsMax) },
     example: '[shop.example.org]',
     default: 'none',
-    help: `Up to ${domainsMax} [host names](../operate/app-requests.md) besides that of the application. Case is ignored.`,
+    help: `Up to ${domainsMax} [host names](../operate/app-requests.md) besides that of the application. Case is ignored. Use Punycode, and no wildcards.`,
   },
   instances: {
     kinds: instanceKinds,

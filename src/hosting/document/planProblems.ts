@@ -1,3 +1,4 @@
+import type { core } from 'zod';
 import type { AppPlan } from '../index.ts';
 import { appFields, jobFields, serviceFields } from './fields.ts';
 import { problemsMax } from './limits.ts';
@@ -19,10 +20,17 @@ const groups = {
 export function planProblemsOf(plan: AppPlan): readonly PlanProblem[] {
   const issues = planSchema.safeParse(plan).error?.issues ?? [];
 
-  return issues.slice(0, problemsMax).map(({ path, message }) => {
-    const { names, subject } = settingAt(path.map(String), plan);
-    return { names, text: `Invalid ${subject}. ${message}.` };
+  return issues.slice(0, problemsMax).map((issue) => {
+    const { names, subject } = settingAt(issue.path.map(String), plan);
+    return { names, text: `Invalid ${subject}. ${reasonOf(issue)}.` };
   });
+}
+
+function reasonOf(issue: core.$ZodIssue): string {
+  if (issue.code === 'too_big' && issue.origin === 'array') return `Use at most ${issue.maximum} entries`;
+  if (issue.code === 'too_big' && issue.origin === 'string') return `Use at most ${issue.maximum} characters`;
+
+  return issue.message;
 }
 
 /** Translates a path in a plan into the words of its file. */

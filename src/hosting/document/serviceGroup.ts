@@ -1,9 +1,10 @@
 import { entryOf } from '../index.ts';
-import { kindOf, type ServiceKind, type StoredService } from '../service/index.ts';
+import { isWorker, kindOf, type ServiceKind, type StoredService } from '../service/index.ts';
 import { fieldsFor, type Value } from './appDocument.ts';
 import { newService } from './defaults.ts';
 import type { OpenService, Reading } from './fieldRow.ts';
 import { serviceFields } from './fields.ts';
+import { isWithin } from './paths.ts';
 import { portVariableAdvice } from './readers/containerFields.ts';
 import { hasFolder, keepProblem } from './readers/keepField.ts';
 import { requestLimitProblem } from './readers/requestLimitFields.ts';
@@ -62,6 +63,7 @@ export function readServiceGroup(name: string, group: Value, reading: Reading): 
   if (problem !== undefined) group.report(problem);
 
   later.push(() => warnOfIgnoredSettings(service, group, reading));
+  later.push(() => warnOfFailingStart(service, group, reading));
   return service;
 }
 
@@ -107,4 +109,18 @@ function warnOfIgnoredSettings(service: StoredService, group: Value, { document,
     const reason = row.kinds.includes(kind) ? row.reasonToIgnore?.(service, services) : `is ${kindNames[kind]}`;
     if (reason !== undefined) document.warn(at, `${name} has no effect, because ${service.name} ${reason}. Remove it`);
   }
+}
+
+/** Warns of valid settings with which an instance will hardly become ready. */
+function warnOfFailingStart(service: StoredService, group: Value, { document, services, files }: Reading): void {
+  const { name, environment, folder } = service;
+
+  const hasFixedPort = /^\d+$/.test(entryOf(environment, 'PORT') ?? '');
+  if (hasFixedPort && kindOf(service) === 'process' && !isWorker(service, services))
+    document.warn(group.get('environment')!.at, `PORT hides the port at which ${name} must listen. Remove it`);
+
+  const root = group.get('static');
+  const isBuilt = files.has('package.json') || document.root.get('build') !== undefined;
+  if (root !== undefined && !isBuilt && isWithin(folder) && !files.has(folder))
+    document.warn(root.at, `There is no folder ${folder}, and no build that could create it`);
 }

@@ -92,6 +92,13 @@ export function lastDue(schedule: Schedule, fromMs: number, toMs: number): numbe
   return undefined;
 }
 
+/** Whether none of its months has one of its days, as with February 31. */
+export function isNeverDue({ values: [, , days, ofMonths], isEitherDay }: Schedule): boolean {
+  const lengthOf = (month: number): number => (month === 2 ? 29 : [4, 6, 9, 11].includes(month) ? 30 : 31);
+
+  return !isEitherDay && [...ofMonths!].every((month) => Math.min(...days!) > lengthOf(month));
+}
+
 function isDue({ values: [minutes, hours, days, ofMonths, ofWeek], isEitherDay }: Schedule, atMs: number): boolean {
   const { month, day } = dateOf(atMs);
   const weekday = (Math.floor(atMs / dayMs) + 4) % 7;

@@ -8,7 +8,7 @@ import {
   releaseValuePrefix,
   type Template,
 } from '../../../hosting/index.ts';
-import { type InstanceSpec, type StoredService, specOf } from '../../../hosting/service/index.ts';
+import { type InstanceSpec, isPublic, kindOf, type StoredService, specOf } from '../../../hosting/service/index.ts';
 import { counted, shellWord } from '../../format.ts';
 
 /** A label and its text. Rows without a text are left out. */
@@ -18,10 +18,14 @@ const labelWidth = 12;
 
 /** Returns the lines that say what a plan would run. They contain no secret and no local value. */
 export function planLines({ services, jobs, prepare }: AppPlan): readonly string[] {
+  const isReachable = services.some((one) => isPublic(one) || one.publicPorts?.length);
+  const isHidden = !isReachable && services.some((one) => kindOf(one) === 'process');
+
   return [
     ...services.flatMap(serviceLines),
     ...jobs.map(({ name, schedule, command }) => `${name}: a job at ${schedule}: ${command}`),
     ...(prepare === '' ? [] : [`before each release: ${prepare}`]),
+    ...(isHidden ? ['No service gets requests from outside: none is named web, or has a path or domains.'] : []),
   ];
 }
 
@@ -33,10 +37,12 @@ function serviceLines(service: StoredService): readonly string[] {
   const { route, publicPorts } = spec.access;
   const addresses = route && (route.domains.map((domain) => domain + route.path).join(', ') || route.path);
   const toPort = (port: number | undefined): string => (port === undefined ? '' : ` to port ${port}`);
+  const isUnscaled = spec.scaling.kind === 'fixed' && instances.min < instances.max;
   const rows: readonly Row[] = [
     ...rowsOfKind(spec, service),
     ['HTTP', addresses && addresses + toPort(service.container?.port)],
     ...publicPorts.map(({ published, target }): Row => ['TCP', `${published}${toPort(target)}`]),
+    ['scaling', isUnscaled ? `none without goal or backlog, so it stays at ${instances.min}` : undefined],
     ['variables', [...Object.keys(service.environment), ...service.secrets].join(', ')],
     ['also named', service.aliases?.join(', ')],
   ];

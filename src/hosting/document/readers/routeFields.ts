@@ -17,11 +17,19 @@ export function readDomains(value: FieldValue, service: OpenService): Advice {
     if (domain.length <= pathLengthMax && domainPattern.test(domain)) continue;
 
     const item = value.items?.[index] ?? value;
-    item.report(`Invalid domain in service ${service.name}: ${item.shown}. ${domainAdvice}`);
+    item.report(`Invalid domain in service ${service.name}: ${item.shown}. ${adviceForDomain(domain)}`);
   }
 
   service.domains = domains;
   return undefined;
+}
+
+function adviceForDomain(domain: string): string {
+  if (domain.includes('*')) return 'Wildcards are not supported. List each host name.';
+  if (domain.includes('_')) return 'A host name cannot have an underscore. Use a dash.';
+  if (/(?![a-z])\p{L}/u.test(domain)) return 'Write it in Punycode, which begins with xn--.';
+
+  return domainAdvice;
 }
 
 export function readPath({ text = '', format }: FieldValue, service: OpenService): Advice {

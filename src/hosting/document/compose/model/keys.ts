@@ -32,6 +32,8 @@ export function checkKeys(group: Setting | undefined, keys: Keys, findings: Find
   for (const setting of findings.attempt(() => entriesOf(group)) ?? []) {
     const { key } = setting;
     const isIn = (list: string): boolean => list.split(/\s+/).includes(key);
+    if (key !== 'x-selfman' && /^x-self.?man.?$/i.test(key))
+      findings.note(setting, `${key} is ignored, unlike x-selfman`);
     if (isIn(honoured) || key.startsWith('x-')) continue;
 
     const [reason] = Object.entries(refused).find(([, list]) => isIn(list)) ?? [];
