@@ -401,7 +401,7 @@ groups:
           severity: warning
         annotations:
           summary: "Selfman: the last regular backup of the store has failed, or none has completed for twice the interval."
-          description: selfman status has the cause. Check the backup folder. The next backup begins at its time.
+          description: selfman status has the cause. Check the backup folder. A failed backup is tried again within 15 minutes.
       - alert: SelfmanDatabaseBackupFailing
         expr: max by (job, subject, app) (selfman_condition{kind="database-backup"} or (ALERTS{alertname="SelfmanDatabaseBackupFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 30s

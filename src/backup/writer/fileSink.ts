@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { createReadStream } from 'node:fs';
 import { type FileHandle, link, lstat, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncPath } from '../../disk/index.ts';
@@ -44,9 +43,10 @@ export class FileSink implements Sink {
   /** Syncs the file and reads it, before it has its name. */
   async *readBack(): AsyncGenerator<Buffer> {
     await explained(this.#path, this.#file.sync());
+    const reading = await explained(this.#path, open(this.#part));
 
     let touchedMs = performance.now();
-    for await (const chunk of createReadStream(this.#part)) {
+    for await (const chunk of reading.createReadStream()) {
       yield chunk;
       if (performance.now() - touchedMs < touchMs) continue;
 

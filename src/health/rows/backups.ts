@@ -10,7 +10,7 @@ export const backupRows: readonly Row[] = [
     severity: 'warning',
     alert: { name: 'BackupFailing', afterMs: 0 },
     when: 'the last regular backup of the store has failed, or none has completed for twice the interval',
-    nextStep: 'Check the backup folder. The next backup begins at its time.',
+    nextStep: 'Check the backup folder. A failed backup is tried again within 15 minutes.',
     source: 'backups',
     *find(backups) {
       const cause = backups === null ? undefined : backupWarning(backups);
