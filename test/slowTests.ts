@@ -10,6 +10,7 @@ export const slowTests = [
   'test/callableGuide.test.ts',
   'test/callableTools.test.ts',
   'src/cell/{cells,cellsChaos}.test.ts',
+  'src/cli/spellings.test.ts',
   'src/cli/apps/deploy.test.ts',
   'src/cli/{httpClient,main}.test.ts',
   'src/gateway/gateway.test.ts',
