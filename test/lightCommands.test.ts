@@ -4,17 +4,17 @@ import { expect, test } from 'vitest';
 
 /** Commands that ask a running peer over HTTP. Operators call them in loops, beside peers that need the CPU. */
 const commands = [
-  'backup',
-  'cellAdmin',
-  'cluster',
-  'components',
-  'leave',
-  'policy',
-  'recover',
-  'redis',
-  'ring',
-  'status',
-  'watch',
+  'commands/backup',
+  'commands/cellAdmin',
+  'commands/cluster',
+  'commands/components',
+  'maintenance/leave',
+  'commands/policy',
+  'commands/recover',
+  'commands/redis',
+  'commands/ring',
+  'commands/status',
+  'commands/watch',
 ];
 
 /** The packages that a module loads at its start, with all that they load. */
@@ -27,7 +27,7 @@ function packagesOf(module: string, seen = new Set<string>()): Set<string> {
 }
 
 test.each(commands)('the command %s starts without loading a peer', (command) => {
-  const loaded = [...packagesOf(`src/cli/commands/${command}.ts`)];
-  expect(loaded).toContain(`src/cli/commands/${command}.ts`);
+  const loaded = [...packagesOf(`src/cli/${command}.ts`)];
+  expect(loaded).toContain(`src/cli/${command}.ts`);
   expect(loaded.filter((path) => /^src\/(peer\/(?!folder)|cell\/|simulator\/)/.test(path))).toEqual([]);
 });

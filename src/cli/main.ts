@@ -97,7 +97,7 @@ program
   .argument('[peer]', 'name of the peer, to find it in --data or to check it at --http')
   .option('--name <name>', 'the same as the argument')
   .addOption(dataOfPeers)
-  .action(async (peer, options) => (await import('./commands/leave.ts')).leave(peer, options));
+  .action(async (peer, options) => (await import('./maintenance/leave.ts')).leave(peer, options));
 
 program
   .command('status')

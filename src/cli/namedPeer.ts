@@ -1,15 +1,7 @@
 import { refusalIn } from '../httpApi/client/index.ts';
 import type { StatusReport } from '../httpApi/index.ts';
 import { Exit } from './exit.ts';
-import {
-  candidates,
-  fetchFirst,
-  httpDefault,
-  noResponseError,
-  type PeerFlags,
-  presentPeers,
-  urlOf,
-} from './httpClient.ts';
+import { candidates, fetchFirst, noResponseError, type PeerFlags, presentPeers, urlOf } from './httpClient.ts';
 import { dataDefault } from './localPeers.ts';
 import { useSystem } from './peerLogin.ts';
 
@@ -41,7 +33,8 @@ export async function namedPeer(flags: NamedFlags): Promise<{ readonly name: str
 function found({ name, data }: NamedFlags): { readonly name: string; readonly url: string } {
   const peers = presentPeers(data);
   // Without a folder nothing else identifies the peer, and the command cannot be undone. So the name is required.
-  if (peers.length === 0 && data === dataDefault && name !== undefined) return { name, url: httpDefault };
+  if (peers.length === 0 && data === dataDefault && name !== undefined)
+    return { name, url: candidates(undefined, data)[0]! };
 
   const names = [...new Set(peers.map((peer) => peer.name))];
   if (peers.length === 0) throw new Exit(3, `Found no peer in ${data}. Give the address of one with --http URL.`);
