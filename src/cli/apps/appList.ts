@@ -47,7 +47,7 @@ async function reportOf(name: string, flags: PeerFlags): Promise<AppReport> {
   const services = report.services.filter((one) => one.name === part);
   if (services.length === 0) throw new Exit(1, `${app} has no service ${part}. selfman apps ${app} lists them.`);
 
-  return { ...report, services, instances: report.instances.filter(({ service }) => service === part) };
+  return { ...report, services, jobs: [], instances: report.instances.filter(({ service }) => service === part) };
 }
 
 /** Returns the table of services, and below it their problems. */
