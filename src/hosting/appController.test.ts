@@ -10,6 +10,18 @@ function running(peers: string, instances: number): AppCluster {
   return cluster;
 }
 
+test('the first instances wait for a second peer whose runner starts slowly', () => {
+  const cluster = new AppCluster('abc');
+  for (const peer of 'bc') cluster.hush(peer, true);
+  cluster.deploy({ services: [{ ...web, instances: { min: 2, max: 2 } }] });
+  cluster.run(10);
+  expect(cluster.placed.instances).toEqual([]);
+
+  cluster.hush('b', false);
+  cluster.run(10);
+  expect(cluster.placed.instances.map(({ id, peer }) => `${id} ${peer}`)).toEqual(['web.1 a', 'web.2 b']);
+});
+
 test('nothing is replaced while most peers are silent at once, and return one after the other', () => {
   const cluster = running('abcde', 5);
   const before = cluster.shown;

@@ -159,9 +159,10 @@ export class AppController {
     const moved = advance(seen, this.#traffic, this.#slow);
     const choices = new Map<string, Choice | BacklogChoice>();
     const app = isScaleDue && input.mayScale ? this.#scale(moved, input, choices) : moved;
-    const isNew = before.placed.instances.length === 0 && seen.ageMs(`empty ${app.rollout?.to}`) < peersKnownMs;
 
-    // Wait until all peers have reported. Otherwise the first one would get all instances.
+    // Wait until all peers have reported, and longer for the second. Otherwise the first one would get all instances.
+    const waitMsMax = hosts.length < 2 ? silentMsMax : peersKnownMs;
+    const isNew = before.placed.instances.length === 0 && seen.ageMs(`empty ${app.rollout?.to}`) < waitMsMax;
     const isEarly = (isNew && hosts.length < input.alive.size) || isSilent(seen, input.alive);
     const mayPlace = (input.mayPlace || isRollingOut(app) || app !== before.app) && !isEarly;
     const placed = mayPlace ? place({ ...seen, app }) : before.placed;
