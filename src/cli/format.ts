@@ -30,7 +30,3 @@ export function printableJson(value: unknown, indent = 0): string {
   const json = String(JSON.stringify(value, undefined, indent));
   return json.replace(/[\x7f-\x9f\p{Cf}\p{Zl}\p{Zp}]/gu, (found) => found.split('').map(escaped).join(''));
 }
-
-export function shellWord(text: string): string {
-  return /^[\w./:@%+=-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-}

@@ -1,7 +1,7 @@
+import { shellWord } from '../base/index.ts';
 import { refusalIn } from '../httpApi/client/index.ts';
 import { otherSystemStatus, type StatusReport } from '../httpApi/index.ts';
 import { Exit } from './exit.ts';
-import { shellWord } from './format.ts';
 import { responseMsMax, slowResponseMsMax, workMsMax } from './limits.ts';
 import { dataDefault, type LocalPeer, localPeers } from './localPeers.ts';
 import { fetchPeer, learnLocalLogin, loginFor, useLogin, useSystem } from './peerLogin.ts';

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'dotenv';
 import { stringify } from 'yaml';
+import { shellWord } from '../../base/index.ts';
 import { newService } from '../../hosting/document/index.ts';
 import { type Count, isPassable } from '../../hosting/index.ts';
 import type { StoredService } from '../../hosting/service/index.ts';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import { shellWord } from '../format.ts';
 import { candidates, fetchFirst, type PeerFlags } from '../httpClient.ts';
 import { type AppFolder, appFileIn, textIn } from './appFolder.ts';
 

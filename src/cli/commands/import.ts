@@ -1,6 +1,6 @@
 import type { Row } from '../../backup/lines/index.ts';
+import { shellWord } from '../../base/index.ts';
 import { Exit } from '../exit.ts';
-import { shellWord } from '../format.ts';
 import { errorsCountedMax, errorsShownMax } from '../limits.ts';
 import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';
 import { csvColumnsOf, csvEntriesOf } from '../transfer/csvFile.ts';

@@ -4,12 +4,11 @@ import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import { attempt } from '../../base/index.ts';
+import { attempt, shellWord } from '../../base/index.ts';
 import { appNamed } from '../apps/apps.ts';
 import { runRemotely } from '../apps/remoteCommand.ts';
 import { parseServiceName } from '../apps/serviceName.ts';
 import { Exit } from '../exit.ts';
-import { shellWord } from '../format.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { writeNewDirectory } from './newDirectory.ts';
 

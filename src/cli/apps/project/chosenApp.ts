@@ -1,5 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { shellWord } from '../../../base/index.ts';
 import {
   composeFileNames,
   literalValueNotes,
@@ -9,7 +10,7 @@ import {
   valuesSchema,
 } from '../../../hosting/document/index.ts';
 import { Exit } from '../../exit.ts';
-import { counted, shellWord } from '../../format.ts';
+import { counted } from '../../format.ts';
 import {
   type AppFolder,
   appFileIn,

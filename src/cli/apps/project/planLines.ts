@@ -1,3 +1,4 @@
+import { shellWord } from '../../../base/index.ts';
 import {
   type AppPlan,
   type Container,
@@ -9,7 +10,7 @@ import {
   type Template,
 } from '../../../hosting/index.ts';
 import { type InstanceSpec, isPublic, kindOf, type StoredService, specOf } from '../../../hosting/service/index.ts';
-import { counted, shellWord } from '../../format.ts';
+import { counted } from '../../format.ts';
 
 /** A label and its text. Rows without a text are left out. */
 type Row = readonly [label: string, text: string | undefined];
