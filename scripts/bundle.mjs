@@ -1,39 +1,73 @@
-// Makes a few files of the hundreds that a peer consists of, because they load in half the time (docs/decisions/0068).
+// Makes a few files of the hundreds that each program consists of, because they load in half the time (docs/decisions/0068).
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { rolldown } from 'rolldown';
 import { buildClientPackage } from './client-package.mjs';
 
 const root = join(import.meta.dirname, '..');
-const target = join(root, 'dist/program');
+const dist = join(root, 'dist');
+const target = join(dist, 'program');
 
-/** What `selfman start` runs, and the threads of further seats. */
-const input = {
-  start: join(root, 'dist/cli/commands/start.js'),
-  threadMain: join(root, 'dist/peer/process/threads/threadMain.js'),
-};
+/**
+ * Modules that stay outside the bundles. The command line looks whether an error is an `Exit`, so all must have the same
+ * one. Simulations and trials load further modules, which import the simulator themselves.
+ */
+const shared = ['cli/exit.js', 'cli/simulation/simulate.js', 'cli/commands/trial.js'].map((file) => join(dist, file));
 
-/** The command line looks whether an error is an `Exit`: so both must have the same one. */
-const sharesExit = {
-  name: 'shares exit',
-  resolveId: (source) =>
-    /^\.\.?\/exit\.js$/.test(source) ? { id: '../cli/exit.js', external: 'relative' } : undefined,
-};
+/** Modules that start another program, with its path from there and the path of its bundle. */
+const launchers = [
+  ['peerThreads.js', './threadMain.js', 'threadMain.js'],
+  ['runnerProcess.js', '../../../runner/main.js', 'runner/main.js'],
+  ['videoProcess.js', '../../../video/server/main.js', 'video.js'],
+];
 
-/** The page's files stand beside the bundle, and not three folders above as for the module that serves them. */
-const findsPage = {
-  name: 'finds page',
-  transform: (code, id) => {
-    if (id.endsWith('/pageFiles.js')) return code.replace("'../../../web/console/'", "'../web/console/'");
-    if (id.endsWith('/runnerProcess.js')) return code.replace("'../../../runner/main.js'", "'../runner/main.js'");
-    if (id.endsWith('/videoProcess.js')) return code.replace("'../../../video/server/main.js'", "'./video.js'");
-    if (id.endsWith('/playerFiles.js')) return code.replace("'../../../web/player/'", "'../web/player/'");
-    if (id.endsWith('/buildCommand.js')) return code.replace("'../../../dist/runner/build'", "'../runner/build'");
-    if (id.endsWith('/clientPackage.js')) return code.replace("'../../../dist/client/package'", "'../client/package'");
-    if (id.endsWith('/installerProcess.js')) return code.replace("'../../../dist/peer/", "'../peer/");
-    return null;
-  },
-};
+/** Lets the modules of a bundle in `folder` find the files around them, as if they had not moved. */
+function keepsPaths(folder) {
+  return {
+    name: 'keeps paths',
+    resolveId: (source, importer = '') => {
+      const path = join(dirname(importer), source);
+      return shared.includes(path) ? { id: relative(folder, path), external: true } : undefined;
+    },
+    transform: (code, id) => {
+      if (!id.startsWith(dist) || !code.includes('import.meta.url')) return null;
+
+      const [, program, bundled] = launchers.find(([name]) => name === basename(id)) ?? [];
+      const launching = program ? code.replace(program, relative(dirname(id), join(target, bundled))) : code;
+      return launching.replaceAll('import.meta.url', `new URL('${relative(folder, id)}', import.meta.url).href`);
+    },
+  };
+}
+
+/** Writes the bundle of some programs into a folder of `target`. Returns the ids of its modules. */
+async function bundle(name, input, external) {
+  const folder = join(target, name);
+  const build = await rolldown({
+    input,
+    external,
+    cwd: dist,
+    platform: 'node',
+    makeAbsoluteExternalsRelative: false,
+    plugins: [keepsPaths(folder)],
+  });
+
+  // Node keeps the source in memory, with two bytes for each character unless all are ASCII.
+  const { output } = await build.write({
+    dir: folder,
+    format: 'esm',
+    chunkFileNames: '[name].js',
+    comments: false,
+    minify: { mangle: false, compress: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+  });
+  await build.close();
+
+  return output.flatMap(({ moduleIds }) => moduleIds ?? []);
+}
+
+/** Whether an import names a package, other than those that most commands load. */
+function isOtherPackage(source) {
+  return !/^([./]|(commander|yaml|zod)\b)/.test(source);
+}
 
 /** The terms of the packages that stand in the bundle must come with it. */
 function licences(modules) {
@@ -45,34 +79,16 @@ function licences(modules) {
   });
 }
 
-// The engine is native, and finds its library beside its own files.
-const bundle = await rolldown({
-  input,
-  cwd: root,
-  platform: 'node',
-  external: ['lmdb'],
-  plugins: [sharesExit, findsPage],
-});
-// Node keeps the source in memory, with two bytes for each character unless all are ASCII.
-const compact = {
-  comments: false,
-  minify: { mangle: false, compress: false, codegen: { removeWhitespace: false, asciiOnly: true } },
-};
 rmSync(target, { recursive: true, force: true });
-const { output } = await bundle.write({ dir: target, format: 'esm', chunkFileNames: '[name].js', ...compact });
-await bundle.close();
 
-// The video process shares no chunk with the peer. The externals are optional native helpers of ws.
-const video = await rolldown({
-  input: join(root, 'dist/video/server/main.js'),
-  cwd: root,
-  platform: 'node',
-  external: ['bufferutil', 'utf-8-validate'],
-  plugins: [findsPage],
-});
-output.push(...(await video.write({ file: join(target, 'video.js'), format: 'esm' })).output);
-await video.close();
-writeFileSync(join(target, 'LICENCES'), licences(output.flatMap(({ moduleIds }) => moduleIds ?? [])).join('\n---\n\n'));
+// The engine is native, and so are the optional helpers of ws.
+const bundled = await Promise.all([
+  bundle('.', { start: './cli/commands/start.js', threadMain: './peer/process/threads/threadMain.js' }, ['lmdb']),
+  bundle('.', { video: './video/server/main.js' }, ['bufferutil', 'utf-8-validate']),
+  bundle('runner', './runner/main.js', isOtherPackage),
+  bundle('cli', './cli/commandLine.js', isOtherPackage),
+]);
+writeFileSync(join(target, 'LICENCES'), licences(bundled.flat()).join('\n---\n\n'));
 
 await buildClientPackage(root);
 

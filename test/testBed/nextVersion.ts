@@ -27,8 +27,9 @@ export async function packNext(parent: string, next: NextVersion): Promise<strin
   const edit = (file: string, change: (code: string) => string): void =>
     writeFileSync(join(folder, 'dist', file), change(readFileSync(join(folder, 'dist', file), 'utf8')));
 
-  // The bundler writes constants into the places that use them, so the next version starts without its bundle.
+  // The bundler writes constants into the places that use them, so the next version starts without its bundles.
   edit('program/start.js', () => `${next.beforeStart ?? ''};\nexport * from '../cli/commands/start.js';`);
+  edit('program/cli/commandLine.js', () => "export * from '../../cli/commandLine.js';");
   edit('cli/main.js', (code) => code.replace('\n', `\n${next.beforeCommand ?? ''};\n`));
   edit('runner/main.js', (code) => `${next.inRunner ?? ''};\n${code}`);
   edit('httpApi/version.js', (code) => code.replace(manifest.version, next.version));

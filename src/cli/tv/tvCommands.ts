@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { SiteRange } from '../hosting/index.ts';
-import { wholeNumber } from './wholeNumber.ts';
+import type { SiteRange } from '../../hosting/index.ts';
+import { wholeNumber } from '../wholeNumber.ts';
 
 const title = new Option('--title <text>', 'the heading of its page');
 const captions = new Option(
@@ -42,11 +42,11 @@ export function addTvCommands(program: Command, ofPeers: readonly Option[]): voi
     )
     .addOption(title)
     .addOption(captions)
-    .action(async (source, options) => (await import('./tv/publish.ts')).publish(source, options));
+    .action(async (source, options) => (await import('./publish.ts')).publish(source, options));
   add(tv, 'list', 'show the streams and their viewers')
     .option('--sites', 'also show the sites of streams that name none')
     .option('--json', 'print them as JSON')
-    .action(async (options) => (await import('./tv/streams.ts')).listStreams(options));
+    .action(async (options) => (await import('./streams.ts')).listStreams(options));
 
   addStreamCommands((line, about) => add(tv, line, about));
   addRelay(tv);
@@ -55,26 +55,26 @@ export function addTvCommands(program: Command, ofPeers: readonly Option[]): voi
 /** Adds the commands for a published stream. */
 function addStreamCommands(add: (line: string, about: string) => Command): void {
   add('encoder <name>', 'print the SRT address for OBS again, with its passphrase').action(async (name, options) =>
-    (await import('./tv/encoder.ts')).printEncoderLines(name, options),
+    (await import('./encoder.ts')).printEncoderLines(name, options),
   );
   add('end <name>', 'end a live stream, and complete its recording').action(async (name, options) =>
-    (await import('./tv/end.ts')).endStream(name, options),
+    (await import('./end.ts')).endStream(name, options),
   );
   add('export <name> <file>', 'save a recording or a published file as one MP4').action(async (name, file, options) =>
-    (await import('./tv/export.ts')).exportVideo(name, file, options),
+    (await import('./export.ts')).exportVideo(name, file, options),
   );
 
   add('set <name>', 'change the title or the captions of a stream')
     .addOption(title)
     .addOption(captions)
     .option('--remove-captions <language>', 'remove the captions in this language', repeated)
-    .action(async (name, options) => (await import('./tv/details.ts')).setDetails(name, options));
+    .action(async (name, options) => (await import('./details.ts')).setDetails(name, options));
   add('link <name>', 'print a new link to a private stream')
     .option('--expires <time>', 'how long it works, such as 30m or 7d (default: 4h)')
     .option('--json', 'print it as JSON')
-    .action(async (name, options) => (await import('./tv/links.ts')).printLink(name, options));
+    .action(async (name, options) => (await import('./links.ts')).printLink(name, options));
   add('revoke <name>', 'end all links to a private stream').action(async (name, options) =>
-    (await import('./tv/links.ts')).revokeLinks(name, options),
+    (await import('./links.ts')).revokeLinks(name, options),
   );
 
   for (const [action, about] of [
@@ -83,7 +83,7 @@ function addStreamCommands(add: (line: string, about: string) => Command): void 
     ['remove', 'remove a stream and its files'],
   ] as const)
     add(`${action} <name>`, about).action(async (name, options) =>
-      (await import('./tv/streams.ts')).changeStream(action, name, options),
+      (await import('./streams.ts')).changeStream(action, name, options),
     );
 }
 
@@ -94,7 +94,7 @@ function addRelay(tv: Command): void {
     .option('--rendition <index>', 'the rendition, 0 for the lowest (default: the highest)', wholeNumber)
     .option('--bind <address>', 'local IP address for the connections to viewers (default: any)', ipAddress)
     .option('--json', 'print the traffic as JSON lines')
-    .action(async (url, options) => (await import('./tv/relay.ts')).relay(url, options));
+    .action(async (url, options) => (await import('./relay.ts')).relay(url, options));
 }
 
 function ipAddress(text: string): string {
