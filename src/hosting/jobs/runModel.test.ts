@@ -17,3 +17,16 @@ test.each([
   expect(modelOf(plan, keeper, chosen).environment).toEqual(environment);
   expect(keeperFor(plan, [], chosen)).toBe(keeper);
 });
+
+test('inherited references are expanded, and an inherited secret does not replace a variable', () => {
+  const { value } = parseAppFile(`references: true
+services:
+  web: { command: x, secrets: [TOKEN], environment: { CACHE: "\${HOME}/c" } }
+  index: { command: x, keep: index }
+  search: { command: x, keep: search, environment: { TOKEN: own } }
+`);
+
+  expect(modelOf(value, 'index', 'index').references).toEqual(value.services[0].references);
+  expect(modelOf(value, 'index', 'index').secrets).toContain('TOKEN');
+  expect(modelOf(value, 'search', 'search').secrets).not.toContain('TOKEN');
+});

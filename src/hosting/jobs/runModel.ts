@@ -26,13 +26,19 @@ export function modelOf({ services }: AppPlan, keeper?: string, chosen?: string)
 
 /** The variables of `service` itself have priority. */
 function withVariablesOf(other: StoredService, service: StoredService): StoredService {
-  const union = (own: readonly string[], others: readonly string[] = []): string[] => [...new Set([...own, ...others])];
+  const union = (own: readonly string[] = [], others: readonly string[] = []): string[] => [
+    ...new Set([...own, ...others]),
+  ];
+  const isOverridden = (name: string): boolean =>
+    Object.hasOwn(service.environment, name) && !other.references?.includes(name);
+  const otherSecrets = other.secrets.filter((name) => !isOverridden(name));
+  const hasReferences = service.references !== undefined || other.references !== undefined;
 
   return {
     ...service,
     environment: { ...other.environment, ...service.environment },
-    secrets: union(service.secrets, other.secrets),
+    secrets: union(service.secrets, otherSecrets),
     uses: union(service.uses, other.uses),
-    ...(service.references && { references: union(service.references, other.references) }),
+    ...(hasReferences && { references: union(service.references, other.references) }),
   };
 }
