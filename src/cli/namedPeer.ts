@@ -12,29 +12,41 @@ export interface NamedFlags extends PeerFlags {
 
 /** The peer that the flags select. The command cannot be undone, so the peer's own name is checked first. */
 export async function namedPeer(flags: NamedFlags): Promise<{ readonly name: string; readonly url: string }> {
-  const { name, url } =
-    flags.http === undefined ? found(flags) : { name: flags.name, url: candidates(flags.http, flags.data)[0]! };
-  const response = await fetchFirst([url], '/status?all');
-  if (response === undefined) throw noResponseError(url);
-  if (!response.ok) throw new Exit(1, await refusalIn(response));
+  const { name, urls } =
+    flags.http === undefined
+      ? found(flags)
+      : { name: flags.name, urls: candidates(flags.http, flags.data).slice(0, 1) };
 
-  const { self, peers } = (await response.json()) as StatusReport;
-  if (name === undefined || name === self.name) return { name: self.name, url };
+  let mismatch: Exit | undefined;
+  for (const url of urls) {
+    const response = await fetchFirst([url], '/status?all');
+    if (response === undefined) continue;
+    if (!response.ok) throw new Exit(1, await refusalIn(response));
 
+    const status = (await response.json()) as StatusReport;
+    if (name === undefined || name === status.self.name) return { name: status.self.name, url };
+
+    mismatch ??= mismatchError(url, name, status);
+  }
+
+  throw mismatch ?? noResponseError(urls[0]!);
+}
+
+function mismatchError(url: string, name: string, { self, peers }: StatusReport): Exit {
   const meant = peers.find(
     (peer) => peer.name === name && peer.http !== '' && peer.status !== 'left' && !peer.isReplaced,
   );
   const advice =
     meant === undefined ? `Give the address of ${name} with --http` : `Reach ${name} with --http ${meant.http}`;
-  throw new Exit(2, `The peer at ${url} is ${self.name}, not ${name}. ${advice}.`);
+  return new Exit(2, `The peer at ${url} is ${self.name}, not ${name}. ${advice}.`);
 }
 
-/** The peer with its folder in `data`, and its HTTP address from there. */
-function found({ name, data }: NamedFlags): { readonly name: string; readonly url: string } {
+/** The peer with its folder in `data`, and its HTTP address from there. Without a folder: the contacts of the login. */
+function found({ name, data }: NamedFlags): { readonly name: string; readonly urls: readonly string[] } {
   const peers = presentPeers(data);
   // Without a folder nothing else identifies the peer, and the command cannot be undone. So the name is required.
   if (peers.length === 0 && data === dataDefault && name !== undefined)
-    return { name, url: candidates(undefined, data)[0]! };
+    return { name, urls: candidates(undefined, data) };
 
   const names = [...new Set(peers.map((peer) => peer.name))];
   if (peers.length === 0) throw new Exit(3, `Found no peer in ${data}. Give the address of one with --http URL.`);
@@ -50,5 +62,5 @@ function found({ name, data }: NamedFlags): { readonly name: string; readonly ur
     );
 
   useSystem(peer.systemId ?? '');
-  return { name: peer.name, url: urlOf(peer.http) };
+  return { name: peer.name, urls: [urlOf(peer.http)] };
 }
