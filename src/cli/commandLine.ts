@@ -11,6 +11,7 @@ import { exitOfFile } from './fileError.ts';
 import { groupHelp } from './helpGroups.ts';
 import { dataIn, runCommitted } from './maintenance/committedProgram.ts';
 import { addMaintenanceCommands } from './maintenance/maintenanceCommands.ts';
+import { peerProgram } from './maintenance/peerProgram.ts';
 import { takeOuterOptions } from './outerOptions.ts';
 import { addSetupCommands } from './setup/setupCommands.ts';
 import { isGivenTo, named, peerOptions, systemOptions } from './startOptions.ts';
@@ -428,11 +429,6 @@ function preferNamed(command: Command): void {
   const isOfPeers = command.options.includes(dataOfPeers);
   if (!isOfPeers || command.getOptionValueSource('data') !== 'cli') return;
   if (command.getOptionValueSource('http') === 'env') command.setOptionValue('http', undefined);
-}
-
-/** Loads the program of a peer from the few files that the build bundles, not from hundreds (docs/decisions/0068). */
-function peerProgram(): Promise<typeof import('./commands/start.ts')> {
-  return import(new URL('../program/start.js', import.meta.url).href);
 }
 
 function atLeastOne(text: string): number {

@@ -12,9 +12,10 @@ import {
   redeemInvitation,
   writeKeys,
 } from '../../security/index.ts';
-import { completed, type StartFlags, start } from '../commands/start.ts';
+import type { StartFlags } from '../commands/start.ts';
 import { Exit } from '../exit.ts';
 import { runCommitted } from '../maintenance/committedProgram.ts';
+import { peerProgram } from '../maintenance/peerProgram.ts';
 import { secretLine } from './prompt.ts';
 
 type JoinFlags = Omit<StartFlags, 'data'> & { readonly data?: string };
@@ -39,6 +40,7 @@ export async function join(
   const isAdmitted = isOwn && note !== undefined && note.systemId !== '';
   const contacts = invitation.value.contacts.join(',');
   // The same line again starts the peer again, however old the invitation is.
+  const { completed, start } = await peerProgram();
   if (isAdmitted) return start(completed({ ...flags, data, join: contacts }, isGiven));
   if (note?.systemId && (keys !== undefined || note.isSecured === false))
     throw new Exit(2, `${data} is the folder of a peer of another system. Choose another folder with --data.`);
