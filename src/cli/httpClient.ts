@@ -1,4 +1,4 @@
-import { shellWord } from '../base/index.ts';
+import { attempt, shellWord } from '../base/index.ts';
 import { refusalIn } from '../httpApi/client/index.ts';
 import { otherSystemStatus, type StatusReport } from '../httpApi/index.ts';
 import { Exit } from './exit.ts';
@@ -14,7 +14,7 @@ import {
   noteOtherSystem,
   unreachable,
 } from './silence.ts';
-import { readLogin } from './storedLogin.ts';
+import { preferContact, readLogin } from './storedLogin.ts';
 
 export { httpDefault, unreachable };
 
@@ -100,6 +100,8 @@ export async function fetchFirst(
         signal: AbortSignal.timeout(timeoutMs),
       });
       if (response.ok) answering = url;
+      // The settings may be read-only.
+      if (response.ok && url !== urls[0]) attempt(() => preferContact(new URL(url).host));
       if (response.status === otherSystemStatus) noteOtherSystem(url);
       else if (method === 'POST' || response.status !== 503) return response;
       else busy = response;

@@ -114,3 +114,5 @@ export const delayShownMs = 10_000;
 export const videoPartMsMax = 120_000;
 /** How long a peer may take to measure its folder. */
 export const diskMsMax = 300_000;
+/** How often `selfman console` checks that its peer answers. */
+export const consoleCheckMs = 2_000;

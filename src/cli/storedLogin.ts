@@ -27,3 +27,11 @@ export function readLogin(): StoredLogin | undefined {
   const file = fileOfLogin();
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as StoredLogin) : undefined;
 }
+
+/** Moves a contact of the login to the front, so that later commands do not wait for a dead one first. */
+export function preferContact(address: string): void {
+  const login = readLogin();
+  if (login === undefined || login.contacts.indexOf(address) <= 0) return;
+
+  storeLogin({ ...login, contacts: [address, ...login.contacts.filter((one) => one !== address)] });
+}

@@ -5,7 +5,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { run, until } from './processes.ts';
 import { SecuredPeers } from './securedPeers.ts';
 
-const peers = new SecuredPeers();
+const peers = new SecuredPeers((name, words) => [
+  'env',
+  [`XDG_CONFIG_HOME=${join(peers.folder, name)}`, process.execPath, ...words],
+]);
 const { port, folder } = peers;
 
 beforeAll(() => peers.begin('a', 'start', '--secure', '--name', 'a', '--data', 'a', '--new', ...peers.at(1)));
@@ -58,6 +61,28 @@ test('without a login the page of a peer shows nothing, and a peer without the k
   );
   await until('the refusal of the stranger', async () => /does not use TLS/.test(peers.said('a')) || undefined);
   stranger.child.kill('SIGKILL');
+});
+
+test('the console and the commands of a laptop go on with another peer when theirs falls silent', async () => {
+  const added = await peers.outcome('a', ['user', 'add', 'shop', '--role', 'read']);
+  expect(added.errors).toContain('User shop existed already.');
+  await peers.selfman('laptop', 'login', /selfman login (\S+)/.exec(added.out)![1]!);
+
+  peers.spawn('laptop', 'console');
+  const address = await until('the console', async () => /http:\S+/.exec(peers.said('laptop'))?.[0]);
+  const headers = { cookie: `selfman-page=${new URL(address).searchParams.get('secret')}` };
+  const nameOfPeer = async () => (await (await fetch(new URL('/status', address), { headers })).json()).self.name;
+
+  process.kill(peers.processOf('a'), 'SIGSTOP');
+  try {
+    await expect.poll(nameOfPeer, { timeout: 60_000 }).toMatch(/^[bc]$/);
+
+    await peers.outcome('laptop', ['ring']);
+    const { contacts } = JSON.parse(readFileSync(join(folder, 'laptop/selfman/login.json'), 'utf8'));
+    expect(contacts[0]).not.toContain('127.0.0.1:');
+  } finally {
+    process.kill(peers.processOf('a'), 'SIGCONT');
+  }
 });
 
 test('peers start again by their folders alone', async () => {

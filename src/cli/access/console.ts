@@ -8,8 +8,9 @@ import { originProblem } from '../../httpApi/client/index.ts';
 import { consoleSecurityPolicy } from '../../httpApi/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
-import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
+import type { PeerFlags } from '../httpClient.ts';
 import { fetchPeer } from '../peerLogin.ts';
+import { ConsolePeer } from './consolePeer.ts';
 
 interface PageFlags extends PeerFlags {
   readonly port?: number;
@@ -29,10 +30,10 @@ interface Access {
  * browsers that have opened the printed address: other users and applications on this machine reach the port too.
  */
 export async function serveConsole(flags: PageFlags): Promise<void> {
-  const url = await answeringPeer(flags);
+  const peer = await ConsolePeer.find(flags);
   const access = { secret: randomBytes(24).toString('hex'), path: `/${randomBytes(8).toString('hex')}` };
   const server = createServer((request, response) => {
-    if (isAdmitted(request, response, access)) void pass(request, response, url, access, flags.data);
+    if (isAdmitted(request, response, access)) void pass(request, response, peer, access, flags.data);
   });
 
   await new Promise<void>((resolve, reject) => {
@@ -44,12 +45,6 @@ export async function serveConsole(flags: PageFlags): Promise<void> {
 
   const { port } = server.address() as AddressInfo;
   console.log(`The console is at http://127.0.0.1:${port}/?secret=${access.secret} until you press Ctrl-C.`);
-}
-
-async function answeringPeer({ http, data }: PeerFlags): Promise<string> {
-  const urls = candidates(http, data);
-  for (const url of urls) if ((await fetchFirst([url], '/health')) !== undefined) return url;
-  throw new Exit(3, unreachable(urls, data));
 }
 
 /** Answers requests that may not pass. The printed address sets the cookie and leads to the page. */
@@ -76,7 +71,7 @@ function isAdmitted(request: IncomingMessage, response: ServerResponse, { secret
 async function pass(
   request: IncomingMessage,
   response: ServerResponse,
-  url: string,
+  peer: ConsolePeer,
   access: Access,
   data: string,
 ): Promise<void> {
@@ -92,7 +87,8 @@ async function pass(
   try {
     const body =
       method === 'GET' || method === 'HEAD' ? {} : { body: await buffer(request), headers: deployKeyIn(data) };
-    const upstream = await fetchPeer(`${url}${path}`, { method, ...body, signal: gone.signal });
+    const signal = AbortSignal.any([gone.signal, peer.signal]);
+    const upstream = await fetchPeer(`${peer.url}${path}`, { method, ...body, signal });
     response.writeHead(upstream.status, {
       'content-type': upstream.headers.get('content-type') ?? 'text/plain',
       'content-security-policy': consoleSecurityPolicy,

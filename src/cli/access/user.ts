@@ -31,7 +31,12 @@ export async function addUser(name: string, flags: AddFlags): Promise<void> {
   const password = randomBytes(passwordBytes).toString('base64url');
   const command = setUserCommand(name, password, flags.keys ?? '*', rulesOfRole[role]);
   const report = await fetchJson<StatusReport>('/status', flags);
+  // Own rules may allow a user to add others without listing them.
+  const existing = await usersOf(report, flags).catch(() => []);
   const [address] = await sendCommand(report, flags, command);
+  if (existing.some((user) => user.name === name))
+    console.error(`User ${name} existed already. Its former password and rights are replaced.`);
+
   const which = flags.keys === undefined ? 'all keys' : `the keys ${flags.keys.replaceAll(',', ', ')}`;
   console.log(`User ${name} can ${roleRights[role]} ${which}. The password is shown once:`);
   console.log(`rediss://${name}:${password}@${announcedAddress(report, address)}`);
@@ -48,12 +53,16 @@ export async function removeUser(name: string, flags: PeerFlags): Promise<void> 
 
 /** Prints each user with its rules, as Redis writes them, but without hashes of passwords. */
 export async function listUsers(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {
-  const report = await fetchJson<StatusReport>('/status', flags);
-  const [, reply] = await sendCommand(report, flags, ['ACL', 'LIST']);
-  const lines = reply.kind === 'list' ? reply.items.flatMap((one) => stringIn(one) ?? []) : [];
-  const users = lines.map(userInLine);
+  const users = await usersOf(await fetchJson<StatusReport>('/status', flags), flags);
   if (flags.json) printJson(users);
   else for (const { name, rules } of users) console.log([name, ...rules].join(' '));
+}
+
+async function usersOf(report: StatusReport, flags: PeerFlags): Promise<ReturnType<typeof userInLine>[]> {
+  const [, reply] = await sendCommand(report, flags, ['ACL', 'LIST']);
+  const lines = reply.kind === 'list' ? reply.items.flatMap((one) => stringIn(one) ?? []) : [];
+
+  return lines.map(userInLine);
 }
 
 /** Sends a command to a peer as this machine's user. Returns the address too. */
