@@ -10,8 +10,14 @@ export interface NamedFlags extends PeerFlags {
   readonly name?: string;
 }
 
+interface NamedPeer {
+  readonly name: string;
+  readonly url: string;
+  readonly status: StatusReport;
+}
+
 /** The peer that the flags select. The command cannot be undone, so the peer's own name is checked first. */
-export async function namedPeer(flags: NamedFlags): Promise<{ readonly name: string; readonly url: string }> {
+export async function namedPeer(flags: NamedFlags): Promise<NamedPeer> {
   const { name, urls } =
     flags.http === undefined
       ? found(flags)
@@ -24,7 +30,7 @@ export async function namedPeer(flags: NamedFlags): Promise<{ readonly name: str
     if (!response.ok) throw new Exit(1, await refusalIn(response));
 
     const status = (await response.json()) as StatusReport;
-    if (name === undefined || name === status.self.name) return { name: status.self.name, url };
+    if (name === undefined || name === status.self.name) return { name: status.self.name, url, status };
 
     mismatch ??= mismatchError(url, name, status);
   }

@@ -1,4 +1,5 @@
 import { refusalIn } from '../../httpApi/client/index.ts';
+import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { type NamedFlags, namedPeer } from '../namedPeer.ts';
 import { fetchPeer } from '../peerLogin.ts';
@@ -7,7 +8,12 @@ import { fetchPeer } from '../peerLogin.ts';
 export async function leave(peer: string | undefined, flags: NamedFlags): Promise<void> {
   if (peer !== undefined && flags.name !== undefined) throw new Exit(2, 'Name the peer once: selfman leave PEER.');
 
-  const { name, url } = await namedPeer(peer === undefined ? flags : { ...flags, name: peer });
+  const { name, url, status } = await namedPeer(peer === undefined ? flags : { ...flags, name: peer });
+  if (isOneOfThree(name, status))
+    console.error(
+      'Warning: with two peers the store keeps only one copy of each key, and survives no failure. Add a peer with selfman invite.',
+    );
+
   console.log(`Peer ${name} moves its data to other peers ...`);
 
   const response = await fetchPeer(`${url}/leave`, { method: 'POST' }).catch(() => undefined);
@@ -15,4 +21,10 @@ export async function leave(peer: string | undefined, flags: NamedFlags): Promis
     throw new Exit(3, `Peer ${name} stopped answering. selfman status shows whether it has left.`);
   if (!response.ok) throw new Exit(1, await refusalIn(response));
   console.log(`Peer ${name} has left. You can delete its folder.`);
+}
+
+function isOneOfThree(name: string, { peers }: StatusReport): boolean {
+  const storing = peers.filter(({ status, isWithoutData }) => status === 'alive' && !isWithoutData);
+
+  return storing.length === 3 && storing.some((peer) => peer.name === name);
 }
