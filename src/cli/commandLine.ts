@@ -34,7 +34,7 @@ const program = new Command('selfman')
 /** Options of all commands that send requests to a peer. */
 const anyHttp = named(
   '--http <url>',
-  'the HTTP address of a peer (default: the peers found in --data, else 127.0.0.1:8401)',
+  'the HTTP address of a peer (default: the peers found in --data, else those of the login, else 127.0.0.1:8401)',
   'SELFMAN_HTTP',
 );
 const dataOfPeers = named(

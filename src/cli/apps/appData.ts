@@ -27,8 +27,9 @@ function summaryOf(report: DataReport): string {
     return `${peer} (${notes.filter(Boolean).join(', ')})`;
   });
 
-  const backup =
-    backupAtMs === undefined ? 'no backup' : `last backup ${new Date(backupAtMs).toISOString().slice(0, 16)}Z`;
+  // The peer that writes the backups reports them.
+  const none = copies.some(({ state }) => state === 'absent') ? 'no backup reported' : 'no backup';
+  const backup = backupAtMs === undefined ? none : `last backup ${new Date(backupAtMs).toISOString().slice(0, 16)}Z`;
   const parts = [`primary ${primary}`, `${kind === 'database' ? 'standbys' : 'copies'} ${others.join(' ') || 'none'}`];
   return [...parts, ...(bytes > 0 ? [size(bytes)] : []), backup].join(', ');
 }

@@ -64,7 +64,9 @@ function adviceText(report: StatusReport): string[] {
   );
   const mayReturn = away.filter((name) => !peers.some((peer) => peer.name === name && peer.isExpelled));
   const remedy =
-    mayReturn.length > 0 ? `Start ${mayReturn.join(' and ')} again, or add a peer.` : 'Add a peer with selfman invite.';
+    mayReturn.length > 0
+      ? `Start ${mayReturn.join(' and ')} again, or add a peer. selfman expel removes a peer that is lost for good.`
+      : 'Add a peer with selfman invite.';
   if (away.length > 0) return [`No other peer can take the place of ${away.join(' and ')}. ${remedy}`];
 
   const isFragile = cells.some(({ replicas, survivesFailuresNow }) => replicas > 1 && survivesFailuresNow === 0);
