@@ -82,12 +82,12 @@ function licences(modules) {
 rmSync(target, { recursive: true, force: true });
 
 // The engine is native, and so are the optional helpers of ws.
-const bundled = await Promise.all([
-  bundle('.', { start: './cli/commands/start.js', threadMain: './peer/process/threads/threadMain.js' }, ['lmdb']),
-  bundle('.', { video: './video/server/main.js' }, ['bufferutil', 'utf-8-validate']),
-  bundle('runner', './runner/main.js', isOtherPackage),
-  bundle('cli', './cli/commandLine.js', isOtherPackage),
-]);
+const bundled = [
+  await bundle('.', { start: './cli/commands/start.js', threadMain: './peer/process/threads/threadMain.js' }, ['lmdb']),
+  await bundle('.', { video: './video/server/main.js' }, ['bufferutil', 'utf-8-validate']),
+  await bundle('runner', './runner/main.js', isOtherPackage),
+  await bundle('cli', './cli/commandLine.js', isOtherPackage),
+];
 writeFileSync(join(target, 'LICENCES'), licences(bundled.flat()).join('\n---\n\n'));
 
 await buildClientPackage(root);
