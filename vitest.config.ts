@@ -18,6 +18,8 @@ const isolated = [
   'src/lua/runtime/memoryWatch.test.ts',
   'src/state/history.test.ts',
 ];
+/** Node loads these itself. Vitest would compile each module again, and turn each import into a getter. */
+const server = { deps: { external: [/\/dist\//, /bench\/autopilot\//] } };
 const patience = { testTimeout: 3 * hangMs, hookTimeout: 3 * hangMs, expect: { poll: { timeout: hangMs } } };
 
 export default defineConfig({
@@ -32,11 +34,12 @@ export default defineConfig({
           exclude: [...defaultExclude, ...isolated, ...slowTests],
           // Loading the modules anew for each file would take a quarter of the time.
           isolate: false,
+          server,
           ...patience,
         },
       },
-      { test: { name: 'isolated', include: isolated, ...patience } },
-      { test: { name: 'slow', include: slowTests, isolate: false, ...patience } },
+      { test: { name: 'isolated', include: isolated, server, ...patience } },
+      { test: { name: 'slow', include: slowTests, isolate: false, server, ...patience } },
       {
         test: {
           name: 'mutants',
@@ -50,6 +53,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['test/e2e/**/*.test.ts'],
+          server,
           testTimeout: 120_000,
           hookTimeout: 120_000,
         },
@@ -67,8 +71,7 @@ export default defineConfig({
         test: {
           name: 'torment',
           include: ['test/torment/**/*.test.ts'],
-          // Vitest would turn each import of these long simulations into a getter.
-          server: { deps: { external: [/bench\/autopilot\//] } },
+          server,
           testTimeout: 120_000,
           hookTimeout: 120_000,
           fileParallelism: false,
