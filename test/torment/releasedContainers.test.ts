@@ -78,6 +78,7 @@ test('the data and the repository of commit 36fe1ad8 outlast an upgrade and a to
 }, async () => {
   const bed = bedForTest();
   const { first } = bed;
+  const current = await bed.pack();
   const registry = await startReleased(bed);
 
   await deployFiles(first, 'box', { 'compose.yaml': boxCompose });
@@ -91,7 +92,6 @@ test('the data and the repository of commit 36fe1ad8 outlast an upgrade and a to
   await first.selfman('backups now', commandMsMax);
   await first.run(`cp -a ${bed.folder}/repository ${bed.folder}/released-repository`);
 
-  const current = await bed.pack();
   await first.selfman(`upgrade ${current.path} --allow-downtime`, upgradeMsMax);
   await expectVersion(bed, version);
   await eventually(async () => expect((await first.status()).featureLevel).toBe(featureLevel), settleMsMax);
@@ -101,6 +101,7 @@ test('the data and the repository of commit 36fe1ad8 outlast an upgrade and a to
   await first.selfman('backups now', commandMsMax);
 
   // The repository has snapshots of both versions, and the newest ones count.
+  for (const machine of bed.machines) await machine.stopPeer('SIGKILL');
   for (const machine of bed.machines) await machine.install(current);
   await recoverFromTotalLoss(bed);
   await expectData(first, [1, 2], frames);
