@@ -84,7 +84,12 @@ async function deployReleased(name: string, files: Readonly<Record<string, strin
   mkdirSync(folder);
   for (const [path, text] of Object.entries(files)) writeFileSync(join(folder, path), text);
 
-  await selfman(released, videos.peer('a'), 'deploy', folder);
+  // On a slow machine the released runners start after their peer has stopped waiting for their first reports.
+  const deploy = () => selfman(released, videos.peer('a'), 'deploy', folder);
+  await deploy().catch((error: Error) => {
+    if (!error.message.includes('no peer has reported')) throw error;
+    return deploy();
+  });
 }
 
 /** Returns a list from the HTTP API; an empty one while the peer cannot serve it. */
