@@ -48,10 +48,12 @@ export {
   type FolderOrder,
   partsOfDataName,
   type RepositoryOrder,
+  type VolumeOrder,
 } from './data/dataOrder.ts';
 export { DataPeer, textWithoutFigures } from './data/dataPeer.ts';
 export {
   blockAllCommits,
+  type CopyState,
   type Database,
   type DatabaseState,
   type DataPeerReport,
@@ -67,9 +69,11 @@ export {
   type MachineData,
   namesOf,
   noPeer,
+  type Replicated,
   type Restore,
   type RestoreOutcome,
   type RestoreSource,
+  type Volume,
   withPrimary,
 } from './data/dataRecords.ts';
 export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/folderRestore.ts';

@@ -42,6 +42,10 @@ export function hasRoomFor({ isLeaving, freeBytes }: DataPeerReport, bytes: numb
   return !isLeaving && freeBytes > bytes + roomBytesMin;
 }
 
+export function canHoldVolumes({ volumes }: DataPeerReport): boolean {
+  return volumes !== undefined;
+}
+
 export function canRun(host: DataPeerReport, { architecture, major, extensions }: Database): boolean {
   const hasExtensions = missingExtensions(host, major, extensions).length === 0;
   return host.architecture === architecture && host.majors.includes(major) && hasExtensions;

@@ -2,12 +2,12 @@ import type { BackupSettings } from '../../autopilot/index.ts';
 import type { RepositoryAccess } from '../../backup/index.ts';
 import { type App, memoryOf, releaseOf } from '../app.ts';
 import { dataKindOf, isolationOf, keeperOf, type StoredService, type WantedIsolation } from '../service/index.ts';
-import type { Database, Folder } from './dataRecords.ts';
+import type { Database, Folder, Volume } from './dataRecords.ts';
 
-/** A database or a folder that an application wants. */
+/** A database, a volume or a folder that an application wants. */
 export interface DataSpec extends Pick<StoredService, 'memoryBytes' | 'postgres'> {
   readonly isolation: WantedIsolation;
-  readonly kind: 'database' | 'folder';
+  readonly kind: 'database' | 'volume' | 'folder';
   readonly name: string;
 }
 
@@ -25,6 +25,11 @@ export interface DatabaseOrder {
   readonly savedSegment?: string | undefined;
 }
 
+export interface VolumeOrder {
+  readonly record: Volume;
+  readonly version: number;
+}
+
 export interface FolderOrder {
   readonly record: Folder;
   /** This peer is about to stop. */
@@ -36,6 +41,7 @@ export interface FolderOrder {
 export interface DataOrder {
   readonly self: string;
   readonly databases: readonly DatabaseOrder[];
+  readonly volumes: readonly VolumeOrder[];
   readonly folders: readonly FolderOrder[];
   /** The ids of deleted data. */
   readonly deleted: readonly string[];

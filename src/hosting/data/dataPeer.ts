@@ -19,11 +19,12 @@ import {
   idOfRecord,
   type MachineData,
   noPeer,
+  type Replicated,
   withoutFigures,
 } from './dataRecords.ts';
-import { decideAsStandby, newDatabase } from './failoverRules.ts';
+import { decideAsStandby, newDatabase, newVolume } from './failoverRules.ts';
 import { decideFolder, newFolder, possibleLossOf } from './folderRules.ts';
-import { assertDatabaseStep, assertFolderStep } from './invariants.ts';
+import { assertFolderStep, assertReplicatedStep } from './invariants.ts';
 import {
   blindMsMax,
   busyDataTickMs,
@@ -47,9 +48,11 @@ export interface DataPeerHost extends LoopControlHost {
   report(): MachineData | undefined;
 }
 
+type AnySet = Replicated | Folder;
 type Stored = readonly Versioned<DataRecord>[];
-type Write = Step<Database | Folder> & { readonly version: number };
+type Write = Step<AnySet> & { readonly version: number };
 
+const newRecordOf = { database: newDatabase, volume: newVolume, folder: newFolder };
 const { data, dataStates } = systemRecords;
 /** The reports within `data`. Databases, folders and deletions sort before them, and the survey after them. */
 const reportPrefix = 'peer/';
@@ -82,6 +85,10 @@ export class DataPeer {
   }
 
   get sets(): readonly (Database | Folder)[] {
+    return this.#allSets.filter((set) => set.kind !== 'volume');
+  }
+
+  get #allSets(): readonly AnySet[] {
     return this.records.filter(isSet);
   }
 
@@ -94,28 +101,28 @@ export class DataPeer {
     const specs = this.#host.specs();
     if (specs.length === 0 && !this.records.some(({ kind }) => kind === 'survey')) return idleDataTickMs;
 
-    const isChanging = (set: Database | Folder): boolean =>
+    const isChanging = (set: AnySet): boolean =>
       set.kind === 'folder'
         ? set.openFor === '' && [...this.#hosts.values()].some(({ claims }) => set.name in claims)
         : set.isMoving || set.next !== noPeer || (set.sync === noPeer && !set.isAlone && !set.isWaiting);
-    const isBusy = this.sets.some((set) => specOf(set, specs) !== undefined && isChanging(set));
+    const isBusy = this.#allSets.some((set) => specOf(set, specs) !== undefined && isChanging(set));
     return Math.min(dataReportMs, Math.max(isBusy ? busyDataTickMs : dataTickMs, dataTickMsPerPeer * this.#hosts.size));
   }
 
   /** Whether this peer has a role that a staying peer could take over. */
   get canHandOver(): boolean {
     const { name } = this.#host;
-    const hasHeir = ({ copies }: Database | Folder): boolean =>
+    const hasHeir = ({ copies }: AnySet): boolean =>
       copies.some((peer) => peer !== name && isStaying(peer, { hosts: this.#hosts }));
-    const hasRole = (set: Database | Folder): boolean =>
+    const hasRole = (set: AnySet): boolean =>
       set.kind === 'folder'
         ? set.primary === name
         : [set.primary, set.sync].includes(name) && specOf(set, this.#host.specs()) !== undefined;
-    return this.#host.nowMs() - this.#readMs < blindMsMax && this.sets.some((set) => hasRole(set) && hasHeir(set));
+    return this.#host.nowMs() - this.#readMs < blindMsMax && this.#allSets.some((set) => hasRole(set) && hasHeir(set));
   }
 
   /** `set`: the record that an operator has written. */
-  recordManualFailover(set: Database | Folder): void {
+  recordManualFailover(set: AnySet): void {
     const change = set.kind === 'folder' ? 'hold' : 'lead';
     const copy = this.#hosts.get(set.primary)?.folders[set.id];
     const reason = `an operator replaced the failed primary${copy === undefined ? '' : `. ${possibleLossOf(copy)}`}`;
@@ -147,12 +154,12 @@ export class DataPeer {
   }
 
   /** Whether this peer has a copy, waits for a folder, or may have to create a database. Only then it needs figures. */
-  #mayDecide(sets: readonly (Database | Folder)[]): boolean {
+  #mayDecide(sets: readonly AnySet[]): boolean {
     const isMissing = (spec: DataSpec): boolean => sets.every((set) => specOf(set, [spec]) === undefined);
     return (
       sets.some(({ copies }) => copies.includes(this.#host.name)) ||
       Object.keys(this.#host.report()?.claims ?? {}).length > 0 ||
-      this.#host.specs().some((spec) => spec.kind === 'database' && isMissing(spec))
+      this.#host.specs().some((spec) => spec.kind !== 'folder' && isMissing(spec))
     );
   }
 
@@ -177,8 +184,9 @@ export class DataPeer {
     return {
       self: this.#host.name,
       databases,
+      volumes: stored.flatMap(({ value: record, version }) => (record.kind === 'volume' ? { record, version } : [])),
       backup: folderBackupsOf(this.#control.settings.backup),
-      folders: this.sets.flatMap((record) =>
+      folders: this.#allSets.flatMap((record) =>
         record.kind === 'folder' ? { record, spec: specOf(record, specs), isLeaving: this.isLeaving } : [],
       ),
       deleted: this.records.flatMap((one) => (one.kind === 'deleted' ? one.id : [])),
@@ -219,7 +227,7 @@ export class DataPeer {
       return step === undefined ? [] : [{ ...step, version }];
     });
 
-    const missing = specs.filter((spec) => this.sets.every((set) => specOf(set, [spec]) === undefined));
+    const missing = specs.filter((spec) => this.#allSets.every((set) => specOf(set, [spec]) === undefined));
     const created = missing.flatMap(({ kind, name, postgres }) => {
       const situation = situationFor(`${kind} ${name}`);
       // After a deletion this peer may not know yet that the application is gone.
@@ -228,7 +236,7 @@ export class DataPeer {
         hosts.size < members.length ? reportWaitMsFor(kind, [...hosts.values()]) : wasDeleted ? idleDataTickMs : 0;
       if (!situation.hasLasted('missing', true, waitMs)) return [];
 
-      const record = kind === 'database' ? newDatabase(name, situation, postgres) : newFolder(name, situation);
+      const record = newRecordOf[kind](name, situation, postgres);
       return record === undefined ? [] : [{ record, version: 0 }];
     });
 
@@ -293,20 +301,15 @@ function actionOf({ name, term }: DataSet, note: Note): LoopAction {
   return { loop: 'data', action: { kind: 'data', ...partsOfDataName(name), ...note }, evidence: { term } };
 }
 
-function isSet(record: DataRecord): record is Database | Folder {
-  return record.kind === 'database' || record.kind === 'folder';
+function isSet(record: DataRecord): record is AnySet {
+  return record.kind === 'database' || record.kind === 'volume' || record.kind === 'folder';
 }
 
-function specOf(set: Database | Folder, specs: readonly DataSpec[]): DataSpec | undefined {
+function specOf(set: AnySet, specs: readonly DataSpec[]): DataSpec | undefined {
   return specs.find(({ kind, name }) => kind === set.kind && name === set.name);
 }
 
-function decide(
-  set: Database | Folder,
-  version: number,
-  isWanted: boolean,
-  situation: Situation,
-): Step<Database | Folder> | undefined {
+function decide(set: AnySet, version: number, isWanted: boolean, situation: Situation): Step<AnySet> | undefined {
   if (set.kind === 'folder') {
     const step = decideFolder(set, situation);
     if (step !== undefined) assertFolderStep(set, step.record, situation);
@@ -317,8 +320,8 @@ function decide(
   if (!isWanted || !set.copies.includes(peer)) return undefined;
 
   const step =
-    finishRestore(set, situation) ??
+    (set.kind === 'database' ? finishRestore(set, situation) : undefined) ??
     (set.primary === peer ? decideAsPrimary(set, version, situation) : decideAsStandby(set, situation));
-  if (step !== undefined) assertDatabaseStep(set, step.record, version, situation);
+  if (step !== undefined) assertReplicatedStep(set, step.record, version, situation);
   return step;
 }

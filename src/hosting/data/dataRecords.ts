@@ -2,7 +2,7 @@ import type { RepositoryState, Snapshot } from '../../backup/index.ts';
 import type { ContainerSupport } from '../containers/requirements.ts';
 import type { DatabaseOwner, InstalledExtensions } from '../service/index.ts';
 
-/** The fields that databases and folders share. */
+/** The fields that databases, volumes and folders share. */
 export interface DataSet {
   /** `APP.SERVICE`. */
   readonly name: string;
@@ -16,13 +16,8 @@ export interface DataSet {
   readonly copies: readonly string[];
 }
 
-/** A PostgreSQL database. Each change checks the version of the record. */
-export interface Database extends DataSet {
-  readonly kind: 'database';
-  readonly major: number;
-  readonly architecture: string;
-  /** Missing: the role and its database have the name of the application. */
-  readonly owner?: DatabaseOwner | undefined;
+/** Data whose commits wait for a named standby. Each change checks the version of the record. */
+interface SynchronousSet extends DataSet {
   /** The named standby, which has all acknowledged commits. Empty: only the primary has them. */
   readonly sync: string;
   /** The standby that is about to be named (PG-3); empty: none. */
@@ -39,6 +34,23 @@ export interface Database extends DataSet {
   readonly preferred: string;
   /** The primary is down, and no standby may take over. */
   readonly isWaiting: boolean;
+}
+
+/** A block device. Its commits are its flushes. */
+export interface Volume extends SynchronousSet {
+  readonly kind: 'volume';
+}
+
+/** The kinds of data that share the rules for standbys and failovers. */
+export type Replicated = Database | Volume;
+
+/** A PostgreSQL database. */
+export interface Database extends SynchronousSet {
+  readonly kind: 'database';
+  readonly major: number;
+  readonly architecture: string;
+  /** Missing: the role and its database have the name of the application. */
+  readonly owner?: DatabaseOwner | undefined;
   /** The peer that writes the backups; empty: none. */
   readonly archiver: string;
   /** The extensions of its application file that were created. Each copy needs their libraries. */
@@ -108,15 +120,15 @@ export interface FolderRestore {
   readonly warning?: string | undefined;
 }
 
-/** The state of a copy of a database. */
-export interface DatabaseState {
+/** The state of a copy of a database or a volume. */
+export interface CopyState {
   /** The lineage of the record if the peer has its files; otherwise empty. */
   readonly lineage: string;
   /** The term of the record that the peer follows. */
   readonly term: number;
   /** `starting` includes a server that does not respond. */
   readonly role: 'stopped' | 'copying' | 'starting' | 'standby' | 'primary' | 'failed';
-  /** The timeline that a primary writes, or that a standby receives now; 0: none. */
+  /** The timeline that a primary writes, or that a standby receives now; 0: none. That of a volume is its term. */
   readonly timeline: number;
   /** The standbys that respond to a primary. That is no proof that they follow it (PG-4). */
   readonly standbys: readonly string[];
@@ -124,6 +136,11 @@ export interface DatabaseState {
   readonly confirmed: number;
   /** A primary accepts clients (PG-6). */
   readonly isOpen: boolean;
+  readonly problem: string;
+  readonly figures: { readonly bytes: number };
+}
+
+export interface DatabaseState extends CopyState {
   /** The disk is nearly full, and the primary accepts only reads. */
   readonly isFull: boolean;
   /** All connections of a primary are in use. */
@@ -131,7 +148,6 @@ export interface DatabaseState {
   /** On a primary: the extensions of the application file that exist, and why the next one does not. */
   readonly extensions?: readonly string[];
   readonly extensionProblem?: string;
-  readonly problem: string;
   /** `major` and `owner`: the version and the database of the backup. */
   readonly restored?: RestoreOutcome & { readonly lineage: string; readonly major?: number; readonly owner?: string };
   /** On the archiver: the commits before the running restore are on their way to the backups. */
@@ -191,6 +207,7 @@ export interface MachineData {
   /** By id. */
   readonly databases: Readonly<Record<string, DatabaseState>>;
   readonly folders: Readonly<Record<string, FolderState>>;
+  readonly volumes?: Readonly<Record<string, CopyState>>;
   /** By the name of a folder: a random value for the instance that uses it or waits for it. */
   readonly claims: Readonly<Record<string, string>>;
 }
@@ -203,7 +220,7 @@ export interface DataPeerReport extends MachineData {
 
 /** `deleted`: peers remove their copies with this id. `survey`: peers report although there is no data yet. */
 export type DataRecord =
-  | Database
+  | Replicated
   | Folder
   | DataPeerReport
   | { readonly kind: 'deleted'; readonly id: string; readonly name: string }
@@ -218,12 +235,16 @@ export function withoutFigures<Report extends MachineData>(report: Report): Repo
     freeBytes: 0,
     databases: cleared(report.databases, { bytes: 0, lag: {} }),
     folders: cleared(report.folders, { bytes: 0, version: 0, lag: {} }),
+    ...(report.volumes && { volumes: cleared(report.volumes, { bytes: 0 }) }),
   };
 }
 
 /** Returns the id of a record within its family. */
 export function idOfRecord(record: DataRecord): string {
   if (record.kind === 'survey') return record.kind;
+  // The ids of all data sort before those of the reports.
+  if (record.kind === 'volume') return `device/${record.name}`;
+
   return `${record.kind}/${record.kind === 'peer' ? record.peer : record.kind === 'deleted' ? record.id : record.name}`;
 }
 
@@ -233,6 +254,10 @@ export const noPeer = '';
 /** A list with a standby that does not exist, so that all commits wait (PG-5). */
 export const blockAllCommits: readonly string[] = [noPeer];
 
+export function copyOn(machine: MachineData | undefined, { kind, id }: Replicated): CopyState | undefined {
+  return kind === 'database' ? machine?.databases[id] : machine?.volumes?.[id];
+}
+
 export function hasNamedStandby({ sync }: Database): boolean {
   return sync !== noPeer;
 }
@@ -241,13 +266,13 @@ export function hasNamedStandby({ sync }: Database): boolean {
  * Returns the standbys for which each commit waits (PG-3). The next standby comes first, so that the change moves the
  * priority of both.
  */
-export function namesOf({ sync, next, isAlone }: Database): readonly string[] {
+export function namesOf({ sync, next, isAlone }: Replicated): readonly string[] {
   const names = [next, sync].filter((name) => name !== noPeer);
   return names.length > 0 || isAlone ? names : blockAllCommits;
 }
 
 /** Whether a database has accepted clients at some time. */
-export function hasOpened({ term, sync, isAlone }: Database): boolean {
+export function hasOpened({ term, sync, isAlone }: Replicated): boolean {
   return term > 1 || sync !== noPeer || isAlone;
 }
 
@@ -256,9 +281,9 @@ export function isReadyWith(database: Database, extensions: readonly string[]): 
 }
 
 /** Returns the record for the next primary. Its commits wait until it has a standby or goes on alone. */
-export function withPrimary(database: Database, primary: string): Database {
+export function withPrimary<T extends Replicated>(set: T, primary: string): T {
   const reset = { sync: noPeer, next: noPeer, isAlone: false, isMoving: false, isWaiting: false, preferred: noPeer };
-  return { ...database, ...reset, term: database.term + 1, primary };
+  return { ...set, ...reset, term: set.term + 1, primary };
 }
 
 /** Whether a peer has the only copy that may continue a database or a folder. `isAlive` judges other peers. */

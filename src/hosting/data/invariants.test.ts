@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { withPrimary } from './dataRecords.ts';
-import { assertDatabaseStep, assertFolderStep } from './invariants.ts';
+import { assertFolderStep, assertReplicatedStep } from './invariants.ts';
 
 const version = 7;
 const hosts = new Map([
@@ -17,7 +17,16 @@ const hosts = new Map([
 ]);
 const situationOf = (peer) => ({ self: hosts.get(peer), hosts });
 
-const database = { id: 'x', term: 1, lineage: 'l', primary: 'a', sync: 'b', next: 'd', isAlone: false };
+const database = {
+  kind: 'database',
+  id: 'x',
+  term: 1,
+  lineage: 'l',
+  primary: 'a',
+  sync: 'b',
+  next: 'd',
+  isAlone: false,
+};
 
 test.each([
   ['PG-1', { ...withPrimary(database, 'b'), term: 1 }],
@@ -26,7 +35,9 @@ test.each([
   ['PG-4', { next: 'c' }],
   ['PG-5', { ...withPrimary(database, 'b'), isAlone: true }],
 ])('a decision about a database that violates %s is not written', (invariant, change) => {
-  expect(() => assertDatabaseStep(database, { ...database, ...change }, version, situationOf('a'))).toThrow(invariant);
+  expect(() => assertReplicatedStep(database, { ...database, ...change }, version, situationOf('a'))).toThrow(
+    invariant,
+  );
 });
 
 const folder = { id: 'x', name: 'web', primary: 'a', openFor: '', isNew: false, current: ['b'] };

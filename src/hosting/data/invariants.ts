@@ -1,15 +1,20 @@
 import { assert } from '../../base/index.ts';
-import { type Database, type Folder, noPeer } from './dataRecords.ts';
+import { copyOn, type Folder, noPeer, type Replicated } from './dataRecords.ts';
 import type { Situation } from './situation.ts';
 
 /**
  * Checks a decision of this peer against the invariants of docs/internals/data-tier.md, before it is written.
  * `version`: that of `before`. That the copies really have the commits, no single peer can see: the scenario `postgres`
- * (simulator/data/dataRun.ts) and test/e2e/dataTier.test.ts check it.
+ * (simulator/data/postgresRun.ts) and test/e2e/dataTier.test.ts check it.
  */
-export function assertDatabaseStep(before: Database, after: Database, version: number, situation: Situation): void {
+export function assertReplicatedStep(
+  before: Replicated,
+  after: Replicated,
+  version: number,
+  situation: Situation,
+): void {
   const { self, hosts } = situation;
-  const own = self.databases[before.id];
+  const own = copyOn(self, before);
 
   if (after.primary !== before.primary || after.term !== before.term) {
     // A new lineage is a restored backup, or a database that has no data yet.
@@ -26,7 +31,7 @@ export function assertDatabaseStep(before: Database, after: Database, version: n
   }
 
   if (after.next !== before.next && after.next !== noPeer) {
-    const standby = hosts.get(after.next)?.databases[before.id];
+    const standby = copyOn(hosts.get(after.next), before);
     assert(standby?.timeline === own?.timeline, 'PG-4: the next standby receives the timeline of the primary');
   }
 }

@@ -36,6 +36,8 @@ export const nearerStandbyShare = 0.8;
 /** How long a primary waits for a standby before it continues alone: usually, and in a new database or a hand-over. */
 export const aloneAfterMs = 5_000;
 export const firstStandbyMsMax = 30_000;
+/** The same for a volume that has lost its named standby. Its flushes have waited 4 s by then, and may wait 10 s. */
+export const volumeAloneAfterMs = 2_000;
 /** A copy whose peer is absent, or that fails, is replaced after this time. */
 export const replaceCopyMs = 60_000;
 /** A peer gets a copy only if this much space remains. Below it a primary moves to a standby with twice as much. */

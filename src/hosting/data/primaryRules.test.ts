@@ -5,6 +5,7 @@ import { decideAsPrimary } from './primaryRules.ts';
 import { bestStandby } from './standbyChoice.ts';
 
 const database = {
+  kind: 'database',
   id: 'x',
   term: 2,
   lineage: 'l',
