@@ -31,6 +31,7 @@ export const layers: readonly (readonly string[])[] = [
   ['records'],
   ['httpApi', 'backup', 'backup/cycle', 'autopilot', 'client/remote', 'hosting/service'],
   ['gateway', 'appSdk/core', 'httpApi/client', 'hosting', 'autopilot/document', 'backup/lines', 'backup/repository'],
+  ['volume'],
   ...runnerLayers,
   ['peer', 'client', 'hosting/document', 'runner', 'health', 'maintenance', 'peer/installer'],
   ['client/layers', 'appSdk', 'backup/writer', 'video/server', 'video/native'],

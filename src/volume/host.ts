@@ -1,0 +1,19 @@
+import type { Bytes } from '../base/index.ts';
+import type { Disk } from './disk.ts';
+import type { Geometry } from './geometry.ts';
+import type { CopyReply, CopyRequest, Link } from './messages.ts';
+
+/** What a copy needs from its machine. */
+export interface VolumeHost {
+  readonly peer: string;
+  readonly geometry: Geometry;
+  readonly disk: Disk;
+  /** Opens a link, whose other end goes to `accept` of that peer's copy. */
+  dial(peer: string, term: number): Link<CopyRequest, CopyReply>;
+  /** Applications choose the bytes, so this must resist collisions. */
+  digest(bytes: Bytes): string;
+  /** Returns a value that no peer has used. */
+  newId(): string;
+  /** Whether a file system is mounted on the device. */
+  isInUse(): boolean;
+}

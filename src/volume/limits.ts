@@ -1,0 +1,12 @@
+/** The protocol counts ticks and reads no clock, so a primary that was paused blames no copy for it. */
+export const volumeTickMs = 250;
+
+/** How often the primary syncs all copies by itself. That also finds a silent copy of an idle volume. */
+export const syncTicks = 1_000 / volumeTickMs;
+/** A copy loses its link if a request has no reply for this long. */
+export const replyTicksMax = 3_000 / volumeTickMs;
+/** Writes wait while a copy is behind by this time, or by this many bytes. */
+export const lagTicksMax = 1_000 / volumeTickMs;
+export const lagBytesMax = 8 * 1024 * 1024;
+/** A region gets a new stamp after this time without a write. Its next write then costs one more sync. */
+export const idleRegionTicks = 10_000 / volumeTickMs;

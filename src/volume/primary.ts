@@ -1,0 +1,198 @@
+import { assert, type Bytes } from '../base/index.ts';
+import { namesOf, type VolumeOrder } from '../hosting/index.ts';
+import { dirtyStamp } from './disk.ts';
+import { type Change, partOf, type Range, rangeOf, unitsOf } from './geometry.ts';
+import type { VolumeHost } from './host.ts';
+import { idleRegionTicks, syncTicks } from './limits.ts';
+import type { LocalImage } from './localImage.ts';
+import { noFlush, RemoteCopy } from './remoteCopy.ts';
+import { RequestQueue } from './requestQueue.ts';
+
+/**
+ * A volume, as a file system uses it. A call may wait, and never fails. After its term has ended, none calls back. The
+ * caller limits its open calls, and does not change the bytes of a write afterwards.
+ */
+export interface Device {
+  read(range: Range, done: (bytes: Bytes) => void): void;
+  write(change: Change, done: () => void): void;
+  /** VOL-1: calls back when all earlier writes are durable on the primary and on the named standby. */
+  flush(done: () => void): void;
+}
+
+/** Orders the writes of one term, and sends them to all other copies. */
+export class Primary implements Device {
+  readonly #host: VolumeHost;
+  readonly #image: LocalImage;
+  readonly #copies = new Map<string, RemoteCopy>();
+  /** The tick of the last write, for each dirty region. */
+  readonly #writtenAt = new Map<number, number>();
+  readonly #heldWrites: (() => void)[] = [];
+  readonly #openFlushes: { readonly number: number; readonly done: () => void }[] = [];
+  #order: VolumeOrder;
+  #phase: 'opening' | 'open' | 'closed' = 'opening';
+  #ticks = 0;
+  #lastFlush = noFlush;
+  #ownFlushed = noFlush;
+  /** The first flush under the present version of the record. */
+  #firstOfVersion: number;
+
+  constructor(host: VolumeHost, image: LocalImage, order: VolumeOrder) {
+    this.#host = host;
+    this.#image = image;
+    this.#order = order;
+    for (const [region, stamp] of image.stamps) if (stamp === dirtyStamp) this.#writtenAt.set(region, this.#ticks);
+
+    // VOL-5: a file system takes all that it finds for durable, also unflushed writes that only this copy has.
+    this.flush(() => {
+      this.#phase = 'open';
+    });
+    this.#firstOfVersion = this.#lastFlush;
+    this.#connect();
+  }
+
+  get isOpen(): boolean {
+    return this.#phase === 'open';
+  }
+
+  /** The copies that are whole and reply. */
+  get standbys(): readonly string[] {
+    return [...this.#copies].flatMap(([peer, { phase, flushed }]) =>
+      phase !== 'closed' && flushed > noFlush ? peer : [],
+    );
+  }
+
+  /** PG-3: whether the standby that is to be named has all flushes that did not wait for it. */
+  get isConfirmed(): boolean {
+    return this.#flushedOn(this.#order.record.next) >= this.#firstOfVersion;
+  }
+
+  follow(order: VolumeOrder): void {
+    assert(order.record.term === this.#order.record.term, 'VOL-2: a primary ends with its term');
+    if (order.version === this.#order.version) return;
+
+    this.#order = order;
+    this.#firstOfVersion = this.#beginFlush();
+  }
+
+  read(range: Range, done: (bytes: Bytes) => void): void {
+    this.#host.disk.read(range, (bytes) => {
+      if (this.isOpen) done(bytes);
+    });
+  }
+
+  write(change: Change, done: () => void): void {
+    assert(this.#phase !== 'opening', 'VOL-5: a volume is written only after its first flush');
+    if (this.#phase === 'closed') return;
+
+    this.#image.write([change]);
+
+    const { regionBytes } = this.#host.geometry;
+    for (const region of unitsOf(change, regionBytes)) {
+      const part = partOf(change, rangeOf(region, regionBytes));
+      this.#writtenAt.set(region, this.#ticks);
+      for (const copy of this.#copies.values()) copy.write(region, part);
+    }
+
+    this.#host.disk.afterAll(() => {
+      this.#heldWrites.push(done);
+      this.#advance();
+    });
+  }
+
+  flush(done: () => void): void {
+    this.#openFlushes.push({ number: this.#beginFlush(), done });
+  }
+
+  tick(): void {
+    this.#ticks++;
+    for (const { requests } of this.#copies.values()) requests.tick();
+    this.#connect();
+
+    // A stalled disk gets no growing queue of syncs.
+    if (this.#ticks % syncTicks === 0 && this.#ownFlushed === this.#lastFlush) this.#beginFlush();
+    if (this.#ticks % idleRegionTicks === 0) this.#stampIdleRegions();
+
+    this.#advance();
+  }
+
+  close(): void {
+    this.#phase = 'closed';
+    for (const { requests } of this.#copies.values()) requests.close();
+  }
+
+  /** Keeps one link to each other copy of the record. */
+  #connect(): void {
+    const { copies, primary, term } = this.#order.record;
+
+    for (const [peer, { requests }] of this.#copies) {
+      if (!copies.includes(peer)) requests.close();
+      if (requests.isClosed) this.#copies.delete(peer);
+    }
+
+    for (const peer of copies.filter((one) => one !== primary && !this.#copies.has(one))) {
+      const requests = new RequestQueue(this.#host.dial(peer, term), () => this.#advance());
+      this.#copies.set(peer, new RemoteCopy(requests));
+    }
+  }
+
+  /** Returns the number of the flush. */
+  #beginFlush(): number {
+    const number = ++this.#lastFlush;
+    for (const copy of this.#copies.values()) copy.flush(number);
+
+    this.#image.sync();
+    this.#host.disk.afterAll(() => {
+      this.#ownFlushed = number;
+      this.#advance();
+    });
+
+    return number;
+  }
+
+  #stampIdleRegions(): void {
+    const regions = [...this.#writtenAt].flatMap(([region, tick]) =>
+      this.#ticks - tick >= idleRegionTicks ? region : [],
+    );
+    if (regions.length === 0) return;
+
+    const stamp = this.#host.newId();
+    this.#image.stamp(regions, stamp);
+    for (const copy of this.#copies.values()) copy.stamp(regions, stamp);
+    for (const region of regions) this.#writtenAt.delete(region);
+  }
+
+  /** Does all that no longer has to wait. */
+  #advance(): void {
+    if (this.#phase === 'closed') return;
+
+    const required = namesOf(this.#order.record);
+    this.#repairNext(required);
+
+    const isHeld = [...this.#copies.values()].some(({ holdsWrites }) => holdsWrites);
+    if (!isHeld) for (const done of this.#heldWrites.splice(0)) done();
+
+    const durable = Math.min(this.#ownFlushed, ...required.map((peer) => this.#flushedOn(peer)));
+    while (this.#openFlushes.length > 0 && this.#openFlushes[0]!.number <= durable) this.#openFlushes.shift()!.done();
+  }
+
+  /** One copy is repaired at a time. One for which flushes wait interrupts the repair of any other. */
+  #repairNext(required: readonly string[]): void {
+    const find = (peers: readonly string[], phase: RemoteCopy['phase']): RemoteCopy | undefined =>
+      peers.map((peer) => this.#copies.get(peer)).find((copy) => copy?.phase === phase);
+    if (find(required, 'repairing') !== undefined) return;
+
+    const all = [...this.#copies.keys()];
+    const urgent = find(required, 'waiting');
+    const running = find(all, 'repairing');
+    if (running !== undefined && urgent === undefined) return;
+
+    running?.requests.close();
+
+    const next = urgent ?? find(all, 'waiting');
+    next?.beginRepair(this.#host, this.#image, () => this.#beginFlush());
+  }
+
+  #flushedOn(peer: string): number {
+    return this.#copies.get(peer)?.flushed ?? noFlush;
+  }
+}

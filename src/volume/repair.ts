@@ -1,0 +1,114 @@
+import type { Bytes } from '../base/index.ts';
+import { blankStamp, dirtyStamp, type Stamp } from './disk.ts';
+import { type Change, extentsIn, rangeOf } from './geometry.ts';
+import type { VolumeHost } from './host.ts';
+import type { LocalImage } from './localImage.ts';
+import type { RequestQueue } from './requestQueue.ts';
+
+/** A region that both sides read at the same point in the order of writes. */
+interface Comparison {
+  readonly region: number;
+  /** The writes since that point. The copy gets them too, so they make no further extent differ. */
+  readonly later: Change[];
+  own?: Bytes;
+  digests?: readonly string[];
+}
+
+/** Makes a copy equal to the primary, one region at a time, while writes continue. */
+export class Repair {
+  readonly #host: VolumeHost;
+  readonly #image: LocalImage;
+  readonly #requests: RequestQueue;
+  readonly #onEqual: () => void;
+  /** The regions that are still to be compared. Undefined until the copy has sent its stamps. */
+  #pending: Set<number> | undefined;
+  #comparison: Comparison | undefined;
+
+  /** `onEqual` is called when all differences have been sent. */
+  constructor(host: VolumeHost, image: LocalImage, requests: RequestQueue, onEqual: () => void) {
+    this.#host = host;
+    this.#image = image;
+    this.#requests = requests;
+    this.#onEqual = onEqual;
+
+    requests.send({ kind: 'beginRepair' }, (reply) => {
+      if (reply.kind !== 'stamps') return requests.close();
+
+      this.#pending = differingRegions(image.stamps, reply.stamps);
+      this.#compareNext();
+    });
+  }
+
+  /** Whether the copy has the primary's content of a region, once it has executed all that was sent. */
+  isEqual(region: number): boolean {
+    return this.#pending?.has(region) === false && region !== this.#comparison?.region;
+  }
+
+  /** A pending region gets no writes, because its comparison will find them. */
+  write(region: number, change: Change): void {
+    if (region === this.#comparison?.region) this.#comparison.later.push(change);
+    else if (!this.isEqual(region)) return;
+
+    this.#requests.send({ kind: 'write', changes: [change] });
+  }
+
+  #compareNext(): void {
+    const [region] = this.#pending!;
+    if (region === undefined) return this.#onEqual();
+
+    const comparison: Comparison = { region, later: [] };
+    this.#comparison = comparison;
+    this.#pending!.delete(region);
+
+    this.#host.disk.read(rangeOf(region, this.#host.geometry.regionBytes), (bytes) => {
+      comparison.own = bytes;
+      this.#finish(comparison);
+    });
+
+    this.#requests.send({ kind: 'compare', region }, (reply) => {
+      if (reply.kind !== 'digests') return this.#requests.close();
+
+      comparison.digests = reply.digests;
+      this.#finish(comparison);
+    });
+  }
+
+  /** Sends the differences once both sides have read. */
+  #finish({ region, later, own, digests }: Comparison): void {
+    if (own === undefined || digests === undefined || this.#requests.isClosed) return;
+
+    const { geometry } = this.#host;
+    const start = region * geometry.regionBytes;
+    const differing = extentsIn(own, geometry)
+      .map((bytes, i) => ({ offset: start + i * bytes.length, length: bytes.length, bytes }))
+      .filter(({ bytes }, i) => this.#host.digest(bytes) !== digests[i]);
+
+    // The extents are views of `own`. They arrive after the later writes, and must not undo them.
+    for (const change of later) applyTo(own, start, change);
+    if (differing.length > 0) this.#requests.send({ kind: 'write', changes: differing.map(withoutZeros) });
+
+    // With this stamp an interrupted repair does not read the region again.
+    const stamp = this.#image.stampOf(region);
+    if (stamp !== dirtyStamp) this.#requests.send({ kind: 'stamp', regions: [region], stamp });
+
+    this.#compareNext();
+  }
+}
+
+/** VOL-3: all other regions are equal. */
+function differingRegions(own: ReadonlyMap<number, Stamp>, other: ReadonlyMap<number, Stamp>): Set<number> {
+  const mayDiffer = (region: number): boolean =>
+    own.get(region) === dirtyStamp || (own.get(region) ?? blankStamp) !== (other.get(region) ?? blankStamp);
+
+  return new Set([...own.keys(), ...other.keys()].filter(mayDiffer).sort((a, b) => a - b));
+}
+
+function applyTo(region: Bytes, start: number, { offset, length, bytes }: Change): void {
+  if (bytes === undefined) region.fill(0, offset - start, offset - start + length);
+  else region.set(bytes, offset - start);
+}
+
+/** A discard needs neither bandwidth nor space. */
+function withoutZeros(change: Change): Change {
+  return change.bytes?.some((byte) => byte !== 0) ? change : { ...change, bytes: undefined };
+}

@@ -1,0 +1,101 @@
+import type { CopyState, VolumeOrder } from '../hosting/index.ts';
+import { noLineage } from './disk.ts';
+import { Follower } from './follower.ts';
+import type { VolumeHost } from './host.ts';
+import { LocalImage } from './localImage.ts';
+import type { CopyReply, CopyRequest, Link } from './messages.ts';
+import { type Device, Primary } from './primary.ts';
+
+/** The value of `timeline` and `confirmed` while a copy has none. */
+const none = 0;
+
+/** The copy of a volume on one machine. It takes the role that the record gives it. */
+export class VolumeCopy {
+  readonly #host: VolumeHost;
+  readonly #image: LocalImage;
+  #order: VolumeOrder;
+  #primary: Primary | undefined;
+  #follower: Follower | undefined;
+
+  /** No order may be older than one that this machine has followed before, also before a restart. */
+  constructor(host: VolumeHost, order: VolumeOrder) {
+    this.#host = host;
+    this.#image = new LocalImage(host.disk, host.geometry);
+    this.#order = order;
+    this.#enterTerm();
+  }
+
+  /** Undefined while the volume may not be mounted here. A planned move waits until it is unmounted. */
+  get device(): Device | undefined {
+    return this.#primary?.isOpen && !this.#order.record.isMoving ? this.#primary : undefined;
+  }
+
+  get state(): CopyState {
+    const { record, version } = this.#order;
+    const primary = this.#primary;
+    const role = this.#role;
+
+    return {
+      lineage: this.#hasLineage ? record.lineage : noLineage,
+      term: record.term,
+      role,
+      timeline: primary !== undefined || this.#follower?.isWhole ? record.term : none,
+      standbys: primary?.standbys ?? [],
+      confirmed: primary?.isConfirmed ? version : none,
+      isOpen: this.device !== undefined,
+      problem: role === 'failed' ? 'its image is missing' : '',
+      figures: { bytes: this.#image.stamps.size * this.#host.geometry.regionBytes },
+    };
+  }
+
+  follow(order: VolumeOrder): void {
+    const isNewTerm = order.record.term !== this.#order.record.term;
+    this.#order = order;
+
+    if (isNewTerm) this.#enterTerm();
+    else this.#primary?.follow(order);
+  }
+
+  /** Takes a link that the primary of `term` has opened. VOL-2: that of any other term is refused. */
+  accept(term: number, link: Link<CopyReply, CopyRequest>): void {
+    const { record } = this.#order;
+    if (term !== record.term) return link.close();
+
+    this.#follower?.close();
+    this.#follower = new Follower(this.#host, this.#image, link, record.lineage);
+  }
+
+  /** Called every `volumeTickMs`. */
+  tick(): void {
+    this.#primary?.tick();
+  }
+
+  get #hasLineage(): boolean {
+    return this.#image.durableLineage === this.#order.record.lineage;
+  }
+
+  /** A copy in a repair stays a standby, because it can return to the state before. */
+  get #role(): CopyState['role'] {
+    const { primary, isMoving } = this.#order.record;
+    if (primary !== this.#host.peer) return this.#hasLineage ? 'standby' : 'copying';
+    if (this.#primary === undefined) return 'failed';
+
+    return isMoving && !this.#host.isInUse() ? 'stopped' : 'primary';
+  }
+
+  /** VOL-2: the links of the last term end before anything else happens. */
+  #enterTerm(): void {
+    this.#primary?.close();
+    this.#follower?.close();
+    this.#primary = undefined;
+    this.#follower = undefined;
+
+    const { primary, lineage, origin } = this.#order.record;
+    const own = this.#image.lineage;
+    const hasData = own !== noLineage && (own === lineage || own === origin);
+    if (primary !== this.#host.peer || !(hasData || origin === 'new')) return;
+
+    this.#image.promote(lineage);
+    this.#primary = new Primary(this.#host, this.#image, this.#order);
+  }
+}
