@@ -23,6 +23,8 @@ export type Seen =
   | 'component called'
   | 'script committed'
   | 'peer quarantined'
+  | 'volume failover'
+  | 'repair undone'
   | 'database failover'
   | 'standby with another history';
 
@@ -48,6 +50,8 @@ export const coverageNames: readonly Seen[] = [
   'component called',
   'script committed',
   'peer quarantined',
+  'volume failover',
+  'repair undone',
   'database failover',
   'standby with another history',
 ];

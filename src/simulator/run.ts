@@ -5,7 +5,8 @@ import { History, shortened } from './checks/history.ts';
 import { checkLinearizable } from './checks/linearizability.ts';
 import { PayingComponents } from './components/payingComponents.ts';
 import { coverageNames, type Seen } from './coverage.ts';
-import { DataRun } from './data/dataRun.ts';
+import type { DataRun } from './data/dataRun.ts';
+import { PostgresRun } from './data/postgresRun.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { chaosMs, quietMsMax, settleMs, upgradeBeginsMs } from './limits.ts';
 import { localitiesOf } from './localities.ts';
@@ -16,6 +17,7 @@ import type { Scenario } from './scenario.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 import type { Script, Step } from './step.ts';
 import { VideoRun } from './video/videoRun.ts';
+import { VolumeRun } from './volume/volumeRun.ts';
 import { AdminOperations } from './workloads/adminOperations.ts';
 import { Bank } from './workloads/bank.ts';
 import { EventualWriters } from './workloads/eventualWriters.ts';
@@ -105,7 +107,8 @@ function begin(
   options: RunOptions,
 ): Run | RingRun | VideoRun | DataRun | QuarantineRun {
   if (scenario.hasSuspect) return new QuarantineRun(scenario.name, setting, options);
-  if (scenario.hasDatabase) return new DataRun(scenario.name, setting, options);
+  if (scenario.hasDatabase) return new PostgresRun(scenario.name, setting, options);
+  if (scenario.hasVolume) return new VolumeRun(scenario.name, setting, options);
   if (scenario.hasViewers) return new VideoRun(scenario.name, setting, options);
   const { rings } = scenario;
   return rings === undefined ? new Run(scenario, setting, options) : new RingRun(scenario, rings, setting, options);

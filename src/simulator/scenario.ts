@@ -76,6 +76,8 @@ export interface Scenario {
   readonly hasViewers?: boolean;
   /** The run has only the copies of a database, with models of PostgreSQL and of the store. */
   readonly hasDatabase?: boolean;
+  /** The run has only the copies of a block volume, with models of their disks and of the store. */
+  readonly hasVolume?: boolean;
   /** The run has one application, no clients, and a peer that is harmful or only seems so. */
   readonly hasSuspect?: boolean;
 }
@@ -530,6 +532,16 @@ export const scenarios: readonly Scenario[] = [
     hasRedisClients: false,
     tellers: 0,
     hasDatabase: true,
+  },
+  {
+    name: 'volume',
+    about: 'The copies of a block volume lose power and disks, pause and are cut off, also while they are repaired.',
+    peers: { least: 2, most: 4 },
+    nemesis: { weights: {}, pauseMs: 0 },
+    targets: ['volume failover', 'repair undone'],
+    hasRedisClients: false,
+    tellers: 0,
+    hasVolume: true,
   },
   {
     name: 'quarantine',

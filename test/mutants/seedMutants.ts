@@ -10,6 +10,7 @@ import { ringMutants } from './ringMutants.ts';
 import { scriptMutants } from './scriptMutants.ts';
 import { systemMutants } from './systemMutants.ts';
 import { transactionMutants } from './transactionMutants.ts';
+import { volumeMutants } from './volumeMutants.ts';
 
 /** All mutants that seeds of the simulator catch. */
 export const seedMutants = [
@@ -24,5 +25,6 @@ export const seedMutants = [
   ...scriptMutants,
   ...pipelineMutants,
   ...dataMutants,
+  ...volumeMutants,
   ...quarantineSeedMutants,
 ];

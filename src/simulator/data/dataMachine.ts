@@ -1,52 +1,57 @@
 import type { Random } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
-import { DataPeer, type MachineData } from '../../hosting/index.ts';
+import { type DataOrder, DataPeer, type MachineData, type Replicated } from '../../hosting/index.ts';
 import { RecordClient } from '../../records/index.ts';
 import type { Call } from '../../router/index.ts';
 import type { Universe } from '../../world/simulated/index.ts';
-import { type Disk, type PostgresHost, PostgresModel } from './postgresModel.ts';
 
-export const databaseName = 'shop.db';
-const specs = [{ kind: 'database', name: databaseName, memoryBytes: 0, isolation: 'any' }] as const;
+export const dataName = 'shop.db';
 const stepMs = 100;
 /** Other peers notice the silence of a peer after up to this time. */
 const detectionMsMax = 3_500;
 
-export interface DataNetwork extends Pick<PostgresHost, 'newEntry' | 'onAcknowledged'> {
+export interface DataNetwork {
   readonly universe: Universe;
+  readonly kind: Replicated['kind'];
   readonly machines: readonly DataMachine[];
+  startServer(machine: DataMachine): DataServer;
   /** Returns undefined while the store has no majority. */
   execute(command: Command): Answer | undefined;
 }
 
-/** A machine with the real `DataPeer`, and a model of PostgreSQL. */
-export class DataMachine implements PostgresHost {
+/** What serves the data on a machine, from its boot to its crash. */
+export interface DataServer {
+  report(): Pick<MachineData, 'databases' | 'volumes'>;
+  follow(order: DataOrder): void;
+  step(): void;
+}
+
+/** A machine with the real `DataPeer`, and the server of a database or a volume. */
+export class DataMachine {
   readonly name: string;
   readonly random: Random;
   readonly #network: DataNetwork;
-  disk: Disk | undefined;
   isFull = false;
   isPaused = false;
-  /** Whether it reaches the store, and the peers whose PostgreSQL it cannot reach. */
+  /** Whether it reaches the store, and the peers whose servers it cannot reach. */
   hasStore = true;
   readonly cutFrom = new Set<string>();
   /** Undefined while the machine is down. */
-  boot: { readonly peer: DataPeer; readonly server: PostgresModel } | undefined;
+  boot: { readonly peer: DataPeer; readonly server: DataServer } | undefined;
   #heardUntilMs = 0;
 
   constructor(name: string, network: DataNetwork) {
     this.name = name;
     this.random = network.universe.random.fork();
     this.#network = network;
-    this.start();
   }
 
   start(): void {
     if (this.boot !== undefined) return;
 
-    const server = new PostgresModel(this);
+    const server = this.#network.startServer(this);
     const records: RecordClient = new RecordClient((call) => this.#send(call, records));
-    let id: string | undefined;
+    const specs = [{ kind: this.#network.kind, name: dataName, memoryBytes: 0, isolation: 'any' }] as const;
     const peer = new DataPeer({
       name: this.name,
       records,
@@ -54,41 +59,30 @@ export class DataMachine implements PostgresHost {
       wallMs: () => this.nowMs(),
       newId: () => this.random.hex(8),
       specs: () => specs,
-      report: () => this.#report(id, server),
+      report: () => this.#report(server),
       readMembers: (done) => done(this.#members),
-      follow: ({ databases: [order] }) => {
-        id = order?.record.id;
-        if (order !== undefined) server.follow(order);
-      },
+      follow: (order) => server.follow(order),
     });
 
     this.boot = { peer, server };
-    const reconcile = (): void => peer.reconcile((hasChanged) => this.#after(hasChanged ? 0 : peer.pauseMs, reconcile));
+    const reconcile = (): void => peer.reconcile((hasChanged) => this.after(hasChanged ? 0 : peer.pauseMs, reconcile));
     const step = (): void => {
       if (this.hasStore) this.#heardUntilMs = this.nowMs() + stepMs * 2 + this.random.below(detectionMsMax);
       server.step();
-      this.#after(stepMs, step);
+      this.after(stepMs, step);
     };
 
-    this.#after(this.random.below(stepMs), step);
-    this.#after(this.random.below(stepMs), reconcile);
+    this.after(this.random.below(stepMs), step);
+    this.after(this.random.below(stepMs), reconcile);
   }
 
   nowMs(): number {
     return this.#network.universe.nowMs;
   }
 
-  newEntry(): number {
-    return this.#network.newEntry();
-  }
-
-  onAcknowledged(term: number, log: readonly number[], position: number): void {
-    this.#network.onAcknowledged(term, log, position);
-  }
-
-  reach(peer: string): PostgresModel | undefined {
-    const other = this.#network.machines.find(({ name }) => name === peer)!;
-    return other.isPaused || this.cutFrom.has(peer) || other.cutFrom.has(this.name) ? undefined : other.boot?.server;
+  /** Whether another machine would get a message now, if it runs. */
+  reaches(other: DataMachine): boolean {
+    return !other.isPaused && !this.cutFrom.has(other.name) && !other.cutFrom.has(this.name);
   }
 
   get #members() {
@@ -96,14 +90,14 @@ export class DataMachine implements PostgresHost {
     return alive.map(({ name }) => ({ peer: name, zone: '', machine: name }));
   }
 
-  #report(id: string | undefined, { state }: PostgresModel): MachineData {
+  #report(server: DataServer): MachineData {
     return {
       relay: this.name,
       freeBytes: this.isFull ? 0 : 2 ** 40,
       majors: [17],
       architecture: '',
       hasBackupFolder: false,
-      databases: id && state ? { [id]: state } : {},
+      ...server.report(),
       folders: {},
       claims: {},
     };
@@ -119,20 +113,20 @@ export class DataMachine implements PostgresHost {
     if (this.hasStore) this.#network.universe.after(thereMs, () => void (answer = this.#network.execute(command)));
 
     const giveUp = (): void => records.onReply({ kind: 'refused', tag, reason: 'timeout' });
-    if (thereMs + backMs >= timeoutMs) return this.#after(timeoutMs, giveUp);
+    if (thereMs + backMs >= timeoutMs) return this.after(timeoutMs, giveUp);
 
-    this.#after(thereMs + backMs, () => {
+    this.after(thereMs + backMs, () => {
       if (answer !== undefined && this.hasStore) records.onReply({ kind: 'done', tag, answer });
-      else this.#after(random.below(timeoutMs), giveUp);
+      else this.after(random.below(timeoutMs), giveUp);
     });
   }
 
   /** A crash drops the callback, and a pause delays it. */
-  #after(delayMs: number, run: () => void): void {
+  after(delayMs: number, run: () => void): void {
     const { boot } = this;
     this.#network.universe.after(delayMs, () => {
       if (this.boot !== boot) return;
-      if (this.isPaused) this.#after(stepMs * (1 + this.random.fraction()), run);
+      if (this.isPaused) this.after(stepMs * (1 + this.random.fraction()), run);
       else run();
     });
   }

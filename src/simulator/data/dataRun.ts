@@ -1,35 +1,37 @@
 import { AssertionError } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
-import type { Database } from '../../hosting/index.ts';
-import { systemRecords } from '../../records/index.ts';
+import { idOfRecord, type Replicated } from '../../hosting/index.ts';
+import { putOf, systemRecords } from '../../records/index.ts';
 import { Universe } from '../../world/simulated/index.ts';
 import type { Seen } from '../coverage.ts';
 import type { RunOptions, RunReport } from '../run.ts';
 import type { Step } from '../step.ts';
-import { DataMachine, type DataNetwork, databaseName } from './dataMachine.ts';
+import { DataMachine, type DataNetwork, type DataServer, dataName } from './dataMachine.ts';
 import { RecordModel } from './recordModel.ts';
 
 const chaosMs = 90_000;
 const faultPauseMsMax = 9_000;
 const faultMsMax = 15_000;
-/** After the last fault the database must have a named standby and accept commits within this time. */
+/** After the last fault the data must have a named standby and accept commits within this time. */
 const quietMsMax = 120_000;
 
-/** One run of the scenario `postgres`. Its faults follow from the seed alone, so a script has no steps. */
-export class DataRun implements DataNetwork {
+/** Returns after it has begun a fault. */
+export type Fault = () => void;
+
+/** One run with the copies of a database or a volume. Its faults follow from the seed alone, so a script has no steps. */
+export abstract class DataRun implements DataNetwork {
+  abstract readonly kind: Replicated['kind'];
   readonly universe: Universe;
   readonly machines: readonly DataMachine[];
+  protected readonly violations = new Set<string>();
+  protected readonly seen = new Set<Seen>();
+  /** The record in the store. */
+  protected record: Replicated | undefined;
+  protected commits = 0;
   readonly #name: string;
   readonly #seed: number;
   readonly #records = new RecordModel();
-  readonly #violations = new Set<string>();
-  readonly #seen = new Set<Seen>();
-  /** The acknowledged commit with the highest position. Its log has all earlier ones. */
-  #last = { position: 0, entry: undefined as number | undefined };
-  #database: Database | undefined;
   #outages = 0;
-  #entries = 0;
-  #commits = 0;
   #faults = 0;
 
   constructor(name: string, { seed, peers }: { readonly seed: number; readonly peers: number }, options: RunOptions) {
@@ -38,6 +40,14 @@ export class DataRun implements DataNetwork {
     this.universe = new Universe({ seed, trace: options.trace, until: options.until });
     this.machines = Array.from({ length: peers }, (_, i) => new DataMachine(`p${i + 1}`, this));
   }
+
+  abstract startServer(machine: DataMachine): DataServer;
+
+  /** Checks that the primary and the named standby of the record have all acknowledged commits. */
+  protected abstract checkCopies(): void;
+
+  /** Returns the faults that only this kind of data has, by name. */
+  protected abstract faultsOf(machine: DataMachine, lastsMs: number): Readonly<Record<string, Fault>>;
 
   steps(): readonly Step[] {
     return [];
@@ -49,26 +59,28 @@ export class DataRun implements DataNetwork {
 
   improvise(): void {
     try {
-      this.#runFaults();
+      this.runFaults();
     } catch (error) {
       if (!(error instanceof AssertionError)) throw error;
-      this.#violations.add(error.message);
+      this.violations.add(error.message);
     }
   }
 
-  #runFaults(): void {
+  protected runFaults(): void {
     const { universe } = this;
+    for (const machine of this.machines) machine.start();
+
     while (universe.nowMs < chaosMs && !universe.isStopped) {
       universe.runFor(universe.random.below(faultPauseMsMax));
       this.#inject();
     }
 
     universe.runFor(faultMsMax);
-    const before = this.#commits;
-    const isWell = (): boolean => this.#commits > before + 20 && Boolean(this.#database?.sync);
+    const before = this.commits;
+    const isWell = (): boolean => this.commits > before + 20 && Boolean(this.record?.sync);
     universe.runFor(quietMsMax, isWell);
     if (!isWell())
-      this.#violations.add(`liveness: no commits with a named standby ${quietMsMax / 1_000} s after the faults`);
+      this.violations.add(`liveness: no commits with a named standby ${quietMsMax / 1_000} s after the faults`);
   }
 
   report(): RunReport {
@@ -76,9 +88,9 @@ export class DataRun implements DataNetwork {
     return {
       scenario: this.#name,
       seed: this.#seed,
-      violations: isStopped ? [] : [...this.#violations].slice(0, 1),
-      seen: [...this.#seen],
-      operations: this.#commits,
+      violations: isStopped ? [] : [...this.violations].slice(0, 1),
+      seen: [...this.seen],
+      operations: this.commits,
       faults: this.#faults,
       simulatedMs,
       isStopped,
@@ -87,59 +99,40 @@ export class DataRun implements DataNetwork {
     };
   }
 
-  newEntry(): number {
-    return ++this.#entries;
-  }
-
   execute(command: Command): Answer | undefined {
     if (this.#outages > 0) return undefined;
 
     const answer = this.#records.execute(command, this.universe.nowMs);
-    const record = systemRecords.data.at(`database/${databaseName}`);
-    const isDecision = command.kind === 'transaction' && command.checks.some(({ key }) => key === record.key);
-    if (answer.kind !== 'executed' || !isDecision) return answer;
+    const ref = systemRecords.data.at(idOfRecord({ kind: this.kind, name: dataName } as Replicated));
+    const isDecision = command.kind === 'transaction' && command.checks.some(({ key }) => key === ref.key);
+    if (answer.kind === 'executed' && isDecision) this.#onDecision(this.#records.read(ref) as Replicated);
 
-    const database = this.#records.read(record) as Database;
-    const { term, primary, sync, next, isAlone, isMoving, copies } = database;
-    this.universe.note('', 'record', () => JSON.stringify({ term, primary, sync, next, isAlone, isMoving, copies }));
-    if (term > 1) this.#seen.add('database failover');
-    this.#database = database;
-    this.#checkCopies();
     return answer;
   }
 
-  onAcknowledged(term: number, log: readonly number[], position: number): void {
-    this.#commits++;
-    const last = this.#last;
-    if (position > last.position) this.#last = { position, entry: log[position - 1] };
-    if (position > last.position && log[last.position - 1] !== last.entry)
-      this.#violations.add(`PG-2: the primary of term ${term} lacks a commit that was acknowledged before`);
-
-    // A reply may leave a former primary late, but only for a commit that its successor has.
-    const current = this.#database!;
-    if (term !== current.term && this.#logOf(current.primary)[position - 1] !== log[position - 1])
-      this.#violations.add(`PG-2: the primaries of the terms ${term} and ${current.term} acknowledge at once`);
-    if (this.machines.some(({ boot }) => boot?.server.isTrap)) this.#seen.add('standby with another history');
-    this.#checkCopies();
+  machineOf(peer: string): DataMachine {
+    return this.machines.find(({ name }) => name === peer)!;
   }
 
-  #checkCopies(): void {
-    const { primary, sync, term } = this.#database!;
-    const { position, entry } = this.#last;
-    if (this.#logOf(primary)[position - 1] !== entry)
-      this.#violations.add(`PG-2: ${primary}, the primary of term ${term}, lacks an acknowledged commit`);
-    if (sync !== '' && this.#logOf(sync)[position - 1] !== entry)
-      this.#violations.add(`PG-3, PG-4: ${sync}, the named standby of term ${term}, lacks an acknowledged commit`);
+  /** Writes the record as an operator does. */
+  protected replaceRecord(record: Replicated): void {
+    this.#records.execute(putOf(systemRecords.data.at(idOfRecord(record)), record), this.universe.nowMs);
+    this.#onDecision(record);
   }
 
-  #logOf(peer: string): readonly number[] {
-    return this.machines.find(({ name }) => name === peer)?.disk?.log ?? [];
+  #onDecision(record: Replicated): void {
+    const { term, primary, sync, next, isAlone, isMoving, copies } = record;
+    this.universe.note('', 'record', () => JSON.stringify({ term, primary, sync, next, isAlone, isMoving, copies }));
+    if (term > 1) this.seen.add(`${this.kind} failover`);
+
+    this.record = record;
+    this.checkCopies();
   }
 
   #inject(): void {
     const { universe, machines } = this;
     const { random } = universe;
-    const role = random.pick([this.#database?.primary, this.#database?.primary, this.#database?.sync, '']);
+    const role = random.pick([this.record?.primary, this.record?.primary, this.record?.sync, '']);
     const one = machines.find(({ name }) => name === role) ?? random.pick(machines);
     const others = machines.filter((other) => other !== one).map(({ name }) => name);
     const lastsMs = random.below(faultMsMax);
@@ -160,7 +153,7 @@ export class DataRun implements DataNetwork {
     const faults = {
       crash: crash([one]),
       blackout: crash(machines),
-      'crash of PostgreSQL': () => one.boot?.server.stop(),
+      ...this.faultsOf(one, lastsMs),
       'cut from all': cut(others, true),
       'cut from the store': cut([], true),
       'cut from the copies': cut(others, false),

@@ -1,0 +1,123 @@
+import { expect, test } from 'vitest';
+import { geometry, sectorCount, sectorsOf } from './medium.ts';
+import { VolumeRun } from './volumeRun.ts';
+
+/** A run whose faults the test chooses. The checks of the scenario still throw. */
+class Story extends VolumeRun {
+  flushedMs = 0;
+  longestStallMs = 0;
+  operations = [];
+
+  constructor(peers, seed = 1) {
+    super('volume', { seed, peers }, {});
+    for (const machine of this.machines) machine.start();
+
+    this.run(15);
+    this.longestStallMs = 0;
+  }
+
+  run(seconds) {
+    const before = this.commits;
+    this.universe.runFor(seconds * 1_000);
+
+    return this.commits - before;
+  }
+
+  stop(peer) {
+    this.machineOf(peer).boot = undefined;
+  }
+
+  onFlush(mount) {
+    super.onFlush(mount);
+    this.longestStallMs = Math.max(this.longestStallMs, this.universe.nowMs - this.flushedMs);
+    this.flushedMs = this.universe.nowMs;
+  }
+
+  onOperation(peer, operation) {
+    super.onOperation(peer, operation);
+    this.operations.push({ peer, ...operation });
+  }
+
+  /** Ends the writes, and waits until all regions have stamps. */
+  rest() {
+    this.serverOf(this.record.primary).step = () => undefined;
+    this.run(25);
+    this.operations = [];
+  }
+}
+
+test.each([1, 2, 3])('seed %i keeps all invariants', (seed) => {
+  const run = new VolumeRun('volume', { seed, peers: 3 }, {});
+  run.improvise();
+
+  expect(run.report().violations).toEqual([]);
+});
+
+test('one peer flushes alone, also after a power loss', () => {
+  const story = new Story(1);
+  story.stop('p1');
+  story.machineOf('p1').start();
+
+  expect(story.run(5)).toBeGreaterThan(0);
+  expect(story.record).toMatchObject({ term: 1, isAlone: true });
+});
+
+test.each([2, 3])('with %i peers a standby that is cut off stalls flushes for less than 10 s', (peers) => {
+  const story = new Story(peers);
+  const { primary, sync } = story.record;
+  story.machineOf(sync).cutFrom.add(primary);
+  story.run(15);
+
+  expect(story.run(5)).toBeGreaterThan(0);
+  expect(story.longestStallMs).toBeLessThan(10_000);
+  expect(story.record).toMatchObject({ primary, isAlone: peers === 2 });
+});
+
+test('an exposed volume waits for its machine, and a forced takeover keeps what it replaces (VOL-6)', () => {
+  const story = new Story(2);
+  const { primary, sync } = story.record;
+  story.stop(sync);
+  story.run(20);
+  story.rest();
+
+  story.stop(primary);
+  story.machineOf(sync).start();
+  expect(story.run(60)).toBe(0);
+  expect(story.record).toMatchObject({ primary, isWaiting: true });
+
+  story.forceTakeover(sync);
+  expect(story.run(10)).toBeGreaterThan(0);
+  story.rest();
+
+  const { durable } = story.diskOf(primary);
+  const givenUp = durable.image.slice();
+  story.machineOf(primary).start();
+  story.run(15);
+
+  expect(durable.image).toEqual(story.diskOf(sync).durable.image);
+  expect(durable.image).not.toEqual(givenUp);
+  expect(durable.image.map((value, sector) => durable.aside.get(sector) ?? value)).toEqual(givenUp);
+});
+
+test('returning copies get only the extents that differ, one copy after the other', () => {
+  const story = new Story(3);
+  const { primary, copies } = story.record;
+  const others = copies.filter((peer) => peer !== primary);
+  for (const peer of others) story.stop(peer);
+  story.run(12);
+  story.rest();
+
+  for (const peer of others) story.diskOf(peer).losePower();
+  const contentOf = (peer, extent) =>
+    String(sectorsOf(extent, geometry.extentBytes).map((sector) => story.diskOf(peer).durable.image[sector]));
+  const extents = Array.from({ length: sectorCount / 2 }, (_, i) => i);
+  const differing = others.map((peer) => extents.filter((one) => contentOf(peer, one) !== contentOf(primary, one)));
+
+  for (const peer of others) story.machineOf(peer).start();
+  story.run(15);
+
+  const writes = story.operations.filter(({ kind }) => kind === 'write');
+  const sentTo = (peer) => writes.filter((one) => one.peer === peer).map(({ change }) => change.offset / change.length);
+  expect(others.map(sentTo)).toEqual(differing);
+  expect(writes.filter(({ peer }, i) => peer !== writes[i - 1]?.peer)).toHaveLength(2);
+});

@@ -1,0 +1,97 @@
+import type { DataOrder, Volume, VolumeOrder } from '../../hosting/index.ts';
+import { type CopyReply, type CopyRequest, type Link, VolumeCopy, volumeTickMs } from '../../volume/index.ts';
+import type { Universe } from '../../world/simulated/index.ts';
+import type { DataMachine, DataServer } from '../data/dataMachine.ts';
+import type { After, DiskModel } from './diskModel.ts';
+import { LinkEnd, type Route } from './linkModel.ts';
+import { geometry } from './medium.ts';
+import { type UserHost, VolumeUser } from './volumeUser.ts';
+
+export interface VolumeNetwork extends UserHost {
+  readonly universe: Universe;
+  /** Returns the server of a machine's last boot. */
+  serverOf(peer: string): VolumeServer;
+}
+
+/** The real `VolumeCopy` during one boot of a machine. It is mounted whenever it may be. */
+export class VolumeServer implements DataServer {
+  readonly #machine: DataMachine;
+  readonly #network: VolumeNetwork;
+  readonly #disk: DiskModel;
+  #running: { readonly copy: VolumeCopy; readonly record: Volume } | undefined;
+  #user: VolumeUser | undefined;
+
+  constructor(machine: DataMachine, network: VolumeNetwork, disk: DiskModel) {
+    this.#machine = machine;
+    this.#network = network;
+    this.#disk = disk;
+  }
+
+  report(): ReturnType<DataServer['report']> {
+    const running = this.#running;
+
+    return { databases: {}, volumes: running === undefined ? {} : { [running.record.id]: running.copy.state } };
+  }
+
+  follow({ volumes: [order] }: DataOrder): void {
+    if (order === undefined) return;
+    if (order.record.term !== this.#running?.record.term) this.#user = undefined;
+
+    const copy = this.#running?.copy ?? this.#start(order);
+    copy.follow(order);
+    this.#running = { copy, record: order.record };
+  }
+
+  step(): void {
+    const device = this.#running?.copy.device;
+
+    if (device !== undefined) {
+      this.#user ??= new VolumeUser(this.#network, this.#machine.random, device, this.#running!.record);
+      this.#user.step();
+    } else if (this.#user?.isAtRest) {
+      this.#user = undefined;
+    }
+  }
+
+  #start(order: VolumeOrder): VolumeCopy {
+    const { name, random } = this.#machine;
+    const after: After = (delayMs, run) => this.#machine.after(delayMs, run);
+
+    const copy = new VolumeCopy(
+      {
+        peer: name,
+        geometry,
+        disk: this.#disk.open(after),
+        dial: (peer, term) => this.#dial(this.#network.serverOf(peer), term),
+        digest: (bytes) => bytes.join(),
+        newId: () => random.hex(16),
+        isInUse: () => this.#user !== undefined,
+      },
+      order,
+    );
+
+    const tick = (): void => {
+      copy.tick();
+      after(volumeTickMs, tick);
+    };
+    after(volumeTickMs, tick);
+
+    return copy;
+  }
+
+  #dial(other: VolumeServer, term: number): Link<CopyRequest, CopyReply> {
+    const routes = { forth: this.#routeTo(other), back: other.#routeTo(this) };
+
+    return LinkEnd.dial<CopyRequest, CopyReply>(this.#network.universe, routes, (link) =>
+      other.#running === undefined ? link.close() : other.#running.copy.accept(term, link),
+    );
+  }
+
+  #routeTo(other: VolumeServer): Route {
+    return () => {
+      if (other.#machine.boot?.server !== other) return 'lost';
+
+      return this.#machine.reaches(other.#machine) ? 'open' : 'blocked';
+    };
+  }
+}
