@@ -10,3 +10,7 @@ export const lagTicksMax = 1_000 / volumeTickMs;
 export const lagBytesMax = 8 * 1024 * 1024;
 /** A region gets a new stamp after this time without a write. Its next write then costs one more sync. */
 export const idleRegionTicks = 10_000 / volumeTickMs;
+/** A copy has failed while its disk leaves an operation unfinished for this long. */
+export const diskTicksMax = 30_000 / volumeTickMs;
+/** The extents in one request of a repair. A slow link must carry them within `replyTicksMax`. */
+export const repairExtentsMax = 8;

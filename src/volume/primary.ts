@@ -29,7 +29,7 @@ export class Primary implements Device {
   readonly #heldWrites: (() => void)[] = [];
   readonly #openFlushes: { readonly number: number; readonly done: () => void }[] = [];
   #order: VolumeOrder;
-  #phase: 'opening' | 'open' | 'closed' = 'opening';
+  #isClosed = false;
   #ticks = 0;
   #lastFlush = noFlush;
   #ownFlushed = noFlush;
@@ -42,16 +42,8 @@ export class Primary implements Device {
     this.#order = order;
     for (const [region, stamp] of image.stamps) if (stamp === dirtyStamp) this.#writtenAt.set(region, this.#ticks);
 
-    // VOL-5: a file system takes all that it finds for durable, also unflushed writes that only this copy has.
-    this.flush(() => {
-      this.#phase = 'open';
-    });
-    this.#firstOfVersion = this.#lastFlush;
+    this.#firstOfVersion = this.#beginFlush();
     this.#connect();
-  }
-
-  get isOpen(): boolean {
-    return this.#phase === 'open';
   }
 
   /** The copies that are whole and reply. */
@@ -76,13 +68,12 @@ export class Primary implements Device {
 
   read(range: Range, done: (bytes: Bytes) => void): void {
     this.#host.disk.read(range, (bytes) => {
-      if (this.isOpen) done(bytes);
+      if (!this.#isClosed) done(bytes);
     });
   }
 
   write(change: Change, done: () => void): void {
-    assert(this.#phase !== 'opening', 'VOL-5: a volume is written only after its first flush');
-    if (this.#phase === 'closed') return;
+    if (this.#isClosed) return;
 
     this.#image.write([change]);
 
@@ -116,7 +107,7 @@ export class Primary implements Device {
   }
 
   close(): void {
-    this.#phase = 'closed';
+    this.#isClosed = true;
     for (const { requests } of this.#copies.values()) requests.close();
   }
 
@@ -163,7 +154,7 @@ export class Primary implements Device {
 
   /** Does all that no longer has to wait. */
   #advance(): void {
-    if (this.#phase === 'closed') return;
+    if (this.#isClosed) return;
 
     const required = namesOf(this.#order.record);
     this.#repairNext(required);

@@ -2,6 +2,7 @@ import type { Bytes } from '../base/index.ts';
 import { blankStamp, dirtyStamp, type Stamp } from './disk.ts';
 import { type Change, extentsIn, rangeOf } from './geometry.ts';
 import type { VolumeHost } from './host.ts';
+import { repairExtentsMax } from './limits.ts';
 import type { LocalImage } from './localImage.ts';
 import type { RequestQueue } from './requestQueue.ts';
 
@@ -85,7 +86,8 @@ export class Repair {
 
     // The extents are views of `own`. They arrive after the later writes, and must not undo them.
     for (const change of later) applyTo(own, start, change);
-    if (differing.length > 0) this.#requests.send({ kind: 'write', changes: differing.map(withoutZeros) });
+    while (differing.length > 0)
+      this.#requests.send({ kind: 'write', changes: differing.splice(0, repairExtentsMax).map(withoutZeros) });
 
     // With this stamp an interrupted repair does not read the region again.
     const stamp = this.#image.stampOf(region);

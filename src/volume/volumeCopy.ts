@@ -1,5 +1,7 @@
+import { assert } from '../base/index.ts';
 import type { CopyState, VolumeOrder } from '../hosting/index.ts';
 import { noLineage } from './disk.ts';
+import { DiskWatch } from './diskWatch.ts';
 import { Follower } from './follower.ts';
 import type { VolumeHost } from './host.ts';
 import { LocalImage } from './localImage.ts';
@@ -13,6 +15,7 @@ const none = 0;
 export class VolumeCopy {
   readonly #host: VolumeHost;
   readonly #image: LocalImage;
+  readonly #disk: DiskWatch;
   #order: VolumeOrder;
   #primary: Primary | undefined;
   #follower: Follower | undefined;
@@ -21,29 +24,29 @@ export class VolumeCopy {
   constructor(host: VolumeHost, order: VolumeOrder) {
     this.#host = host;
     this.#image = new LocalImage(host.disk, host.geometry);
+    this.#disk = new DiskWatch(host.disk);
     this.#order = order;
     this.#enterTerm();
   }
 
-  /** Undefined while the volume may not be mounted here. A planned move waits until it is unmounted. */
-  get device(): Device | undefined {
-    return this.#primary?.isOpen && !this.#order.record.isMoving ? this.#primary : undefined;
+  /** Whether the volume may be mounted here. A planned move waits until it is unmounted. */
+  get isOpen(): boolean {
+    return this.#primary !== undefined && !this.#order.record.isMoving;
   }
 
   get state(): CopyState {
     const { record, version } = this.#order;
     const primary = this.#primary;
-    const role = this.#role;
 
     return {
       lineage: this.#hasLineage ? record.lineage : noLineage,
       term: record.term,
-      role,
+      role: this.#role,
       timeline: primary !== undefined || this.#follower?.isWhole ? record.term : none,
       standbys: primary?.standbys ?? [],
       confirmed: primary?.isConfirmed ? version : none,
-      isOpen: this.device !== undefined,
-      problem: role === 'failed' ? 'its image is missing' : '',
+      isOpen: this.isOpen,
+      problem: this.#problem ?? '',
       figures: { bytes: this.#image.stamps.size * this.#host.geometry.regionBytes },
     };
   }
@@ -56,10 +59,19 @@ export class VolumeCopy {
     else this.#primary?.follow(order);
   }
 
+  /** VOL-5: a file system takes all that it finds for durable, also writes that an earlier mount has not flushed. */
+  mount(done: (device: Device) => void): void {
+    const primary = this.#primary;
+    assert(primary !== undefined && this.isOpen, 'VOL-5: only an open volume is mounted');
+
+    primary.flush(() => done(primary));
+  }
+
   /** Takes a link that the primary of `term` has opened. VOL-2: that of any other term is refused. */
   accept(term: number, link: Link<CopyReply, CopyRequest>): void {
     const { record } = this.#order;
     if (term !== record.term) return link.close();
+    if (this.#disk.isStalled) return link.close();
 
     this.#follower?.close();
     this.#follower = new Follower(this.#host, this.#image, link, record.lineage);
@@ -67,6 +79,7 @@ export class VolumeCopy {
 
   /** Called every `volumeTickMs`. */
   tick(): void {
+    this.#disk.tick();
     this.#primary?.tick();
   }
 
@@ -74,11 +87,18 @@ export class VolumeCopy {
     return this.#image.durableLineage === this.#order.record.lineage;
   }
 
+  get #problem(): string | undefined {
+    if (this.#disk.isStalled) return 'its disk does not answer';
+
+    const cannotLead = this.#order.record.primary === this.#host.peer && this.#primary === undefined;
+    return cannotLead ? 'its image is missing' : undefined;
+  }
+
   /** A copy in a repair stays a standby, because it can return to the state before. */
   get #role(): CopyState['role'] {
     const { primary, isMoving } = this.#order.record;
+    if (this.#problem !== undefined) return 'failed';
     if (primary !== this.#host.peer) return this.#hasLineage ? 'standby' : 'copying';
-    if (this.#primary === undefined) return 'failed';
 
     return isMoving && !this.#host.isInUse() ? 'stopped' : 'primary';
   }

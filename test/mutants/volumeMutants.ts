@@ -71,9 +71,9 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a volume opens before its first flush',
     about: 'A file system finds writes that a failover then loses (VOL-5).',
-    file: 'volume/primary.ts',
-    find: "| 'closed' = 'opening';",
-    replace: "| 'closed' = 'open';",
+    file: 'volume/volumeCopy.ts',
+    find: 'primary.flush(() => done(primary));',
+    replace: 'done(primary);',
     ...seeds,
   },
 ];

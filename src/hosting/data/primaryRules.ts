@@ -114,7 +114,7 @@ function goOnAlone(set: Replicated, { standbys }: CopyState, situation: Situatio
   const coming = isNew ? ['stopped', 'copying', 'starting', 'standby'] : ['stopped', 'starting', 'standby'];
   const isComing = (peer: string): boolean =>
     peer !== primary && isStaying(peer, situation) && coming.includes(copyOn(hosts.get(peer), set)?.role ?? 'stopped');
-  const isPlanned = copies.some((peer) => hosts.get(peer)?.isLeaving);
+  const isPlanned = set.kind === 'database' && copies.some((peer) => hosts.get(peer)?.isLeaving);
   const hasLostStandby = set.kind === 'volume' && set.sync !== noPeer && !standbys.includes(set.sync);
   const usualMs = isNew || isPlanned ? firstStandbyMsMax : aloneAfterMs;
   const isLate = hasLasted('no standby', true, hasLostStandby ? volumeAloneAfterMs : usualMs);
@@ -164,7 +164,9 @@ function finishMove(set: Replicated, own: CopyState, situation: Situation): Step
   const { sync } = set;
   const reason = reasonToMove(set, situation);
   const isReady = isStaying(sync, situation) && copyOn(situation.hosts.get(sync), set)?.role === 'standby';
-  if (reason === undefined || !isReady) return { record: { ...set, isMoving: false } };
+  // A volume cannot be unmounted while its flushes wait for a standby that is cut off.
+  const isBlocked = set.kind === 'volume' && !own.standbys.includes(sync);
+  if (reason === undefined || !isReady || isBlocked) return { record: { ...set, isMoving: false } };
   if (own.role !== 'stopped') return undefined;
   return { record: withPrimary(set, sync), note: { change: 'lead', peer: sync, reason } };
 }

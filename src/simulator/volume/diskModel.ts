@@ -19,6 +19,8 @@ export class DiskModel {
   readonly #onOperation: (operation: DiskOperation) => void;
   readonly #unsynced: Atom[] = [];
   #cache = new Medium();
+  /** A broken disk finishes no operation. */
+  isBroken = false;
 
   constructor(random: Random, onOperation: (operation: DiskOperation) => void) {
     this.#random = random;
@@ -30,6 +32,8 @@ export class DiskModel {
     const queue: { readonly delayMs: number; readonly run: () => void }[] = [];
 
     const work = (): void => {
+      if (this.isBroken) return;
+
       do {
         queue[0]!.run();
         queue.shift();

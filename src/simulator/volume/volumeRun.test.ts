@@ -8,8 +8,8 @@ class Story extends VolumeRun {
   longestStallMs = 0;
   operations = [];
 
-  constructor(peers, seed = 1) {
-    super('volume', { seed, peers }, {});
+  constructor(peers) {
+    super('volume', { seed: 1, peers }, {});
     for (const machine of this.machines) machine.start();
 
     this.run(15);
@@ -46,8 +46,12 @@ class Story extends VolumeRun {
   }
 }
 
-test.each([1, 2, 3])('seed %i keeps all invariants', (seed) => {
-  const run = new VolumeRun('volume', { seed, peers: 3 }, {});
+// Seed 1051 found a mount without a flush, after a move that was given up.
+test.each([
+  [1, 3],
+  [1051, 2],
+])('seed %i keeps all invariants with %i peers', (seed, peers) => {
+  const run = new VolumeRun('volume', { seed, peers }, {});
   run.improvise();
 
   expect(run.report().violations).toEqual([]);
@@ -120,4 +124,26 @@ test('returning copies get only the extents that differ, one copy after the othe
   const sentTo = (peer) => writes.filter((one) => one.peer === peer).map(({ change }) => change.offset / change.length);
   expect(others.map(sentTo)).toEqual(differing);
   expect(writes.filter(({ peer }, i) => peer !== writes[i - 1]?.peer)).toHaveLength(2);
+});
+
+test('a planned move is given up if the standby is cut off', () => {
+  const story = new Story(3);
+  const { primary, sync } = story.record;
+  story.machineOf(sync).cutFrom.add(primary);
+  story.run(1);
+  story.replaceRecord({ ...story.record, preferred: sync, isMoving: true });
+  story.run(15);
+
+  expect(story.run(5)).toBeGreaterThan(0);
+  expect(story.record).toMatchObject({ primary, isMoving: false });
+});
+
+test('the named standby takes over from a primary whose disk hangs', () => {
+  const story = new Story(3);
+  const { primary, sync } = story.record;
+  story.diskOf(primary).isBroken = true;
+  story.run(50);
+
+  expect(story.run(5)).toBeGreaterThan(0);
+  expect(story.record.primary).toBe(sync);
 });

@@ -43,10 +43,8 @@ export class VolumeServer implements DataServer {
   }
 
   step(): void {
-    const device = this.#running?.copy.device;
-
-    if (device !== undefined) {
-      this.#user ??= new VolumeUser(this.#network, this.#machine.random, device, this.#running!.record);
+    if (this.#running?.copy.isOpen) {
+      this.#user ??= new VolumeUser(this.#network, this.#machine.random, this.#running.copy, this.#running.record);
       this.#user.step();
     } else if (this.#user?.isAtRest) {
       this.#user = undefined;

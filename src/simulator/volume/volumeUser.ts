@@ -1,6 +1,6 @@
 import { assert, type Random } from '../../base/index.ts';
 import type { Volume } from '../../hosting/index.ts';
-import type { Device } from '../../volume/index.ts';
+import type { Device, VolumeCopy } from '../../volume/index.ts';
 import { type Image, sectorBytes, sectorCount } from './medium.ts';
 import type { Mount } from './volumeChecks.ts';
 
@@ -21,18 +21,20 @@ const shares = { flush: 0.4, discard: 0.1, read: 0.05, move: 0.01 };
 export class VolumeUser {
   readonly #host: UserHost;
   readonly #random: Random;
-  readonly #device: Device;
+  #device!: Device;
   #mount: Mount | undefined;
   #window = 0;
   #openWrites = 0;
 
-  constructor(host: UserHost, random: Random, device: Device, record: Volume) {
+  constructor(host: UserHost, random: Random, copy: VolumeCopy, record: Volume) {
     this.#host = host;
     this.#random = random;
-    this.#device = device;
 
-    this.#readAll((found) => {
-      this.#mount = host.onMount(record, found);
+    copy.mount((device) => {
+      this.#device = device;
+      this.#readAll((found) => {
+        this.#mount = host.onMount(record, found);
+      });
     });
   }
 
