@@ -5,9 +5,11 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '..');
-/** No file begins after the first time. One that still runs at the second is interrupted. */
-const startMsMax = 5 * 60_000;
-const sliceMsMax = 14 * 60_000;
+/** SLICE_SECONDS is the time that the caller has left. A slice gets 3 to 14 minutes of it. */
+const offeredMs = 1_000 * Number(process.env.SLICE_SECONDS ?? Number.POSITIVE_INFINITY);
+/** A file that still runs at the first time is interrupted. None begins after the second. */
+const sliceMsMax = Math.min(14 * 60_000, Math.max(3 * 60_000, offeredMs));
+const startMsMax = Math.min(5 * 60_000, sliceMsMax / 2);
 const cleanUpMs = 30_000;
 
 function commandsInOrder() {
