@@ -23,7 +23,7 @@ export interface Header {
 
 export const newHeader: Header = { lineage: noLineage, phase: 'whole' };
 
-/** What a copy finds at its start, apart from its image. */
+/** The stored state of a copy at its start, apart from its image. */
 export interface StoredCopy {
   readonly header: Header;
   /** By region. A missing one is blank. */

@@ -3,7 +3,7 @@ import type { Disk } from './disk.ts';
 import type { Geometry } from './geometry.ts';
 import type { CopyReply, CopyRequest, Link } from './messages.ts';
 
-/** What a copy needs from its machine. */
+/** The services that a machine provides to a copy. */
 export interface VolumeHost {
   readonly peer: string;
   readonly geometry: Geometry;

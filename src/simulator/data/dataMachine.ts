@@ -19,7 +19,7 @@ export interface DataNetwork {
   execute(command: Command): Answer | undefined;
 }
 
-/** What serves the data on a machine, from its boot to its crash. */
+/** The server of the data on a machine, from its boot to its crash. */
 export interface DataServer {
   report(): Pick<MachineData, 'databases' | 'volumes'>;
   follow(order: DataOrder): void;

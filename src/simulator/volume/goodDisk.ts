@@ -14,7 +14,7 @@ interface Flush {
 
 /** The checker's model of one mount: which images a good disk may have after a power loss. */
 export class GoodDisk {
-  /** What reads must return. */
+  /** The content that reads must return. */
   readonly image: Image;
   readonly #returned: Flush[];
   #open: Flush | undefined;
