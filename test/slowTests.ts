@@ -27,6 +27,7 @@ export const slowTests = [
   'src/peer/process/peer.test.ts',
   'src/peer/process/security/invitationService.test.ts',
   'src/runner/ingress/overload/overloadGuard.test.ts',
+  'src/runner/blocks/disk/fileDisk.test.ts',
   'src/runner/taskList.test.ts',
   'src/runner/copier/sending/sender.test.ts',
   'src/runner/copier/sending/sqliteFile.test.ts',

@@ -65,6 +65,7 @@ export type Action =
       readonly app: string;
       readonly service: string;
       readonly change: DataChange;
+      readonly isVolume?: true;
       readonly peer: string;
       readonly reason: string;
     }

@@ -65,4 +65,7 @@ export const levelFor = {
 
   /** Peers can prove the peer key. */
   peerKey: 9,
+
+  /** Folders on replicated block volumes. */
+  volumes: 10,
 } as const;

@@ -90,6 +90,9 @@ function addAppsCommand(program: Command, add: Add): void {
     .option('--json', 'print them as JSON')
     .action(async (options) => (await import('./apps/appData.ts')).listData(options));
   addPromoteCommand(apps, add);
+  add(apps, 'convert', 'make a copied folder a replicated volume; its service stops meanwhile')
+    .argument('<app.service>', 'the folder, such as shop.web')
+    .action(async (name, options) => (await import('./apps/appData.ts')).convert(name, options));
   add(apps, 'delete-data', 'delete a database or a folder that is unused, on all peers')
     .argument('<app.service>', 'the database or the folder, such as shop.db')
     .argument('[service]', 'the service, if the first argument names only the application')
@@ -97,7 +100,7 @@ function addAppsCommand(program: Command, add: Add): void {
 }
 
 function addPromoteCommand(apps: Command, add: Add): void {
-  const about = 'make a peer the primary of a database';
+  const about = 'make a peer the primary of a database or a volume';
   const loseCommits = new Option(
     '--lose-commits',
     'if the primary is lost: go on with the copy of this peer, also of a folder',

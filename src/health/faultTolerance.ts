@@ -33,8 +33,9 @@ export function toleranceOf({ status, apps, peers }: Observation): FaultToleranc
 function toleranceOfData(data: DataReport): number {
   if (data.state !== 'ok') return data.state === 'unavailable' ? -1 : 0;
 
-  // Only the named standby may take over a database (PG-2).
-  const successors = currentCopies(data).filter(({ peer }) => data.kind === 'folder' || peer === data.standby);
+  // Only the named standby may take over a database or a volume (PG-2).
+  const isCopied = data.kind === 'folder' && !data.isVolume;
+  const successors = currentCopies(data).filter(({ peer }) => isCopied || peer === data.standby);
   return successors.length;
 }
 

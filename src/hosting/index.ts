@@ -38,7 +38,7 @@ export {
   withVolumeFolders,
 } from './containers/volumeFolders.ts';
 export { commonBuildOf } from './data/commonBuild.ts';
-export { canRun, hasRoomFor as hasRoomForCopy } from './data/copyPlacement.ts';
+export { canHoldVolumes, canRun, hasRoomFor as hasRoomForCopy } from './data/copyPlacement.ts';
 export {
   type DatabaseOrder,
   type DataOrder,
@@ -52,20 +52,27 @@ export {
 } from './data/dataOrder.ts';
 export { DataPeer, textWithoutFigures } from './data/dataPeer.ts';
 export {
+  type AnySet,
+  absentVolume,
+  backupStateOn,
   blockAllCommits,
   type CopyState,
+  copyOn,
   type Database,
   type DatabaseState,
   type DataPeerReport,
   type DataRecord,
+  type DataSet,
   type Folder,
   type FolderRestore,
   type FolderState,
   hasNamedStandby,
   hasOpened,
   idOfRecord,
+  isDataSet,
   isOnlyCopy,
   isReadyWith,
+  type KeptFiles,
   type MachineData,
   namesOf,
   noPeer,
@@ -73,7 +80,9 @@ export {
   type Restore,
   type RestoreOutcome,
   type RestoreSource,
+  servedKindOf,
   type Volume,
+  type VolumeState,
   withPrimary,
 } from './data/dataRecords.ts';
 export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/folderRestore.ts';
@@ -89,9 +98,11 @@ export {
   restoreReserveBytes,
   roomBytesMin,
   surveyMs,
+  volumesMax,
 } from './data/limits.ts';
 export { bestForBackups, ownBackupsOf, sourceOfRestore } from './data/restoreRules.ts';
 export type { DataMember } from './data/situation.ts';
+export { emptyVolume, wantsVolume } from './data/volumeRules.ts';
 export { type Address, addressesIn, isBelow, rootPath, textOfAddress } from './domains/address.ts';
 export { addressProblem, isOnlyReceiverOf, withRestoredClaims, withTransfer } from './domains/claims.ts';
 export { conflictsIn, namedBy, type Owner, ownerAt, ownersOf, recipientsOf, servedBy } from './domains/owners.ts';

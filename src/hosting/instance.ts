@@ -139,6 +139,9 @@ export interface HostReport {
   readonly folders?: Readonly<Record<string, 'primary' | 'current'>>;
   /** The names of its folders that do not follow an instance. */
   readonly pinned?: readonly string[] | undefined;
+  readonly cannotMount?: boolean | undefined;
+  /** The names of the volumes whose primary it is. */
+  readonly volumes?: readonly string[] | undefined;
   readonly containers?: ContainerSupport;
   /** The images that it has, by `shortDigest`. */
   readonly images?: readonly string[];

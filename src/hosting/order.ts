@@ -117,7 +117,8 @@ export interface RunnerOrder {
 }
 
 /** The actual state that a runner sends to its peer after each change. */
-export interface RunnerReport extends Pick<HostReport, 'pinned' | 'containers' | 'images' | 'blockedPorts'> {
+export interface RunnerReport
+  extends Pick<HostReport, 'pinned' | 'volumes' | 'cannotMount' | 'containers' | 'images' | 'blockedPorts'> {
   /** Where it serves applications; empty if it cannot, for the reason in `problem`. */
   readonly ingress: string;
   readonly relay: string;

@@ -4,6 +4,7 @@ import { shortDigest } from './containers/imageOrder.ts';
 import { canRunOn } from './containers/requirements.ts';
 import { isStepIn } from './containers/startOrder.ts';
 import { dataNameOf } from './data/dataOrder.ts';
+import { isCutOffFromVolume, isFencedByVolume, peerOfVolume } from './data/volumePlacement.ts';
 import type { AppPlacements, Host, InstanceReport, Placement } from './instance.ts';
 import { onceStartMs } from './limits.ts';
 import type { Suspicion } from './quarantine/diagnosis.ts';
@@ -144,13 +145,21 @@ class PlacementPlan {
 
   hasEnded = ({ id, peer }: Placement): boolean => this.#reportOf(id, peer)?.state === 'ended';
 
-  /** Returns the peer whose pinned folder a service needs. */
-  pinOf({ service }: Part): string | undefined {
+  /** Returns the peer whose pinned folder or volume a service needs. */
+  pinOf({ service, release }: Part): string | undefined {
     const { app, hosts } = this.snapshot;
     if (service?.keep === undefined) return undefined;
 
     const folder = dataNameOf(app.name, keeperOf(service));
-    return hosts.find(({ pinned, isLeaving }) => !isLeaving && pinned?.includes(folder))?.peer;
+    const holder = hosts.find(({ pinned, isLeaving }) => !isLeaving && pinned?.includes(folder));
+    return holder?.peer ?? peerOfVolume(this.snapshot, release, service);
+  }
+
+  /** Whether an instance on a lost peer can do no more harm. */
+  isFenced({ service, release }: Part): boolean {
+    if (service?.keep === undefined || peerOfVolume(this.snapshot, release, service) === undefined) return false;
+
+    return isFencedByVolume(service, releaseOf(this.snapshot.app, release)!.services);
   }
 
   /** Whether a peer is the last choice for a service. */
@@ -230,6 +239,7 @@ class PlacementPlan {
     ];
     return hosts
       .filter((host) => host.peer === (required ?? host.peer) && canRunOn(service, host))
+      .filter((host) => !isCutOffFromVolume(this.snapshot, service, host))
       .filter((host) =>
         hasRoomFor(
           host,
@@ -344,8 +354,9 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan
     if (isDone) return release === part.release && restarts === app.restarts;
 
     const host = hosts.find((one) => one.peer === peer);
-    if (host === undefined) return goneMs(peer) < onceStartMs + part.stopMs;
+    if (host === undefined) return goneMs(peer) < onceStartMs + part.stopMs && !plan.isFenced(part);
     if (host.isLeaving || peer !== (plan.pinOf(part) ?? peer)) return false;
+    if (isCutOffFromVolume(plan.snapshot, part.service, host)) return false;
     if (host.isQuarantined && !part.isStep && plan.canEvacuate(part, [])) return false;
 
     return isSameIn(app, part.name, release, part.release) && restarts === app.restarts;

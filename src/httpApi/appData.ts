@@ -3,12 +3,14 @@ export interface DataReport {
   readonly app: string;
   readonly service: string;
   readonly kind: 'database' | 'folder';
+  /** The folder is a replicated volume. Otherwise its files are copied one by one. */
+  readonly isVolume?: true;
   /** `exposed`: it works, but no other copy has all recent writes. `unused`: no application has it. */
   readonly state: 'ok' | 'exposed' | 'unavailable' | 'unused';
   /** The reason for the state, or a problem of a copy or of the backups; empty: none. */
   readonly problem: string;
   readonly primary: string;
-  /** The standby for which the commits of a database wait; empty: none. */
+  /** The standby for which the commits of a database or the syncs of a volume wait; empty: none. */
   readonly standby: string;
   /** Grows with each new primary. */
   readonly term: number;
@@ -17,7 +19,7 @@ export interface DataReport {
   readonly major?: number;
   /** The names that a Compose file has given to a database and its user. */
   readonly owner?: { readonly role: string; readonly database: string };
-  /** The other copies. `lag` is in bytes of log for a database, and in milliseconds for a folder. */
+  /** The other copies. `lag` is in bytes of log for a database, and in milliseconds for a copied folder. */
   readonly copies: readonly {
     readonly peer: string;
     readonly state: 'following' | 'behind' | 'copying' | 'failed' | 'stopped' | 'absent';
@@ -33,6 +35,16 @@ export interface DataReport {
   readonly spareCopies?: number;
   /** The disk of the primary is nearly full, so the database accepts only reads. */
   readonly isReadOnly?: true;
+  /** The same for a volume, whose files cannot grow. */
+  readonly isFull?: true;
+  /** The copies of a volume differ, and no two agree. */
+  readonly isDisputed?: true;
+  /** The peers of a copied folder can mount volumes. */
+  readonly isConvertible?: true;
+  /** The folder is becoming a volume. */
+  readonly isConverting?: true;
+  /** Why its last conversion has failed. */
+  readonly conversionProblem?: string;
   /** This peer had no room to preserve the files that a recent failover has replaced. */
   readonly discardedOn?: string;
   /** All connections of a database are in use. */

@@ -2,11 +2,12 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { dataNameOf, isReadyWith, type MachineData, partsOfDataName } from '../hosting/index.ts';
-import { BackupQueue, type DataContext, removeCopies } from './data/index.ts';
+import { preserveOtherLineage } from './blocks/index.ts';
+import { BackupQueue, type DataContext, removeCopies, StoreFolder } from './data/index.ts';
 import { containerSupport } from './drivers/index.ts';
 import { FolderClaims, KeptFolder, preserveSurplus, ReplacedExpiry, replacedPollMs } from './folders/index.ts';
 import { lastUpdateMsMax, newDatabaseMsMax } from './limits.ts';
-import { DataLinks, type Handlers, type PeerDialer, readyPollMs } from './links/index.ts';
+import { type ChildSockets, DataLinks, type Handlers, type PeerDialer, readyPollMs } from './links/index.ts';
 import { type Machine, spaceOf } from './machine/index.ts';
 import type { DataMessage } from './messages.ts';
 import {
@@ -17,20 +18,25 @@ import {
   Installations,
   retireCopy,
 } from './postgres/index.ts';
+import { ReplicatedVolume, removeFailedConversion, VolumeProcess, VolumeSupport } from './volumes/index.ts';
 import type { Storage } from './workload/index.ts';
 
 export interface DataTierInit {
   readonly machine: Machine;
-  readonly dialer: PeerDialer;
+  readonly streams: PeerDialer & { readonly childSockets: ChildSockets };
+  /** The folder with the keys for TLS; empty without TLS. */
+  readonly keys: string;
   /** The folders for the copies, and for logs. */
   readonly folder: string;
   readonly logs: string;
   readonly onReport: (report: Omit<MachineData, 'relay'>) => void;
 }
 
-/** The databases and kept folders on this machine, and the gates to all databases. */
+/** The databases, kept folders and volumes on this machine, and the gates to all databases. */
 export class DataTier {
   readonly replaced: ReplacedExpiry;
+  readonly volumeProcess: VolumeProcess;
+  readonly #volumeSupport: VolumeSupport;
   readonly #context: DataContext;
   readonly #onReport: DataTierInit['onReport'];
   readonly #installations = new Installations();
@@ -41,24 +47,26 @@ export class DataTier {
   /** By id. */
   readonly #databases = new Map<string, DatabaseCopy>();
   readonly #folders = new Map<string, KeptFolder>();
+  readonly #volumes = new Map<string, ReplicatedVolume>();
   /** The ids of copies that are stopping before their removal. */
   readonly #stopping = new Set<string>();
   #order: DataMessage | undefined;
   #isReportPending = false;
 
-  constructor({ machine, dialer, folder, logs, onReport }: DataTierInit) {
+  constructor({ machine, streams, keys, folder, logs, onReport }: DataTierInit) {
     this.#onReport = onReport;
     this.#context = {
       backupQueue: new BackupQueue(),
       machine,
-      links: new DataLinks(dialer),
+      links: new DataLinks(streams),
       stores: folder,
       log: (name, chunk) => machine.logIn(join(logs, name)).write(chunk),
       changed: () => this.#scheduleReport(),
     };
-    this.#claims = new FolderClaims(this.#context, (name) =>
-      [...this.#folders.values()].find((one) => one.name === name),
-    );
+    this.#claims = new FolderClaims(this.#context, (name) => this.#allFolders.find((one) => one.name === name));
+
+    this.volumeProcess = new VolumeProcess(this.#context, streams.childSockets, keys);
+    this.#volumeSupport = new VolumeSupport(dirname(folder));
 
     this.replaced = new ReplacedExpiry(folder, performance.now());
     setInterval(() => void this.replaced.count(performance.now()), replacedPollMs).unref();
@@ -80,23 +88,52 @@ export class DataTier {
     this.#context.links.key = order.key;
     this.#context.links.relays = order.relays;
 
-    const sets = [...order.databases, ...order.folders].map(({ record }) => record);
+    const sets = [...order.databases, ...order.folders, ...order.volumes].map(({ record }) => record);
     const own = sets.filter(({ copies }) => copies.includes(order.self)).map(({ id }) => id);
     const surplus = [...order.deleted, ...sets.map(({ id }) => id).filter((id) => !own.includes(id))];
-    for (const copies of [this.#databases, this.#folders])
-      for (const [id, copy] of copies) if (!own.includes(id)) void this.#drop(copies, id, copy, surplus.includes(id));
+
+    // A converted folder keeps its id.
+    for (const [kind, copies] of Object.entries({
+      database: this.#databases,
+      folder: this.#folders,
+      volume: this.#volumes,
+    })) {
+      const kept = sets.flatMap((set) => (set.kind === kind && own.includes(set.id) ? set.id : []));
+      for (const [id, copy] of copies) if (!kept.includes(id)) void this.#drop(copies, id, copy, surplus.includes(id));
+    }
 
     const idle = surplus.filter((id) => !this.#stopping.has(id));
     if (isFirst || isNews) void this.#context.machine.isAlone.then(() => this.#removeCopies(idle, isFirst));
     this.#followDatabases(order, own);
-
-    for (const one of order.folders.filter(({ record: { id } }) => own.includes(id) && !this.#stopping.has(id))) {
-      const folder = this.#folders.get(one.record.id) ?? new KeptFolder(this.#context, this.#claims, one, order.self);
-      this.#folders.set(one.record.id, folder);
-      folder.follow(one, order.repository);
-    }
+    this.#followFolders(
+      order,
+      own.filter((id) => !this.#stopping.has(id)),
+    );
 
     this.#scheduleReport();
+  }
+
+  #followFolders({ folders, volumes, self, repository }: DataMessage, own: readonly string[]): void {
+    const context = this.#context;
+
+    for (const one of folders.filter(({ record }) => own.includes(record.id))) {
+      if (!this.#folders.has(one.record.id)) removeFailedConversion(context.stores, one.record);
+
+      const folder = this.#folders.get(one.record.id) ?? new KeptFolder(context, this.#claims, one, self);
+      this.#folders.set(one.record.id, folder);
+      folder.follow(one, repository);
+    }
+
+    const parts = { context, process: this.volumeProcess, claims: this.#claims };
+    for (const one of volumes.filter(({ record }) => own.includes(record.id))) {
+      const volume = this.#volumes.get(one.record.id) ?? new ReplicatedVolume(parts, one, self);
+      this.#volumes.set(one.record.id, volume);
+      volume.follow(one, repository);
+    }
+  }
+
+  get #allFolders(): readonly (KeptFolder | ReplicatedVolume)[] {
+    return [...this.#folders.values(), ...this.#volumes.values()];
   }
 
   #followDatabases(order: DataMessage, own: readonly string[]): void {
@@ -136,9 +173,11 @@ export class DataTier {
 
   #removeCopies(ids: readonly string[], withLeftovers: boolean): void {
     const { stores } = this.#context;
-    const { databases, folders, deleted, self } = this.#order!;
+    const { databases, folders, volumes, deleted, self } = this.#order!;
 
     for (const { record } of databases) if (ids.includes(record.id)) retireCopy(stores, record);
+    for (const { record } of volumes)
+      if (ids.includes(record.id)) preserveOtherLineage(new StoreFolder(stores, record).base, record.lineage);
     preserveSurplus(
       stores,
       folders.flatMap(({ record }) => (ids.includes(record.id) ? record : [])),
@@ -181,7 +220,7 @@ export class DataTier {
 
   /** Called after all instances have ended. Their last writes still reach the copies. */
   async stopFolders(): Promise<void> {
-    await Promise.all([...this.#folders.values()].map((folder) => folder.stop(lastUpdateMsMax)));
+    await Promise.all(this.#allFolders.map((folder) => folder.stop(lastUpdateMsMax)));
   }
 
   /** `apps`: those that run something here, and may still have the address of a gate. */
@@ -204,7 +243,7 @@ export class DataTier {
   #scheduleReport(): void {
     if (this.#isReportPending || this.#order === undefined) return;
     this.#isReportPending = true;
-    void this.#installations.search().then(() => {
+    void Promise.all([this.#installations.search(), this.#volumeSupport.probe()]).then(() => {
       this.#isReportPending = false;
       const { stores } = this.#context;
       const databases = Object.fromEntries([...this.#databases].map(([id, { state }]) => [id, state]));
@@ -219,6 +258,8 @@ export class DataTier {
         databases,
         claims: this.#claims.tokens,
         folders: Object.fromEntries([...this.#folders].map(([id, { state }]) => [id, state])),
+        volumes: Object.fromEntries([...this.#volumes].map(([id, { state }]) => [id, state])),
+        volumeObstacle: this.#volumeSupport.obstacle,
       });
     });
   }

@@ -3,14 +3,13 @@
 export { blobFolderOf, checkBlobFolder, containerSupport, type ImageJob } from './drivers/index.ts';
 export type { HostCertificate } from './ingress/index.ts';
 export {
+  ChildSockets,
   hasToken,
   isNetwork,
   type PathOrder,
   peerHeader,
   peerPathPrefix,
   relayHeader,
-  type SocketNote,
-  type StreamRequest,
   tokenHeader,
   type VideoRoute,
   viewerPathPrefix,

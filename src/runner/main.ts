@@ -3,13 +3,12 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { shortDigest, type Throttling } from '../hosting/index.ts';
 import { authenticator, keepTickShape } from '../network/index.ts';
-import { idOfAuthority, PeerCredential, readKeys } from '../security/index.ts';
 import { DataTier } from './dataTier.ts';
 import { Containers, containerSupport, type ImageJob, ImageJobs, Images } from './drivers/index.ts';
 import { drainMsMax, Ingress, PeerLinks, RequestLog, TrustedProxies } from './ingress/index.ts';
 import { Workloads } from './instance/workloads.ts';
 import { cacheReserveBytes, cleanUpMs, faultLogMs, heartbeatMs, patientDrainMsMax } from './limits.ts';
-import { OlderPeerPort, type PathOrder, RunnerStreams, TcpPorts, TcpRouter } from './links/index.ts';
+import { OlderPeerPort, type PathOrder, RunnerStreams, StreamCredential, TcpPorts, TcpRouter } from './links/index.ts';
 import { closeInheritedFiles, imagesName, Machine, orphanMsMax, spaceOf, storesName } from './machine/index.ts';
 import type { ImageReport, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
 import { ServicePorts } from './servicePorts.ts';
@@ -22,8 +21,7 @@ keepTickShape();
 const tlsPort = 443;
 const settings = JSON.parse(process.argv[2]!) as RunnerSettings;
 const folder = join(settings.folder, 'run');
-const keys = settings.keys === '' ? undefined : readKeys(settings.keys);
-const credential = keys?.ok && keys.value !== undefined ? new PeerCredential(keys.value, []) : undefined;
+const credential = new StreamCredential(settings.keys);
 
 let ingressAddress = '';
 let problem = '';
@@ -93,14 +91,15 @@ const servicePorts: ServicePorts = new ServicePorts((app, service, scheme) =>
 );
 
 const machine = new Machine(
-  { data: join(settings.folder, '..'), folder, isSecured: credential !== undefined },
+  { data: join(settings.folder, '..'), folder, isSecured: credential.value !== undefined },
   scheduleReport,
 );
-const streams = new RunnerStreams(credential, { send, serve: servePeer });
+const streams = new RunnerStreams('runner', credential.value, { send, serve: servePeer });
 const links = new PeerLinks(streams);
 const data: DataTier = new DataTier({
   machine,
-  dialer: streams,
+  streams,
+  keys: settings.keys,
   logs: folder,
   folder: join(settings.folder, '..', storesName),
   onReport: (report) => send({ kind: 'data', data: { ...report, relay: olderPeerPort.address } }),
@@ -143,7 +142,7 @@ const { listeners } = ingress;
 
 const relay = ingress.openRelay((handlers) => data.forPeers(handlers));
 const olderPeerPort = new OlderPeerPort(settings.relayHost, {
-  accept: authenticator(credential, servePeer),
+  accept: authenticator(credential.value, servePeer),
   onChange: scheduleReport,
   onFault,
 });
@@ -180,13 +179,6 @@ async function begin(): Promise<void> {
   ingressAddress = (await Promise.all(open))[0] ?? '';
 }
 
-/** After the authority was replaced, the peer has stored the new one. */
-function followPeers({ admission, authority }: TaskOrder): void {
-  if (credential === undefined || admission === undefined) return;
-  const stored = authority === idOfAuthority(credential.keys.authority) ? undefined : readKeys(settings.keys);
-  credential.update((stored?.ok && stored.value) || credential.keys, admission);
-}
-
 function followVideo({ video }: TaskOrder): void {
   ingress.video.follow(video);
   if (video === undefined || tunnel !== undefined) return;
@@ -214,7 +206,8 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     ingress.certificates.follow(order.certificates, order.challenges);
     if (order.images !== undefined) images.follow(order.images);
     if (order.failingData !== undefined) data.replaced.follow(order.failingData);
-    followPeers(order);
+    credential.follow(order);
+    data.volumeProcess.trust(order);
     followVideo(order);
     followed = order.tasks;
     for (const part of [tcpRouter, tcpPorts, containers]) part.follow(order.endpoints ?? []);

@@ -11,14 +11,13 @@ import type {
   WantedImage,
 } from '../hosting/index.ts';
 import type { HandoverMessage } from '../network/index.ts';
-import type { Admission } from '../security/index.ts';
 import type { ImageJob } from './drivers/index.ts';
 import type { HostCertificate } from './ingress/index.ts';
-import type { PathOrder, SocketNote, StreamRequest, VideoRoute } from './links/index.ts';
+import type { PathOrder, SocketNote, StreamRequest, TrustedPeers, VideoRoute } from './links/index.ts';
 import type { ClientTask, PackedRelease, PlacedTask } from './workload/index.ts';
 
 /** The desired state of the runner. The peer sends all of it each time. */
-export interface TaskOrder {
+export interface TaskOrder extends TrustedPeers {
   readonly kind: 'order';
   readonly tasks: readonly PlacedTask[];
   /** Releases that are installed, but not started. */
@@ -35,9 +34,6 @@ export interface TaskOrder {
   readonly certificates: readonly HostCertificate[];
   /** The responses to ACME challenges, by token. */
   readonly challenges: Readonly<Record<string, string>>;
-  /** The peers that may send requests, and the id of their authority. Missing without TLS, and until they are known. */
-  readonly admission?: Admission;
-  readonly authority?: string;
   /** Missing while this peer has no video process. */
   readonly video?: VideoRoute | undefined;
 }

@@ -4,7 +4,7 @@ import type { Change, Range } from './geometry.ts';
 /** Names the content of a region (VOL-3). */
 export type Stamp = string;
 
-/** The stamp of a region that was never written, and of one whose content is unknown. */
+/** The stamp of a region that has only zeros, and of one whose content is unknown. */
 export const blankStamp: Stamp = 'blank';
 export const dirtyStamp: Stamp = 'dirty';
 

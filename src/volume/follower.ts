@@ -36,6 +36,8 @@ export class Follower {
     switch (request.kind) {
       case 'compare':
         return this.#sendDigests(request.region);
+      case 'read':
+        return this.#sendExtent(request.extent);
       case 'beginRepair':
         image.beginRepair();
         return this.#reply({ kind: 'stamps', stamps: new Map(image.stamps) });
@@ -64,6 +66,12 @@ export class Follower {
       const digests = extentsIn(bytes, geometry).map((extent) => this.#host.digest(extent));
       this.#link.send({ kind: 'digests', digests });
     });
+  }
+
+  #sendExtent(extent: number): void {
+    const { disk, geometry } = this.#host;
+
+    disk.read(rangeOf(extent, geometry.extentBytes), (bytes) => this.#link.send({ kind: 'extent', bytes }));
   }
 
   #reply(reply: CopyReply): void {

@@ -45,3 +45,17 @@ export function extentsIn(region: Bytes, { extentBytes }: Geometry): readonly By
     region.subarray(i * extentBytes, (i + 1) * extentBytes),
   );
 }
+
+export function overlaps(a: Range, b: Range): boolean {
+  return a.offset < b.offset + b.length && b.offset < a.offset + a.length;
+}
+
+/** Applies to the bytes at `start` whatever part of a change lies within them. */
+export function applyTo(target: Bytes, start: number, change: Change): void {
+  const range = { offset: start, length: target.length };
+  if (!overlaps(change, range)) return;
+
+  const { offset, length, bytes } = partOf(change, range);
+  if (bytes === undefined) target.fill(0, offset - start, offset - start + length);
+  else target.set(bytes, offset - start);
+}

@@ -12,8 +12,10 @@ export interface VolumeHost {
   dial(peer: string, term: number): Link<CopyRequest, CopyReply>;
   /** Applications choose the bytes, so this must resist collisions. */
   digest(bytes: Bytes): string;
-  /** Returns a value that no peer has used. */
+  /** Returns 16 random hexadecimal digits. */
   newId(): string;
   /** Whether a file system is mounted on the device. */
   isInUse(): boolean;
+  /** A comparison has found a damaged extent on a peer, and has repaired it. */
+  onDamage(peer: string, extent: number): void;
 }

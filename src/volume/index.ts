@@ -11,9 +11,9 @@ export {
   type Stamp,
   type StoredCopy,
 } from './disk.ts';
-export type { Change, Geometry, Range } from './geometry.ts';
+export { applyTo, type Change, type Geometry, overlaps, partOf, type Range, rangeOf, unitsOf } from './geometry.ts';
 export type { VolumeHost } from './host.ts';
 export { volumeTickMs } from './limits.ts';
-export type { CopyReply, CopyRequest, Link, LinkListener } from './messages.ts';
+export { type CopyReply, type CopyRequest, copyReply, copyRequest, type Link, type LinkListener } from './messages.ts';
 export type { Device } from './primary.ts';
 export { VolumeCopy } from './volumeCopy.ts';

@@ -7,10 +7,10 @@ export const syncTicks = 1_000 / volumeTickMs;
 export const replyTicksMax = 3_000 / volumeTickMs;
 /** Writes wait while a copy is behind by this time, or by this many bytes. */
 export const lagTicksMax = 1_000 / volumeTickMs;
-export const lagBytesMax = 8 * 1024 * 1024;
+export const lagBytesMax = 4 * 1024 * 1024;
 /** A region gets a new stamp after this time without a write. Its next write then costs one more sync. */
 export const idleRegionTicks = 10_000 / volumeTickMs;
 /** A copy has failed while its disk leaves an operation unfinished for this long. */
 export const diskTicksMax = 30_000 / volumeTickMs;
-/** The extents in one request of a repair. A slow link must carry them within `replyTicksMax`. */
-export const repairExtentsMax = 8;
+/** A repair sends a whole region in this many requests. A slow link must carry one within `replyTicksMax`. */
+export const repairRequestsPerRegion = 4;

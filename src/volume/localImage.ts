@@ -12,11 +12,12 @@ export class LocalImage {
   #durableLineage = noLineage;
 
   constructor(disk: Disk, geometry: Geometry) {
+    const { stamps, saved, header } = disk.stored;
     this.#disk = disk;
     this.#geometry = geometry;
-    this.#stamps = new Map(disk.stored.stamps);
-    this.#saved = new Set(disk.stored.saved);
-    this.#header = disk.stored.header;
+    this.#stamps = new Map(stamps);
+    this.#saved = new Set(saved);
+    this.#header = header;
 
     // A killed process leaves writes that look stored, and are only in the cache.
     this.#store(this.#header);
@@ -114,7 +115,9 @@ export class LocalImage {
   }
 
   #setStamp(region: number, stamp: Stamp): void {
-    this.#stamps.set(region, stamp);
+    if (stamp === blankStamp) this.#stamps.delete(region);
+    else this.#stamps.set(region, stamp);
+
     this.#disk.apply({ kind: 'stamp', region, stamp });
   }
 

@@ -1,12 +1,13 @@
 import { assert, type Bytes } from '../base/index.ts';
 import { namesOf, type VolumeOrder } from '../hosting/index.ts';
-import { dirtyStamp } from './disk.ts';
+import { blankStamp, dirtyStamp, type Stamp } from './disk.ts';
 import { type Change, partOf, type Range, rangeOf, unitsOf } from './geometry.ts';
 import type { VolumeHost } from './host.ts';
 import { idleRegionTicks, syncTicks } from './limits.ts';
 import type { LocalImage } from './localImage.ts';
 import { noFlush, RemoteCopy } from './remoteCopy.ts';
 import { RequestQueue } from './requestQueue.ts';
+import { Scrub } from './scrub.ts';
 
 /**
  * A volume, as a file system uses it. A call may wait, and never fails. After its term has ended, none calls back. The
@@ -21,11 +22,12 @@ export interface Device {
 
 /** Orders the writes of one term, and sends them to all other copies. */
 export class Primary implements Device {
+  readonly scrub: Scrub;
   readonly #host: VolumeHost;
   readonly #image: LocalImage;
   readonly #copies = new Map<string, RemoteCopy>();
-  /** The tick of the last write, for each dirty region. */
-  readonly #writtenAt = new Map<number, number>();
+  /** The last write to each dirty region. `isBlank`: it has discarded the whole region. */
+  readonly #lastWrites = new Map<number, { readonly tick: number; readonly isBlank: boolean }>();
   readonly #heldWrites: (() => void)[] = [];
   readonly #openFlushes: { readonly number: number; readonly done: () => void }[] = [];
   #order: VolumeOrder;
@@ -40,7 +42,10 @@ export class Primary implements Device {
     this.#host = host;
     this.#image = image;
     this.#order = order;
-    for (const [region, stamp] of image.stamps) if (stamp === dirtyStamp) this.#writtenAt.set(region, this.#ticks);
+    this.scrub = new Scrub(host, image, this.#copies, (change) => this.write(change, () => undefined));
+
+    for (const [region, stamp] of image.stamps)
+      if (stamp === dirtyStamp) this.#lastWrites.set(region, { tick: this.#ticks, isBlank: false });
 
     this.#firstOfVersion = this.#beginFlush();
     this.#connect();
@@ -60,10 +65,10 @@ export class Primary implements Device {
 
   follow(order: VolumeOrder): void {
     assert(order.record.term === this.#order.record.term, 'VOL-2: a primary ends with its term');
-    if (order.version === this.#order.version) return;
+    const isNewVersion = order.version !== this.#order.version;
 
     this.#order = order;
-    this.#firstOfVersion = this.#beginFlush();
+    if (isNewVersion) this.#firstOfVersion = this.#beginFlush();
   }
 
   read(range: Range, done: (bytes: Bytes) => void): void {
@@ -75,13 +80,14 @@ export class Primary implements Device {
   write(change: Change, done: () => void): void {
     if (this.#isClosed) return;
 
-    this.#image.write([change]);
+    const parts = this.#partsOf(change);
+    this.#image.write([...parts.values()]);
+    for (const copy of this.#copies.values()) copy.write(parts);
 
-    const { regionBytes } = this.#host.geometry;
-    for (const region of unitsOf(change, regionBytes)) {
-      const part = partOf(change, rangeOf(region, regionBytes));
-      this.#writtenAt.set(region, this.#ticks);
-      for (const copy of this.#copies.values()) copy.write(region, part);
+    for (const [region, part] of parts) {
+      const isBlank = part.bytes === undefined && part.length === this.#host.geometry.regionBytes;
+      this.#lastWrites.set(region, { tick: this.#ticks, isBlank });
+      this.scrub.noteWrite(region, part);
     }
 
     this.#host.disk.afterAll(() => {
@@ -102,6 +108,7 @@ export class Primary implements Device {
     // A stalled disk gets no growing queue of syncs.
     if (this.#ticks % syncTicks === 0 && this.#ownFlushed === this.#lastFlush) this.#beginFlush();
     if (this.#ticks % idleRegionTicks === 0) this.#stampIdleRegions();
+    this.scrub.tick(this.#order.scrubEveryMs);
 
     this.#advance();
   }
@@ -140,16 +147,29 @@ export class Primary implements Device {
     return number;
   }
 
-  #stampIdleRegions(): void {
-    const regions = [...this.#writtenAt].flatMap(([region, tick]) =>
-      this.#ticks - tick >= idleRegionTicks ? region : [],
-    );
-    if (regions.length === 0) return;
+  /** A file system discards its free space again after each mount. Blank regions ignore that. */
+  #partsOf(change: Change): ReadonlyMap<number, Change> {
+    const { regionBytes } = this.#host.geometry;
+    const hasEffect = (region: number): boolean =>
+      change.bytes !== undefined || this.#image.stampOf(region) !== blankStamp;
 
-    const stamp = this.#host.newId();
+    const regions = unitsOf(change, regionBytes).filter(hasEffect);
+    return new Map(regions.map((region) => [region, partOf(change, rangeOf(region, regionBytes))]));
+  }
+
+  #stampIdleRegions(): void {
+    const idle = [...this.#lastWrites].filter(([, { tick }]) => this.#ticks - tick >= idleRegionTicks);
+
+    for (const isBlank of [true, false]) {
+      const regions = idle.flatMap(([region, last]) => (last.isBlank === isBlank ? region : []));
+      if (regions.length > 0) this.#stamp(regions, isBlank ? blankStamp : this.#host.newId());
+    }
+  }
+
+  #stamp(regions: readonly number[], stamp: Stamp): void {
     this.#image.stamp(regions, stamp);
     for (const copy of this.#copies.values()) copy.stamp(regions, stamp);
-    for (const region of regions) this.#writtenAt.delete(region);
+    for (const region of regions) this.#lastWrites.delete(region);
   }
 
   /** Does all that no longer has to wait. */

@@ -54,9 +54,17 @@ export class RemoteCopy {
     this.#phase = { kind: 'repairing', repair };
   }
 
-  write(region: number, change: Change): void {
-    if (this.#phase.kind === 'repairing') this.#phase.repair.write(region, change);
-    else if (this.#phase.kind === 'whole') this.requests.send({ kind: 'write', changes: [change] });
+  /** `parts`: those of one write, by their regions. */
+  write(parts: ReadonlyMap<number, Change>): void {
+    const phase = this.#phase;
+    const changes: Change[] = [];
+
+    for (const [region, part] of parts) {
+      const isWanted = phase.kind === 'repairing' ? phase.repair.noteWrite(region, part) : phase.kind === 'whole';
+      if (isWanted) changes.push(part);
+    }
+
+    if (changes.length > 0) this.requests.send({ kind: 'write', changes });
   }
 
   /** VOL-4: a copy counts only when it is whole. */

@@ -1,8 +1,8 @@
 import type { Bytes } from '../base/index.ts';
 import { blankStamp, dirtyStamp, type Stamp } from './disk.ts';
-import { type Change, extentsIn, rangeOf } from './geometry.ts';
+import { applyTo, type Change, extentsIn, rangeOf } from './geometry.ts';
 import type { VolumeHost } from './host.ts';
-import { repairExtentsMax } from './limits.ts';
+import { repairRequestsPerRegion } from './limits.ts';
 import type { LocalImage } from './localImage.ts';
 import type { RequestQueue } from './requestQueue.ts';
 
@@ -45,12 +45,12 @@ export class Repair {
     return this.#pending?.has(region) === false && region !== this.#comparison?.region;
   }
 
-  /** A pending region gets no writes, because its comparison will find them. */
-  write(region: number, change: Change): void {
-    if (region === this.#comparison?.region) this.#comparison.later.push(change);
-    else if (!this.isEqual(region)) return;
+  /** Returns whether the copy must get a write. A pending region gets none, because its comparison will find them. */
+  noteWrite(region: number, change: Change): boolean {
+    if (region !== this.#comparison?.region) return this.isEqual(region);
 
-    this.#requests.send({ kind: 'write', changes: [change] });
+    this.#comparison.later.push(change);
+    return true;
   }
 
   #compareNext(): void {
@@ -75,7 +75,8 @@ export class Repair {
   }
 
   /** Sends the differences once both sides have read. */
-  #finish({ region, later, own, digests }: Comparison): void {
+  #finish(comparison: Comparison): void {
+    const { region, own, digests } = comparison;
     if (own === undefined || digests === undefined || this.#requests.isClosed) return;
 
     const { geometry } = this.#host;
@@ -84,10 +85,22 @@ export class Repair {
       .map((bytes, i) => ({ offset: start + i * bytes.length, length: bytes.length, bytes }))
       .filter(({ bytes }, i) => this.#host.digest(bytes) !== digests[i]);
 
+    this.#send(comparison, own, differing);
+  }
+
+  /** One request is open at a time, so that many repairs together do not choke a slow link. */
+  #send(comparison: Comparison, own: Bytes, differing: Change[]): void {
+    const { region, later } = comparison;
+    const { regionBytes, extentBytes } = this.#host.geometry;
+    const start = region * regionBytes;
+
     // The extents are views of `own`. They arrive after the later writes, and must not undo them.
-    for (const change of later) applyTo(own, start, change);
-    while (differing.length > 0)
-      this.#requests.send({ kind: 'write', changes: differing.splice(0, repairExtentsMax).map(withoutZeros) });
+    for (const change of later.splice(0)) applyTo(own, start, change);
+
+    const changes = differing.splice(0, regionBytes / extentBytes / repairRequestsPerRegion).map(withoutZeros);
+    if (differing.length > 0)
+      return this.#requests.send({ kind: 'write', changes }, () => this.#send(comparison, own, differing));
+    if (changes.length > 0) this.#requests.send({ kind: 'write', changes });
 
     // With this stamp an interrupted repair does not read the region again.
     const stamp = this.#image.stampOf(region);
@@ -103,11 +116,6 @@ function differingRegions(own: ReadonlyMap<number, Stamp>, other: ReadonlyMap<nu
     own.get(region) === dirtyStamp || (own.get(region) ?? blankStamp) !== (other.get(region) ?? blankStamp);
 
   return new Set([...own.keys(), ...other.keys()].filter(mayDiffer).sort((a, b) => a - b));
-}
-
-function applyTo(region: Bytes, start: number, { offset, length, bytes }: Change): void {
-  if (bytes === undefined) region.fill(0, offset - start, offset - start + length);
-  else region.set(bytes, offset - start);
 }
 
 /** A discard needs neither bandwidth nor space. */

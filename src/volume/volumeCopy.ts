@@ -1,5 +1,5 @@
 import { assert } from '../base/index.ts';
-import type { CopyState, VolumeOrder } from '../hosting/index.ts';
+import type { CopyState, VolumeOrder, VolumeState } from '../hosting/index.ts';
 import { noLineage } from './disk.ts';
 import { DiskWatch } from './diskWatch.ts';
 import { Follower } from './follower.ts';
@@ -34,7 +34,7 @@ export class VolumeCopy {
     return this.#primary !== undefined && !this.#order.record.isMoving;
   }
 
-  get state(): CopyState {
+  get state(): VolumeState {
     const { record, version } = this.#order;
     const primary = this.#primary;
 
@@ -47,6 +47,8 @@ export class VolumeCopy {
       confirmed: primary?.isConfirmed ? version : none,
       isOpen: this.isOpen,
       problem: this.#problem ?? '',
+      ...(primary?.scrub.hasDispute && { isDisputed: true }),
+      ...(!this.#hasData && { lacksData: true }),
       figures: { bytes: this.#image.stamps.size * this.#host.geometry.regionBytes },
     };
   }
@@ -83,6 +85,21 @@ export class VolumeCopy {
     this.#primary?.tick();
   }
 
+  /** Ends its role and its links. */
+  close(): void {
+    this.#primary?.close();
+    this.#follower?.close();
+    this.#primary = undefined;
+    this.#follower = undefined;
+  }
+
+  get #hasData(): boolean {
+    const { lineage, origin } = this.#order.record;
+    const own = this.#image.lineage;
+
+    return own !== noLineage && (own === lineage || own === origin);
+  }
+
   get #hasLineage(): boolean {
     return this.#image.durableLineage === this.#order.record.lineage;
   }
@@ -105,15 +122,10 @@ export class VolumeCopy {
 
   /** VOL-2: the links of the last term end before anything else happens. */
   #enterTerm(): void {
-    this.#primary?.close();
-    this.#follower?.close();
-    this.#primary = undefined;
-    this.#follower = undefined;
+    this.close();
 
     const { primary, lineage, origin } = this.#order.record;
-    const own = this.#image.lineage;
-    const hasData = own !== noLineage && (own === lineage || own === origin);
-    if (primary !== this.#host.peer || !(hasData || origin === 'new')) return;
+    if (primary !== this.#host.peer || !(this.#hasData || origin === 'new')) return;
 
     this.#image.promote(lineage);
     this.#primary = new Primary(this.#host, this.#image, this.#order);

@@ -4,8 +4,8 @@ const runnerLayers = [
   ['runner/machine'],
   ['runner/links'],
   ['runner/workload', 'runner/data'],
-  ['runner/ingress', 'runner/release', 'runner/postgres', 'runner/folders'],
-  ['runner/drivers'],
+  ['runner/ingress', 'runner/release', 'runner/postgres', 'runner/folders', 'runner/blocks'],
+  ['runner/drivers', 'runner/volumes'],
 ];
 
 /** The layers of packages, the lowest first. A package may import only from lower layers. */

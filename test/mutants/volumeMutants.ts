@@ -64,7 +64,7 @@ export const volumeMutants: readonly Mutant[] = [
     name: 'a repair undoes later writes',
     about: 'An extent is sent as it was at its comparison (VOL-3).',
     file: 'volume/repair.ts',
-    find: 'for (const change of later) applyTo(own, start, change);',
+    find: 'for (const change of later.splice(0)) applyTo(own, start, change);',
     replace: '',
     ...seeds,
   },

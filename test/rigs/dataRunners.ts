@@ -8,6 +8,7 @@ import { vi } from 'vitest';
 import type { Database, DatabaseState, DataOrder, Folder, MachineData } from '../../src/hosting/index.ts';
 import { DataTier } from '../../src/runner/dataTier.ts';
 import { openPlainPort } from '../../src/runner/ingress/port.ts';
+import { ChildSockets } from '../../src/runner/links/index.ts';
 import { Machine } from '../../src/runner/machine/machine.ts';
 
 export const patience = { timeout: 240_000, interval: 200 };
@@ -109,9 +110,13 @@ export class DataRunners {
     mkdirSync(run, { recursive: true });
 
     const machine = new Machine({ data, folder: run, isSecured: false }, () => undefined);
-    const dialer = { connect: ({ peer }) => this.#connect(peer), pathTo: () => undefined };
+    const streams = {
+      childSockets: new ChildSockets(),
+      connect: ({ peer }) => this.#connect(peer),
+      pathTo: () => undefined,
+    };
     const onReport = (report: Runner['report']) => Object.assign(this.#runners.get(name)!, { report });
-    const tier = new DataTier({ machine, dialer, folder: join(data, 'stores'), logs: run, onReport });
+    const tier = new DataTier({ machine, streams, keys: '', folder: join(data, 'stores'), logs: run, onReport });
 
     const port = openPlainPort(tier.forPeers({ request: () => undefined, upgrade: () => undefined }));
     this.#runners.set(name, { tier, port: port.listen(0, '127.0.0.1') });
@@ -138,7 +143,17 @@ export class DataRunners {
     for (const [self, { tier }] of this.#runners) {
       const wanted = this.stopped.includes(self) ? undefined : { ...spec, kind: 'database' };
       const databases = [{ ...database, primaryTimeline: timeline, savedSegment, spec: wanted }];
-      tier.follow({ kind: 'data', key: 'key', self, databases, folders, deleted: [], relays, ...this.places });
+      tier.follow({
+        kind: 'data',
+        key: 'key',
+        self,
+        databases,
+        folders,
+        volumes: [],
+        deleted: [],
+        relays,
+        ...this.places,
+      });
     }
   }
 }

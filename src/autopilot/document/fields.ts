@@ -140,7 +140,7 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
   scrubEveryMs: {
     name: 'scrub',
     notation: duration({ min: everyLeast, max: everyMost, never }, 'h'),
-    about: 'how often the members of a cell compare their rows',
+    about: 'how often the copies of a cell or a volume are compared',
     alsoCalled: ['scrub-hours'],
   },
   'backup.folder': {

@@ -22,7 +22,7 @@ export interface Settings {
   readonly mergeBytesMax: number;
   /** A member that is dead for longer is replaced, in milliseconds. */
   readonly memberDeadMs: number;
-  /** How often the members of a cell compare their rows, in milliseconds; Infinity: never. */
+  /** How often the copies of a cell or a volume are compared, in milliseconds; Infinity: never. */
   readonly scrubEveryMs: number;
   /** How many bytes the loops may copy between peers in an hour. Repairs are not limited. */
   readonly copiedBytesPerHourMax: number;

@@ -1,7 +1,15 @@
 /* The records of a system in a repository, and the list of its other parts. */
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type App, type DataRecord, dataSpecsOf, type Stream, savedImagesOf } from '../../hosting/index.ts';
+import {
+  type App,
+  type DataRecord,
+  dataSpecsOf,
+  isDataSet,
+  type Stream,
+  savedImagesOf,
+  servedKindOf,
+} from '../../hosting/index.ts';
 import { isSavedRecord, nameOfRecord, systemRecords } from '../../records/index.ts';
 import { type BackupPart, type SystemRecord, storePart } from '../index.ts';
 import { openRecords, type SystemEntry } from '../writer/index.ts';
@@ -76,8 +84,7 @@ export function partsOf(apps: readonly App[], data: readonly DataRecord[], strea
 }
 
 function setsIn(data: readonly DataRecord[]): BackupPart[] {
-  const sets = data.filter((one) => one.kind === 'database' || one.kind === 'folder');
-  return sets.map(({ kind, name, id }) => ({ kind, name, data: id }));
+  return data.filter(isDataSet).map((set) => ({ kind: servedKindOf(set), name: set.name, data: set.id }));
 }
 
 /** Reads all files. Throws if a record is invalid or missing. */

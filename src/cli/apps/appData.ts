@@ -20,17 +20,23 @@ export function dataStateText(report: DataReport): string {
 
 /** Returns the copies, the size and the last backup in one line. */
 function summaryOf(report: DataReport): string {
-  const { kind, primary, standby, copies, bytes, backupAtMs } = report;
+  const { kind, isVolume, primary, standby, copies, bytes, backupAtMs } = report;
   const lagText = (lag: number): string => (kind === 'database' ? size(lag) : `${(lag / 1_000).toFixed(1)} s`);
   const others = copies.map(({ peer, state, lag }) => {
-    const notes = [peer === standby ? 'named' : '', state === 'following' ? `lag ${lagText(lag ?? 0)}` : state];
+    const notes = [
+      peer === standby ? 'named' : '',
+      state === 'following' && !isVolume ? `lag ${lagText(lag ?? 0)}` : state,
+    ];
     return `${peer} (${notes.filter(Boolean).join(', ')})`;
   });
 
   // The peer that writes the backups reports them.
   const none = copies.some(({ state }) => state === 'absent') ? 'no backup reported' : 'no backup';
   const backup = backupAtMs === undefined ? none : `last backup ${new Date(backupAtMs).toISOString().slice(0, 16)}Z`;
-  const parts = [`primary ${primary}`, `${kind === 'database' ? 'standbys' : 'copies'} ${others.join(' ') || 'none'}`];
+  const parts = [
+    `primary ${primary}`,
+    `${kind === 'database' || isVolume ? 'standbys' : 'copies'} ${others.join(' ') || 'none'}`,
+  ];
   return [...parts, ...(bytes > 0 ? [size(bytes)] : []), backup].join(', ');
 }
 
@@ -39,7 +45,8 @@ export async function listData({ json, ...flags }: PeerFlags & { readonly json?:
   const all = await fetchJson<readonly DataReport[]>('/app-data', flags);
   if (json) return printJson(all);
   if (all.length === 0) return console.log('There are no databases and no kept folders.');
-  const kindOf = ({ kind, major }: DataReport): string => (kind === 'folder' ? kind : `postgres ${major}`);
+  const kindOf = ({ kind, isVolume, major }: DataReport): string =>
+    kind === 'database' ? `postgres ${major}` : isVolume ? 'volume' : kind;
   const rows = all.map((one) => [one.app, one.service, kindOf(one), dataStateText(one)]);
   console.log(table(['APP', 'SERVICE', 'KIND', 'STATE'], rows));
 }
@@ -66,6 +73,22 @@ export async function promote(
     if (primary === peer && state !== 'unavailable') return console.log(`${peer} is the primary of ${app}.${service}.`);
   }
   throw new Exit(1, `${peer} does not serve as the primary after ${leadMsMax / 1_000} s. selfman apps shows why.`);
+}
+
+/** Converts a copied folder to a volume, and waits for the result. `name`: `APP.SERVICE`. */
+export async function convert(name: string, flags: PeerFlags): Promise<void> {
+  const { app, service } = parseServiceName(name);
+  await change(app, service, '/convert', flags);
+  console.log(`${name} stops while its files are copied and verified.`);
+
+  const reader = new PatientReader(flags, 'The conversion');
+  for (; ; await pause(deployPollMs)) {
+    const { isConverting, isVolume, conversionProblem } = await reportOf(app, service, 'folder', reader);
+    if (isConverting) continue;
+    if (!isVolume) throw new Exit(1, `The conversion has failed: ${conversionProblem}. ${name} goes on as before.`);
+
+    return console.log(`${name} is a replicated volume. Its former files stay for a day in stores/replaced.`);
+  }
 }
 
 /** Sends a request that changes a database or a folder. `rest` follows its path. */

@@ -102,7 +102,9 @@ function serviceRows(app: AppReport, service: Service, problems: readonly Condit
     msText(goalMs),
     service.isDone ? 'completed' : stateOf(app, problems),
   ];
-  return data === undefined ? [row] : [row, [name, 'folder', '', '', '', dataStateText(data)]];
+  return data === undefined
+    ? [row]
+    : [row, [name, data.isVolume ? 'volume' : 'folder', '', '', '', dataStateText(data)]];
 }
 
 function stateOf(app: AppReport, [worst]: readonly Condition[]): string {

@@ -50,6 +50,42 @@ export const dataRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'volume-full/APP.NAME',
+    severity: 'critical',
+    alert: { name: 'VolumeFull', afterMs: 10 * secondMs },
+    when: 'the files of a volume cannot grow for lack of space',
+    nextStep: 'Free some space on that disk, or delete files in the volume.',
+    source: 'apps',
+    *find(apps) {
+      for (const data of dataOf(apps))
+        if (data.isFull) yield about(data, `cannot grow, because the disk of ${data.primary} is nearly full`);
+    },
+  }),
+  row({
+    id: 'volume-damage/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'VolumeCopiesDiffer', afterMs: 10 * secondMs },
+    when: 'the copies of a volume differ, and no two agree',
+    nextStep: 'Check the disks of its peers, and the data of the application. Restore a backup if that is damaged.',
+    source: 'apps',
+    *find(apps) {
+      for (const data of dataOf(apps))
+        if (data.isDisputed) yield about(data, 'has copies that differ, and no two agree');
+    },
+  }),
+  row({
+    id: 'convertible/APP.NAME',
+    severity: 'info',
+    when: 'a folder is copied file by file, although its peers can mount replicated volumes',
+    nextStep: 'Run `selfman apps convert APP.NAME`. The service stops while its files are copied.',
+    source: 'apps',
+    *find(apps) {
+      for (const data of dataOf(apps))
+        if (data.isConvertible && !data.isConverting)
+          yield about(data, 'is no replicated volume yet, so a failover can lose synced writes');
+    },
+  }),
+  row({
     id: 'connections/APP.NAME',
     severity: 'critical',
     alert: { name: 'DatabaseConnectionsUsed', afterMs: 20 * secondMs },
@@ -126,7 +162,7 @@ export const dataRows: readonly Row[] = [
   row({
     id: 'pinned/APP.NAME',
     severity: 'info',
-    when: 'a volume has a database such as MariaDB, so it [stays on its peer](../operate/containers.md#databases-in-containers)',
+    when: 'a copied folder of a container has a database such as MariaDB, so it [stays on its peer](../operate/containers.md#databases-in-containers)',
     nextStep: 'Keep regular backups of it.',
     source: 'apps',
     *find(apps) {
@@ -139,7 +175,7 @@ export const dataRows: readonly Row[] = [
     id: 'unsafe-copies/APP.NAME',
     severity: 'warning',
     alert: { name: 'UnsafeCopies', afterMs: 5 * minuteMs },
-    when: 'the kept folder of a process has a database such as MariaDB, whose files cannot be copied while it runs',
+    when: 'the copied folder of a process has a database such as MariaDB, whose files cannot be copied while it runs',
     nextStep: 'Run that database from an image, or use `store: postgres`.',
     source: 'apps',
     *find(apps) {

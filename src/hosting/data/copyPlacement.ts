@@ -1,6 +1,6 @@
 import { missingExtensions } from '../service/index.ts';
-import type { Database, DataPeerReport, DataSet } from './dataRecords.ts';
-import { copiesWanted, replaceCopyMs, roomBytesMin } from './limits.ts';
+import type { AnySet, Database, DataPeerReport } from './dataRecords.ts';
+import { copiesWanted, replaceCopyMs, roomBytesMin, volumesMax } from './limits.ts';
 import { type DataHost, ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
 
 /** The copies of a database or a folder, as its primary sees them. */
@@ -15,7 +15,7 @@ export interface CopyHealth {
 }
 
 /** Adds a missing copy, or removes a surplus one when enough others keep up. */
-export function placeCopies<T extends DataSet>(set: T, health: CopyHealth, situation: Situation): Step<T> | undefined {
+export function placeCopies<T extends AnySet>(set: T, health: CopyHealth, situation: Situation): Step<T> | undefined {
   const { hosts, hasLasted } = situation;
   const usable = set.copies.filter((peer) => isStaying(peer, situation) && !health.isFailing(hosts.get(peer)!));
   const lost = set.copies.filter((peer) => hasLasted(`lost ${peer}`, !usable.includes(peer), replaceCopyMs));
@@ -42,8 +42,9 @@ export function hasRoomFor({ isLeaving, freeBytes }: DataPeerReport, bytes: numb
   return !isLeaving && freeBytes > bytes + roomBytesMin;
 }
 
-export function canHoldVolumes({ volumes }: DataPeerReport): boolean {
-  return volumes !== undefined;
+/** Whether a peer can take a further volume. */
+export function canHoldVolumes({ volumes, volumeObstacle }: DataPeerReport): boolean {
+  return volumes !== undefined && volumeObstacle === undefined && Object.keys(volumes).length < volumesMax;
 }
 
 export function canRun(host: DataPeerReport, { architecture, major, extensions }: Database): boolean {
@@ -70,8 +71,11 @@ export function bestHost(
 ): string | undefined {
   const sharing = (host: DataHost, domain: 'zone' | 'machine'): number =>
     copies.filter((peer) => host[domain] !== '' && hosts.get(peer)?.[domain] === host[domain]).length;
-  const loadOf = ({ databases, folders }: DataHost): number =>
-    Object.values(databases).reduce((sum, { role }) => sum + (role === 'primary' ? 2 : 1), Object.keys(folders).length);
+  const loadOf = ({ databases, folders, volumes }: DataHost): number =>
+    Object.values({ ...databases, ...volumes }).reduce(
+      (sum, { role }) => sum + (role === 'primary' ? 2 : 1),
+      Object.keys(folders).length,
+    );
   return able
     .filter(({ peer }) => !copies.includes(peer))
     .sort(

@@ -4,10 +4,10 @@ import { type App, memoryOf, releaseOf } from '../app.ts';
 import { dataKindOf, isolationOf, keeperOf, type StoredService, type WantedIsolation } from '../service/index.ts';
 import type { Database, Folder, Volume } from './dataRecords.ts';
 
-/** A database, a volume or a folder that an application wants. */
+/** A database or a folder that an application wants. */
 export interface DataSpec extends Pick<StoredService, 'memoryBytes' | 'postgres'> {
   readonly isolation: WantedIsolation;
-  readonly kind: 'database' | 'volume' | 'folder';
+  readonly kind: 'database' | 'folder';
   readonly name: string;
 }
 
@@ -25,9 +25,11 @@ export interface DatabaseOrder {
   readonly savedSegment?: string | undefined;
 }
 
-export interface VolumeOrder {
+export interface VolumeOrder extends Omit<FolderOrder, 'record'> {
   readonly record: Volume;
   readonly version: number;
+  /** The time in which all its copies are compared once; missing: never. */
+  readonly scrubEveryMs?: number | undefined;
 }
 
 export interface FolderOrder {

@@ -11,20 +11,18 @@ import { ReportBoard } from '../reportBoard.ts';
 import { reportWaitMsFor } from './commonBuild.ts';
 import { type DataOrder, type DataSpec, partsOfDataName } from './dataOrder.ts';
 import {
-  type Database,
+  type AnySet,
   type DataPeerReport,
   type DataRecord,
-  type DataSet,
-  type Folder,
   idOfRecord,
+  isDataSet,
   type MachineData,
   noPeer,
-  type Replicated,
+  servedKindOf,
   withoutFigures,
 } from './dataRecords.ts';
-import { decideAsStandby, newDatabase, newVolume } from './failoverRules.ts';
-import { decideFolder, newFolder, possibleLossOf } from './folderRules.ts';
-import { assertFolderStep, assertReplicatedStep } from './invariants.ts';
+import { decide, newRecord } from './decisions.ts';
+import { possibleLossOf } from './folderRules.ts';
 import {
   blindMsMax,
   busyDataTickMs,
@@ -34,13 +32,13 @@ import {
   idleDataTickMs,
   staleReportMs,
 } from './limits.ts';
-import { decideAsPrimary } from './primaryRules.ts';
-import { finishRestore } from './restoreRules.ts';
 import { type DataHost, type DataMember, isStaying, type Note, type Situation, type Step } from './situation.ts';
 
 export interface DataPeerHost extends LoopControlHost {
   newId(): string;
   readMembers(done: (members: readonly DataMember[]) => void): void;
+  /** Whether the system has the feature level for them. */
+  allowsVolumes(): boolean;
   specs(): readonly DataSpec[];
   /** Passes the desired state to the runner. `isNeeded`: the runner must start if it does not run. */
   follow(order: DataOrder, isNeeded: boolean): void;
@@ -48,11 +46,9 @@ export interface DataPeerHost extends LoopControlHost {
   report(): MachineData | undefined;
 }
 
-type AnySet = Replicated | Folder;
 type Stored = readonly Versioned<DataRecord>[];
 type Write = Step<AnySet> & { readonly version: number };
 
-const newRecordOf = { database: newDatabase, volume: newVolume, folder: newFolder };
 const { data, dataStates } = systemRecords;
 /** The reports within `data`. Databases, folders and deletions sort before them, and the survey after them. */
 const reportPrefix = 'peer/';
@@ -84,12 +80,8 @@ export class DataPeer {
     this.#control = new LoopControl(host);
   }
 
-  get sets(): readonly (Database | Folder)[] {
-    return this.#allSets.filter((set) => set.kind !== 'volume');
-  }
-
-  get #allSets(): readonly AnySet[] {
-    return this.records.filter(isSet);
+  get sets(): readonly AnySet[] {
+    return this.records.filter(isDataSet);
   }
 
   get loop(): LoopReport {
@@ -105,7 +97,7 @@ export class DataPeer {
       set.kind === 'folder'
         ? set.openFor === '' && [...this.#hosts.values()].some(({ claims }) => set.name in claims)
         : set.isMoving || set.next !== noPeer || (set.sync === noPeer && !set.isAlone && !set.isWaiting);
-    const isBusy = this.#allSets.some((set) => specOf(set, specs) !== undefined && isChanging(set));
+    const isBusy = this.sets.some((set) => specOf(set, specs) !== undefined && isChanging(set));
     return Math.min(dataReportMs, Math.max(isBusy ? busyDataTickMs : dataTickMs, dataTickMsPerPeer * this.#hosts.size));
   }
 
@@ -117,8 +109,9 @@ export class DataPeer {
     const hasRole = (set: AnySet): boolean =>
       set.kind === 'folder'
         ? set.primary === name
-        : [set.primary, set.sync].includes(name) && specOf(set, this.#host.specs()) !== undefined;
-    return this.#host.nowMs() - this.#readMs < blindMsMax && this.#allSets.some((set) => hasRole(set) && hasHeir(set));
+        : [set.primary, set.sync].includes(name) &&
+          (set.kind === 'volume' || specOf(set, this.#host.specs()) !== undefined);
+    return this.#host.nowMs() - this.#readMs < blindMsMax && this.sets.some((set) => hasRole(set) && hasHeir(set));
   }
 
   /** `set`: the record that an operator has written. */
@@ -141,7 +134,7 @@ export class DataPeer {
         return done(false);
       }
 
-      const hasFigures = this.#mayDecide(stored.map(({ value }) => value).filter(isSet));
+      const hasFigures = this.#mayDecide(stored.map(({ value }) => value).filter(isDataSet));
       this.#board.read(hasFigures, (reported) => {
         if (reported === undefined) return done(false);
         const all = [...stored, ...reported.values()];
@@ -184,14 +177,30 @@ export class DataPeer {
     return {
       self: this.#host.name,
       databases,
-      volumes: stored.flatMap(({ value: record, version }) => (record.kind === 'volume' ? { record, version } : [])),
+      volumes: stored.flatMap(({ value: record, version }) =>
+        record.kind === 'volume'
+          ? {
+              record,
+              version,
+              spec: specOf(record, specs),
+              isLeaving: this.isLeaving,
+              scrubEveryMs: this.#scrubEveryMs,
+            }
+          : [],
+      ),
       backup: folderBackupsOf(this.#control.settings.backup),
-      folders: this.#allSets.flatMap((record) =>
+      folders: this.sets.flatMap((record) =>
         record.kind === 'folder' ? { record, spec: specOf(record, specs), isLeaving: this.isLeaving } : [],
       ),
       deleted: this.records.flatMap((one) => (one.kind === 'deleted' ? one.id : [])),
       relays: Object.fromEntries(this.#relays),
     };
+  }
+
+  /** A comparison repairs what it finds, so it needs the authority for that. */
+  get #scrubEveryMs(): number | undefined {
+    const { scrubEveryMs } = this.#control.settings;
+    return Number.isFinite(scrubEveryMs) && this.#control.mayAct('data') ? scrubEveryMs : undefined;
   }
 
   #decide(
@@ -222,13 +231,14 @@ export class DataPeer {
     });
 
     const changes = stored.flatMap(({ value: set, version }) => {
-      if (!isSet(set)) return [];
+      if (!isDataSet(set)) return [];
       const step = decide(set, version, specOf(set, specs) !== undefined, situationFor(`${set.id} ${set.term}`));
       return step === undefined ? [] : [{ ...step, version }];
     });
 
-    const missing = specs.filter((spec) => this.#allSets.every((set) => specOf(set, [spec]) === undefined));
-    const created = missing.flatMap(({ kind, name, postgres }) => {
+    const missing = specs.filter((spec) => this.sets.every((set) => specOf(set, [spec]) === undefined));
+    const created = missing.flatMap((spec) => {
+      const { kind, name } = spec;
       const situation = situationFor(`${kind} ${name}`);
       // After a deletion this peer may not know yet that the application is gone.
       const wasDeleted = this.records.some((one) => one.kind === 'deleted' && one.name === name);
@@ -236,7 +246,7 @@ export class DataPeer {
         hosts.size < members.length ? reportWaitMsFor(kind, [...hosts.values()]) : wasDeleted ? idleDataTickMs : 0;
       if (!situation.hasLasted('missing', true, waitMs)) return [];
 
-      const record = newRecordOf[kind](name, situation, postgres);
+      const record = newRecord(spec, this.#host.allowsVolumes(), situation);
       return record === undefined ? [] : [{ record, version: 0 }];
     });
 
@@ -297,31 +307,12 @@ export function textWithoutFigures(report: MachineData): string {
   return JSON.stringify(withoutFigures(report));
 }
 
-function actionOf({ name, term }: DataSet, note: Note): LoopAction {
-  return { loop: 'data', action: { kind: 'data', ...partsOfDataName(name), ...note }, evidence: { term } };
-}
+function actionOf({ kind, name, term }: AnySet, note: Note): LoopAction {
+  const volume = kind === 'volume' && ({ isVolume: true } as const);
 
-function isSet(record: DataRecord): record is AnySet {
-  return record.kind === 'database' || record.kind === 'volume' || record.kind === 'folder';
+  return { loop: 'data', action: { kind: 'data', ...partsOfDataName(name), ...volume, ...note }, evidence: { term } };
 }
 
 function specOf(set: AnySet, specs: readonly DataSpec[]): DataSpec | undefined {
-  return specs.find(({ kind, name }) => kind === set.kind && name === set.name);
-}
-
-function decide(set: AnySet, version: number, isWanted: boolean, situation: Situation): Step<AnySet> | undefined {
-  if (set.kind === 'folder') {
-    const step = decideFolder(set, situation);
-    if (step !== undefined) assertFolderStep(set, step.record, situation);
-    return step;
-  }
-
-  const { peer } = situation.self;
-  if (!isWanted || !set.copies.includes(peer)) return undefined;
-
-  const step =
-    (set.kind === 'database' ? finishRestore(set, situation) : undefined) ??
-    (set.primary === peer ? decideAsPrimary(set, version, situation) : decideAsStandby(set, situation));
-  if (step !== undefined) assertReplicatedStep(set, step.record, version, situation);
-  return step;
+  return specs.find(({ kind, name }) => kind === servedKindOf(set) && name === set.name);
 }

@@ -17,7 +17,7 @@ export interface DataSet {
 }
 
 /** Data whose commits wait for a named standby. Each change checks the version of the record. */
-interface SynchronousSet extends DataSet {
+export interface SynchronousSet extends DataSet {
   /** The named standby, which has all acknowledged commits. Empty: only the primary has them. */
   readonly sync: string;
   /** The standby that is about to be named (PG-3); empty: none. */
@@ -36,10 +36,18 @@ interface SynchronousSet extends DataSet {
   readonly isWaiting: boolean;
 }
 
-/** A block device. Its commits are its flushes. */
-export interface Volume extends SynchronousSet {
+/** A folder on a replicated block device. Its commits are its flushes. */
+export interface Volume extends SynchronousSet, Pick<Folder, 'isNew' | 'restore' | 'ancestors'> {
   readonly kind: 'volume';
+  /** Its files were lost. So it never begins empty, also if their restore fails. */
+  readonly wasLost?: boolean;
+  /** During a conversion: the record that returns if that fails (VOL-10). */
+  readonly former?: Folder | undefined;
 }
+
+/** The two ways to store the folder of a service. Their records have the same key. */
+export type KeptFiles = Folder | Volume;
+export type AnySet = Database | KeptFiles;
 
 /** The kinds of data that share the rules for standbys and failovers. */
 export type Replicated = Database | Volume;
@@ -105,6 +113,9 @@ export interface Folder extends DataSet {
   readonly current: readonly string[];
   /** The last term whose primary may have lacked writes of the one before (KEEP-8). */
   readonly failoverTerm?: number;
+  /** It is about to become a volume, and admits no instance. Or why the last conversion has failed. */
+  readonly isConverting?: true | undefined;
+  readonly conversionProblem?: string | undefined;
   readonly restore?: FolderRestore;
   /** The ids of the folders from whose backups it was restored. */
   readonly ancestors?: readonly string[];
@@ -160,6 +171,37 @@ export interface DatabaseState extends CopyState {
   readonly figures: { readonly bytes: number; readonly lag: Readonly<Record<string, number>> };
 }
 
+/** All further fields but the first are those of the primary. */
+export interface VolumeState extends CopyState, Pick<FolderState, 'fetched' | 'repository'> {
+  /** Its files are open, and are no whole copy. An empty `lineage` alone may mean that they were not read. */
+  readonly lacksData?: true;
+  /** The file system is mounted, and has the folder. */
+  readonly hasFiles?: boolean;
+  /** Why it cannot be mounted or filled. */
+  readonly mountProblem?: string | undefined;
+  /** The result of putting the files of a restore in place. */
+  readonly installed?: Pick<FolderRestore, 'id' | 'problem'> | undefined;
+  /** The disk is nearly full, so files cannot grow. */
+  readonly isFull?: boolean;
+  /** The copies differ, and there is no majority. */
+  readonly isDisputed?: true;
+}
+
+/** Returns the state of a copy that does not run. */
+export function absentVolume(problem?: string): VolumeState {
+  return {
+    role: problem === undefined ? 'starting' : 'failed',
+    problem: problem ?? '',
+    lineage: '',
+    term: 0,
+    timeline: 0,
+    standbys: [],
+    confirmed: 0,
+    isOpen: false,
+    figures: { bytes: 0 },
+  };
+}
+
 /** The state of a copy of a folder. */
 export interface FolderState {
   readonly term: number;
@@ -176,6 +218,8 @@ export interface FolderState {
   readonly hasDiscardedFiles?: true;
   /** On the primary: the copies that have everything, since no instance writes any more (KEEP-2). */
   readonly settled: readonly string[];
+  /** On the primary: all writers have ended for a conversion. */
+  readonly isAtRest?: true;
   readonly problem: string;
   /** On the one peer that backs the folder up. */
   readonly repository?: RepositoryState | undefined;
@@ -207,7 +251,9 @@ export interface MachineData {
   /** By id. */
   readonly databases: Readonly<Record<string, DatabaseState>>;
   readonly folders: Readonly<Record<string, FolderState>>;
-  readonly volumes?: Readonly<Record<string, CopyState>>;
+  readonly volumes?: Readonly<Record<string, VolumeState>>;
+  /** Why it cannot mount volumes, as a predicate. */
+  readonly volumeObstacle?: string | undefined;
   /** By the name of a folder: a random value for the instance that uses it or waits for it. */
   readonly claims: Readonly<Record<string, string>>;
 }
@@ -239,13 +285,21 @@ export function withoutFigures<Report extends MachineData>(report: Report): Repo
   };
 }
 
+export function isDataSet(record: DataRecord): record is AnySet {
+  return record.kind === 'database' || record.kind === 'volume' || record.kind === 'folder';
+}
+
+/** To applications, backups and clients a volume is a folder. */
+export function servedKindOf({ kind }: Pick<AnySet, 'kind'>): 'database' | 'folder' {
+  return kind === 'database' ? kind : 'folder';
+}
+
 /** Returns the id of a record within its family. */
 export function idOfRecord(record: DataRecord): string {
   if (record.kind === 'survey') return record.kind;
-  // The ids of all data sort before those of the reports.
-  if (record.kind === 'volume') return `device/${record.name}`;
+  if (isDataSet(record)) return `${servedKindOf(record)}/${record.name}`;
 
-  return `${record.kind}/${record.kind === 'peer' ? record.peer : record.kind === 'deleted' ? record.id : record.name}`;
+  return `${record.kind}/${record.kind === 'peer' ? record.peer : record.id}`;
 }
 
 /** The stored value of `sync`, `next`, `preferred` and `archiver` while no peer has that role. */
@@ -256,6 +310,11 @@ export const blockAllCommits: readonly string[] = [noPeer];
 
 export function copyOn(machine: MachineData | undefined, { kind, id }: Replicated): CopyState | undefined {
   return kind === 'database' ? machine?.databases[id] : machine?.volumes?.[id];
+}
+
+/** Returns what a machine reports about the backups of some data in the repository. */
+export function backupStateOn({ databases, folders, volumes }: MachineData, id: string): RepositoryState | undefined {
+  return (databases[id] ?? folders[id] ?? volumes?.[id])?.repository;
 }
 
 export function hasNamedStandby({ sync }: Database): boolean {
@@ -287,8 +346,8 @@ export function withPrimary<T extends Replicated>(set: T, primary: string): T {
 }
 
 /** Whether a peer has the only copy that may continue a database or a folder. `isAlive` judges other peers. */
-export function isOnlyCopy(set: Database | Folder, peer: string, isAlive: (peer: string) => boolean): boolean {
-  const whole = [set.primary, ...(set.kind === 'database' ? [set.sync] : set.current)];
+export function isOnlyCopy(set: AnySet, peer: string, isAlive: (peer: string) => boolean): boolean {
+  const whole = [set.primary, ...(set.kind === 'folder' ? set.current : [set.sync])];
   return whole.includes(peer) && !whole.some((other) => other !== peer && isAlive(other));
 }
 

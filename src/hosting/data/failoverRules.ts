@@ -1,9 +1,17 @@
 import type { PostgresOptions } from '../service/index.ts';
 import { commonBuildOf } from './commonBuild.ts';
-import { bestHost, canHoldVolumes, firstCopies, hasRoomFor } from './copyPlacement.ts';
-import { copyOn, type Database, noPeer, type Replicated, type Volume, withPrimary } from './dataRecords.ts';
+import { bestHost, firstCopies, hasRoomFor } from './copyPlacement.ts';
+import {
+  copyOn,
+  type Database,
+  type DataSet,
+  noPeer,
+  type Replicated,
+  type SynchronousSet,
+  withPrimary,
+} from './dataRecords.ts';
 import { moveMsMax, primaryAbsentMs, primaryDownMs } from './limits.ts';
-import { type DataHost, ifAllowed, type Situation, type Step } from './situation.ts';
+import { ifAllowed, type Situation, type Step } from './situation.ts';
 
 /** Returns the record of a new database; undefined while no peer can run it. */
 export function newDatabase(name: string, situation: Situation, options?: PostgresOptions): Database | undefined {
@@ -13,26 +21,28 @@ export function newDatabase(name: string, situation: Situation, options?: Postgr
 
   const { major, architecture, able } = build;
   const owner = options?.owner && { owner: options.owner };
-  return { kind: 'database', ...newSet(name, able, situation), major, architecture, ...owner, archiver: noPeer };
-}
-
-/** Returns the record of a new volume; undefined while no peer can hold it. */
-export function newVolume(name: string, situation: Situation): Volume | undefined {
-  const able = [...situation.hosts.values()].filter((host) => hasRoomFor(host, 0) && canHoldVolumes(host));
-
-  return able.length === 0 ? undefined : { kind: 'volume', ...newSet(name, able, situation) };
-}
-
-function newSet(name: string, able: readonly DataHost[], situation: Situation): Omit<Replicated, 'kind'> {
   const primary = bestHost(able, [], situation)!;
+  const set = { name, id: situation.newId(), term: 1, primary, copies: firstCopies(primary, able, situation) };
 
   return {
+    kind: 'database',
+    ...withNewLineage(set, situation.newId()),
+    major,
+    architecture,
+    ...owner,
+    archiver: noPeer,
+  };
+}
+
+/** Returns the shared fields of a database or a volume that has no content yet. */
+export function withNewLineage({ name, id, term, primary, copies }: DataSet, lineage: string): SynchronousSet {
+  return {
     name,
-    id: situation.newId(),
-    term: 1,
+    id,
+    term,
     primary,
-    copies: firstCopies(primary, able, situation),
-    lineage: situation.newId(),
+    copies,
+    lineage,
     origin: 'new',
     sync: noPeer,
     next: noPeer,

@@ -1,6 +1,6 @@
 import type { Snapshot } from '../../backup/index.ts';
 import { failure, minuteText, type Result, success } from '../../base/index.ts';
-import type { Folder, FolderState } from './dataRecords.ts';
+import type { Folder, FolderRestore, FolderState, KeptFiles, Volume, VolumeState } from './dataRecords.ts';
 import type { Step } from './situation.ts';
 
 /** Names one backup of a folder. */
@@ -14,7 +14,7 @@ export interface FolderBackupQuery {
   readonly snapshot?: string | undefined;
 }
 
-export function isRestoring({ restore }: Folder): boolean {
+export function isRestoring({ restore }: KeptFiles): boolean {
   return restore?.phase === 'fetching' || restore?.phase === 'installing';
 }
 
@@ -61,14 +61,7 @@ export function advanceRestore(folder: Folder, { fetched, hasData }: FolderState
     const problem = `${folder.primary} has lost the restored files`;
     if (!hasData) return { record: { ...folder, restore: { ...restore, phase: 'failed', problem } } };
 
-    const ancestors = [...new Set([restore.snapshot.data, ...(folder.ancestors ?? [])])].filter(
-      (id) => id !== folder.id,
-    );
-    const reason = `it was restored from the backup of ${minuteText(restore.snapshot.toMs)}`;
-    return {
-      record: { ...folder, ancestors, restore: { ...restore, phase: 'done' } },
-      note: { change: 'hold', peer: folder.primary, reason },
-    };
+    return endRestore(folder, restore);
   }
 
   if (restore?.phase !== 'fetching' || fetched?.id !== restore.id) return undefined;
@@ -77,4 +70,26 @@ export function advanceRestore(folder: Folder, { fetched, hasData }: FolderState
 
   const nextTerm = { term: folder.term + 1, isNew: false, openFor: '', current: [] };
   return { record: { ...folder, ...nextTerm, restore: { ...restore, ...fetched, phase: 'installing' } } };
+}
+
+/** The same for a volume. The verified files wait within it, so any primary can install them. */
+export function advanceVolumeRestore(volume: Volume, { fetched, installed }: VolumeState): Step<Volume> | undefined {
+  const { restore } = volume;
+  const result = restore?.phase === 'fetching' ? fetched : installed;
+  if (restore === undefined || !isRestoring(volume) || result?.id !== restore.id) return undefined;
+
+  if (result.problem !== undefined)
+    return { record: { ...volume, restore: { ...restore, ...result, phase: 'failed' } } };
+  if (restore.phase === 'installing') return endRestore(volume, restore);
+
+  return { record: { ...volume, restore: { ...restore, ...result, phase: 'installing' } } };
+}
+
+function endRestore<T extends KeptFiles>(folder: T, restore: FolderRestore): Step<T> {
+  const ancestors = [...new Set([restore.snapshot.data, ...(folder.ancestors ?? [])])].filter((id) => id !== folder.id);
+  const reason = `it was restored from the backup of ${minuteText(restore.snapshot.toMs)}`;
+  return {
+    record: { ...folder, isNew: false, ancestors, restore: { ...restore, phase: 'done' } },
+    note: { change: 'hold', peer: folder.primary, reason },
+  };
 }

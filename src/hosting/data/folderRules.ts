@@ -1,7 +1,7 @@
 import { isInFuture, minuteText } from '../../base/index.ts';
 import { obstacleTo } from '../containers/requirements.ts';
 import { firstCopies, hasRoomFor, placeCopies } from './copyPlacement.ts';
-import type { Folder, FolderState, MachineData } from './dataRecords.ts';
+import type { DataSet, Folder, FolderState, MachineData } from './dataRecords.ts';
 import { advanceRestore, isRestoring } from './folderRestore.ts';
 import { holderAbsentMs, outdatedCopyMs, replaceCopyMs } from './limits.ts';
 import { ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
@@ -78,7 +78,7 @@ function canUse({ containers }: MachineData, { hasVolumes }: Folder): boolean {
 }
 
 /** Returns another peer whose instance waits for the folder. */
-function claimantOf({ name, primary }: Folder, { hosts }: Situation): string | undefined {
+export function claimantOf({ name, primary }: DataSet, { hosts }: Situation): string | undefined {
   return [...hosts.values()].find(({ peer, claims }) => peer !== primary && claims[name] !== undefined)?.peer;
 }
 

@@ -55,3 +55,10 @@ export const holderAbsentMs = 10_000;
 export const outdatedCopyMs = 5_000;
 /** From this version on, a database of PostgreSQL can sort with ICU, and records its version. */
 export const icuMajorMin = 15;
+
+/** The copies of volumes on one peer. Each mounted one takes a thread and a loop device. */
+export const volumesMax = 200;
+/** An instance usually goes to its volume. If it still waits on another peer after this time, the volume goes there. */
+export const claimPatienceMs = 15_000;
+/** A volume that cannot be mounted moves to its named standby after this time. */
+export const unmountableMsMax = 30_000;

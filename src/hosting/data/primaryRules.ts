@@ -6,8 +6,10 @@ import {
   hasOpened,
   noPeer,
   type Replicated,
+  type Volume,
   withPrimary,
 } from './dataRecords.ts';
+import { claimantOf } from './folderRules.ts';
 import {
   aloneAfterMs,
   betterStandbyMs,
@@ -15,6 +17,7 @@ import {
   moveMsMax,
   roomBytesMin,
   standbySilentMs,
+  unmountableMsMax,
   volumeAloneAfterMs,
 } from './limits.ts';
 import { bestForBackups } from './restoreRules.ts';
@@ -139,24 +142,36 @@ function beginMove({ set, followers, situation }: Primary): Step<Replicated> | u
   const { sync, next, preferred } = set;
   if (situation.hasLasted('preferred', preferred !== noPeer, moveMsMax))
     return { record: { ...set, preferred: noPeer } };
+  if (set.kind === 'volume' && mustStay(set, situation)) return undefined;
+
   const isDue = next === noPeer && followers.includes(sync) && reasonToMove(set, situation) !== undefined;
   return isDue ? { record: { ...set, isMoving: true } } : undefined;
 }
 
-function reasonToMove(set: Replicated, { self, hosts, mayHeal }: Situation): string | undefined {
+/** On a peer that stops, the instance first answers its open requests. A conversion needs the files on its peer. */
+function mustStay({ name, former }: Volume, { self }: Situation): boolean {
+  return former !== undefined || (self.isLeaving && self.claims[name] !== undefined);
+}
+
+function reasonToMove(set: Replicated, { self, hosts, mayHeal, hasLasted }: Situation): string | undefined {
   const { sync, preferred } = set;
   if (self.isLeaving) return `${self.peer} stops or is drained`;
-  if (preferred === sync) return 'an operator chose it';
 
   const standby = hosts.get(sync);
+  if (preferred === sync)
+    return set.kind === 'volume' && standby?.claims[set.name] ? 'the instance runs there' : 'an operator chose it';
   if (standby === undefined || standby.freeBytes <= 2 * roomBytesMin) return undefined;
 
-  const isFull = self.freeBytes < roomBytesMin;
-  const mustYield = self.isQuarantined && !standby.isQuarantined;
-  if (!isFull && !mustYield) return undefined;
+  // In a quarantine a volume follows its instance, which moves only if another peer can run it (QUAR-2).
+  const mustYield = set.kind === 'database' && self.isQuarantined && !standby.isQuarantined;
+  const isUnmountable = hasLasted('unmountable', self.volumes?.[set.id]?.mountProblem !== undefined, unmountableMsMax);
+  const reason = [
+    self.freeBytes < roomBytesMin && `the disk of ${self.peer} is nearly full`,
+    mustYield && `${self.peer} is quarantined`,
+    isUnmountable && `${self.peer} cannot mount it`,
+  ].find(Boolean);
 
-  const reason = isFull ? `the disk of ${self.peer} is nearly full` : `${self.peer} is quarantined`;
-  return mayHeal(set, { change: 'lead', peer: sync, reason }) ? reason : undefined;
+  return reason && mayHeal(set, { change: 'lead', peer: sync, reason }) ? reason : undefined;
 }
 
 /** The named standby takes over after the primary has shut down (PG-2). */
@@ -184,10 +199,11 @@ function placeStandbys({ set, own, followers, situation }: Primary): Step<Replic
   const { primary, sync, next, preferred } = set;
   const restore = set.kind === 'database' ? set.restore : undefined;
   const restorer = restore?.outcome === undefined ? restore?.peer : undefined;
+  const claimant = set.kind === 'volume' ? claimantOf(set, situation) : undefined;
   const health: Parameters<typeof placeCopies>[1] = {
     bytes: own.figures.bytes,
     healthy: [primary, ...followers],
-    pinned: [primary, sync, next, preferred, restorer ?? noPeer],
+    pinned: [primary, sync, next, preferred, restorer ?? claimant ?? noPeer],
     isFailing: (host) => copyOn(host, set)?.role === 'failed',
     canHold: (host) => (set.kind === 'database' ? canRun(host, set) : canHoldVolumes(host)),
   };

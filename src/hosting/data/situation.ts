@@ -1,6 +1,6 @@
 import type { DataChange } from '../../autopilot/index.ts';
 import type { Host } from '../instance.ts';
-import type { DataPeerReport, DataSet } from './dataRecords.ts';
+import type { AnySet, DataPeerReport } from './dataRecords.ts';
 
 /** A peer that is alive, with its failure domains. */
 export interface DataMember extends Pick<Host, 'peer' | 'zone' | 'machine' | 'isQuarantined'> {
@@ -21,7 +21,7 @@ export interface Situation {
   /** By name, including this peer. */
   readonly hosts: ReadonlyMap<string, DataHost>;
   /** Whether the policy and operators allow a repair that is due. If the loop only advises, the note is recorded. */
-  mayHeal(set: DataSet, note?: Note): boolean;
+  mayHeal(set: AnySet, note?: Note): boolean;
   /** Whether a condition holds, and has held in each pass for this long. `key` names the condition. */
   hasLasted(key: string, holds: boolean, ms: number): boolean;
   newId(): string;
@@ -41,7 +41,7 @@ export interface Step<T> {
 }
 
 /** Returns the step of a repair; undefined if it is not allowed. */
-export function ifAllowed<T extends DataSet>(step: Step<T>, situation: Situation): Step<T> | undefined {
+export function ifAllowed<T extends AnySet>(step: Step<T>, situation: Situation): Step<T> | undefined {
   return situation.mayHeal(step.record, step.note) ? step : undefined;
 }
 

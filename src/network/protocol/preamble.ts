@@ -4,7 +4,7 @@ export const preambleStart = 'SELFMAN/1 ';
 /** The reply to frames of the store on a connection that has not proved the peer key. */
 export const keyDemand: string = `${preambleStart}key required\n`;
 
-const services = ['runner', 'http', 'store'] as const;
+const services = ['runner', 'http', 'store', 'volume'] as const;
 
 /** The part of a peer at which a stream ends. */
 export type Service = (typeof services)[number];

@@ -10,14 +10,16 @@ import { makeLink, makeMountPoint, placeIn, seedAt } from './mountPoint.ts';
 import { hasLayout } from './parts/folderLayout.ts';
 import { prepareParts } from './parts/folderParts.ts';
 
+export const otherKindReason = 'its folder cannot pass between a process and a container. Rename the service';
+
 /** The copy of a folder on this machine, as claims see it. */
 export interface ClaimedFolder {
   /** Returns the path of the files if the claim may use them now. Otherwise it returns the reason. */
   admit(claim: FolderClaim): { readonly files: string } | { readonly reason: string };
   /** Whether a request that may write must still wait for the copies. The time is monotonic. */
-  mustDelay(arrivedMs: number): boolean;
+  mustDelay?(arrivedMs: number): boolean;
   /** Called after the last writer has ended. */
-  onRelease(): void;
+  onRelease?(): void;
 }
 
 export interface FolderClaimHost {
@@ -97,7 +99,7 @@ export class FolderClaim implements StorageClaim {
   /** KEEP-9: a takeover would lose the writes of requests that run too far ahead of the copies. */
   delayWrite(isServing: () => boolean): Promise<void> | undefined {
     const arrivedMs = monotonicMs();
-    const mustDelay = (): boolean => this.#host.folder()?.mustDelay(arrivedMs) ?? false;
+    const mustDelay = (): boolean => this.#host.folder()?.mustDelay?.(arrivedMs) ?? false;
 
     return mustDelay() ? waitWhile(() => isServing() && mustDelay()) : undefined;
   }
@@ -108,11 +110,11 @@ export class FolderClaim implements StorageClaim {
   }
 
   /** Stops its processes, because the folder is restored or moves. The task may open it again. */
-  async evict(): Promise<void> {
+  async evict(graceMs = this.task.stopMs): Promise<void> {
     if (this.#user?.group.hasEnded === false) this.#user.onEvict();
-    await this.#user?.group.end(this.task.stopMs);
+    await this.#user?.group.end(graceMs);
 
-    if (this.isOpen) this.#host.folder()?.onRelease();
+    if (this.isOpen) this.#host.folder()?.onRelease?.();
     this.isOpen = false;
   }
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { DataContext } from '../data/index.ts';
-import type { Storage, StorageRequest, WorkloadTask } from '../workload/index.ts';
+import { type Storage, type StorageRequest, serviceOf, type WorkloadTask } from '../workload/index.ts';
 import { type ClaimedFolder, FolderClaim } from './folderClaim.ts';
 
 interface Queue {
@@ -29,6 +29,21 @@ export class FolderClaims implements Storage {
     return [...(this.#queues.get(name)?.claims ?? [])];
   }
 
+  /** KEEP-1: an instance starts only after the one before. */
+  isNext(name: string, claim: FolderClaim): boolean {
+    return claim.isRun || claim === this.of(name).find(({ task }) => serviceOf(task) === serviceOf(claim.task));
+  }
+
+  /** Stops all users of a folder. Without `graceMs` each has its own time for that. */
+  async evictAll(name: string, graceMs?: number): Promise<void> {
+    await Promise.all(this.of(name).map((claim) => claim.evict(graceMs)));
+  }
+
+  /** On a peer that stops, runs must not keep the folder from following its instance. */
+  async evictLastRuns(name: string): Promise<void> {
+    if (this.of(name).every(({ isRun }) => isRun)) await this.evictAll(name);
+  }
+
   claim(task: WorkloadTask, request: StorageRequest): FolderClaim {
     const { name } = request;
     const queue = this.#queues.get(name) ?? { token: randomBytes(8).toString('hex'), claims: new Set() };
@@ -51,7 +66,7 @@ export class FolderClaims implements Storage {
     if (claims.size === 0) this.#queues.delete(name);
 
     const wasLastWriter = claim.isOpen && ![...claims].some(({ isOpen }) => isOpen);
-    if (wasLastWriter) this.#folderOf(name)?.onRelease();
+    if (wasLastWriter) this.#folderOf(name)?.onRelease?.();
     this.#context.changed();
   }
 }

@@ -23,16 +23,17 @@ import {
   privateDirectoryMode,
   remove,
 } from '../machine/index.ts';
-import { serviceOf } from '../workload/index.ts';
 import { FolderBackups } from './backup/folderBackups.ts';
 import { FolderRestorer } from './backup/folderRestorer.ts';
+import { MirrorSource } from './backup/mirrorSource.ts';
+import { RestoreFetcher } from './backup/restoreFetcher.ts';
 import { runCopier, startCopier } from './copierProcess.ts';
 import { EngineWatch } from './engines/engineWatch.ts';
-import type { ClaimedFolder, FolderClaim } from './folderClaim.ts';
+import { type ClaimedFolder, type FolderClaim, otherKindReason } from './folderClaim.ts';
 import type { FolderClaims } from './folderClaims.ts';
 import { FolderSenders } from './folderSenders.ts';
 import { FolderSync } from './folderSync.ts';
-import { noRoomShownMs, repositoryGoneMs } from './limits.ts';
+import { noRoomShownMs } from './limits.ts';
 import { ReplacedFiles } from './replacedFiles.ts';
 import { SuspendedWriters } from './suspendedWriters.ts';
 
@@ -49,13 +50,13 @@ export class KeptFolder implements ClaimedFolder {
   readonly #replaced: ReplacedFiles;
   readonly #backups: FolderBackups;
   readonly #restorer: FolderRestorer;
+  readonly #fetcher: RestoreFetcher;
   readonly #engines: EngineWatch;
   readonly #sync: FolderSync;
   readonly #ended: Promise<void>;
   readonly #self: string;
   #order: FolderOrder;
   #repository: RepositoryOrder | undefined;
-  #repositorySeenMs = performance.now();
   #isolation: Owner['isolation'] = 'any';
   /** The term and the isolation for which the folder is prepared; undefined while it is not. */
   #prepared: string | undefined;
@@ -85,12 +86,15 @@ export class KeptFolder implements ClaimedFolder {
     this.#sync = new FolderSync(this.#folder.own);
     this.#replaced = new ReplacedFiles(context.stores, record);
     this.#restorer = new FolderRestorer(context, record);
-    this.#backups = new FolderBackups(context, record, {
+    this.#fetcher = new RestoreFetcher(context, record, this.#restorer);
+
+    const mirror = new MirrorSource(context, record, {
       isolation: () => this.#owner.isolation,
       startSender: (link, onStatus, skipped) => this.#startSender(link, onStatus, 'send-once', skipped),
       engines: () => this.#engines.search(),
       containers: () => this.#claims.flatMap(({ container }) => container ?? []),
     });
+    this.#backups = new FolderBackups(context, record, mirror);
 
     this.#ended = context.machine.isAlone.then(() => this.#supervise());
   }
@@ -105,9 +109,10 @@ export class KeptFolder implements ClaimedFolder {
       linked,
       late,
       settled: this.#isInUse ? [] : this.#senders.settled,
+      ...(this.#order.record.isConverting && !this.#isInUse && { isAtRest: true }),
       problem: this.#problem || this.#senders.problem || this.#sync.problem,
       repository: this.#backups.state,
-      fetched: this.#restorer.fetched,
+      fetched: this.#fetcher.fetched,
       ...(performance.now() - this.#lackedRoomMs < noRoomShownMs && { hasDiscardedFiles: true }),
       figures: { ...lags, bytes: bytes || this.#backups.bytes, version: this.#version, coverage: this.#coverage },
     };
@@ -133,14 +138,19 @@ export class KeptFolder implements ClaimedFolder {
 
   /** KEEP-1: a task starts only after the record names its claim, and an instance only after the one before. */
   admit(claim: FolderClaim): { readonly files: string } | { readonly reason: string } {
-    const { primary, openFor } = this.#order.record;
+    const { primary, openFor, isConverting } = this.#order.record;
     if (!this.#isPrimary) return { reason: `it waits for its folder, which is on ${primary}` };
 
     if (existsSync(this.#files) && claim.hasVolumes !== belongsToContainers(this.#files))
-      return { reason: 'its folder cannot pass between a process and a container. Rename the service' };
+      return { reason: otherKindReason };
+    if (isConverting) return { reason: 'its folder is being converted' };
 
-    const isNext = claim.isRun || claim === this.#claims.find(({ task }) => serviceOf(task) === serviceOf(claim.task));
-    if (!isNext || openFor !== claim.token || this.#prepared !== this.#wanted || this.#isOver)
+    if (
+      !this.#allClaims.isNext(this.name, claim) ||
+      openFor !== claim.token ||
+      this.#prepared !== this.#wanted ||
+      this.#isOver
+    )
       return { reason: this.#problem || 'it waits for its folder' };
 
     claim.isOpen = true;
@@ -277,7 +287,7 @@ export class KeptFolder implements ClaimedFolder {
   async #step(): Promise<void> {
     if (this.#prepared !== this.#wanted) {
       await this.#stopCopiers();
-      if (this.#term !== this.#order.record.term) await Promise.all(this.#claims.map((claim) => claim.evict()));
+      if (this.#term !== this.#order.record.term) await this.#allClaims.evictAll(this.name);
       if (this.#isInUse) return;
 
       await this.#prepare();
@@ -285,10 +295,11 @@ export class KeptFolder implements ClaimedFolder {
 
     if (!this.#isPrimary || this.#prepared !== this.#wanted) return;
 
-    await this.#evictLastRuns();
+    if (this.#order.isLeaving) await this.#allClaims.evictLastRuns(this.name);
+    if (this.#order.record.isConverting) await this.#allClaims.evictAll(this.name);
 
     const { record, spec } = this.#order;
-    await this.#restorer.fetch(record, this.#repository, this.#owner);
+    await this.#fetcher.fetch(record, this.#repository, this.#owner);
 
     const seed = this.#claims.find((claim) => claim.seed !== undefined)?.seed;
     const isToCreate = record.isNew && !isRestoring(record) && !existsSync(this.#files);
@@ -304,25 +315,7 @@ export class KeptFolder implements ClaimedFolder {
     const staysHere = record.pinnedBy !== undefined && (this.#isInUse || record.openFor !== '');
     if (staysHere) await this.#senders.stop();
     else await this.#senders.follow(record, spec === undefined && this.#claims.length === 0);
-    await this.#followRepository();
-  }
-
-  /** On a peer that stops, runs must not keep the folder from following its instance. */
-  async #evictLastRuns(): Promise<void> {
-    if (!this.#order.isLeaving || !this.#isInUse || this.#claims.some(({ isRun }) => !isRun)) return;
-
-    await Promise.all(this.#claims.map((claim) => claim.evict()));
-  }
-
-  async #followRepository(): Promise<void> {
-    const repository = this.#repository;
-    if (repository?.dueMs !== undefined && this.#order.spec !== undefined) {
-      this.#repositorySeenMs = performance.now();
-      return this.#backups.reconcile({ ...repository, dueMs: repository.dueMs });
-    }
-
-    await this.#backups.stop();
-    if (performance.now() - this.#repositorySeenMs > repositoryGoneMs) this.#backups.removeFiles();
+    await this.#backups.follow(this.#repository, spec !== undefined);
   }
 
   get #markFile(): string {
@@ -368,6 +361,6 @@ export class KeptFolder implements ClaimedFolder {
 
   async #stopCopiers(): Promise<void> {
     this.#prepared = undefined;
-    await Promise.all([this.#receiver?.kill(), this.#senders.stop(), this.#backups.stop(), this.#restorer.stop()]);
+    await Promise.all([this.#receiver?.kill(), this.#senders.stop(), this.#backups.stop(), this.#fetcher.stop()]);
   }
 }

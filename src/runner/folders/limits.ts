@@ -28,3 +28,5 @@ export const layoutBytesMax = 4_096;
 export const folderSyncMs = 1_000;
 /** The kernel reports a failed write only once, and the next sync succeeds without it. So its problem stays this long. */
 export const diskErrorKeptMs = 3_600_000;
+/** The time in which a trial restore must load its dumps. */
+export const trialMsMax = 12 * 3_600_000;

@@ -1,7 +1,7 @@
 import { existsSync, lchownSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../base/index.ts';
-import type { Folder } from '../../hosting/index.ts';
+import type { DataSet, Folder } from '../../hosting/index.ts';
 import { filesName } from '../copier/index.ts';
 import { replacedName, replaceFile, StoreFolder } from '../data/index.ts';
 import { makePassage, privateDirectoryMode } from '../machine/index.ts';
@@ -20,7 +20,7 @@ export class ReplacedFiles {
   readonly #historyFile: string;
   #history: History;
 
-  constructor(stores: string, record: Folder) {
+  constructor(stores: string, record: DataSet) {
     const { base, own } = new StoreFolder(stores, record);
     this.#parent = join(stores, replacedName);
     this.#suffix = `${record.name}.${record.id}`;

@@ -1,5 +1,6 @@
 /** Streams between the runners of peers, and the TCP connections that they carry. */
 
+export { ChildSockets } from './childSockets.ts';
 export { DataLinks, type LinkRequest } from './dataLinks.ts';
 export { type Handlers, headOf, refuseUpgrade, releaseHeader } from './httpHandlers.ts';
 export {
@@ -20,6 +21,7 @@ export { familyOf, isNetwork, listOfNetworks } from './networks.ts';
 export { OlderPeerPort } from './olderPeerPort.ts';
 export type { PeerDialer, RemoteRunner } from './peerDialer.ts';
 export { RunnerStreams } from './runnerStreams.ts';
+export { StreamCredential, type TrustedPeers } from './streamCredential.ts';
 export { splice } from './tcp/splice.ts';
 export { TcpPorts } from './tcp/tcpPorts.ts';
 export { TcpRouter } from './tcp/tcpRouter.ts';

@@ -1,4 +1,7 @@
-import type { Paths } from '../../network/protocol/index.ts';
+import type { Paths, Service } from '../../network/protocol/index.ts';
+
+/** The streams that end in the runner, and in its volume process. */
+export type ChildService = Extract<Service, 'runner' | 'volume'>;
 
 /** The paths to other peers. */
 export interface PathOrder {
@@ -16,6 +19,6 @@ export type StreamRequest =
 
 /** Comes with a socket that the peer port has accepted, or answers a `connect`. */
 export type SocketNote =
-  | { readonly kind: 'accepted'; readonly channel: string }
+  | { readonly kind: 'accepted'; readonly service: ChildService; readonly channel: string }
   | { readonly kind: 'connected'; readonly request: number; readonly channel: string }
   | { readonly kind: 'unreachable'; readonly request: number };

@@ -11,21 +11,25 @@ import {
 import type { Path } from '../../network/protocol/index.ts';
 import type { PeerCredential } from '../../security/index.ts';
 import { peerConnectMsMax } from '../machine/index.ts';
+import { ChildSockets } from './childSockets.ts';
 import { HandshakeQueue } from './handshakeQueue.ts';
 import { streamUseMs } from './limits.ts';
-import type { PathOrder, SocketNote, StreamRequest } from './messages.ts';
+import type { ChildService, PathOrder, SocketNote, StreamRequest } from './messages.ts';
 import type { PeerDialer, RemoteRunner } from './peerDialer.ts';
 
 export interface RunnerStreamsHost {
-  /** Sends a message to the peer of this runner. */
+  /** Sends a message to the parent of this process. */
   send(request: StreamRequest): void;
   /** Takes a stream that another runner has opened. */
   serve(stream: Socket): void;
 }
 
-/** The streams between this runner and others. Its peer finds the paths, and hands over the sockets of its port. */
+/** The streams of a runner or its volume process. The peer finds the paths, and hands down the sockets of its port. */
 export class RunnerStreams implements PeerDialer {
   readonly sockets = new SocketReceiver<SocketNote>(([tcp], note) => this.#onSocket(tcp, note));
+  /** For the streams of the other service. */
+  readonly childSockets = new ChildSockets();
+  readonly #service: ChildService;
   readonly #credential: PeerCredential | undefined;
   readonly #host: RunnerStreamsHost;
   readonly #streams: Streams;
@@ -37,7 +41,9 @@ export class RunnerStreams implements PeerDialer {
   #lastRequest = 0;
   #reportedUse: readonly string[] = [];
 
-  constructor(credential: PeerCredential | undefined, host: RunnerStreamsHost) {
+  constructor(service: ChildService, credential: PeerCredential | undefined, host: RunnerStreamsHost) {
+    this.#service = service;
+    this.childSockets.network = { connect: (peer) => this.#connectThroughParent(peer) };
     this.#credential = credential;
     this.#host = host;
     this.#streams = new Streams(credential);
@@ -45,10 +51,13 @@ export class RunnerStreams implements PeerDialer {
     setInterval(() => this.#reportUse(), streamUseMs).unref();
   }
 
-  follow({ paths, olderPeers }: PathOrder): void {
+  follow(order: PathOrder): void {
+    const { paths, olderPeers } = order;
     this.#paths = new Map(paths.best.map((path) => [path.peer, path]));
     for (const peer of olderPeers) this.#paths.set(peer, 'older');
+
     this.#streams.follow(paths);
+    this.childSockets.follow(order);
   }
 
   pathTo(peer: string): Path | 'older' | undefined {
@@ -73,12 +82,18 @@ export class RunnerStreams implements PeerDialer {
     // The usual case does not wait for the store's thread, and still works after the peer has exited.
     const isDirect = path?.kind === 'direct' && path.state === 'responsive';
     const tcp = isDirect ? await dial(path.address).catch(() => undefined) : undefined;
-    if (isDirect && tcp !== undefined) return this.#streams.open({ tcp, channel: path.channel }, 'runner', options);
+    if (isDirect && tcp !== undefined)
+      return this.#streams.open({ tcp, channel: path.channel }, this.#service, options);
 
     // After a failed dial the peer tries too, and so learns that it needs another path.
+    return this.#streams.open(await this.#connectThroughParent(peer), this.#service, options);
+  }
+
+  async #connectThroughParent(peer: string): Promise<PortConnection> {
     const connection = process.connected ? await this.#request(peer) : undefined;
     if (connection === undefined) throw new Error(`there is no path to ${peer}`);
-    return this.#streams.open(connection, 'runner', options);
+
+    return connection;
   }
 
   #request(peer: string): Promise<PortConnection | undefined> {
@@ -98,8 +113,11 @@ export class RunnerStreams implements PeerDialer {
   #onSocket(tcp: Socket | undefined, note: SocketNote): void {
     const connection = tcp && note.kind !== 'unreachable' ? { tcp, channel: note.channel } : undefined;
     if (note.kind === 'accepted') {
-      if (connection !== undefined) this.#accept(connection);
-      return;
+      if (connection === undefined) return;
+
+      return note.service === this.#service
+        ? this.#accept(connection)
+        : this.childSockets.accept(note.service, connection);
     }
 
     const done = this.#requests.get(note.request);
@@ -108,7 +126,7 @@ export class RunnerStreams implements PeerDialer {
   }
 
   #reportUse(): void {
-    const channels = this.#streams.usedChannels;
+    const channels = [...new Set([...this.#streams.usedChannels, ...this.childSockets.usedChannels])];
     if (channels.join() !== this.#reportedUse.join()) this.#host.send({ kind: 'use', channels });
     this.#reportedUse = channels;
   }

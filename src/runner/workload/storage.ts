@@ -43,4 +43,9 @@ export interface VolumeUser {
   readonly isServing: boolean;
   /** Runs a command with its user and variables. Returns why that has failed; undefined after a success. */
   execute(words: readonly string[], options: ExecuteOptions): Promise<string | undefined>;
+  /**
+   * Starts a second container without a network on restored files, and waits until it has loaded its dumps and `probe`
+   * succeeds in it. Rejects with the reason if it does not.
+   */
+  tryRestored(files: string, probe: readonly string[], signal: AbortSignal): Promise<void>;
 }

@@ -1,6 +1,6 @@
 import type { Random } from '../../base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
-import { type DataOrder, DataPeer, type MachineData, type Replicated } from '../../hosting/index.ts';
+import { type DataOrder, DataPeer, type MachineData, type Replicated, servedKindOf } from '../../hosting/index.ts';
 import { RecordClient } from '../../records/index.ts';
 import type { Call } from '../../router/index.ts';
 import type { Universe } from '../../world/simulated/index.ts';
@@ -21,7 +21,7 @@ export interface DataNetwork {
 
 /** The server of the data on a machine, from its boot to its crash. */
 export interface DataServer {
-  report(): Pick<MachineData, 'databases' | 'volumes'>;
+  report(): Pick<MachineData, 'databases' | 'volumes'> & Partial<Pick<MachineData, 'claims'>>;
   follow(order: DataOrder): void;
   step(): void;
 }
@@ -51,13 +51,14 @@ export class DataMachine {
 
     const server = this.#network.startServer(this);
     const records: RecordClient = new RecordClient((call) => this.#send(call, records));
-    const specs = [{ kind: this.#network.kind, name: dataName, memoryBytes: 0, isolation: 'any' }] as const;
+    const specs = [{ kind: servedKindOf(this.#network), name: dataName, memoryBytes: 0, isolation: 'any' }] as const;
     const peer = new DataPeer({
       name: this.name,
       records,
       nowMs: () => this.nowMs(),
       wallMs: () => this.nowMs(),
       newId: () => this.random.hex(8),
+      allowsVolumes: () => true,
       specs: () => specs,
       report: () => this.#report(server),
       readMembers: (done) => done(this.#members),
@@ -97,9 +98,9 @@ export class DataMachine {
       majors: [17],
       architecture: '',
       hasBackupFolder: false,
-      ...server.report(),
       folders: {},
       claims: {},
+      ...server.report(),
     };
   }
 

@@ -7,6 +7,7 @@ class Story extends VolumeRun {
   flushedMs = 0;
   longestStallMs = 0;
   operations = [];
+  repairs = [];
 
   constructor(peers) {
     super('volume', { seed: 1, peers }, {});
@@ -36,6 +37,20 @@ class Story extends VolumeRun {
   onOperation(peer, operation) {
     super.onOperation(peer, operation);
     this.operations.push({ peer, ...operation });
+  }
+
+  onDamage(peer, extent) {
+    this.repairs.push([peer, extent]);
+  }
+
+  /** Changes a sector on an idle disk, and returns its number. */
+  damage(peer) {
+    const disk = this.diskOf(peer);
+    const sector = disk.durable.image.findIndex(Boolean);
+    disk.durable.image[sector]++;
+    disk.losePower();
+
+    return sector;
   }
 
   /** Ends the writes, and waits until all regions have stamps. */
@@ -146,4 +161,32 @@ test('the named standby takes over from a primary whose disk hangs', () => {
 
   expect(story.run(5)).toBeGreaterThan(0);
   expect(story.record.primary).toBe(sync);
+});
+
+test.each(['primary', 'sync'])('a damaged %s is repaired from the two other copies (VOL-7)', (role) => {
+  const story = new Story(3);
+  const peer = story.record[role];
+  story.rest();
+
+  const { image } = story.diskOf(peer).durable;
+  const whole = image.slice();
+  const sector = story.damage(peer);
+  story.run(40);
+
+  expect(image).toEqual(whole);
+  expect(story.repairs).toEqual([[peer, Math.floor(sector / 2)]]);
+});
+
+test('of two copies that differ neither is overwritten, and the primary says so (VOL-7)', () => {
+  const story = new Story(2);
+  story.serverOf(story.record.sync).step = () => undefined;
+  story.rest();
+  story.run(30);
+
+  const { id, primary } = story.record;
+  story.damage(primary);
+  story.run(40);
+
+  expect(story.operations.filter(({ kind }) => kind === 'write')).toEqual([]);
+  expect(story.serverOf(primary).report().volumes[id].isDisputed).toBe(true);
 });

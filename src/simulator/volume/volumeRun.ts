@@ -54,6 +54,11 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
     return mount;
   }
 
+  /** No fault of a run damages a disk. */
+  onDamage(peer: string, extent: number): void {
+    assert(false, `VOL-7: extent ${extent} differs on ${peer}`);
+  }
+
   onFlush(mount: Mount): void {
     this.commits++;
     this.#checks.onFlush(mount);

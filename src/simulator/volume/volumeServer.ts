@@ -1,7 +1,7 @@
 import type { DataOrder, Volume, VolumeOrder } from '../../hosting/index.ts';
 import { type CopyReply, type CopyRequest, type Link, VolumeCopy, volumeTickMs } from '../../volume/index.ts';
 import type { Universe } from '../../world/simulated/index.ts';
-import type { DataMachine, DataServer } from '../data/dataMachine.ts';
+import { type DataMachine, type DataServer, dataName } from '../data/dataMachine.ts';
 import type { After, DiskModel } from './diskModel.ts';
 import { LinkEnd, type Route } from './linkModel.ts';
 import { geometry } from './medium.ts';
@@ -11,7 +11,10 @@ export interface VolumeNetwork extends UserHost {
   readonly universe: Universe;
   /** Returns the server of a machine's last boot. */
   serverOf(peer: string): VolumeServer;
+  onDamage(peer: string, extent: number): void;
 }
+
+const scrubEveryMs = 16_000;
 
 /** The real `VolumeCopy` during one boot of a machine. It is mounted whenever it may be. */
 export class VolumeServer implements DataServer {
@@ -29,8 +32,10 @@ export class VolumeServer implements DataServer {
 
   report(): ReturnType<DataServer['report']> {
     const running = this.#running;
+    // All machines compete for the creation of the volume.
+    if (running === undefined) return { databases: {}, volumes: {}, claims: { [dataName]: this.#machine.name } };
 
-    return { databases: {}, volumes: running === undefined ? {} : { [running.record.id]: running.copy.state } };
+    return { databases: {}, volumes: { [running.record.id]: running.copy.state } };
   }
 
   follow({ volumes: [order] }: DataOrder): void {
@@ -38,7 +43,7 @@ export class VolumeServer implements DataServer {
     if (order.record.term !== this.#running?.record.term) this.#user = undefined;
 
     const copy = this.#running?.copy ?? this.#start(order);
-    copy.follow(order);
+    copy.follow({ ...order, scrubEveryMs });
     this.#running = { copy, record: order.record };
   }
 
@@ -64,6 +69,7 @@ export class VolumeServer implements DataServer {
         digest: (bytes) => bytes.join(),
         newId: () => random.hex(16),
         isInUse: () => this.#user !== undefined,
+        onDamage: (peer, extent) => this.#network.onDamage(peer, extent),
       },
       order,
     );

@@ -13,6 +13,7 @@ export interface UserHost {
 
 const openWritesMax = 4;
 const writeSectorsMax = 5;
+const discardSectorsMax = 16;
 /** Writes stay within a window that sometimes moves, so that other regions become idle. */
 const windowSectors = 20;
 const shares = { flush: 0.4, discard: 0.1, read: 0.05, move: 0.01 };
@@ -56,8 +57,11 @@ export class VolumeUser {
 
   #write({ model }: Mount): void {
     const first = this.#window + this.#random.below(windowSectors);
-    const count = Math.min(1 + this.#random.below(writeSectorsMax), sectorCount - first);
     const isDiscard = this.#random.chance(shares.discard);
+    const count = Math.min(
+      1 + this.#random.below(isDiscard ? discardSectorsMax : writeSectorsMax),
+      sectorCount - first,
+    );
     const value = isDiscard ? 0 : this.#host.newValue();
     model.write({ first, count, value });
 

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
+  type AnySet,
   type AppPlan,
   checkLeftData,
   commonBuildOf,
@@ -12,17 +13,17 @@ import {
   dataPeersKnownMs,
   dataSpecsOf,
   deletedKeptMs,
-  type Folder,
   idOfRecord,
+  isDataSet,
   isOnlyCopy,
+  type KeptFiles,
   missingExtensions,
   type PostgresOptions,
   roomBytesMin,
+  servedKindOf,
   surveyMs,
-  withFailover,
-  withPrimary,
 } from '../../../hosting/index.ts';
-import { kindOf, type StoredService } from '../../../hosting/service/index.ts';
+import { keeperOf, kindOf, type StoredService } from '../../../hosting/service/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
@@ -35,6 +36,8 @@ import { beginRestore, type DatabaseRestoreRequest } from './databaseRestore.ts'
 import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
 import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';
 import { optionsProblem } from './postgresCheck.ts';
+import { promoted } from './promotion.ts';
+import { converting, copierWarning, volumeLevelProblem } from './volumeChecks.ts';
 
 export interface DataAdminHost {
   readonly root: Root;
@@ -44,11 +47,10 @@ export interface DataAdminHost {
   /** Makes this peer read the records at once. */
   changed(): void;
   /** An operator has replaced a primary that was down. */
-  onFailover(set: Data): void;
+  onFailover(set: AnySet): void;
 }
 
-type Data = Database | Folder;
-type Change = (set: Data, snapshot: DataSnapshot) => Result<Data | undefined, string>;
+type Change = (set: AnySet, snapshot: DataSnapshot) => Result<AnySet | undefined, string>;
 
 export function newDataId(): string {
   return randomBytes(6).toString('hex');
@@ -96,7 +98,17 @@ export class DataAdmin {
       if (database === undefined) created.push(service);
     }
 
-    return created.length === 0 ? success('') : this.#checkNewDatabases(created);
+    const ofDatabases = created.length === 0 ? success('') : await this.#checkNewDatabases(created);
+    const folders = services.filter((one) => dataKindOf(one) === 'folder').map((one) => dataNameOf(app, keeperOf(one)));
+    const exists = (name: string): boolean => sets.some((set) => set.kind !== 'database' && set.name === name);
+    if (!ofDatabases.ok || folders.every(exists)) return ofDatabases;
+
+    const ofFolders = copierWarning(await this.#surveyOnce(), await this.#allowsVolumes());
+    return success([ofDatabases.value, ofFolders].filter(Boolean).join('\n'));
+  }
+
+  async #allowsVolumes(): Promise<boolean> {
+    return (await this.#host.root.state()).versions.level >= levelFor.volumes;
   }
 
   async #checkNewDatabases(services: readonly StoredService[]): Promise<Result<string, string>> {
@@ -134,7 +146,9 @@ export class DataAdmin {
     const [app, snapshot] = await Promise.all([this.#host.root.records.get(systemRecords.apps.at(name)), this.#read()]);
     if (!app.ok || snapshot === undefined) return failure(unreachable);
 
-    const existing = snapshot.sets.filter((set) => set.kind === 'database' || !set.isNew);
+    const existing = snapshot.sets
+      .filter((set) => set.kind === 'database' || !set.isNew || (set.kind === 'volume' && set.former))
+      .map((set) => ({ kind: servedKindOf(set), name: set.name }));
     return app.value === undefined ? success([]) : checkLeftData(app.value, plan, existing, mayLeave);
   }
 
@@ -163,36 +177,12 @@ export class DataAdmin {
     return hosts;
   }
 
-  /** Moves the primary of a database. `mayLose`: a copy takes over at once, whatever it lacks. */
-  async lead(name: string, peer: string, mayLose: boolean): Promise<Result<Data, string>> {
+  /** Moves the primary of a database or a volume. `mayLose`: a copy takes over at once, whatever it lacks. */
+  async lead(name: string, peer: string, mayLose: boolean): Promise<Result<AnySet, string>> {
     let termBefore: number | undefined;
     const led = await this.#change(name, (set, { hosts }) => {
       termBefore = set.term;
-      if (!set.copies.includes(peer) || !hosts.has(peer))
-        return failure(`${peer} is no running peer with a copy. The copies are on ${set.copies.join(', ')}`);
-      if (peer === set.primary) return success(set);
-
-      const host = hosts.get(set.primary);
-      const isUp = set.kind === 'folder' ? host?.folders[set.id]?.hasData : host?.databases[set.id]?.role === 'primary';
-      if (set.kind === 'database' && isUp) return success({ ...set, preferred: peer });
-      if (isUp) return failure('a folder moves only with its instance');
-      if (set.kind === 'folder' && set.pinnedBy !== undefined)
-        return failure(
-          `no copy follows the files of ${set.pinnedBy}. Use selfman backups restore --folder ${name} --at 0s`,
-        );
-
-      const { databases, folders } = hosts.get(peer)!;
-      const hasData = set.kind === 'folder' ? folders[set.id]?.hasData : databases[set.id]?.lineage === set.lineage;
-      if (!hasData) return failure(`the copy on ${peer} is not complete`);
-      if (set.kind === 'database' && peer === set.sync) return success(withPrimary(set, peer));
-      if (!mayLose && set.kind === 'database' && hosts.has(set.sync))
-        return failure(
-          `${peer} may lack the last writes of ${set.primary}. Choose ${set.sync}, which has them all, or add --lose-commits`,
-        );
-      if (!mayLose)
-        return failure(`${peer} may lack the last writes of ${set.primary}. To go on without them, add --lose-commits`);
-      if (set.kind === 'folder') return success(withFailover(set, peer));
-      return success({ ...withPrimary(set, peer), lineage: newDataId(), origin: set.lineage });
+      return promoted(set, { peer, mayLose, lineage: newDataId() }, hosts);
     });
 
     // A database that has given up commits is recorded by its new primary.
@@ -202,7 +192,7 @@ export class DataAdmin {
   }
 
   /** Begins to restore a database. It serves until the restored copy is ready. */
-  async restore(name: string, request: DatabaseRestoreRequest): Promise<Result<Data, string>> {
+  async restore(name: string, request: DatabaseRestoreRequest): Promise<Result<AnySet, string>> {
     const { root } = this.#host;
     const isPlain = request.atMs !== undefined && (request.snapshot ?? request.from) === undefined;
     if (!isPlain && !(await reachesLevel(root, levelFor.repository)))
@@ -220,12 +210,13 @@ export class DataAdmin {
   }
 
   /** Begins to restore a folder. It serves until the restored files are verified. */
-  async restoreFolder(name: string, request: FolderRestoreRequest): Promise<Result<Folder, string>> {
+  async restoreFolder(name: string, request: FolderRestoreRequest): Promise<Result<KeptFiles, string>> {
     const host = {
       ...this.#host,
       read: () => this.#read(),
       survey: () => this.survey(({ length }) => length > 0),
       newId: newDataId,
+      allowsVolumes: () => this.#allowsVolumes(),
     };
     const begun = await beginFolderRestore(host, name, request);
     this.#host.changed();
@@ -233,8 +224,13 @@ export class DataAdmin {
     return begun;
   }
 
+  /** Begins to convert a copied folder to a volume. Its services stop until that has ended. */
+  async convert(name: string): Promise<Result<AnySet, string>> {
+    return (await this.#allowsVolumes()) ? this.#change(name, converting) : failure(volumeLevelProblem);
+  }
+
   /** Deletes data that no application has, on all peers. Backups stay. */
-  delete(name: string): Promise<Result<Data, string>> {
+  delete(name: string): Promise<Result<AnySet, string>> {
     const advice = 'Remove the application, or deploy it without that service, first';
     return this.#change(
       name,
@@ -244,7 +240,7 @@ export class DataAdmin {
   }
 
   /** Returns the changed record, or the deleted one. A name may have a database and a folder, of which one is in use. */
-  async #change(name: string, change: Change, prefersUsed = true): Promise<Result<Data, string>> {
+  async #change(name: string, change: Change, prefersUsed = true): Promise<Result<AnySet, string>> {
     const snapshot = await this.#read();
     if (snapshot === undefined) return failure(unreachable);
 
@@ -255,7 +251,7 @@ export class DataAdmin {
 
     const record = systemRecords.data.at(idOfRecord(found));
     const done = await this.#host.root.records.transact(async (tx) => {
-      const set = (await tx.get(record)) as Data | undefined;
+      const set = (await tx.get(record)) as AnySet | undefined;
       if (set === undefined) return unknown;
 
       const specs = [...(await tx.list(systemRecords.apps)).values()].flatMap(dataSpecsOf);
@@ -291,7 +287,7 @@ export class DataAdmin {
     if (!apps.ok) return undefined;
 
     return {
-      sets: all.filter((one) => one.kind === 'database' || one.kind === 'folder'),
+      sets: all.filter(isDataSet),
       hosts: new Map(
         all.flatMap((one) => (one.kind === 'peer' && members.includes(one.peer) ? [[one.peer, one]] : [])),
       ),

@@ -1,6 +1,10 @@
 import {
+  type AnySet,
+  backupStateOn,
+  canHoldVolumes,
   canRun,
   copiesWanted,
+  copyOn,
   type Database,
   type DataPeerReport,
   type DataSpec,
@@ -10,12 +14,15 @@ import {
   hasRoomForCopy,
   noPeer,
   partsOfDataName,
+  type Replicated,
+  servedKindOf,
+  type Volume,
 } from '../../../hosting/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
 
 /** The records of all data, with the reports of the peers that are alive. */
 export interface DataSnapshot {
-  readonly sets: readonly (Database | Folder)[];
+  readonly sets: readonly AnySet[];
   readonly hosts: ReadonlyMap<string, DataPeerReport>;
   readonly specs: readonly DataSpec[];
   /** The backup folder of the policy, if it has one. */
@@ -24,18 +31,18 @@ export interface DataSnapshot {
 
 type Details = Omit<DataReport, 'app' | 'service' | 'kind' | 'primary' | 'term'>;
 
-export function isUsed({ kind, name }: Database | Folder, specs: readonly DataSpec[]): boolean {
-  return specs.some((spec) => spec.kind === kind && spec.name === name);
+export function isUsed(set: AnySet, specs: readonly DataSpec[]): boolean {
+  return specs.some((spec) => spec.kind === servedKindOf(set) && spec.name === set.name);
 }
 
 export function dataReports(snapshot: DataSnapshot): readonly DataReport[] {
   return snapshot.sets.map((set) => {
-    const { kind, name, primary, term } = set;
-    const details = set.kind === 'database' ? databaseDetails(set, snapshot) : folderDetails(set, snapshot);
+    const { name, primary, term } = set;
+    const details = detailsOf(set, snapshot);
     const unused = isUsed(set, snapshot.specs) ? {} : ({ state: 'unused', problem: '' } as const);
     return {
       ...partsOfDataName(name),
-      kind,
+      kind: servedKindOf(set),
       primary,
       term,
       spareCopies: spareCopiesOf(set, details.bytes, snapshot),
@@ -46,23 +53,27 @@ export function dataReports(snapshot: DataSnapshot): readonly DataReport[] {
   });
 }
 
+function detailsOf(set: AnySet, snapshot: DataSnapshot): Details {
+  if (set.kind === 'database') return databaseDetails(set, snapshot);
+
+  return set.kind === 'volume' ? volumeDetails(set, snapshot) : folderDetails(set, snapshot);
+}
+
 /** The later one of those in the backup folder and in the repository. */
-function lastBackupOf(
-  { id }: Database | Folder,
-  details: Details,
-  { hosts }: DataSnapshot,
-): Pick<Details, 'backupAtMs'> {
-  const saved = [...hosts.values()].map(({ databases, folders }) => (databases[id] ?? folders[id])?.repository?.fullMs);
+function lastBackupOf({ id }: AnySet, details: Details, { hosts }: DataSnapshot): Pick<Details, 'backupAtMs'> {
+  const saved = [...hosts.values()].map((host) => backupStateOn(host, id)?.fullMs);
   const times = [details.backupAtMs, ...saved].filter((atMs) => atMs !== undefined);
 
   return times.length === 0 ? {} : { backupAtMs: Math.max(...times) };
 }
 
-function spareCopiesOf(set: Database | Folder, bytes: number, { hosts }: DataSnapshot): number {
+function spareCopiesOf(set: AnySet, bytes: number, { hosts }: DataSnapshot): number {
+  const canHold = (host: DataPeerReport): boolean =>
+    set.kind === 'database' ? canRun(host, set) : set.kind === 'folder' || canHoldVolumes(host);
+
   const present = set.copies.filter((peer) => hosts.has(peer));
   const able = [...hosts.values()].filter(
-    (host) =>
-      !present.includes(host.peer) && hasRoomForCopy(host, bytes) && (set.kind === 'folder' || canRun(host, set)),
+    (host) => !present.includes(host.peer) && hasRoomForCopy(host, bytes) && canHold(host),
   );
 
   return Math.max(0, Math.min(copiesWanted - present.length, able.length));
@@ -87,16 +98,7 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
   const { id, primary, sync, major, archiver, restore } = database;
   const stateOf = (peer: string) => hosts.get(peer)?.databases[id];
   const own = stateOf(primary);
-  const copies = database.copies
-    .filter((peer) => peer !== primary)
-    .map((peer): DataReport['copies'][number] => {
-      const { role = 'stopped', timeline } = stateOf(peer) ?? {};
-      const lag = own?.figures.lag[peer];
-      if (!hosts.has(peer)) return { peer, state: 'absent' };
-      if (role === 'copying' || role === 'failed' || role === 'stopped') return { peer, state: role };
-      const isFollowing = own?.standbys.includes(peer) && timeline === own.timeline;
-      return { peer, state: isFollowing ? 'following' : 'behind', ...(lag !== undefined && { lag }) };
-    });
+  const copies = standbysOf(database, hosts, own?.figures.lag);
 
   const backup = stateOf(archiver)?.backup;
   const backupProblem = backup?.problem || archiverProblem(database, snapshot);
@@ -131,11 +133,73 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
   };
 }
 
-/** Returns why a database accepts no clients; empty if it does. */
-function outageOf({ id, name, term, primary, sync, isMoving }: Database, hosts: DataSnapshot['hosts']): string {
-  const own = hosts.get(primary)?.databases[id];
+function standbysOf(
+  set: Replicated,
+  hosts: DataSnapshot['hosts'],
+  lags: Readonly<Record<string, number>> = {},
+): DataReport['copies'] {
+  const own = copyOn(hosts.get(set.primary), set);
+
+  return set.copies
+    .filter((peer) => peer !== set.primary)
+    .map((peer) => {
+      const { role = 'stopped', timeline } = copyOn(hosts.get(peer), set) ?? {};
+      if (!hosts.has(peer)) return { peer, state: 'absent' };
+      if (role === 'copying' || role === 'failed') return { peer, state: role };
+      // For clients, a stopped copy of a folder is one that has everything.
+      if (role === 'stopped' && set.kind === 'database') return { peer, state: role };
+
+      const lag = lags[peer];
+      const isFollowing = own?.standbys.includes(peer) && timeline === own.timeline;
+      return { peer, state: isFollowing ? 'following' : 'behind', ...(lag !== undefined && { lag }) };
+    });
+}
+
+function volumeDetails(volume: Volume, { hosts }: DataSnapshot): Details {
+  const { id, primary, sync, ancestors = [], restore, former } = volume;
+  const own = hosts.get(primary)?.volumes?.[id];
+  const copies = standbysOf(volume, hosts);
+  const failed = copies.find(({ state }) => state === 'failed')?.peer;
+
+  const outage = [
+    former && 'it is being converted',
+    outageOf(volume, hosts),
+    own?.mountProblem && `it cannot be mounted on ${primary}: ${own.mountProblem}`,
+    volume.isNew && volume.wasLost && 'its files were lost, and it waits for a restore',
+    !own?.hasFiles && `it starts on ${primary}`,
+  ].find(Boolean);
+  const problems = [
+    outage,
+    own?.isFull && `the disk of ${primary} is nearly full, so its files cannot grow`,
+    failed && `the copy on ${failed} fails: ${copyOn(hosts.get(failed), volume)!.problem}`,
+    sync === noPeer && `only ${primary} has the last writes`,
+    own?.isDisputed && 'its copies differ, and no two agree',
+  ];
+
+  return {
+    isVolume: true,
+    state: outage ? 'unavailable' : sync === noPeer ? 'exposed' : 'ok',
+    problem: problems.find(Boolean) || '',
+    standby: sync,
+    bytes: own?.figures.bytes ?? 0,
+    copies,
+    backupOwners: [id, ...ancestors],
+    ...(former && { isConverting: true }),
+    ...(own?.isFull && { isFull: true }),
+    ...(own?.isDisputed && { isDisputed: true }),
+    ...(restore && { restore: folderRestoreOf(restore, primary, hosts.has(primary)) }),
+  };
+}
+
+/** Returns why a database or a volume accepts no clients; empty if it does. */
+function outageOf(set: Replicated, hosts: DataSnapshot['hosts']): string {
+  const { name, term, primary, sync, isMoving } = set;
+  const own = copyOn(hosts.get(primary), set);
   if (isMoving) return `it moves to ${sync}`;
-  if (!hosts.has(primary)) return sync === '' ? waitingText(name, primary, 'commits') : `${primary} does not answer`;
+  if (!hosts.has(primary))
+    return sync === ''
+      ? waitingText(name, primary, set.kind === 'volume' ? 'writes' : 'commits')
+      : `${primary} does not answer`;
   if (own?.role === 'primary' && own.term === term) return own.isOpen ? '' : 'it waits for a standby';
   return own?.problem ? `it fails on ${primary}: ${own.problem}` : `it starts on ${primary}`;
 }
@@ -180,6 +244,9 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
     backupOwners: [id, ...ancestors],
     ...(own?.engine && !own.hasVolumes && { engine: own.engine }),
     ...(folder.pinnedBy && isExposed && pinnedDetails(folder, folder.pinnedBy, hosts.has(primary))),
+    ...(folder.isConverting && { isConverting: true }),
+    ...(folder.conversionProblem && { conversionProblem: folder.conversionProblem }),
+    ...(all.every((peer) => hosts.has(peer) && canHoldVolumes(hosts.get(peer)!)) && { isConvertible: true }),
     ...(discardedOn && { discardedOn }),
     ...(restore && { restore: folderRestoreOf(restore, primary, hosts.has(primary)) }),
   };

@@ -1,12 +1,16 @@
 import type { Snapshot } from '../../../backup/index.ts';
 import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
+  canHoldVolumes,
   chooseFolderBackup,
   type DataPeerReport,
+  emptyVolume,
   type Folder,
   type FolderBackupQuery,
   hasRoomForCopy,
+  type KeptFiles,
   obstacleTo,
+  wantsVolume,
 } from '../../../hosting/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
@@ -22,6 +26,7 @@ export interface FolderRestoreHost {
   /** Makes the peers report, which they do not while there is no data. */
   survey(): Promise<unknown>;
   newId(): string;
+  allowsVolumes(): Promise<boolean>;
 }
 
 export interface FolderRestoreRequest extends Pick<FolderBackupQuery, 'atMs' | 'snapshot'> {
@@ -34,7 +39,7 @@ export async function beginFolderRestore(
   host: FolderRestoreHost,
   name: string,
   request: FolderRestoreRequest,
-): Promise<Result<Folder, string>> {
+): Promise<Result<KeptFiles, string>> {
   if (!(await reachesLevel(host.root, levelFor.repository)))
     return failure('this restore needs version 0.5.0 on all peers. Upgrade them first');
 
@@ -46,20 +51,21 @@ export async function beginFolderRestore(
   if (data === undefined) return failure(unreachable);
 
   const { from = name } = request;
-  const original = data.sets.find((set): set is Folder => set.kind === 'folder' && set.name === from);
+  const original = data.sets.find((set) => set.kind !== 'database' && set.name === from);
   const owners = original === undefined ? [] : [original.id, ...(original.ancestors ?? [])];
   const chosen = chooseFolderBackup({ ...request, name: from, owners }, listed.value);
   if (!chosen.ok) return chosen;
 
+  const means = { allowsVolumes: await host.allowsVolumes(), lineage: host.newId() };
   const record = systemRecords.data.at(`folder/${name}`);
   const done = await host.root.records.transact(async (tx) => {
-    const present = (await tx.get(record)) as Folder | undefined;
-    const target = targetOf(present ?? emptyFolder(name, host.newId()), chosen.value, data);
+    const present = (await tx.get(record)) as KeptFiles | undefined;
+    const target = targetOf(present ?? emptyFolder(name, host.newId()), chosen.value, { ...data, ...means });
     if (!target.ok) return target;
 
     const { id, data: owner, toMs, bytes } = chosen.value;
     const snapshot = { id, data: owner, toMs, bytes };
-    const folder: Folder = { ...target.value, restore: { id: host.newId(), snapshot, phase: 'fetching' } };
+    const folder: KeptFiles = { ...target.value, restore: { id: host.newId(), snapshot, phase: 'fetching' } };
     tx.put(record, folder);
 
     return success(folder);
@@ -74,32 +80,45 @@ function emptyFolder(name: string, id: string): Folder {
 }
 
 /** A folder without files, or without a peer that has them, goes to the peer with the most room. */
-function targetOf(folder: Folder, { bytes }: Snapshot, { hosts }: DataSnapshot): Result<Folder, string> {
+function targetOf(
+  folder: KeptFiles,
+  { bytes }: Snapshot,
+  { hosts, allowsVolumes, lineage }: DataSnapshot & { readonly allowsVolumes: boolean; readonly lineage: string },
+): Result<KeptFiles, string> {
   const { name, id, term, primary, copies } = folder;
-  if (hosts.has(primary))
+  if (folder.kind === 'folder' ? folder.isConverting : folder.former) return failure(`${name} is being converted`);
+
+  const own = hosts.get(primary)?.volumes?.[id];
+  const isWiped = own?.role === 'failed' && own.term === term && own.lacksData;
+  if (own?.mountProblem !== undefined)
+    return failure(`${name} cannot be mounted: ${own.mountProblem}. Restore it --as another folder`);
+  if (hosts.has(primary) && !isWiped)
     return folder.restore?.phase === 'installing'
       ? failure(`another restore of ${name} is about to end`)
       : success(folder);
 
-  // The copies of a pinned folder are old.
-  if (folder.pinnedBy === undefined && copies.some((peer) => hosts.get(peer)?.folders[id]?.hasData))
+  if (copies.some((peer) => hasUsableCopy(hosts.get(peer), folder)))
     return failure(`${primary}, which holds ${name}, does not answer. selfman apps data shows how to go on`);
 
   // The backup may have volumes.
   const rankOf = ({ containers }: DataPeerReport): number => Number(obstacleTo({}, containers) !== undefined);
   const [best] = [...hosts.values()]
-    .filter((host) => hasRoomForCopy(host, bytes))
+    .filter((host) => hasRoomForCopy(host, bytes) && (folder.kind === 'folder' || canHoldVolumes(host)))
     .sort((a, b) => rankOf(a) - rankOf(b) || b.freeBytes - a.freeBytes);
   if (best === undefined)
     return failure(`no peer reports 1 GB of free disk space beyond the ${Math.ceil(bytes / 2 ** 20)} MB of the backup`);
 
-  return success({
-    ...folder,
-    term: term + 1,
-    failoverTerm: term + 1,
-    primary: best.peer,
-    copies: [...new Set([...copies, best.peer])],
-    openFor: '',
-    current: [],
-  });
+  const moved = { ...folder, term: term + 1, primary: best.peer, copies: [...new Set([...copies, best.peer])] };
+  const isNewVolume = copies.length === 0 && allowsVolumes && wantsVolume(best, [...hosts.values()]);
+  if (moved.kind === 'volume' || isNewVolume)
+    return success({ ...emptyVolume(moved, lineage), wasLost: !isNewVolume, ancestors: folder.ancestors ?? [] });
+
+  return success({ ...moved, failoverTerm: term + 1, openFor: '', current: [] });
+}
+
+/** The copies of a pinned folder are old. A copy of a volume that was not read may turn out to be whole. */
+function hasUsableCopy(host: DataPeerReport | undefined, folder: KeptFiles): boolean {
+  if (folder.kind === 'folder') return folder.pinnedBy === undefined && host?.folders[folder.id]?.hasData === true;
+
+  return host !== undefined && !host.volumes?.[folder.id]?.lacksData;
 }

@@ -1,5 +1,6 @@
 import { createHmac } from 'node:crypto';
 import type { LoopReport } from '../../../autopilot/index.ts';
+import { levelFor } from '../../../base/index.ts';
 import { DataPeer } from '../../../hosting/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
 import type { PeerNetwork } from '../../../network/index.ts';
@@ -26,6 +27,7 @@ export class HostedData {
   readonly admin: DataAdmin;
   /** Missing if this peer runs no applications. */
   readonly #peer: DataPeer | undefined;
+  #allowsVolumes = false;
   #timer: NodeJS.Timeout | undefined;
   #state: 'joining' | 'idle' | 'running' | 'due' | 'over' = 'joining';
 
@@ -57,6 +59,8 @@ export class HostedData {
       wallMs: Date.now,
       newId: newDataId,
       readMembers: async (done) => {
+        this.#allowsVolumes ||= (await root.state()).versions.level >= levelFor.volumes;
+
         const members = await root.request(root.apps.members, {});
         done(
           members.map((member) => ({
@@ -66,6 +70,7 @@ export class HostedData {
           })),
         );
       },
+      allowsVolumes: () => this.#allowsVolumes,
       specs: () => runner.data.specs,
       follow: (order, isNeeded) => {
         const key = createHmac('sha256', runtime.deployKey).update('data tier').digest('hex');

@@ -12,6 +12,7 @@ export class RunnerData {
   /** This peer's copies of folders, by which instances are placed. */
   folders: RunnerReport['folders'];
   pinned: RunnerReport['pinned'];
+  volumes: RunnerReport['volumes'];
   /** Called after the specs or the state of a copy have changed. */
   onChange: () => void = () => undefined;
 
@@ -31,13 +32,20 @@ export class RunnerData {
     return isSilent ? undefined : this.#report;
   }
 
-  onOrder({ self, folders }: DataMessage): void {
+  get cannotMount(): boolean {
+    return this.#report?.volumeObstacle !== undefined;
+  }
+
+  onOrder({ self, folders, volumes }: DataMessage): void {
     this.#unansweredMs ??= performance.now();
-    const own = folders
-      .filter(({ record }) => [record.primary, ...record.current].includes(self))
+    const own = [...folders, ...volumes]
+      .filter(({ record }) =>
+        [record.primary, ...(record.kind === 'folder' ? record.current : [record.sync])].includes(self),
+      )
       .map(({ record }) => [record.name, record.primary === self ? 'primary' : 'current'] as const);
     this.folders = own.length === 0 ? undefined : Object.fromEntries(own);
     this.pinned = folders.flatMap(({ record }) => (record.primary === self && record.pinnedBy ? record.name : []));
+    this.volumes = volumes.flatMap(({ record }) => (record.primary === self ? record.name : []));
   }
 
   /** `report`: undefined after the runner has ended. */

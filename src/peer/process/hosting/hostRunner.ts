@@ -11,6 +11,7 @@ import {
 } from '../../../hosting/index.ts';
 import {
   blobFolderOf,
+  ChildSockets,
   type DataMessage,
   imagesName,
   type PlacedTask,
@@ -26,7 +27,7 @@ import {
 import type { Log } from '../../../world/index.ts';
 import { RunnerData } from '../data/runnerData.ts';
 import { clearanceRetryMs, filesAgainMs } from '../limits.ts';
-import { RunnerSockets } from '../network/runnerSockets.ts';
+import type { RunnerSockets } from '../network/runnerSockets.ts';
 import type { AppStore } from './appStore.ts';
 import { InstanceLogs } from './instanceLogs.ts';
 import { ReleaseArchives } from './releaseArchives.ts';
@@ -80,7 +81,7 @@ export class HostRunner implements Runner {
   readonly #archives: ReleaseArchives;
   readonly logs: InstanceLogs;
   readonly data = new RunnerData();
-  readonly sockets = new RunnerSockets();
+  readonly sockets: RunnerSockets = new ChildSockets();
   /** Missing if none is needed. */
   clearance: Clearance | undefined;
   readonly #fetching = new Map<string, Promise<void>>();
@@ -140,8 +141,16 @@ export class HostRunner implements Runner {
 
   get report(): StateReport {
     const { relay, instances, ...report } = this.#process?.report ?? idle;
-    const { folders, pinned } = this.data;
-    return { ...report, relay: this.#advertised(relay), instances: [...instances, ...this.#withheld], folders, pinned };
+    const { folders, pinned, volumes, cannotMount } = this.data;
+    return {
+      ...report,
+      relay: this.#advertised(relay),
+      instances: [...instances, ...this.#withheld],
+      folders,
+      pinned,
+      volumes,
+      cannotMount,
+    };
   }
 
   /** Undefined while no runner is needed. */

@@ -68,11 +68,12 @@ export class NetworkService {
         busyPeers.onSignal(address, turn);
         wire.onBusySignal(address);
       },
-      isUsedElsewhere: (channel) => runner?.isUsing(channel) ?? false,
+      isUsedElsewhere: (channel) => runner?.usedChannels.has(channel) ?? false,
     };
     this.peers = new PeerNetwork(platform.identity.name, credential, host, peerKey);
     const acceptors = {
-      runner: runner?.accept.bind(runner),
+      runner: runner?.accept.bind(runner, 'runner'),
+      volume: runner?.accept.bind(runner, 'volume'),
       http: serveHttp && this.peers.streams.acceptor(serveHttp),
       store: this.peers.streams.acceptor((stream) => wire.readFrom(stream)),
     };

@@ -1,6 +1,6 @@
 import type { Context } from 'hono';
 import { failure, type Result } from '../../../base/index.ts';
-import { type Database, dataNameOf, type Folder } from '../../../hosting/index.ts';
+import { type AnySet, dataNameOf, servedKindOf } from '../../../hosting/index.ts';
 import { jsonOr, type Operation, operation } from './operation.ts';
 import { flag, optional, required } from './parameters.ts';
 
@@ -43,6 +43,12 @@ export const appDataOperations: readonly Operation[] = [
   }),
   operation({
     ...change,
+    route: 'POST /app-data/:name/:service/convert',
+    summary: 'Begins to convert a copied folder to a replicated volume',
+    run: async ({ data }, _, context) => replyTo(await data.admin.convert(nameOf(context))),
+  }),
+  operation({
+    ...change,
     route: 'DELETE /app-data/:name/:service',
     summary: 'Deletes a database or a folder that no application has, on all peers',
     run: async ({ data }, _, context) => replyTo(await data.admin.delete(nameOf(context))),
@@ -53,8 +59,11 @@ function nameOf({ req }: Context): string {
   return dataNameOf(req.param('name')!, req.param('service')!);
 }
 
-function replyTo(result: Result<Database | Folder, string>): Response {
+function replyTo(result: Result<AnySet, string>): Response {
   if (!result.ok) return jsonOr('Nothing has changed', result, 400);
   const { value } = result;
-  return Response.json({ kind: value.kind, restore: value.kind === 'database' ? value.restore?.lineage : undefined });
+  return Response.json({
+    kind: servedKindOf(value),
+    restore: value.kind === 'database' ? value.restore?.lineage : undefined,
+  });
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { partsOf } from '../../../backup/files/index.ts';
 import { type BackupPart, isChecked, type RepositoryState, systemPart } from '../../../backup/index.ts';
 import { type Result, success } from '../../../base/index.ts';
-import type { App, DataRecord, Stream } from '../../../hosting/index.ts';
+import { type App, backupStateOn, type DataRecord, type Stream } from '../../../hosting/index.ts';
 import type { BackupPartReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import type { RecordStore } from '../records/recordStore.ts';
@@ -43,9 +43,7 @@ export function partStates(
   const deferred = new Set(record && deferredIn(record));
 
   return [systemPart, ...partsOf(apps, data, streams)].map((part) => {
-    const reported = reports.flatMap(
-      ({ databases, folders }) => (databases[part.data] ?? folders[part.data])?.repository ?? [],
-    );
+    const reported = reports.flatMap((host) => backupStateOn(host, part.data) ?? []);
     // The report of a peer that had the job before may still exist.
     const [latest] = reported.sort((a, b) => (b.sequence ?? b.savedMs ?? 0) - (a.sequence ?? a.savedMs ?? 0));
     const state = stateOf(latest, record?.parts?.[part.data]);

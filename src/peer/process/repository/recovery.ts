@@ -2,6 +2,7 @@ import type { RepositoryAccess } from '../../../backup/index.ts';
 import { Repository } from '../../../backup/repository/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import type { FileSource } from '../../../hosting/index.ts';
+import { isDataSet } from '../../../hosting/index.ts';
 import type { RecoveryPhase } from '../../../httpApi/index.ts';
 import { checkVideoFolder, moveVideoFolder } from '../../../video/server/index.ts';
 import type { BackupRoundsInit } from './backupRounds.ts';
@@ -35,8 +36,7 @@ export class Recovery {
     if (recovery?.id === id) return success('interrupted');
     if (recovery !== undefined) return failure(`this system has a part of another backup. ${advice}`);
 
-    const hasData =
-      apps.length + streams.length > 0 || data.some(({ kind }) => kind === 'database' || kind === 'folder');
+    const hasData = apps.length + streams.length > 0 || data.some(isDataSet);
     return hasData ? failure(`this system has applications or videos. ${advice}`) : success('new');
   }
 

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -24,9 +24,9 @@ import { runContainerChecks } from './containerChecks.ts';
 import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './containerProcess.ts';
 import { userIn } from './imageFiles.ts';
 import type { UnpackedImage } from './images/imageUnpacking.ts';
-import { portsMax, startingCheckMs } from './limits.ts';
+import { portsMax, startingCheckMs, trialProbeMs } from './limits.ts';
 import { ListenerWatch } from './network/listenerWatch.ts';
-import { PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
+import { configure, PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
 import type { Member, ServiceSwitch } from './network/serviceSwitch.ts';
 import { processLimitsOf } from './processLimits.ts';
 import type { Runc } from './runc.ts';
@@ -195,6 +195,40 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     return signal.aborted ? 'it took too long' : tail.explain(text);
   }
 
+  async tryRestored(files: string, probe: readonly string[], signal: AbortSignal): Promise<void> {
+    // Its own files go with the restored ones.
+    const init = { ...this.init, folder: mkdtempSync(join(files, '../../trial-')) };
+    const trial = new ContainerWorkload(this.task, this.#image, init, this.#host);
+
+    try {
+      await configure(trial.network, ['link set lo up']);
+      trial.onNames(new Map(), '127.0.0.1');
+      await trial.#serveOnce(files, probe, signal);
+    } finally {
+      await trial.#group?.kill();
+      trial.network.close();
+      await this.#host.runc.remove(trial.#id);
+    }
+  }
+
+  async #serveOnce(files: string, probe: readonly string[], signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+
+    const tail = new ErrorTail([]);
+    const group = this.start({ kept: { source: files, target: files }, print: (chunk) => tail.append(chunk) });
+    const kill = (): void => void group.kill();
+    group.lowerPriority();
+    signal.addEventListener('abort', kill);
+    void group.isGone.then(() => signal.removeEventListener('abort', kill));
+
+    await this.#loadDumps({ group }, () => undefined);
+    while ((await this.execute(probe, { signal })) !== undefined) {
+      if (group.hasEnded)
+        throw new Error(`the restored database does not start: ${tail.explain((await group.ended).text)}`);
+      await pause(trialProbeMs);
+    }
+  }
+
   onNames(addresses: ReadonlyMap<string, string>, own: string): void {
     this.#address = own;
 
@@ -229,7 +263,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   }
 
   /** The entry point first sets an empty database up, with a server that does not listen. Other users of the volume wait. */
-  async #loadDumps({ group }: CheckRequest, onResult: OnCheck): Promise<void> {
+  async #loadDumps({ group }: Pick<CheckRequest, 'group'>, onResult: OnCheck): Promise<void> {
     for (const [volume, path] of this.#dumps) {
       onResult(false, `it waits until the restored dump of ${volume} is loaded`);
 

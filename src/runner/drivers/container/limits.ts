@@ -29,3 +29,5 @@ export const supportMs = 5_000;
 export const toolMsMax = 60_000;
 /** How long a container may take to accept a connection. */
 export const socketConnectMsMax = 10_000;
+/** How often a trial restore asks whether its database serves. */
+export const trialProbeMs = 1_000;

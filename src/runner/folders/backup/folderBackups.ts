@@ -1,4 +1,3 @@
-import { Duplex, PassThrough } from 'node:stream';
 import { BackupCycle, type BackupSteps } from '../../../backup/cycle/index.ts';
 import {
   isOfRound,
@@ -9,37 +8,43 @@ import {
   startSeries,
 } from '../../../backup/index.ts';
 import { Repository } from '../../../backup/repository/index.ts';
-import type { Folder, RepositoryOrder } from '../../../hosting/index.ts';
-import { filesName, type Status } from '../../copier/index.ts';
+import type { DataSet, RepositoryOrder } from '../../../hosting/index.ts';
+import { filesName } from '../../copier/index.ts';
 import type { DataContext } from '../../data/index.ts';
-import type { Owner, ProcessGroup } from '../../machine/index.ts';
-import type { VolumeUser } from '../../workload/index.ts';
-import { runCopier, SilentEndError } from '../copierProcess.ts';
-import { planDumps, takeDump } from '../engines/dumps.ts';
-import type { EngineFolder } from '../engines/engineSearch.ts';
+import type { Owner } from '../../machine/index.ts';
+import { repositoryGoneMs } from '../limits.ts';
 import { Workspace } from './workspace.ts';
 
-export interface FolderBackupsHost {
-  isolation(): Owner['isolation'];
-  /** Starts a sender that ends when its copy is complete. */
-  startSender(link: Duplex, onStatus: (status: Status) => void, skipped: readonly string[]): ProcessGroup;
-  engines(): Promise<readonly EngineFolder[]>;
-  containers(): readonly VolumeUser[];
+/** The files of a folder, in a copy that no program changes. */
+export interface FilesAtRest {
+  /** The folder that has `files`. */
+  readonly parent: string;
+  readonly bytes: number;
+  /** They are not all of the same moment. */
+  readonly isSpread: boolean;
 }
 
-export type BackupOrder = RepositoryOrder & { readonly dueMs: number };
+/** The way in which a kind of storage gives its files to restic. */
+export interface BackupSource {
+  isolation(): Owner['isolation'];
+  withFiles<T>(signal: AbortSignal, save: (files: FilesAtRest) => Promise<T>): Promise<T>;
+  /** A further check in a trial restore. It may change the files, and rejects with their defect. */
+  check?(files: string, signal: AbortSignal): Promise<void>;
+  /** Frees the space that it keeps between backups. */
+  removeFiles?(): void;
+}
 
-/**
- * Backs up a folder on its primary, and verifies each backup. The copier updates a mirror like any other copy, and
- * restic saves the mirror at rest. The mirror stays, so that both read only the files that have changed.
- */
+type BackupOrder = RepositoryOrder & { readonly dueMs: number };
+
+/** Backs up a folder on its primary, and verifies each backup. */
 export class FolderBackups {
   readonly #context: DataContext;
-  readonly #record: Folder;
-  readonly #host: FolderBackupsHost;
-  readonly #mirror: Workspace;
+  readonly #record: DataSet;
+  readonly #source: BackupSource;
   readonly #scratch: Workspace;
   readonly #cycle = new BackupCycle();
+  /** Infinity after the files were removed. */
+  #repositorySeenMs = performance.now();
   #stopping = new AbortController();
   /** The newest order. A backup may outlast the one with which it began. */
   #order: BackupOrder | undefined;
@@ -51,16 +56,29 @@ export class FolderBackups {
   /** The size of the folder in its last backup. */
   bytes = 0;
 
-  constructor(context: DataContext, record: Folder, host: FolderBackupsHost) {
+  constructor(context: DataContext, record: DataSet, source: BackupSource) {
     this.#context = context;
     this.#record = record;
-    this.#host = host;
-    this.#mirror = new Workspace(context, 'mirror', record);
+    this.#source = source;
     this.#scratch = new Workspace(context, 'check', record);
   }
 
+  /** Called again and again. `isUsed`: an application has the folder. */
+  async follow(repository: RepositoryOrder | undefined, isUsed: boolean): Promise<void> {
+    if (repository?.dueMs !== undefined && isUsed) {
+      this.#repositorySeenMs = performance.now();
+      return this.#reconcile({ ...repository, dueMs: repository.dueMs });
+    }
+
+    if (this.#address !== undefined) await this.stop();
+    if (performance.now() - this.#repositorySeenMs <= repositoryGoneMs) return;
+
+    this.#repositorySeenMs = Number.POSITIVE_INFINITY;
+    this.removeFiles();
+  }
+
   /** Begins a backup or a verification if one is due. */
-  reconcile(order: BackupOrder): void {
+  #reconcile(order: BackupOrder): void {
     this.#order = order;
     const { address } = order.access;
     const goal = `${order.dueMs} ${address}`;
@@ -86,7 +104,7 @@ export class FolderBackups {
 
   /** Frees the disk when this peer no longer backs the folder up. */
   removeFiles(): void {
-    void this.#mirror.remove();
+    this.#source.removeFiles?.();
     void this.#scratch.remove();
   }
 
@@ -137,60 +155,22 @@ export class FolderBackups {
     return snapshot;
   }
 
-  async #save(repository: Repository, system: string, start: SeriesStart, signal: AbortSignal): Promise<Snapshot> {
-    const bytes = await this.#fillMirror(signal);
-
+  #save(repository: Repository, system: string, start: SeriesStart, signal: AbortSignal): Promise<Snapshot> {
     const { name, id: data } = this.#record;
-    const label = { system, kind: 'folder', name, data, ...singleSnapshot(start), bytes } as const;
-    return repository.save(label, this.#mirror.folder.own, [filesName]);
-  }
 
-  /** Returns the size of the mirror. */
-  async #fillMirror(signal: AbortSignal): Promise<number> {
-    const engines = await this.#host.engines();
-    const dumps = await planDumps(engines, this.#host.containers(), signal);
-    const dumped = dumps.map(({ path }) => path);
+    return this.#source.withFiles(signal, ({ parent, bytes, isSpread }) => {
+      this.#report({ isSpread }, signal);
 
-    const { bytes = 0, isAligned } = await this.#updateMirror(dumped, signal);
-    const torn = isAligned ? undefined : engines.find(({ path }) => !dumped.includes(path));
-    if (torn !== undefined && this.#host.isolation() === 'container')
-      throw new Error(`${torn.engine} cannot be dumped, and its files change too much to be saved at one moment`);
-    this.#report({ isSpread: !isAligned }, signal);
-
-    try {
-      let total = bytes;
-      for (const dump of dumps) total += await takeDump(dump, (stream) => this.#mirror.store(dump, stream), signal);
-      return total;
-    } catch (error) {
-      await this.#mirror.remove();
-      throw error;
-    }
-  }
-
-  /** Returns the last status of the sender. */
-  async #updateMirror(skipped: readonly string[], signal: AbortSignal): Promise<Status> {
-    const [near, far] = linkPair();
-    const sending = runCopier((onStatus) => this.#host.startSender(near, onStatus, skipped), signal).finally(() =>
-      far.destroy(),
-    );
-    const receiving = this.#mirror.run('receive', this.#host.isolation(), signal, far).finally(() => near.destroy());
-
-    const [sent, received] = await Promise.allSettled([sending, receiving]);
-    if (sent.status === 'fulfilled') return sent.value;
-
-    // The side that has failed first names a problem, and the other one is killed.
-    const isReceiverAtFault = received.status === 'rejected' && !(received.reason instanceof SilentEndError);
-    if (!isReceiverAtFault) throw sent.reason;
-
-    // Half a mirror must not fill the disk of the application.
-    await this.#mirror.remove();
-    throw received.reason;
+      const label = { system, kind: 'folder', name, data, ...singleSnapshot(start), bytes } as const;
+      return repository.save(label, parent, [filesName]);
+    });
   }
 
   async #verify(repository: Repository, snapshot: Snapshot, signal: AbortSignal): Promise<void> {
     try {
       await this.#scratch.download(repository, snapshot);
-      await this.#scratch.run('check', this.#host.isolation(), signal);
+      await this.#scratch.run('check', this.#source.isolation(), signal);
+      await this.#source.check?.(this.#scratch.files, signal);
     } finally {
       void this.#scratch.remove();
     }
@@ -207,14 +187,4 @@ export class FolderBackups {
 function stateOf(snapshot: Snapshot | undefined): RepositoryState {
   const { fromMs, toMs, sequence, round, bytes } = snapshot ?? {};
   return { fullMs: fromMs, savedMs: toMs, sequence, round, bytes };
-}
-
-/** Returns the two ends of a link within this process. */
-function linkPair(): readonly [Duplex, Duplex] {
-  const forth = new PassThrough();
-  const back = new PassThrough();
-  const endOf = (readable: PassThrough, writable: PassThrough): Duplex =>
-    Duplex.from({ readable, writable }).on('error', () => undefined);
-
-  return [endOf(back, forth), endOf(forth, back)];
 }

@@ -1,15 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Readable } from 'node:stream';
 import type { Snapshot } from '../../../backup/index.ts';
 import type { Repository } from '../../../backup/repository/index.ts';
-import { shellWord } from '../../../base/index.ts';
-import type { Folder } from '../../../hosting/index.ts';
+import type { DataSet } from '../../../hosting/index.ts';
 import { filesName } from '../../copier/index.ts';
 import { type DataContext, diskReserveBytes, StoreFolder } from '../../data/index.ts';
-import { belongsToContainers, ErrorTail, handOver, type Owner, remove, spaceOf } from '../../machine/index.ts';
+import { belongsToContainers, handOver, type Owner, remove, spaceOf } from '../../machine/index.ts';
 import { type CopierRequest, runCopier, startCopier } from '../copierProcess.ts';
-import { type Dump, storeSql } from '../engines/dumps.ts';
 
 /**
  * A further copy of a folder on this machine, which restic reads or writes with the rights of the peer. It has a user
@@ -21,7 +18,7 @@ export class Workspace {
   readonly #context: DataContext;
   readonly #user: string;
 
-  constructor(context: DataContext, purpose: 'mirror' | 'check' | 'restore', { name, id }: Folder) {
+  constructor(context: DataContext, purpose: 'mirror' | 'check' | 'restore', { name, id }: DataSet) {
     this.#context = context;
     this.#user = `${name}.${purpose}`;
     this.folder = new StoreFolder(context.stores, { name: `.${purpose}-${name}`, id });
@@ -66,22 +63,6 @@ export class Workspace {
       group.lowerPriority();
       return group;
     }, signal);
-  }
-
-  /** Adds the dump of a database whose folder is empty here. */
-  async store(dump: Dump, input: Readable): Promise<void> {
-    if (dump.method.format === 'sql') return storeSql(this.files, dump, input);
-
-    const command = `tar -xpif - --numeric-owner -C ${shellWord(join(this.files, dump.path))}`;
-    const request = { release: this.folder.base, home: this.folder.own, env: {}, input, isForData: true };
-    const tail = new ErrorTail([]);
-    const group = this.#context.machine.start({ app: this.#user, isolation: 'container', command }, request, (chunk) =>
-      tail.append(chunk),
-    );
-
-    const { code, text } = await group.ended;
-    await group.kill();
-    if (code !== 0) throw new Error(`the copy of ${dump.engine} cannot be stored: ${tail.explain(text)}`);
   }
 
   remove(): Promise<void> {

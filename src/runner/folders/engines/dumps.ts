@@ -7,8 +7,9 @@ import { syncPath } from '../../../disk/index.ts';
 import { hasRoom } from '../../copier/index.ts';
 import { containerRoot, privateFileMode } from '../../machine/index.ts';
 import type { VolumeUser } from '../../workload/index.ts';
+import { trialMsMax } from '../limits.ts';
 import { type DumpMethod, mysqlLoad, mysqlMethod, postgresMethod } from './dumpScripts.ts';
-import type { EngineFolder } from './engineSearch.ts';
+import { type EngineFolder, findEngines } from './engineSearch.ts';
 
 /** A database whose server writes its part of a backup. */
 export interface Dump extends EngineFolder {
@@ -127,4 +128,20 @@ export async function loadDump(path: string, server: VolumeUser): Promise<void> 
 
   await rm(path);
   await syncPath(dirname(path));
+}
+
+/** Starts each dumped database from restored files, in the image of its running server. */
+export async function tryDumps(files: string, users: readonly VolumeUser[], signal: AbortSignal): Promise<void> {
+  const clusters = (await findEngines(files, true, [])).filter(({ engine }) => engine === 'PostgreSQL');
+  const limited = AbortSignal.any([signal, AbortSignal.timeout(trialMsMax)]);
+
+  for (const volume of pendingDumps(files).keys()) {
+    const server = users.find((one) => one.serves(volume, mysqlMethod.servers));
+    if (server === undefined) throw new Error(`the dump of ${volume} cannot be tried while its server does not run`);
+
+    await server.tryRestored(files, shell(mysqlMethod.probe), limited);
+  }
+
+  for (const { server, method } of await planDumps(clusters, users, signal))
+    await server.tryRestored(files, shell(method.probe), limited);
 }

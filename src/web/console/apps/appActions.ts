@@ -56,14 +56,14 @@ export function rollbackButton(app: string, to: number, login: LoginReport): Com
 
 /** Offers only copies that follow the primary. A failover that loses commits needs the command line. */
 export function primaryButton(
-  { app, service, kind, state, copies }: DataReport,
+  { app, service, kind, isVolume, state, copies }: DataReport,
   login: LoginReport,
 ): ComponentChildren {
   const choices = copies.filter((copy) => copy.state === 'following').map(({ peer }) => peer);
   const question = {
     title: `Move the primary of ${app}.${service}`,
     verb: 'Move',
-    text: 'Open connections to the database break.',
+    text: isVolume ? 'The service restarts on that peer.' : 'Open connections to the database break.',
     fields: [{ label: 'New primary', choices }],
     command: `selfman apps promote ${app}.${service} PEER`,
   };
@@ -73,6 +73,6 @@ export function primaryButton(
     return `Peer ${peer} is becoming the primary of ${app}.${service}.`;
   };
 
-  const isPossible = kind === 'database' && state !== 'unused' && choices.length > 0;
+  const isPossible = (kind === 'database' || isVolume) && state !== 'unused' && choices.length > 0;
   return isPossible && login.mayOperate && login.hasAllKeys && action('Move', question, move);
 }

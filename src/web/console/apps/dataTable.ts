@@ -9,11 +9,11 @@ const titles = ['Data', 'Kind', 'Primary', 'Other copies', 'Size', 'Last backup'
 /** The databases and kept folders; nothing if there are none. */
 export function dataCard(reports: readonly DataReport[], login: LoginReport): JSX.Element | false {
   const rows = table('Databases and folders', titles, reports, (report) => {
-    const { app, service, kind, major, primary, bytes, backupAtMs, state, problem } = report;
+    const { app, service, kind, isVolume, major, primary, bytes, backupAtMs, state, problem } = report;
     const severity = state === 'unavailable' ? 'bad' : state === 'ok' && problem === '' ? 'good' : 'warn';
     return [
       `${app}.${service}`,
-      kind === 'folder' ? kind : `PostgreSQL ${major ?? ''}`,
+      kind === 'database' ? `PostgreSQL ${major ?? ''}` : isVolume ? 'volume' : kind,
       ...[primary, copiesOf(report), size(bytes)],
       backupAtMs === undefined ? 'none' : moment(backupAtMs),
       h('span', { class: 'text' }, toned(severity, problem || state)),
@@ -23,9 +23,10 @@ export function dataCard(reports: readonly DataReport[], login: LoginReport): JS
   return reports.length > 0 && card('Databases and folders', undefined, rows);
 }
 
-function copiesOf({ kind, copies, standby }: DataReport): string {
+function copiesOf({ kind, isVolume, copies, standby }: DataReport): string {
   const texts = copies.map(({ peer, state, lag = 0 }) => {
-    const progress = state === 'following' ? `lag ${kind === 'database' ? size(lag) : milliseconds(lag)}` : state;
+    const progress =
+      state === 'following' && !isVolume ? `lag ${kind === 'database' ? size(lag) : milliseconds(lag)}` : state;
     return `${peer} (${peer === standby ? 'standby, ' : ''}${progress})`;
   });
   return texts.join(', ');

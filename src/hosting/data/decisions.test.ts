@@ -1,0 +1,80 @@
+import { expect, test } from 'vitest';
+import { absentVolume } from './dataRecords.ts';
+import { decide, newRecord } from './decisions.ts';
+import { emptyVolume } from './volumeRules.ts';
+
+const name = 'shop.web';
+const claims = { [name]: 'token' };
+const set = { name, id: 'x', term: 1, primary: 'a', copies: ['a', 'b', 'c'] };
+const folder = { kind: 'folder', ...set, isNew: false, openFor: '', current: ['b'], isConverting: true };
+const volume = { ...emptyVolume(set, 'line'), origin: '', sync: 'b', isNew: false };
+const converted = { ...volume, isNew: true, former: folder };
+
+/** The first peer decides. Each condition has lasted for `ms`. */
+function situationOf(peers, ms = 0) {
+  const hosts = Object.entries(peers).map(([peer, { state, ...more }]) => {
+    const role = peer === 'a' ? 'primary' : 'standby';
+    const own = { ...absentVolume(), role, lineage: 'line', term: 1, timeline: 1, standbys: ['b', 'c'], ...state };
+    const host = { peer, isLeaving: false, zone: '', machine: peer, freeBytes: 2 ** 40, claims: {} };
+
+    return { ...host, databases: {}, folders: { x: own }, volumes: { x: own }, ...more };
+  });
+
+  return {
+    self: hosts[0],
+    hosts: new Map(hosts.map((host) => [host.peer, host])),
+    mayHeal: () => true,
+    hasLasted: (_key, holds, wantedMs) => holds && ms >= wantedMs,
+    newId: () => 'new',
+  };
+}
+
+const next = (record, peers, ms) => decide(record, 1, true, situationOf(peers, ms))?.record;
+const unable = { volumeObstacle: 'does not run as root' };
+
+test.each([
+  ['volume', true, { a: { claims } }],
+  ['volume', true, { a: { claims }, b: {}, c: unable }],
+  ['folder', true, { a: { claims }, b: unable }],
+  ['folder', true, { a: { claims, ...unable }, b: {}, c: {} }],
+  ['folder', false, { a: { claims }, b: {}, c: {} }],
+])('a new folder becomes a %s (%#)', (kind, hasLevel, peers) => {
+  expect(newRecord({ kind: 'folder', name }, hasLevel, situationOf(peers))).toMatchObject({ kind, primary: 'a' });
+});
+
+test('a volume follows an instance that stays on another peer', () => {
+  const peers = { a: {}, b: {}, c: { claims } };
+
+  expect(next(volume, peers, 5_000)).toBeUndefined();
+  expect(next(volume, peers, 20_000)).toMatchObject({ preferred: 'c' });
+  expect(next(volume, { ...peers, a: { claims } }, 20_000)).toBeUndefined();
+});
+
+test('a volume leaves a peer that stops after its instance, and one that cannot mount it', () => {
+  const others = { b: {}, c: {} };
+
+  expect(next(volume, { a: { isLeaving: true, claims }, ...others })).toBeUndefined();
+  expect(next(volume, { a: { isLeaving: true }, ...others })).toMatchObject({ isMoving: true });
+  expect(next(volume, { a: { state: { mountProblem: 'no' } }, ...others }, 60_000)).toMatchObject({ isMoving: true });
+});
+
+test('a conversion begins only at rest, and when the current copies have everything (VOL-10)', () => {
+  const kindWith = (state) =>
+    next(folder, { a: { state: { hasData: true, linked: [], ...state } }, b: {}, c: {} })?.kind;
+
+  expect(kindWith({ settled: ['b'] })).not.toBe('volume');
+  expect(kindWith({ isAtRest: true, settled: [] })).not.toBe('volume');
+  expect(kindWith({ isAtRest: true, settled: ['b'] })).toBe('volume');
+});
+
+test('a conversion ends with verified files or with the former folder, never with a failover (VOL-10)', () => {
+  const former = { kind: 'folder', primary: 'a', term: 2, current: ['b'], isConverting: undefined };
+
+  expect(next(converted, { a: { state: { hasFiles: true } } })).toMatchObject({ isNew: false, former: undefined });
+  expect(next(converted, { a: { state: { mountProblem: 'full' } } })).toMatchObject({
+    ...former,
+    conversionProblem: 'full',
+  });
+  expect(next(converted, { b: {}, c: {} }, 6_000)).toBeUndefined();
+  expect(next(converted, { b: {}, c: {} }, 20_000)).toMatchObject(former);
+});

@@ -1,0 +1,58 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import {
+  type AnySet,
+  copyOn,
+  type Folder,
+  type Replicated,
+  withFailover,
+  withPrimary,
+} from '../../../hosting/index.ts';
+import type { DataSnapshot } from './dataReports.ts';
+
+export interface Promotion {
+  readonly peer: string;
+  /** The copy takes over at once, whatever it lacks. Then a database or a volume gets this lineage. */
+  readonly mayLose: boolean;
+  readonly lineage: string;
+}
+
+type Hosts = DataSnapshot['hosts'];
+
+/** Returns the record with which a peer becomes the primary on the order of an operator. */
+export function promoted(set: AnySet, promotion: Promotion, hosts: Hosts): Result<AnySet, string> {
+  const { peer } = promotion;
+  if (!set.copies.includes(peer) || !hosts.has(peer))
+    return failure(`${peer} is no running peer with a copy. The copies are on ${set.copies.join(', ')}`);
+  if (peer === set.primary) return success(set);
+  if (set.kind === 'volume' && set.former !== undefined) return failure(`${set.name} is being converted`);
+
+  return set.kind === 'folder' ? promotedFolder(set, promotion, hosts) : promotedReplica(set, promotion, hosts);
+}
+
+function promotedFolder(folder: Folder, { peer, mayLose }: Promotion, hosts: Hosts): Result<Folder, string> {
+  const { name, id, primary, pinnedBy } = folder;
+  if (hosts.get(primary)?.folders[id]?.hasData) return failure('a folder moves only with its instance');
+  if (pinnedBy !== undefined)
+    return failure(`no copy follows the files of ${pinnedBy}. Use selfman backups restore --folder ${name} --at 0s`);
+  if (!hosts.get(peer)!.folders[id]?.hasData) return failure(`the copy on ${peer} is not complete`);
+
+  return mayLose ? success(withFailover(folder, peer)) : failure(lossWarning(peer, primary));
+}
+
+function promotedReplica(
+  set: Replicated,
+  { peer, mayLose, lineage }: Promotion,
+  hosts: Hosts,
+): Result<Replicated, string> {
+  const { primary, sync } = set;
+  if (copyOn(hosts.get(primary), set)?.role === 'primary') return success({ ...set, preferred: peer });
+  if (copyOn(hosts.get(peer), set)?.lineage !== set.lineage) return failure(`the copy on ${peer} is not complete`);
+  if (peer === sync) return success(withPrimary(set, peer));
+  if (mayLose) return success({ ...withPrimary(set, peer), lineage, origin: set.lineage });
+
+  return failure(lossWarning(peer, primary, hosts.has(sync) ? `Choose ${sync}, which has them all, or` : undefined));
+}
+
+function lossWarning(peer: string, primary: string, choice = 'To go on without them,'): string {
+  return `${peer} may lack the last writes of ${primary}. ${choice} add --lose-commits`;
+}

@@ -1,0 +1,55 @@
+import { failure, type Result, success } from '../../../base/index.ts';
+import {
+  type AnySet,
+  canHoldVolumes,
+  copiesWanted,
+  type DataPeerReport,
+  type Folder,
+  hasRoomForCopy,
+  isRestoring,
+  volumesMax,
+} from '../../../hosting/index.ts';
+import type { DataSnapshot } from './dataReports.ts';
+
+export const volumeLevelProblem = 'volumes need the same new version on all peers. Upgrade them first';
+
+/** Says which peers cannot mount volumes, and why; undefined if all can. */
+function obstaclesOf(hosts: readonly DataPeerReport[]): string | undefined {
+  const obstacleOf = ({ volumes, volumeObstacle }: DataPeerReport): string =>
+    volumes === undefined ? 'has an older version' : (volumeObstacle ?? `has ${volumesMax} volumes`);
+
+  const unable = hosts.filter((host) => !canHoldVolumes(host)).slice(0, copiesWanted);
+  return unable.map((host) => `${host.peer} ${obstacleOf(host)}`).join('; ') || undefined;
+}
+
+/** Returns the warning of `deploy` about new folders; undefined if they will be volumes. */
+export function copierWarning(hosts: readonly DataPeerReport[], hasLevel: boolean): string | undefined {
+  const obstacles = hasLevel ? obstaclesOf(hosts) : 'the upgrade of the peers is not complete';
+  if (obstacles === undefined) return undefined;
+
+  const risk = 'A failover then loses the last writes, and can damage any database but SQLite.';
+  return `Not all peers can mount replicated volumes: ${obstacles}. So new folders may be copied file by file. ${risk}`;
+}
+
+/** Returns the record with which the conversion of a copied folder begins. */
+export function converting(set: AnySet, { hosts }: DataSnapshot): Result<Folder, string> {
+  const { name, id, primary, copies } = set;
+  if (set.kind !== 'folder') return failure(`${name} is ${set.kind === 'volume' ? 'a volume already' : 'a database'}`);
+  if (isRestoring(set)) return failure(`${name} is being restored`);
+
+  const absent = copies.find((peer) => !hosts.has(peer));
+  if (absent !== undefined) return failure(`${absent}, which has a copy of ${name}, does not answer`);
+
+  const holders = copies.map((peer) => hosts.get(peer)!);
+  const obstacles = obstaclesOf(holders);
+  if (obstacles !== undefined) return failure(`not all peers with a copy can mount volumes: ${obstacles}`);
+
+  const own = hosts.get(primary)!.folders[id];
+  if (!own?.hasData) return failure(`${primary} does not have the files of ${name}`);
+
+  const short = holders.find((host) => !hasRoomForCopy(host, own.figures.bytes));
+  if (short?.isLeaving) return failure(`${short.peer} stops or is drained`);
+  if (short !== undefined) return failure(`${short.peer} needs room for a second copy of ${name}, and 1 GB more`);
+
+  return success({ ...set, isConverting: true, conversionProblem: undefined });
+}

@@ -1,0 +1,99 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, onTestFinished, test } from 'vitest';
+import { applyTo, blankStamp, dirtyStamp, newHeader, rangeOf } from '../../../volume/index.ts';
+import { geometry, sectorBytes } from '../limits.ts';
+import { CopyFiles } from './copyFiles.ts';
+import { FileDisk } from './fileDisk.ts';
+
+const whole = { offset: 0, length: 320 * sectorBytes };
+const read = (device, range) => new Promise((resolve) => device.read(range, resolve));
+const filled = (range, value) => ({ ...range, bytes: Buffer.alloc(range.length, value) });
+
+function newBase() {
+  const stores = mkdtempSync(join(tmpdir(), 'selfman-blocks-'));
+  onTestFinished(() => rmSync(stores, { recursive: true }));
+
+  return join(stores, 'shop.web.1');
+}
+
+/** Opens a copy, applies operations durably, and returns what the next start finds. */
+async function storedAfter(base, operations) {
+  const disk = new FileDisk(await CopyFiles.open(base), () => undefined);
+  for (const operation of [...operations, { kind: 'sync' }]) disk.apply(operation);
+  const [firstByte] = await read(disk, whole);
+  await disk.close();
+
+  const files = await CopyFiles.open(base);
+  onTestFinished(() => files.close());
+  return { ...files.stored, firstByte };
+}
+
+const anyCall = fc.record({
+  kind: fc.constantFrom('write', 'write', 'write', 'read', 'read', 'discard'),
+  isOfSnapshot: fc.boolean(),
+  offset: fc.nat(24).map((n) => 8 * n * sectorBytes),
+  length: fc.constantFrom(1, 8, 16, 128).map((n) => n * sectorBytes),
+});
+
+test('calls that overlap act in their order, and a snapshot has a history of its own (VOL-8)', async () => {
+  const check = async (calls) => {
+    const disk = new FileDisk(await CopyFiles.open(newBase()), () => undefined);
+    const first = filled({ offset: 0, length: 100 * sectorBytes }, 255);
+    disk.apply({ kind: 'write', change: first });
+
+    const snapshot = await disk.takeSnapshot();
+    const models = new Map(
+      [disk, snapshot].map((device) => [device, Buffer.alloc(whole.length).fill(255, 0, first.length)]),
+    );
+    const lastReads = [true, false].map((isOfSnapshot) => ({ kind: 'read', isOfSnapshot, ...whole }));
+    const results = [];
+
+    for (const [i, { kind, isOfSnapshot, ...range }] of [...calls, ...lastReads].entries()) {
+      const device = isOfSnapshot ? snapshot : disk;
+      const model = models.get(device);
+
+      if (kind === 'read') {
+        const expected = Buffer.from(model.subarray(range.offset, range.offset + range.length));
+        results.push(read(device, range).then((bytes) => expected.equals(bytes)));
+        continue;
+      }
+
+      const change = kind === 'write' ? filled(range, i + 1) : range;
+      applyTo(model, 0, change);
+      if (isOfSnapshot) snapshot.write(change, () => undefined);
+      else disk.apply({ kind: 'write', change });
+    }
+
+    expect(await Promise.all(results)).not.toContain(false);
+    await disk.close();
+  };
+
+  await fc.assert(fc.asyncProperty(fc.array(anyCall, { minLength: 30 }), check), { seed: 1, numRuns: 15 });
+});
+
+test('the header, the stamps and the saved extents outlast their process', async () => {
+  const base = newBase();
+  const header = { lineage: 'abc', phase: 'repairing' };
+  const stamps = new Map([
+    [0, dirtyStamp],
+    [2_000_000, '0123456789abcdef'],
+  ]);
+  const write = (value) => ({ kind: 'write', change: filled(rangeOf(0, geometry.extentBytes), value) });
+
+  const stored = await storedAfter(base, [
+    { kind: 'header', header },
+    ...[...stamps, [7, dirtyStamp], [7, blankStamp]].map(([region, stamp]) => ({ kind: 'stamp', region, stamp })),
+    ...[write(1), { kind: 'save', extent: 0 }, { kind: 'markSaved', extent: 0 }, write(2)],
+  ]);
+  expect(stored).toEqual({ header, stamps, saved: new Set([0]), firstByte: 2 });
+
+  const restored = await storedAfter(base, [{ kind: 'restore', extent: 0 }, { kind: 'setSavedAside' }]);
+  expect(restored).toEqual({ header, stamps, saved: new Set(), firstByte: 1 });
+  expect(readdirSync(join(base, '../replaced'))).toEqual([expect.stringMatching(/^\d+\.shop\.web\.1$/)]);
+
+  rmSync(join(base, 'blocks/image'));
+  expect(await storedAfter(base, [])).toEqual({ header: newHeader, stamps: new Map(), saved: new Set(), firstByte: 0 });
+});

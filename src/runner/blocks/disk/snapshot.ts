@@ -1,0 +1,116 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Bytes } from '../../../base/index.ts';
+import { applyTo, type Change, type Device, partOf, type Range, rangeOf, unitsOf } from '../../../volume/index.ts';
+import { geometry } from '../limits.ts';
+import type { CopyFiles } from './copyFiles.ts';
+import { DirectFile } from './directFile.ts';
+import { isZero } from './zeros.ts';
+
+const { extentBytes } = geometry;
+
+/**
+ * The image at one moment, as a device of its own (VOL-8). An extent is copied to a file without a name before either
+ * side changes it. So a crash leaves nothing behind. If that file fails, only the snapshot ends.
+ */
+export class Snapshot implements Device {
+  readonly #image: DirectFile;
+  readonly #file: DirectFile;
+  /** Each resolves when the file has that extent. */
+  readonly #preserved = new Map<number, Promise<void>>();
+  #lastCall: Promise<void> = Promise.resolve();
+  #closed: Promise<void> | undefined;
+  /** Called when it ends. No call returns afterwards. */
+  onClose: () => void = () => undefined;
+
+  private constructor(image: DirectFile, file: DirectFile) {
+    this.#image = image;
+    this.#file = file;
+  }
+
+  static async of({ folder, image }: CopyFiles): Promise<Snapshot> {
+    const path = join(folder, 'snapshot');
+    await rm(path, { force: true });
+
+    const file = await DirectFile.open(path);
+    await rm(path);
+
+    return new Snapshot(image, file);
+  }
+
+  /** Called before a range of the image changes. Never rejects. */
+  async preserve(range: Range): Promise<void> {
+    for (const extent of unitsOf(range, extentBytes)) {
+      if (this.#closed !== undefined) return;
+
+      if (!this.#preserved.has(extent)) this.#preserved.set(extent, this.#copy(extent));
+      await this.#preserved.get(extent);
+    }
+  }
+
+  read(range: Range, done: (bytes: Bytes) => void): void {
+    this.#enqueue(done, async () => {
+      // An extent that changes during this read is preserved by its end.
+      const bytes = await this.#image.read(range);
+
+      for (const extent of unitsOf(range, extentBytes).filter((one) => this.#preserved.has(one))) {
+        await this.#preserved.get(extent);
+
+        const part = partOf(range, rangeOf(extent, extentBytes));
+        applyTo(bytes, range.offset, { ...part, bytes: await this.#file.read(part) });
+      }
+
+      return bytes;
+    });
+  }
+
+  write(change: Change, done: () => void): void {
+    this.#enqueue(done, async () => {
+      await this.preserve(change);
+      await (change.bytes === undefined ? this.#file.punch(change) : this.#file.write(change.offset, [change.bytes]));
+    });
+  }
+
+  flush(done: () => void): void {
+    this.#enqueue(done, () => Promise.resolve());
+  }
+
+  /** Resolves when it no longer uses the image. */
+  close(): Promise<void> {
+    if (this.#closed !== undefined) return this.#closed;
+
+    this.#closed = this.#release();
+    this.onClose();
+    return this.#closed;
+  }
+
+  async #release(): Promise<void> {
+    await this.#lastCall;
+    for (const copied of this.#preserved.values()) await copied;
+
+    this.#preserved.clear();
+    this.#file.close();
+  }
+
+  async #copy(extent: number): Promise<void> {
+    const range = rangeOf(extent, extentBytes);
+
+    try {
+      const bytes = await this.#image.read(range);
+      if (!isZero(bytes)) await this.#file.write(range.offset, [bytes]);
+    } catch {
+      void this.close();
+    }
+  }
+
+  #enqueue<T>(done: (result: T) => void, call: () => Promise<T>): void {
+    const run = async (): Promise<void> => {
+      if (this.#closed !== undefined) return;
+
+      const result = await call();
+      if (this.#closed === undefined) done(result);
+    };
+
+    this.#lastCall = this.#lastCall.then(run).catch(() => void this.close());
+  }
+}

@@ -1,0 +1,13 @@
+/** The volume process, which stores and replicates the blocks of volumes. `main.ts` is the program. */
+
+export { blocksName, preserveOtherLineage } from './disk/copyFiles.ts';
+export { fuseOptions } from './fuse/deviceFile.ts';
+export {
+  deviceBytes,
+  heartbeatMs,
+  hostReserveBytes,
+  missedHeartbeatsMax,
+  sectorBytes,
+  transfersMax,
+} from './limits.ts';
+export type { AttachOrder, BlockOrder, BlockReport, BlockSettings, CopiesOrder } from './messages.ts';

@@ -1,0 +1,43 @@
+import type { Geometry } from '../../volume/index.ts';
+import { diskReserveBytes } from '../data/index.ts';
+
+const kibibyte = 1024;
+const mebibyte = 1024 * kibibyte;
+
+/** These three are part of the stored format. The sector is the unit of the device, and of direct I/O. */
+export const geometry: Geometry = { extentBytes: 64 * kibibyte, regionBytes: 4 * mebibyte };
+export const sectorBytes = 4 * kibibyte;
+export const deviceBytes = 8 * mebibyte * mebibyte;
+
+/** The largest request of the kernel, and the largest read or write of a file. */
+export const transferBytesMax = 512 * kibibyte;
+/** The reads and writes of files that run at once, over all volumes. */
+export const transfersMax = 24;
+/** A device takes no further request while it has this many open ones, or this many bytes in them. */
+export const openRequestsMax = 128;
+export const openBytesMax = 2 * mebibyte;
+/** The operations of one disk that run side by side. */
+export const batchLengthMax = 256;
+/** The pause before a failed operation of a disk is repeated. */
+export const diskRetryMs = 500;
+/** With less free space a snapshot ends, then the files of a primary cannot grow, and last a copy stops following. */
+export const hostReserveBytes = { snapshot: 3 * diskReserveBytes, files: 2 * diskReserveBytes, copy: diskReserveBytes };
+/** The size of a file that is deleted when the disk is full, so that the writes in progress can end. */
+export const spareBytes = 64 * mebibyte;
+
+/** The largest first message of a link, and the largest later one: the stamps of a full device. */
+export const greetingBytesMax = kibibyte;
+export const messageBytesMax = 64 * mebibyte;
+/** A link holds back writes and their replies up to this time and size, so that they travel with the next flush. */
+export const batchMsMax = 4;
+export const batchBytesMax = 256 * kibibyte;
+/** How long a new link may wait for the order of its term. */
+export const greetingMsMax = 2_000;
+/** The pause before the next attempt to reach a copy grows by the first time, up to the second. */
+export const redialStepMs = 100;
+export const redialMsMax = 2_000;
+
+/** How often the runner and the volume process tell each other that they run. */
+export const heartbeatMs = 1_000;
+/** After this many missed heartbeats the runner kills the volume process, and that one disconnects stalled devices. */
+export const missedHeartbeatsMax = 30;

@@ -1,0 +1,196 @@
+import { hash, randomBytes } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { absentVolume, roomBytesMin, type VolumeOrder, type VolumeState } from '../../hosting/index.ts';
+import { type Device, VolumeCopy, type VolumeHost } from '../../volume/index.ts';
+import { StoreFolder } from '../data/index.ts';
+import { Attachment } from './attachment.ts';
+import { blocksName, CopyFiles } from './disk/copyFiles.ts';
+import { FileDisk } from './disk/fileDisk.ts';
+import type { HostSpace } from './disk/hostSpace.ts';
+import type { Snapshot } from './disk/snapshot.ts';
+import { isZero } from './disk/zeros.ts';
+import { diskRetryMs, geometry, hostReserveBytes } from './limits.ts';
+import type { CopyLinks, FollowerLink, Greeting } from './links/copyLinks.ts';
+import type { AttachOrder, BlockReport, BlockSettings } from './messages.ts';
+
+export interface CopyContext extends Pick<BlockSettings, 'self' | 'stores'> {
+  readonly links: CopyLinks;
+  readonly space: HostSpace;
+  report(report: BlockReport): void;
+}
+
+const fullProblem = 'its disk is nearly full';
+
+/** The copy of one volume in the volume process: the protocol, with its files, links and devices. */
+export class ServedCopy {
+  readonly attachments = new Set<Attachment>();
+  readonly #context: CopyContext;
+  readonly #base: string;
+  #order: VolumeOrder;
+  /** Undefined while the files are being opened or closed. */
+  #running: { readonly copy: VolumeCopy; readonly disk: FileDisk } | undefined;
+  #lastChange: Promise<void>;
+  #link: FollowerLink | undefined;
+  #openProblem: string | undefined;
+  #allocatedBytes = 0;
+  isClosing = false;
+
+  constructor(context: CopyContext, order: VolumeOrder) {
+    this.#context = context;
+    this.#order = order;
+    this.#base = new StoreFolder(context.stores, order.record).base;
+    this.#lastChange = this.#open();
+  }
+
+  get state(): VolumeState {
+    if (this.#running === undefined) return absentVolume(this.#openProblem);
+
+    const { copy, disk } = this.#running;
+    const state = { ...copy.state, figures: { bytes: this.#allocatedBytes } };
+    if (state.role === 'failed') return { ...state, problem: disk.failure?.message ?? state.problem };
+
+    // The named standby has all flushed writes, and may still take over.
+    return this.#context.space.isFull && !this.#isNeeded ? { ...state, role: 'failed', problem: fullProblem } : state;
+  }
+
+  follow(order: VolumeOrder): void {
+    if (order.record.term !== this.#order.record.term) this.#disconnect('another peer has taken the volume over');
+
+    this.#order = order;
+    this.#running?.copy.follow(order);
+  }
+
+  tick(): void {
+    this.#running?.copy.tick();
+
+    const { isFull, freeBytes } = this.#context.space;
+    if (isFull) this.#link?.close();
+    if (freeBytes >= hostReserveBytes.snapshot) return;
+
+    for (const one of this.attachments) if (one.order.source === 'snapshot') one.disconnect(fullProblem);
+  }
+
+  measure(): void {
+    this.#allocatedBytes = this.#running?.disk.allocatedBytes ?? 0;
+  }
+
+  /** Returns false if it cannot take the link now. */
+  accept({ term, bytes }: Greeting, link: FollowerLink): boolean {
+    if (this.#running === undefined || term !== this.#order.record.term) return false;
+
+    if (this.state.role === 'failed' || this.#context.space.isFull) {
+      if (this.#isBetterRemade(bytes)) this.#lastChange = this.#remake();
+      return false;
+    }
+
+    this.#link = link;
+    this.#running.copy.accept(term, link);
+    return true;
+  }
+
+  /** Resolves when the device is free again. */
+  async attach(order: AttachOrder): Promise<void> {
+    const { copy, disk } = this.#running ?? {};
+    if (!copy?.isOpen || order.term !== this.#order.record.term) return;
+
+    const attachment = new Attachment(order, this.#context.report);
+    this.attachments.add(attachment);
+
+    if (order.source === 'live') await attachment.run(new Promise<Device>((resolve) => copy.mount(resolve)));
+    else await attachSnapshot(attachment, disk!.takeSnapshot());
+    this.attachments.delete(attachment);
+  }
+
+  async close(): Promise<void> {
+    this.isClosing = true;
+
+    await this.#lastChange;
+    await this.#closeFiles();
+  }
+
+  get #isNeeded(): boolean {
+    const { primary, sync, next } = this.#order.record;
+    return [primary, sync, next].includes(this.#context.self);
+  }
+
+  /**
+   * A copy that fills its disk cannot learn that files were deleted, and one with a bad sector cannot be compared.
+   * The link proves that the primary has the data.
+   */
+  #isBetterRemade(primaryBytes: number): boolean {
+    const { isFull, freeBytes } = this.#context.space;
+    const isStuck = isFull || this.#running?.disk.failure?.code === 'EIO';
+    const hasOnlySharedWrites = this.state.lineage === this.#order.record.lineage;
+    const wouldFit = primaryBytes + roomBytesMin < freeBytes + this.#allocatedBytes;
+
+    return isStuck && hasOnlySharedWrites && wouldFit && !this.#isNeeded;
+  }
+
+  async #remake(): Promise<void> {
+    this.#log(`The copy on ${this.#context.self} is made again: ${this.state.problem}`);
+
+    await this.#closeFiles();
+    await rm(join(this.#base, blocksName, 'image')).catch(() => undefined);
+    await this.#open();
+  }
+
+  async #open(): Promise<void> {
+    for (; !this.isClosing; await pause(diskRetryMs)) {
+      const files = await CopyFiles.open(this.#base).catch((error: Error) => error);
+      this.#openProblem = files instanceof Error ? files.message : undefined;
+      if (files instanceof Error) continue;
+
+      const disk = new FileDisk(files, () => this.#context.space.releaseSpare());
+      this.#running = { disk, copy: new VolumeCopy(this.#hostWith(disk), this.#order) };
+      return this.measure();
+    }
+  }
+
+  async #closeFiles(): Promise<void> {
+    const { copy, disk } = this.#running ?? {};
+    this.#running = undefined;
+    this.#disconnect('the copy is closed');
+
+    copy?.close();
+    await disk?.close();
+  }
+
+  #hostWith(disk: FileDisk): VolumeHost {
+    const { self, links } = this.#context;
+    const { id } = this.#order.record;
+
+    return {
+      peer: self,
+      geometry,
+      disk,
+      dial: (peer, term) => links.dial(peer, { id, term, bytes: disk.allocatedBytes }),
+      digest: (bytes) => (isZero(bytes) ? 'zeros' : hash('sha256', bytes, 'base64')),
+      newId: () => randomBytes(8).toString('hex'),
+      isInUse: () => [...this.attachments].some(({ isConnected }) => isConnected),
+      onDamage: (peer, extent) =>
+        this.#log(
+          `The copy on ${peer} was damaged at byte ${extent * geometry.extentBytes}, and was repaired. Check that disk.`,
+        ),
+    };
+  }
+
+  #disconnect(problem: string): void {
+    for (const attachment of this.attachments) attachment.disconnect(problem);
+  }
+
+  #log(line: string): void {
+    this.#context.report({ kind: 'log', name: this.#order.record.name, line });
+  }
+}
+
+async function attachSnapshot(attachment: Attachment, taken: Promise<Snapshot>): Promise<void> {
+  const watched = taken.then((snapshot) => {
+    snapshot.onClose = () => attachment.disconnect('the disk cannot hold the snapshot');
+    return snapshot;
+  });
+
+  await attachment.run(watched);
+  watched.then((snapshot) => snapshot.close()).catch(() => undefined);
+}

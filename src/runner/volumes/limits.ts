@@ -1,0 +1,35 @@
+const mebibyte = 1024 * 1024;
+
+/** The pause between two syncs of a file system. The kernel alone would hold writes back for half a minute. */
+export const syncSeconds = 1;
+/** The unwritten pages of one volume: a percentage of what the kernel allows in all, and from Linux 6.2 on a size. */
+export const dirtyPercentMax = 5;
+export const dirtyBytesMax = 32 * mebibyte;
+/** The smallest file system, and the size of its journal. */
+export const fileSystemBytesMin = 1024 * mebibyte;
+export const journalMebibytes = 32;
+/** A file system grows when the disk of its primary is larger by this factor. */
+export const growthFactorMin = 1.2;
+
+/** The interval at which a primary looks at its mount and its space, and the pause after a failure. */
+export const mountPollMs = 1_000;
+export const mountRetryMs = 3_000;
+/** Any other copy acts on changes, and looks only this often by itself. */
+export const standbyPollMs = 60_000;
+/** How often the primary looks for replaced files that are still within the volume. */
+export const exportPauseMs = 3_600_000;
+/** A volume counts as full with less room than this. The file system keeps the second size for its own needs. */
+export const fullBytesMax = 32 * mebibyte;
+export const ownReserveBytes = 16 * mebibyte;
+/** Free space goes back to the host when this much is new, at most this often, and in pieces of at least this size. */
+export const trimBytesMin = 32 * mebibyte;
+export const trimPauseMs = 10_000;
+export const trimPieceBytesMin = mebibyte / 4;
+
+/** A process outside Selfman may hold an unmounted file system. After this time its device is disconnected. */
+export const releaseMsMax = 10_000;
+/** The pause before the volume process starts again, and before a machine that cannot mount is probed again. */
+export const restartMs = 500;
+export const probePauseMs = 60_000;
+/** The threads of the volume process beyond those for mounts and transfers: for syncs and snapshots. */
+export const spareThreads = 32;

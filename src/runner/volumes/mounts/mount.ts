@@ -1,0 +1,110 @@
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import type { Duplex } from 'node:stream';
+import { assert, attempt } from '../../../base/index.ts';
+import type { Volume } from '../../../hosting/index.ts';
+import { type AttachOrder, sectorBytes } from '../../blocks/index.ts';
+import type { StoreFolder } from '../../data/index.ts';
+import { ErrorTail } from '../../machine/index.ts';
+import { releaseMsMax } from '../limits.ts';
+import type { AttachedDevice, VolumeProcess } from '../volumeProcess.ts';
+import { mountScript } from './mountScript.ts';
+import { environmentWith } from './shell.ts';
+
+const labelLengthMax = 16;
+
+/** The file system of a volume or a snapshot, from one mount to its end. A shell holds it, and cleans up after any crash. */
+export class Mount {
+  /** The root of the file system is its `base`. */
+  readonly folder: StoreFolder;
+  readonly term: number;
+  readonly #device: AttachedDevice;
+  readonly #lock: string;
+  readonly #label: string;
+  readonly #abort = new AbortController();
+  #shell: { readonly input: Duplex; readonly ended: Promise<unknown> } | undefined;
+  #loop: string | undefined;
+
+  constructor(volumes: VolumeProcess, record: Volume, source: AttachOrder['source']) {
+    this.term = record.term;
+    this.folder = volumes.places.mountOf(record, source);
+    this.#lock = volumes.places.lockOf(record, source);
+    this.#label = record.isNew && source === 'live' ? record.lineage.slice(0, labelLengthMax) : '';
+    this.#device = volumes.attach(record, source, (problem) => this.#abort.abort(new Error(problem)));
+  }
+
+  /** Aborts, with an error, when the file system can no longer be used. */
+  get signal(): AbortSignal {
+    return this.#abort.signal;
+  }
+
+  get devicePath(): string {
+    return `/dev/${this.#loop}`;
+  }
+
+  /** The folder with the settings of the file system in the kernel. After its end, that may be another one's. */
+  get settings(): string {
+    assert(this.#loop !== undefined, 'only a mounted file system has settings');
+    this.signal.throwIfAborted();
+
+    return `/sys/fs/ext4/${this.#loop}`;
+  }
+
+  /** Waits for the first flush, and mounts. `newBytes`: the size of a new file system. The caller closes it in any case. */
+  async open(newBytes = 0): Promise<void> {
+    const { path: file, pid, attached } = this.#device;
+    await this.#unlessAborted(attached);
+
+    const variables = {
+      file,
+      pid,
+      point: this.folder.base,
+      label: this.#label,
+      blocks: Math.floor(newBytes / sectorBytes),
+    };
+    // As no descendant of the peer, it also outlives a kill of all those.
+    const shell = spawn('setsid', ['--fork', 'flock', '--no-fork', this.#lock, '/bin/sh', '-euc', mountScript], {
+      cwd: '/',
+      env: environmentWith(variables),
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+    });
+
+    const errors = new ErrorTail([]);
+    const ended = new Promise((resolve) => shell.once('close', resolve).once('error', resolve));
+    shell.stderr?.on('data', (chunk: Buffer) => errors.append(chunk));
+    void ended.then(() => this.#abort.abort(new Error(errors.explain('its mount has ended'))));
+    this.#shell = { ended, input: (shell.stdio[3] as Duplex).on('error', () => undefined) };
+
+    const line = await this.#unlessAborted(new Promise((resolve) => shell.stdout?.once('data', resolve)));
+    this.#loop = String(line).trim();
+  }
+
+  /** After an error the file system is read-only. The check before the next mount repairs it. */
+  checkErrors(): void {
+    const count = Number(attempt(() => readFileSync(`${this.settings}/errors_count`, 'utf8')));
+
+    if (count > 0) this.#abort.abort(new Error('its file system has found an error'));
+  }
+
+  /** Gives up all writes that are not synced, and frees those who wait for them. */
+  disconnect(): void {
+    this.#device.disconnect();
+  }
+
+  /** Syncs and unmounts. That waits while the volume stalls, until `disconnect`. */
+  async close(): Promise<void> {
+    if (this.#shell === undefined) this.disconnect();
+
+    this.#shell?.input.end();
+    await this.#shell?.ended;
+    await this.#device.release(releaseMsMax);
+  }
+
+  #unlessAborted<T>(step: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.signal.throwIfAborted();
+      this.signal.addEventListener('abort', () => reject(this.signal.reason));
+      void step.then(resolve);
+    });
+  }
+}

@@ -1,0 +1,64 @@
+import type { DataContext } from '../data/index.ts';
+import { type BackupSource, type FilesAtRest, findEngines, planDumps, storeDumps, tryDumps } from '../folders/index.ts';
+import type { Owner } from '../machine/index.ts';
+import type { VolumeUser } from '../workload/index.ts';
+import type { Mount } from './mounts/mount.ts';
+import { VolumeFiles } from './volumeFiles.ts';
+import type { VolumeSpace } from './volumeSpace.ts';
+
+export interface SnapshotHost {
+  readonly live: VolumeFiles;
+  readonly space: VolumeSpace;
+  newSnapshot(): Mount;
+  isolation(): Owner['isolation'];
+  containers(): readonly VolumeUser[];
+}
+
+/** VOL-8: a backup reads a snapshot, which is what a power loss would leave. The application goes on meanwhile. */
+export class SnapshotSource implements BackupSource {
+  readonly #context: DataContext;
+  readonly #host: SnapshotHost;
+
+  constructor(context: DataContext, host: SnapshotHost) {
+    this.#context = context;
+    this.#host = host;
+  }
+
+  isolation(): Owner['isolation'] {
+    return this.#host.isolation();
+  }
+
+  withFiles<T>(signal: AbortSignal, save: (files: FilesAtRest) => Promise<T>): Promise<T> {
+    return this.#host.space.withoutTrims(() => this.#withSnapshot(signal, save));
+  }
+
+  async #withSnapshot<T>(signal: AbortSignal, save: (files: FilesAtRest) => Promise<T>): Promise<T> {
+    await this.#host.live.sync(signal);
+
+    const mount = this.#host.newSnapshot();
+
+    try {
+      await mount.open();
+      if (this.isolation() === 'container') await this.#replaceByDumps(mount, signal);
+
+      const bytes = await new VolumeFiles(this.#context, mount).measure(signal);
+      return await save({ parent: mount.folder.own, bytes, isSpread: false });
+    } catch (error) {
+      throw mount.signal.aborted ? new Error(`its snapshot has ended: ${mount.signal.reason.message}`) : error;
+    } finally {
+      await mount.close();
+    }
+  }
+
+  async check(files: string, signal: AbortSignal): Promise<void> {
+    if (this.isolation() === 'container') await tryDumps(files, this.#host.containers(), signal);
+  }
+
+  async #replaceByDumps(mount: Mount, signal: AbortSignal): Promise<void> {
+    const files = new VolumeFiles(this.#context, mount);
+    const dumps = await planDumps(await findEngines(files.path, true, []), this.#host.containers(), signal);
+
+    for (const { path } of dumps) await files.empty(path);
+    await storeDumps(this.#context.machine, mount.folder, dumps, signal);
+  }
+}

@@ -1,0 +1,163 @@
+import { basename, join } from 'node:path';
+import { type FolderRestore, roomBytesMin } from '../../hosting/index.ts';
+import { filesName } from '../copier/index.ts';
+import { type DataContext, replacedName } from '../data/index.ts';
+import { replacedKeptMs, type VerifiedFiles } from '../folders/index.ts';
+import { makePassage } from '../machine/index.ts';
+import type { Mount } from './mounts/mount.ts';
+import { runScript, type Variables } from './mounts/shell.ts';
+
+const files = `own/${filesName}`;
+/** Without the mount there is no `lost+found`, so nothing is ever written beneath it. */
+const preamble = `cd "$base/lost+found"; cd ..
+umask 077
+commit() { sync --file-system .; }`;
+
+/**
+ * The changes that Selfman makes within a mounted volume. Each is durable at its end, and can be repeated after a crash.
+ * VOL-9: they run in a shell, because they wait while the volume stalls.
+ */
+export class VolumeFiles implements VerifiedFiles {
+  readonly path: string;
+  readonly #context: DataContext;
+  readonly #mount: Mount;
+  /** The user who owns the folder of the application; undefined while there is none. */
+  uid: number | undefined;
+
+  constructor(context: DataContext, mount: Mount) {
+    this.path = join(mount.folder.base, files);
+    this.#context = context;
+    this.#mount = mount;
+  }
+
+  /** Called after the mount. A new file system is open to all users. */
+  async inspect(): Promise<void> {
+    await this.#change('chmod o= .; mkdir -p own');
+  }
+
+  /** Creates the folder, with the content of `seed` if there is one. */
+  async create(seed: string | undefined, uid: number): Promise<void> {
+    const script = `rm -rf draft; mkdir draft
+      [ -z "$seed" ] || cp -RPT --preserve=mode "$seed" draft
+      chmod 700 draft; chown -hR "$uid:$uid" draft
+      commit; mv -T draft ${files}`;
+
+    await this.#change(script, { seed: seed ?? '', uid });
+  }
+
+  /** The first step of a conversion. */
+  async copyDraft(source: string): Promise<void> {
+    await this.#change('rm -rf draft; cp -aT "$source" draft', { source });
+  }
+
+  /** VOL-10: the draft becomes the folder only if its contents, owners, modes and times are those of the source. */
+  async acceptDraft(source: string): Promise<void> {
+    const script = `pack() { tar -c --format=posix --sparse --numeric-owner -f - -C "$source" . || kill $$; }
+      pack | tar --compare --numeric-owner -f - -C draft >&2
+      mv -T draft ${files}`;
+
+    await this.#change(script, { source });
+  }
+
+  /**
+   * Lets one user reach the folder, but not replace it by a link. `mustOwn`: the files pass to that user, since each
+   * machine has its own ones.
+   */
+  async openTo(uid: number, mustOwn: boolean): Promise<void> {
+    const script = `chmod 700 .
+      ${mustOwn && uid !== this.uid ? `chown -hR "$uid:$uid" ${files}` : ''}
+      chown "0:$uid" . own; chmod 710 . own`;
+
+    await this.#change(script, { uid });
+  }
+
+  async prepare({ id }: FolderRestore): Promise<boolean> {
+    const script = `for one in incoming verified-*; do [ "$one" = "verified-$id" ] || rm -rf "$one"; done
+      [ ! -e "verified-$id" ] || { commit; echo found; }`;
+
+    return (await this.#run(script, { id })) === 'found';
+  }
+
+  async take({ id }: FolderRestore, source: string, signal: AbortSignal): Promise<void> {
+    const script = `trap 'rm -rf incoming' EXIT
+      mkdir incoming; cp -aT "$source" incoming/new
+      commit; mv -T incoming "verified-$id"; commit`;
+
+    await this.#run(script, { id, source }, signal);
+  }
+
+  /** Puts verified files in place. No process may use the folder meanwhile. Returns false if they are missing. */
+  async install(restore: FolderRestore): Promise<boolean> {
+    if (!(await this.prepare(restore))) return false;
+
+    const script = `if [ -e "verified-$id/new" ]; then
+        [ ! -e ${files} ] || mv -T ${files} "replaced-$time"
+        mv -T "verified-$id/new" ${files}
+      fi`;
+
+    await this.#change(script, { id: restore.id, time: Date.now() });
+    return true;
+  }
+
+  /**
+   * Moves the files that restores have replaced to this machine, where they expire (KEEP-8). Without room for that, they
+   * expire within the volume. Returns their places.
+   */
+  async exportReplaced(): Promise<readonly string[]> {
+    const parent = join(this.#context.stores, replacedName);
+    makePassage(parent);
+
+    const script = `rm -rf exported
+      for one in replaced-*; do
+        [ -e "$one" ] || continue
+        place="$parent/\${one#replaced-}.$suffix"
+        rm -rf "$place"
+
+        free=$(df -B1 --output=avail "$parent" | tail -1)
+        if [ $(($(du -sB1 "$one" | cut -f1) + ${roomBytesMin})) -gt $free ]; then
+          if [ "\${one#replaced-}" -lt "$expired" ]; then rm -rf "$one"; else echo "$base/$one"; fi
+          continue
+        fi
+
+        mkdir "$place"
+        cp -aT "$one" "$place/${filesName}" || { rm -rf "$place"; exit 1; }
+        sync --file-system "$place"
+        mv -T "$one" exported; rm -rf exported
+        echo "$place/${filesName}"
+      done`;
+
+    const output = await this.#run(script, {
+      parent,
+      expired: Date.now() - replacedKeptMs,
+      suffix: basename(this.#mount.folder.base),
+    });
+    return output.split('\n').filter(Boolean);
+  }
+
+  async sync(signal: AbortSignal): Promise<void> {
+    await this.#run('commit', {}, signal);
+  }
+
+  /** Returns the room that a restore of the folder needs. restic fills the holes of sparse files. */
+  async measure(signal: AbortSignal): Promise<number> {
+    return Number.parseInt(await this.#run(`du --summarize --bytes ${files}`, {}, signal), 10);
+  }
+
+  /** For a snapshot: deletes all that a subfolder has. */
+  async empty(path: string): Promise<void> {
+    await this.#run(`find "${files}/$path" -mindepth 1 -delete; commit`, { path });
+  }
+
+  async #change(script: string, variables: Variables = {}): Promise<void> {
+    const output = await this.#run(`${script}\ncommit\n[ ! -e ${files} ] || stat --format %u ${files}`, variables);
+
+    this.uid = output === '' ? undefined : Number(output);
+  }
+
+  #run(script: string, variables: Variables, signal = this.#mount.signal): Promise<string> {
+    this.#mount.signal.throwIfAborted();
+
+    const { base } = this.#mount.folder;
+    return runScript(this.#context.machine, `${preamble}\n${script}`, { base, ...variables }, signal);
+  }
+}

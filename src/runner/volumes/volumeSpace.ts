@@ -1,0 +1,124 @@
+import { statfsSync, writeFileSync } from 'node:fs';
+import { deviceBytes, hostReserveBytes, sectorBytes } from '../blocks/index.ts';
+import type { DataContext } from '../data/index.ts';
+import { spaceOf } from '../machine/index.ts';
+import {
+  fileSystemBytesMin,
+  fullBytesMax,
+  growthFactorMin,
+  ownReserveBytes,
+  trimBytesMin,
+  trimPauseMs,
+  trimPieceBytesMin,
+} from './limits.ts';
+import type { Mount } from './mounts/mount.ts';
+import { runScript } from './mounts/shell.ts';
+
+/** By mount: the bytes that its files have been promised, and that its image does not have yet. */
+const promisedBytes = new Map<Mount, number>();
+
+/** A file system is as large as the disk of its primary. So programs that watch the free share see that of the disk. */
+export function fileSystemBytesOn(stores: string): number {
+  return Math.min(deviceBytes, Math.max(fileSystemBytesMin, spaceOf(stores).total));
+}
+
+/**
+ * The space of one mounted volume. VOL-11: the file system offers no more than the host has. So it refuses a write
+ * itself, where a failure of its device would abort its journal.
+ */
+export class VolumeSpace {
+  readonly #context: DataContext;
+  readonly #mount: Mount;
+  #reservedBlocks = 0;
+  /** The least that the image has had beyond the files, since the last trim has begun. */
+  #surplusBytes = trimBytesMin;
+  /** The bytes of the files at the last look, and by how much they have shrunk since that trim. */
+  #usedBytes = 0;
+  #freedBytes = 0;
+  /** The largest size that was asked for. */
+  #wantedBytes = 0;
+  /** Infinity while a trim or a growth runs. */
+  #nextWorkMs = 0;
+  #trim: { readonly abort: AbortController; readonly ended: Promise<void> } | undefined;
+  #mayTrim = true;
+  isFull = false;
+
+  constructor(context: DataContext, mount: Mount) {
+    this.#context = context;
+    this.#mount = mount;
+
+    mount.signal.addEventListener('abort', () => {
+      promisedBytes.delete(mount);
+      this.#trim?.abort.abort();
+    });
+  }
+
+  /** `imageBytes`: what the copy takes on the host. */
+  update(imageBytes: number): void {
+    const { settings, folder } = this.#mount;
+    const { blocks, bfree } = statfsSync(folder.base);
+    const usedBytes = (blocks - bfree) * sectorBytes;
+    promisedBytes.set(this.#mount, Math.max(0, usedBytes - imageBytes));
+
+    const promised = [...promisedBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
+    const hostBytes = spaceOf(this.#context.stores).free - hostReserveBytes.files - promised;
+    const roomBytes = Math.max(0, Math.min(hostBytes, bfree * sectorBytes - ownReserveBytes));
+    this.isFull = roomBytes < fullBytesMax;
+
+    const reservedBlocks = bfree - Math.floor(roomBytes / sectorBytes);
+    if (reservedBlocks !== this.#reservedBlocks) writeFileSync(`${settings}/reserved_clusters`, String(reservedBlocks));
+    this.#reservedBlocks = reservedBlocks;
+
+    if (performance.now() >= this.#nextWorkMs) this.#growIfDue(blocks * sectorBytes);
+    this.#trimIfDue(imageBytes, usedBytes, this.#mayTrim && performance.now() >= this.#nextWorkMs);
+  }
+
+  /** A snapshot would have to keep all blocks that a trim frees. So an interrupted trim is repeated afterwards. */
+  async withoutTrims<T>(work: () => Promise<T>): Promise<T> {
+    this.#mayTrim = false;
+    if (this.#nextWorkMs === Number.POSITIVE_INFINITY) this.#freedBytes += trimBytesMin;
+
+    this.#trim?.abort.abort();
+    await this.#trim?.ended;
+
+    return work().finally(() => void (this.#mayTrim = true));
+  }
+
+  /** Without `CAP_SYS_RESOURCE` the kernel refuses. Growing it unmounted would not survive a crash. */
+  #growIfDue(presentBytes: number): void {
+    const bytes = fileSystemBytesOn(this.#context.stores);
+    if (bytes < growthFactorMin * Math.max(presentBytes, this.#wantedBytes)) return;
+
+    this.#wantedBytes = bytes;
+    void this.#run(`resize2fs "$device" ${Math.floor(bytes / sectorBytes)}`);
+  }
+
+  /** Files that come and go between two looks show only in the surplus. */
+  #trimIfDue(imageBytes: number, usedBytes: number, isPossible: boolean): void {
+    const surplusBytes = Math.max(0, imageBytes - usedBytes);
+    this.#surplusBytes = Math.min(surplusBytes, this.#surplusBytes);
+    this.#freedBytes += Math.max(0, this.#usedBytes - usedBytes);
+    this.#usedBytes = usedBytes;
+
+    const newBytes = Math.max(this.#freedBytes, surplusBytes - this.#surplusBytes);
+    if (!isPossible || newBytes < (this.isFull ? trimPieceBytesMin : trimBytesMin)) return;
+
+    this.#surplusBytes = surplusBytes;
+    this.#freedBytes = 0;
+
+    const abort = new AbortController();
+    const script = `sync --file-system .; fstrim --minimum ${this.isFull ? sectorBytes : trimPieceBytesMin} .`;
+    this.#trim = { abort, ended: this.#run(script, abort.signal) };
+  }
+
+  /** The shell stands in the file system, so the device stays that one's. */
+  async #run(script: string, signal = this.#mount.signal): Promise<void> {
+    const variables = { base: this.#mount.folder.base, device: this.#mount.devicePath };
+    this.#nextWorkMs = Number.POSITIVE_INFINITY;
+
+    await runScript(this.#context.machine, `cd "$base/lost+found"; ${script}`, variables, signal).catch(
+      () => undefined,
+    );
+    this.#nextWorkMs = performance.now() + trimPauseMs;
+  }
+}

@@ -1,0 +1,151 @@
+import type { Bytes } from '../base/index.ts';
+import { applyTo, type Change, extentsIn, rangeOf } from './geometry.ts';
+import type { VolumeHost } from './host.ts';
+import { volumeTickMs } from './limits.ts';
+import type { LocalImage } from './localImage.ts';
+import type { RemoteCopy } from './remoteCopy.ts';
+
+/** A region that all copies read at the same point in the order of writes. */
+interface Comparison {
+  readonly region: number;
+  readonly copies: ReadonlyMap<string, RemoteCopy>;
+  /** By peer, including the primary. */
+  readonly digests: Map<string, readonly string[]>;
+  /** The writes since that point. */
+  readonly later: Change[];
+  own?: readonly Bytes[];
+  /** The reads and requests that have not ended. */
+  open: number;
+}
+
+/** Compares the copies one region after the other. VOL-7: a damaged extent gets the bytes on which most copies agree. */
+export class Scrub {
+  readonly #host: VolumeHost;
+  readonly #image: LocalImage;
+  readonly #copies: ReadonlyMap<string, RemoteCopy>;
+  readonly #write: (change: Change) => void;
+  /** By region: the extents in which the copies differ without a majority. */
+  readonly #disputed = new Map<number, readonly number[]>();
+  #round: number[] = [];
+  #comparison: Comparison | undefined;
+  #waitedTicks = 0;
+
+  /** `write` changes all copies. */
+  constructor(
+    host: VolumeHost,
+    image: LocalImage,
+    copies: ReadonlyMap<string, RemoteCopy>,
+    write: (change: Change) => void,
+  ) {
+    this.#host = host;
+    this.#image = image;
+    this.#copies = copies;
+    this.#write = write;
+  }
+
+  get hasDispute(): boolean {
+    return [...this.#disputed.keys()].some((region) => this.#image.stamps.has(region));
+  }
+
+  noteWrite(region: number, change: Change): void {
+    if (region === this.#comparison?.region) this.#comparison.later.push(change);
+  }
+
+  /** `everyMs`: the time for one round; undefined: nothing is compared. */
+  tick(everyMs: number | undefined): void {
+    if (this.#comparison !== undefined && isBroken(this.#comparison)) this.#comparison = undefined;
+    if (this.#comparison !== undefined || everyMs === undefined) return;
+
+    this.#waitedTicks++;
+    if (this.#waitedTicks < everyMs / volumeTickMs / this.#image.stamps.size) return;
+
+    if (this.#copies.size === 0 || [...this.#copies.values()].some(({ phase }) => phase !== 'whole')) return;
+
+    this.#waitedTicks = 0;
+    this.#compare(this.#nextRegion(), new Map(this.#copies));
+  }
+
+  /** A round begins at a random region, so that frequent restarts leave none out for ever. */
+  #nextRegion(): number {
+    if (this.#round.length === 0) {
+      const regions = [...this.#image.stamps.keys()];
+      const first = Number.parseInt(this.#host.newId().slice(0, 8), 16) % regions.length;
+      this.#round = [...regions.slice(first), ...regions.slice(0, first)];
+    }
+
+    return this.#round.pop()!;
+  }
+
+  #compare(region: number, copies: Comparison['copies']): void {
+    const { disk, geometry } = this.#host;
+    const comparison: Comparison = { region, copies, digests: new Map(), later: [], open: copies.size + 1 };
+    this.#comparison = comparison;
+
+    const onDigests = (peer: string, digests: readonly string[]): void => {
+      comparison.digests.set(peer, digests);
+      if (comparison.digests.size > copies.size && !isBroken(comparison)) this.#judge(comparison);
+      this.#onEnded(comparison);
+    };
+
+    disk.read(rangeOf(region, geometry.regionBytes), (bytes) => {
+      comparison.own = extentsIn(bytes, geometry);
+      const digests = comparison.own.map((extent) => this.#host.digest(extent));
+      onDigests(this.#host.peer, digests);
+    });
+
+    for (const [peer, { requests }] of copies)
+      requests.send({ kind: 'compare', region }, (reply) =>
+        reply.kind === 'digests' ? onDigests(peer, reply.digests) : requests.close(),
+      );
+  }
+
+  #judge(comparison: Comparison): void {
+    const { region, copies, digests, own = [] } = comparison;
+    const peers = [...digests.keys()];
+    const disputed: number[] = [];
+
+    for (const [i, bytes] of own.entries()) {
+      const groups = peers.map((peer) => peers.filter((other) => digests.get(other)![i] === digests.get(peer)![i]));
+      const majority = groups.find(({ length }) => 2 * length > peers.length);
+      const damaged = peers.filter((peer) => !majority?.includes(peer));
+      if (damaged.length === 0) continue;
+
+      const extent = region * own.length + i;
+      // A copy that was made since the dispute has the bytes of the primary, whether or not they are right.
+      if (majority === undefined || this.#disputed.get(region)?.includes(extent)) disputed.push(extent);
+      else if (majority.includes(this.#host.peer)) this.#rewrite(comparison, extent, bytes, damaged);
+      else this.#fetch(comparison, extent, copies.get(majority[0]!)!, damaged);
+    }
+
+    if (disputed.length > 0) this.#disputed.set(region, disputed);
+    else this.#disputed.delete(region);
+  }
+
+  #fetch(comparison: Comparison, extent: number, { requests }: RemoteCopy, damaged: readonly string[]): void {
+    comparison.open++;
+
+    requests.send({ kind: 'read', extent }, (reply) => {
+      if (reply.kind !== 'extent') return requests.close();
+
+      if (!isBroken(comparison)) this.#rewrite(comparison, extent, reply.bytes, damaged);
+      this.#onEnded(comparison);
+    });
+  }
+
+  #rewrite({ later }: Comparison, extent: number, bytes: Bytes, damaged: readonly string[]): void {
+    const range = rangeOf(extent, this.#host.geometry.extentBytes);
+    for (const change of later) applyTo(bytes, range.offset, change);
+
+    this.#write({ ...range, bytes });
+    for (const peer of damaged) this.#host.onDamage(peer, extent);
+  }
+
+  #onEnded(comparison: Comparison): void {
+    comparison.open--;
+    if (comparison.open === 0 && comparison === this.#comparison) this.#comparison = undefined;
+  }
+}
+
+function isBroken({ copies }: Comparison): boolean {
+  return [...copies.values()].some(({ phase }) => phase === 'closed');
+}
