@@ -76,7 +76,8 @@ export function decideAsStandby(set: Replicated, situation: Situation): Step<Rep
 function failureOf(set: Replicated, { hosts, hasLasted }: Situation): string | undefined {
   const { primary, isMoving } = set;
   const state = copyOn(hosts.get(primary), set);
-  const isDown = hasLasted('primary down', state?.role !== 'primary', isMoving ? moveMsMax : primaryDownMs);
+  const mayBeStopping = isMoving && state?.role !== 'failed';
+  const isDown = hasLasted('primary down', state?.role !== 'primary', mayBeStopping ? moveMsMax : primaryDownMs);
   if (hasLasted('primary absent', !hosts.has(primary), primaryAbsentMs)) return `${primary} does not answer any more`;
   if (!isDown) return undefined;
 

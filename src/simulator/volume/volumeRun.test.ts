@@ -61,10 +61,13 @@ class Story extends VolumeRun {
   }
 }
 
-// Seed 1051 found a mount without a flush, after a move that was given up.
+// Seed 1051 found a mount without a flush, after a move that was given up. The next two found a failed primary
+// that got the patience of a planned move.
 test.each([
   [1, 3],
   [1051, 2],
+  [7311580, 2],
+  [7311880, 2],
 ])('seed %i keeps all invariants with %i peers', (seed, peers) => {
   const run = new VolumeRun('volume', { seed, peers }, {});
   run.improvise();
