@@ -162,7 +162,7 @@ export const dataRows: readonly Row[] = [
   row({
     id: 'pinned/APP.NAME',
     severity: 'info',
-    when: 'a copied folder of a container has a database such as MariaDB, so it [stays on its peer](../operate/containers.md#databases-in-containers)',
+    when: 'a copied folder of a container has a database such as MariaDB, so it [stays on its peer](copied-folders.md#pinned-folders)',
     nextStep: 'Keep regular backups of it.',
     source: 'apps',
     *find(apps) {

@@ -114,6 +114,18 @@ export class DataPeer {
     return this.#host.nowMs() - this.#readMs < blindMsMax && this.sets.some((set) => hasRole(set) && hasHeir(set));
   }
 
+  /** Whether a volume on a peer that stops still needs this one for its last writes. That matters if all peers stop. */
+  get hasLastWrites(): boolean {
+    const isNeeded = (set: AnySet): boolean => {
+      const primary = this.#hosts.get(set.primary);
+      if (set.kind !== 'volume' || !primary?.isLeaving || !this.#hosts.has(set.sync)) return false;
+
+      return [set.primary, set.sync].includes(this.#host.name) && primary.volumes?.[set.id]?.hasFiles === true;
+    };
+
+    return this.#host.nowMs() - this.#readMs < blindMsMax && this.sets.some(isNeeded);
+  }
+
   /** `set`: the record that an operator has written. */
   recordManualFailover(set: AnySet): void {
     const change = set.kind === 'folder' ? 'hold' : 'lead';

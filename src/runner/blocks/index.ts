@@ -1,6 +1,7 @@
 /** The volume process, which stores and replicates the blocks of volumes. `main.ts` is the program. */
 
 export { blocksName, preserveOtherLineage } from './disk/copyFiles.ts';
+export { spareName } from './disk/hostSpace.ts';
 export { fuseOptions } from './fuse/deviceFile.ts';
 export {
   deviceBytes,

@@ -19,7 +19,7 @@ export interface ClaimedFolder {
   /** Whether a request that may write must still wait for the copies. The time is monotonic. */
   mustDelay?(arrivedMs: number): boolean;
   /** Called after the last writer has ended. */
-  onRelease?(): void;
+  onRelease(): void;
 }
 
 export interface FolderClaimHost {
@@ -114,7 +114,7 @@ export class FolderClaim implements StorageClaim {
     if (this.#user?.group.hasEnded === false) this.#user.onEvict();
     await this.#user?.group.end(graceMs);
 
-    if (this.isOpen) this.#host.folder()?.onRelease?.();
+    if (this.isOpen) this.#host.folder()?.onRelease();
     this.isOpen = false;
   }
 

@@ -66,7 +66,7 @@ export class FolderClaims implements Storage {
     if (claims.size === 0) this.#queues.delete(name);
 
     const wasLastWriter = claim.isOpen && ![...claims].some(({ isOpen }) => isOpen);
-    if (wasLastWriter) this.#folderOf(name)?.onRelease?.();
+    if (wasLastWriter) this.#folderOf(name)?.onRelease();
     this.#context.changed();
   }
 }

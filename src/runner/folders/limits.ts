@@ -30,3 +30,5 @@ export const folderSyncMs = 1_000;
 export const diskErrorKeptMs = 3_600_000;
 /** The time in which a trial restore must load its dumps. */
 export const trialMsMax = 12 * 3_600_000;
+/** How long it waits for the server of a dump, which may just be starting after a move. */
+export const trialServerMsMax = 120_000;

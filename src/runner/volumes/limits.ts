@@ -2,9 +2,12 @@ const mebibyte = 1024 * 1024;
 
 /** The pause between two syncs of a file system. The kernel alone would hold writes back for half a minute. */
 export const syncSeconds = 1;
-/** The unwritten pages of one volume: a percentage of what the kernel allows in all, and from Linux 6.2 on a size. */
-export const dirtyPercentMax = 5;
-export const dirtyBytesMax = 32 * mebibyte;
+/** The unwritten pages of one volume: the size that is aimed at, and their largest share of what the kernel allows. */
+export const dirtyBytesWanted = 32 * mebibyte;
+export const dirtyPercentMax = 10;
+/** That limit is strict only for writers with more memory than this, and only for this many volumes. */
+export const strictMemoryBytesMin = 1024 * mebibyte;
+export const strictVolumesMax = 40;
 /** The smallest file system, and the size of its journal. */
 export const fileSystemBytesMin = 1024 * mebibyte;
 export const journalMebibytes = 32;

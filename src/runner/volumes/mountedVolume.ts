@@ -10,6 +10,7 @@ import type { DataContext } from '../data/index.ts';
 import { FolderBackups, type FolderClaim, type FolderClaims, RestoreFetcher } from '../folders/index.ts';
 import { isContainerId, type Owner } from '../machine/index.ts';
 import { copiedFilesOf } from './conversionLeftovers.ts';
+import { DirtyPages } from './dirtyPages.ts';
 import { exportPauseMs, mountPollMs } from './limits.ts';
 import { Mount } from './mounts/mount.ts';
 import { SnapshotSource } from './snapshotSource.ts';
@@ -31,6 +32,7 @@ export class MountedVolume {
   readonly files: VolumeFiles;
   readonly #parts: VolumeParts;
   readonly #space: VolumeSpace;
+  readonly #dirtyPages: DirtyPages;
   readonly #backups: FolderBackups;
   readonly #fetcher: RestoreFetcher;
   #order: VolumeOrder;
@@ -50,6 +52,7 @@ export class MountedVolume {
     this.mount = new Mount(process, record, 'live');
     this.files = new VolumeFiles(context, this.mount);
     this.#space = new VolumeSpace(context, this.mount);
+    this.#dirtyPages = new DirtyPages(context.machine, this.mount);
     this.#fetcher = new RestoreFetcher(context, record, this.files);
 
     const snapshots = new SnapshotSource(context, {
@@ -88,6 +91,7 @@ export class MountedVolume {
     await this.mount.open(fileSystemBytesOn(this.#parts.context.stores));
 
     this.#updateSpace();
+    this.#fitDirtyPages();
     this.#watch = setInterval(() => this.#look(), mountPollMs).unref();
 
     await this.files.inspect();
@@ -104,6 +108,7 @@ export class MountedVolume {
   async step(order: VolumeOrder, repository: RepositoryOrder | undefined): Promise<void> {
     const { record, spec } = order;
     this.#order = order;
+    this.#fitDirtyPages();
 
     await this.#fetcher.fetch(record, repository, this.#owner);
     await this.#installRestore();
@@ -146,6 +151,11 @@ export class MountedVolume {
 
     // The mount may have ended a moment ago.
     attempt(() => this.#updateSpace());
+  }
+
+  /** The kernel refuses a guaranteed share if other devices have taken all. */
+  #fitDirtyPages(): void {
+    attempt(() => this.#dirtyPages.fitTo(this.#claims.map(({ task }) => task)));
   }
 
   #updateSpace(): void {

@@ -46,6 +46,7 @@ export class ReplicatedVolume implements ClaimedFolder {
     this.#repository = repository;
 
     if (order.record.term !== before.record.term) this.#problem = undefined;
+    if (order.isLeaving !== before.isLeaving) this.#alarm.ring();
     if (order.version !== before.version || order.scrubEveryMs !== before.scrubEveryMs) this.#passOrderOn();
   }
 
@@ -78,11 +79,16 @@ export class ReplicatedVolume implements ClaimedFolder {
     return { files: mounted.files.path };
   }
 
+  onRelease(): void {
+    this.#alarm.ring();
+  }
+
   get #mayMount(): boolean {
     const { id, term, isMoving } = this.#order.record;
     const copy = this.#parts.process.stateOf(id);
+    const isLeft = this.#order.isLeaving && this.#parts.claims.of(this.name).length === 0;
 
-    return !this.#isOver && !isMoving && copy.isOpen && copy.term === term;
+    return !this.#isOver && !isLeft && !isMoving && copy.isOpen && copy.term === term;
   }
 
   get #isMountValid(): boolean {

@@ -51,7 +51,7 @@ export class SnapshotSource implements BackupSource {
   }
 
   async check(files: string, signal: AbortSignal): Promise<void> {
-    if (this.isolation() === 'container') await tryDumps(files, this.#host.containers(), signal);
+    if (this.isolation() === 'container') await tryDumps(files, () => this.#host.containers(), signal);
   }
 
   async #replaceByDumps(mount: Mount, signal: AbortSignal): Promise<void> {

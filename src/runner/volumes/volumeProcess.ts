@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { shellWord } from '../../base/index.ts';
@@ -12,10 +13,12 @@ import {
   type CopiesOrder,
   heartbeatMs,
   missedHeartbeatsMax,
+  spareName,
   transfersMax,
 } from '../blocks/index.ts';
 import type { DataContext } from '../data/index.ts';
 import type { ChildSockets, TrustedPeers } from '../links/index.ts';
+import { remove } from '../machine/index.ts';
 import { restartMs, spareThreads } from './limits.ts';
 import { MountPlaces } from './mounts/mountPlaces.ts';
 import { environmentWith } from './mounts/shell.ts';
@@ -93,7 +96,10 @@ export class VolumeProcess {
     this.#scheduleOrder();
 
     while (id in this.#states) await pause(restartMs / 10);
-    if (this.#copies.size === 0) this.#child?.kill('SIGKILL');
+    if (this.#copies.size > 0) return;
+
+    this.#child?.kill('SIGKILL');
+    await remove(join(this.#context.stores, spareName));
   }
 
   /** `onLost` is called when the device fails, or has ended. */

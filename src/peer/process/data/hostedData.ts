@@ -103,7 +103,7 @@ export class HostedData {
     const peer = this.#peer;
     this.setLeaving(true);
     await instances;
-    await poll(() => (peer?.canHandOver ? undefined : true), handOverDataMsMax, true);
+    await poll(() => (peer?.canHandOver || peer?.hasLastWrites ? undefined : true), handOverDataMsMax, true);
   }
 
   setLeaving(isLeaving: boolean): void {

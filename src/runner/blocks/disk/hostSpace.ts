@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { spaceOf } from '../../machine/index.ts';
 import { hostReserveBytes, spareBytes } from '../limits.ts';
 
+export const spareName = '.spare';
+
 /** The free space of the disk with the copies. */
 export class HostSpace {
   readonly #stores: string;
@@ -15,7 +17,7 @@ export class HostSpace {
 
   constructor(stores: string) {
     this.#stores = stores;
-    this.#spare = join(stores, '.spare');
+    this.#spare = join(stores, spareName);
   }
 
   measure(): void {

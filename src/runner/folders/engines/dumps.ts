@@ -3,11 +3,12 @@ import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { setTimeout as pause } from 'node:timers/promises';
 import { syncPath } from '../../../disk/index.ts';
 import { hasRoom } from '../../copier/index.ts';
 import { containerRoot, privateFileMode } from '../../machine/index.ts';
 import type { VolumeUser } from '../../workload/index.ts';
-import { trialMsMax } from '../limits.ts';
+import { engineSearchMs, trialMsMax, trialServerMsMax } from '../limits.ts';
 import { type DumpMethod, mysqlLoad, mysqlMethod, postgresMethod } from './dumpScripts.ts';
 import { type EngineFolder, findEngines } from './engineSearch.ts';
 
@@ -130,18 +131,20 @@ export async function loadDump(path: string, server: VolumeUser): Promise<void> 
   await syncPath(dirname(path));
 }
 
-/** Starts each dumped database from restored files, in the image of its running server. */
-export async function tryDumps(files: string, users: readonly VolumeUser[], signal: AbortSignal): Promise<void> {
+/** Starts each dumped database from restored files, in the image of its server. One that is stopped is left out. */
+export async function tryDumps(files: string, users: () => readonly VolumeUser[], signal: AbortSignal): Promise<void> {
   const clusters = (await findEngines(files, true, [])).filter(({ engine }) => engine === 'PostgreSQL');
   const limited = AbortSignal.any([signal, AbortSignal.timeout(trialMsMax)]);
 
   for (const volume of pendingDumps(files).keys()) {
-    const server = users.find((one) => one.serves(volume, mysqlMethod.servers));
-    if (server === undefined) throw new Error(`the dump of ${volume} cannot be tried while its server does not run`);
+    const find = (): VolumeUser | undefined =>
+      users().find((one) => one.isServing && one.serves(volume, mysqlMethod.servers));
+    for (const endMs = performance.now() + trialServerMsMax; !find() && performance.now() < endMs; )
+      await pause(engineSearchMs, undefined, { signal });
 
-    await server.tryRestored(files, shell(mysqlMethod.probe), limited);
+    await find()?.tryRestored(files, shell(mysqlMethod.probe), limited);
   }
 
-  for (const { server, method } of await planDumps(clusters, users, signal))
+  for (const { server, method } of await planDumps(clusters, users(), signal))
     await server.tryRestored(files, shell(method.probe), limited);
 }

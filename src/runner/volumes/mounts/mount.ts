@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { assert, attempt } from '../../../base/index.ts';
 import type { Volume } from '../../../hosting/index.ts';
@@ -48,6 +49,11 @@ export class Mount {
     this.signal.throwIfAborted();
 
     return `/sys/fs/ext4/${this.#loop}`;
+  }
+
+  /** The same for the page cache of its device. */
+  get cacheSettings(): string {
+    return `/sys/block/${basename(this.settings)}/bdi`;
   }
 
   /** Waits for the first flush, and mounts. `newBytes`: the size of a new file system. The caller closes it in any case. */

@@ -1,6 +1,6 @@
 import { shellWord } from '../../../base/index.ts';
 import { sectorBytes } from '../../blocks/index.ts';
-import { dirtyBytesMax, dirtyPercentMax, journalMebibytes, syncSeconds } from '../limits.ts';
+import { journalMebibytes, syncSeconds } from '../limits.ts';
 import { syncUntilEnd } from './systemCalls.ts';
 
 /** All are named, so that a peer with an older kernel or e2fsprogs can take over. */
@@ -36,10 +36,10 @@ exec 4< "$device"
 losetup --detach "$device"
 rm "$file"
 
-# The pages of stalled volumes must not use up what the kernel allows all writers together.
+# The limits that the runner sets would outlast this use of the device.
 cache=/sys/block/\${device##*/}/bdi
 limit() { [ ! -e "$cache/$1" ] || echo "$2" > "$cache/$1"; }
-trap 'unmount "$point"; limit strict_limit 0; limit max_ratio 100' EXIT
+trap 'unmount "$point"; limit strict_limit 0; limit min_ratio 0; limit max_ratio 100' EXIT
 
 # The label comes last, so an interrupted format is repeated.
 if [ -n "$label" ] && [ "$(e2label "$device" 2> /dev/null)" != "$label" ]; then
@@ -48,10 +48,6 @@ if [ -n "$label" ] && [ "$(e2label "$device" 2> /dev/null)" != "$label" ]; then
 fi
 
 e2fsck -p "$device" >&2 || [ $? -lt 4 ]
-
-limit max_ratio ${dirtyPercentMax}
-limit strict_limit 1
-[ ! -e "$cache/max_bytes" ] || [ "$(cat "$cache/max_bytes")" -lt ${dirtyBytesMax} ] || limit max_bytes ${dirtyBytesMax}
 
 mkdir -m 0 "$point"
 mount --no-mtab -t ext4 -o noatime,nodev,nosuid,noinit_itable,errors=remount-ro "$device" "$point"
