@@ -1,5 +1,5 @@
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { run } from '../e2e/processes.ts';
 import { root } from '../testBed/checkout.ts';
 import { condaPrograms } from '../testBed/condaPrograms.ts';
@@ -14,6 +14,10 @@ const packages = {
   debian: ['apt'],
   clients: ['postgresql-client', 'redis-tools'],
   gitea: ['git', 'openssh-server', 'gosu'],
+  ledger: [
+    ...['mariadb-server', 'etcd-server', 'rabbitmq-server', 'redis-server'],
+    ...['python3-pymysql', 'python3-pymongo', 'python3-pika', 'python3-redis', 'python3-plyvel'],
+  ],
   mariadb: ['mariadb-server', 'gosu'],
   mosquitto: ['mosquitto', 'mosquitto-clients'],
   postgres: ['postgresql', 'gosu'],
@@ -35,11 +39,21 @@ export async function testImage(name: TestImage): Promise<string> {
     if (name === 'busybox') cpSync('/bin/busybox', join(context, 'busybox'));
     else cpSync(await debianWith(cache, packages[name]), join(context, 'debian.tar'));
     if (name === 'gitea') cpSync(join(await condaPrograms('gitea'), 'gitea'), join(context, 'gitea'));
+    if (name === 'ledger')
+      await copyWithLibraries(join(await condaPrograms('mongodb'), 'mongod'), join(context, 'mongodb'));
 
     await buildImage(context, result);
   });
 
   return `dir:${folder}`;
+}
+
+/** A program of conda-forge finds its libraries beside its own folder. */
+async function copyWithLibraries(program: string, prefix: string): Promise<void> {
+  const libraries = (await run('ldd', [program])).split(/\s/).filter((word) => word.includes('/conda/'));
+
+  cpSync(program, join(prefix, 'bin', basename(program)));
+  for (const path of libraries) cpSync(realpathSync(path), join(prefix, 'lib', basename(path)));
 }
 
 /** Builds a Dockerfile that begins with `FROM scratch`, without a network, into a folder of the format `dir:`. */

@@ -14,6 +14,7 @@ export interface WriteWorkload extends Workload {
   /** Default: `shop`. */
   readonly app?: string;
   readonly path: string;
+  /** Its writes go to a folder without a sync, so a fault may take the last ones. */
   readonly isInFolder?: boolean;
   /** Returns the names that have arrived. By default a GET of `path` lists them. */
   readonly stored?: (system: System) => Iterable<string>;
@@ -27,7 +28,8 @@ export interface BackgroundWorkload extends Workload {
 
 const ofService = (name: string, app = 'shop') =>
   ['service', 'crashing', 'requests'].map((kind) => `${kind}/${app}.${name}`);
-const ofData = (name: string, app = 'shop') => ['database', 'read-only'].map((kind) => `${kind}/${app}.${name}`);
+const ofData = (name: string, app = 'shop') =>
+  ['database', 'read-only', 'volume-full'].map((kind) => `${kind}/${app}.${name}`);
 const ofFolder = [...ofService('files'), ...ofData('files')];
 
 export const writeWorkloads: readonly WriteWorkload[] = [
@@ -39,7 +41,6 @@ export const writeWorkloads: readonly WriteWorkload[] = [
     name: 'container',
     app: 'box',
     path: '/cgi-bin/names',
-    isInFolder: true,
     namedBy: [...ofService('web', 'box'), ...ofData('web', 'box')],
   },
   { name: 'payments', path: '/bank/payments', namedBy: [...ofService('bank'), 'component/shop'] },

@@ -14,11 +14,11 @@ const diskSize = '12G';
 
 const hostPackages = ['mmdebstrap', 'e2fsprogs', 'iproute2', 'openssh-client', 'gcc'];
 
-/** A server, and the packages that the manual names for isolation, backups, containers and databases. */
+/** A server, and the packages that the manual names for isolation, backups, containers, databases and volumes. */
 const guestPackages = [
   ...['systemd', 'systemd-sysv', 'kmod', 'procps', 'openssh-server', 'ca-certificates', 'busybox-static'],
   ...['bubblewrap', 'restic', 'skopeo', 'umoci', 'buildah', 'runc', 'slirp4netns', 'catatonit', 'iproute2'],
-  'postgresql',
+  ...['postgresql', 'e2fsprogs'],
 ];
 
 /** Unpacks Debian's `user-mode-linux` with its libraries once, and returns the root folder in which it runs. */

@@ -48,9 +48,12 @@ async function expectOnAllCopies(bed: TestBed, note: string): Promise<void> {
   const reports = await untilCopiesFollow(bed.first);
   expect(reports.map(({ kind }) => kind).sort()).toEqual(['database', 'folder']);
 
-  for (const { app, service, copies } of reports) {
+  for (const { app, service, copies, isVolume } of reports) {
     for (const { peer } of copies) {
-      await eventually(() => bed.machine(peer).run(`grep -rqF ${note} a/stores/${app}.${service}*`));
+      const copy = `a/stores/${app}.${service}*`;
+      // tar skips the holes of an image.
+      const search = isVolume ? `tar -cSf - ${copy} | grep -aqF ${note}` : `grep -rqF ${note} ${copy}`;
+      await eventually(() => bed.machine(peer).run(search));
     }
   }
 }

@@ -11,6 +11,7 @@ import { root } from '../../testBed/checkout.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
 import { processesIn } from '../../testBed/namespaceProcesses.ts';
 import { TestBed } from '../../testBed/testBed.ts';
+import { mountIn } from '../../testBed/volumeFiles.ts';
 
 let bed: TestBed;
 let registry: Registry;
@@ -125,8 +126,8 @@ test.each(['peer', 'peer and its runner'])(
 );
 
 test('a link in the place of a volume is not mounted', async () => {
-  const stores = join(bed.first.home, 'a/stores');
-  const volume = join(stores, readdirSync(stores).find((name) => name.startsWith('one.'))!, 'own/files/web_data');
+  const mount = `/proc/${await runnerOf(bed.first)}/root${mountIn(join(bed.first.home, 'a'), 'one.web')}`;
+  const volume = join(mount, 'own/files/web_data');
   rmSync(volume, { recursive: true });
   symlinkSync('/usr', volume);
 

@@ -30,7 +30,7 @@ const masks: readonly (readonly [RegExp, string])[] = [
   [/\d+(?=, SIZE nothing)/, 'KEYS'],
   [/postgres \d+/, 'postgres MAJOR'],
   // Either standby can be the named one.
-  [/(PEER \(lag SIZE\)) (PEER \(named, lag SIZE\))/, '$2 $1'],
+  [/(PEER \((?:lag SIZE|following)\)) (PEER \(named, .+?\))/, '$2 $1'],
 ];
 
 export function withoutNoise(text: string): string {

@@ -29,6 +29,7 @@ test.each(engines)(
     const bed = bedForTest();
     const sql = (machine: Machine, text: string) => runIn(machine, 'bank', 'writer', `echo '${text}' | ${client}`);
     const countAt = async (machine: Machine) => Number(await sql(machine, 'select n from a'));
+    for (const machine of bed.machines) machine.variables = { SELFMAN_VOLUMES: 'off' };
     await startWithImages(bed, { [image]: image });
     await setUpBackups(bed);
 

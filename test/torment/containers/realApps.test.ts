@@ -2,12 +2,13 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loseEachMachine, recoverFromTotalLoss, setUpBackups, startWithImages } from '../../containers/containerBed.ts';
-import { runIn } from '../../containers/projects.ts';
+import { instanceOf, runIn } from '../../containers/projects.ts';
 import type { TestImage } from '../../containers/testImages.ts';
 import { pause } from '../../e2e/processes.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
 import type { Machine } from '../../testBed/machine.ts';
+import { packNext } from '../../testBed/nextVersion.ts';
 import { commandMsMax } from '../../testBed/terminal.ts';
 import type { TestBed } from '../../testBed/testBed.ts';
 
@@ -68,7 +69,7 @@ test('Gitea with PostgreSQL serves Git over SSH', options, async () => {
   await expectRecovery(bed, check);
 });
 
-test('WordPress with MariaDB serves a blog', options, async () => {
+test('WordPress with MariaDB survives each machine, a drain, an upgrade and a total loss', options, async () => {
   const bed = await bedWith('wordpress', { wordpress: 'wordpress', 'mariadb:10.11': 'mariadb' }, [3306]);
   const { first } = bed;
   const form =
@@ -84,6 +85,17 @@ test('WordPress with MariaDB serves a blog', options, async () => {
     expect(await machine.request('wordpress', '/wp-content/uploads/2026/01/tide.txt')).toBe('6 m');
   };
   for (const machine of bed.machines) await check(machine);
+  await loseEachMachine(bed, check);
+
+  await first.selfman('status --wait', commandMsMax);
+  const { peer } = await instanceOf(first, 'wordpress', 'db');
+  await first.selfman(`drain ${peer}`, commandMsMax);
+  await eventually(() => check(first));
+  expect((await instanceOf(first, 'wordpress', 'db')).peer).not.toBe(peer);
+  await first.selfman(`drain --undo ${peer}`, commandMsMax);
+
+  await first.selfman(`upgrade ${await packNext(bed.folder, { version: '9.0.0' })}`, testMsMax);
+  await eventually(() => check(first));
 
   await first.selfman('backups now', commandMsMax);
   await expectRecovery(bed, check);

@@ -29,10 +29,15 @@ async function backUp(apps: FolderSystem): Promise<string> {
 const restore = (apps: FolderSystem, ...words: string[]) => apps.selfman(['restore', '--folder', 'shop.web', ...words]);
 const restoreNewest = (apps: FolderSystem) => restore(apps, '--at', new Date().toISOString());
 
-test.each(['jail', 'user'] as const)(
-  'a folder is restored in place, under another name and to a directory (%s)',
-  async (isolation) => {
-    const apps = await FolderSystem.of(3, isolation);
+test.each([
+  ['jail', 'copier'],
+  ['user', 'copier'],
+  ['jail', 'volume'],
+  ['user', 'volume'],
+] as const)(
+  'a folder is restored in place, under another name and to a directory (%s, %s)',
+  async (isolation, storage) => {
+    const apps = await FolderSystem.of(3, isolation, storage);
     await backUp(apps);
 
     await restore(apps, '--to', join(apps.folder, 'out'));
@@ -49,7 +54,9 @@ test.each(['jail', 'user'] as const)(
     await restoreNewest(apps);
     await apps.untilServing();
     expect(await apps.inside(read)).toBe('saved\n7');
-    expect(readFileSync(join(replacedOn(await apps.holder())[0], 'note'), 'utf8')).toBe('later\n');
+    await expect
+      .poll(async () => readFileSync(join(replacedOn(await apps.holder())[0], 'note'), 'utf8'), patience)
+      .toBe('later\n');
     expect((await apps.app()).instances).toMatchObject([{ restarts: 0 }]);
 
     await apps.move();

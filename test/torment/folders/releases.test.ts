@@ -12,7 +12,7 @@ const withFile = (yaml: string) => ({ ...shellApp, 'selfman.yaml': yaml });
 const services = shellApp['selfman.yaml'];
 
 test('release, jobs, run and files use the folder, through any peer', async () => {
-  const apps = await FolderSystem.of(3);
+  const apps = await FolderSystem.of(3, 'jail', 'volume');
   const job = "jobs:\n  tick: { command: 'echo ran > data/tick', schedule: '* * * * *' }\n";
   await apps.deployFiles(withFile(`${services}release: sqlite3 data/app.db 'create table one (n)'\n`));
   await apps.deployFiles(withFile(`${services}${job}release: sqlite3 $DATA_DIR/app.db 'create table two (n)'\n`));

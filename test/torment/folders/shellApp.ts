@@ -20,9 +20,18 @@ export const shellApp = {
 
 /** Peers for the application `shop`, which end with the test. */
 export class FolderSystem extends DataSystem {
-  static async of(peers: number, isolation: 'jail' | 'user' = 'jail'): Promise<FolderSystem> {
+  static async of(
+    peers: number,
+    isolation: 'jail' | 'user' = 'jail',
+    storage: 'copier' | 'volume' = 'copier',
+  ): Promise<FolderSystem> {
     const apps = new FolderSystem();
-    onTestFinished(() => apps.stop().finally(() => vi.unstubAllEnvs()));
+    onTestFinished(async ({ task }) => {
+      if (task.result?.state === 'fail') await apps.printState();
+      await apps.stop().finally(() => vi.unstubAllEnvs());
+    });
+
+    if (storage === 'copier') vi.stubEnv('SELFMAN_VOLUMES', 'off');
 
     if (isolation === 'user') {
       writeFileSync(join(apps.folder, 'bwrap'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
@@ -48,6 +57,15 @@ export class FolderSystem extends DataSystem {
       });
       sent.on('error', reject).end(command);
     });
+  }
+
+  async printState(): Promise<void> {
+    for (const words of [
+      ['apps', 'shop'],
+      ['why', 'shop'],
+      ['logs', 'shop'],
+    ])
+      console.error(await this.selfman(words).catch(String));
   }
 
   async untilServing(): Promise<void> {
@@ -81,5 +99,9 @@ export function filesOn({ folder }): string {
 /** Returns the folders with replaced files on a peer, the oldest first. */
 export function replacedOn({ folder }): string[] {
   const replaced = join(folder, 'stores/replaced');
-  return existsSync(replaced) ? readdirSync(replaced).map((name) => join(replaced, name, 'files')) : [];
+  return existsSync(replaced)
+    ? readdirSync(replaced)
+        .filter((name) => !name.startsWith('.'))
+        .map((name) => join(replaced, name, 'files'))
+    : [];
 }
