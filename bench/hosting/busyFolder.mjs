@@ -82,6 +82,7 @@ async function watch(copies, isDone) {
 
 async function measure(bed) {
   await bed.network.shapeAll({ megabitsPerSecond });
+  for (const machine of bed.machines) machine.variables = { SELFMAN_VOLUMES: 'off' };
   await bed.startSystem();
 
   const folder = join(bed.first.home, 'shop');

@@ -19,9 +19,11 @@ export async function loseHolder(apps, end) {
 }
 
 export const experiment = {
-  title: 'kill -9 of the peer with a kept folder',
-  run: () =>
-    DataSystem.with(notesApp, async (apps) => {
+  title: 'kill -9 of the peer with a copied folder',
+  run() {
+    process.env.SELFMAN_VOLUMES = 'off';
+
+    return DataSystem.with(notesApp, async (apps) => {
       const all = await rounds(20, (i) => loseHolder(apps, (peer) => apps.crash(peer, i % 4 !== 3)));
       const [broken, seconds] = [sumOf(all, 'broken'), mostOf(all, 'lostSeconds')];
       return {
@@ -34,5 +36,6 @@ export const experiment = {
           goal('seconds of lost commits', seconds, '≤ 3', seconds <= 3),
         ],
       };
-    }),
+    });
+  },
 };
