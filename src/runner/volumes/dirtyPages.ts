@@ -3,49 +3,52 @@ import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { hardMemoryFactor, type Machine } from '../machine/index.ts';
 import type { WorkloadTask } from '../workload/index.ts';
-import { dirtyBytesWanted, dirtyPercentMax, strictMemoryBytesMin, strictVolumesMax } from './limits.ts';
+import { dirtyBytesWanted, dirtyPercentMax, guaranteedPercentMax } from './limits.ts';
 import type { Mount } from './mounts/mount.ts';
 
 /** By default the kernel lets this share of the memory be unwritten: of the machine, and of each cgroup of version 2. */
 const kernelDirtyShare = 0.2;
 const hasCgroups2 = existsSync('/sys/fs/cgroup/cgroup.controllers');
-/** Each is guaranteed one percent, which all other disks lose. */
-const strictMounts = new Set<Mount>();
+const mounts = new Set<Mount>();
 
 /**
- * Limits the unwritten pages of a volume, so that a stalled one leaves room for other writers. A strict limit, from
- * Linux 6.2 on, also keeps a fast writer from running ahead of the copies. But with little memory or without a
- * guaranteed share it shrinks to a few pages, and writes crawl.
+ * Limits the unwritten pages of a volume, so that a stalled one leaves room for other writers, and a fast writer does
+ * not run ahead of the copies. From Linux 6.2 on the limit is strict. Then it needs a guaranteed share, or it shrinks
+ * to a few pages while the volume is idle, and the next writes crawl.
  */
 export class DirtyPages {
   readonly #machine: Machine;
   readonly #mount: Mount;
-  #memoryBytes: number | undefined;
+  #percents: { readonly least: number; readonly most: number } | undefined;
 
   constructor(machine: Machine, mount: Mount) {
     this.#machine = machine;
     this.#mount = mount;
 
-    mount.signal.addEventListener('abort', () => strictMounts.delete(mount));
+    mount.signal.addEventListener('abort', () => mounts.delete(mount));
   }
 
   /** Throws if the mount has ended. */
   fitTo(tasks: readonly WorkloadTask[]): void {
     const memoryBytes = Math.min(totalmem(), ...tasks.flatMap((task) => this.#limitOf(task) ?? []));
-    if (memoryBytes === this.#memoryBytes) return;
-
     const folder = this.#mount.cacheSettings;
+    mounts.add(this.#mount);
+
+    const most = Math.min(dirtyPercentMax, Math.ceil((100 * dirtyBytesWanted) / (kernelDirtyShare * memoryBytes)));
+    const least = Math.min(most, Math.floor(guaranteedPercentMax / mounts.size));
+    if (most === this.#percents?.most && least === this.#percents.least) return;
+
+    // The kernel refuses a maximum below the minimum.
     const set = (name: string, value: number): void => writeFileSync(join(folder, name), String(value));
-    set('max_ratio', Math.min(dirtyPercentMax, Math.ceil((100 * dirtyBytesWanted) / (kernelDirtyShare * memoryBytes))));
-    this.#memoryBytes = memoryBytes;
-    if (!existsSync(join(folder, 'strict_limit'))) return;
+    set('min_ratio', 0);
+    set('max_ratio', most);
 
-    strictMounts.delete(this.#mount);
-    const isStrict = memoryBytes > strictMemoryBytesMin && strictMounts.size < strictVolumesMax;
-    if (isStrict) strictMounts.add(this.#mount);
+    if (existsSync(join(folder, 'strict_limit'))) {
+      set('min_ratio', least);
+      set('strict_limit', Number(least > 0));
+    }
 
-    set('min_ratio', Number(isStrict));
-    set('strict_limit', Number(isStrict));
+    this.#percents = { least, most };
   }
 
   #limitOf(task: WorkloadTask): number | undefined {

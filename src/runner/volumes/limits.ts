@@ -5,9 +5,8 @@ export const syncSeconds = 1;
 /** The unwritten pages of one volume: the size that is aimed at, and their largest share of what the kernel allows. */
 export const dirtyBytesWanted = 32 * mebibyte;
 export const dirtyPercentMax = 10;
-/** That limit is strict only for writers with more memory than this, and only for this many volumes. */
-export const strictMemoryBytesMin = 1024 * mebibyte;
-export const strictVolumesMax = 40;
+/** The share that all volumes together are guaranteed. Other disks lose it. */
+export const guaranteedPercentMax = 50;
 /** The smallest file system, and the size of its journal. */
 export const fileSystemBytesMin = 1024 * mebibyte;
 export const journalMebibytes = 32;
