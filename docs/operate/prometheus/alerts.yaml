@@ -242,6 +242,22 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a database accepts only reads for lack of space."
           description: selfman status has the cause. Free some space on that disk.
+      - alert: SelfmanVolumeFull
+        expr: max by (job, subject, app) (selfman_condition{kind="volume-full"} or (ALERTS{alertname="SelfmanVolumeFull", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: the files of a volume cannot grow for lack of space."
+          description: selfman status has the cause. Free some space on that disk, or delete files in the volume.
+      - alert: SelfmanVolumeCopiesDiffer
+        expr: max by (job, subject, app) (selfman_condition{kind="volume-damage"} or (ALERTS{alertname="SelfmanVolumeCopiesDiffer", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 10s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the copies of a volume differ, and no two agree."
+          description: selfman status has the cause. Check the disks of its peers, and the data of the application. Restore a backup if that is damaged.
       - alert: SelfmanDatabaseConnectionsUsed
         expr: max by (job, subject, app) (selfman_condition{kind="connections"} or (ALERTS{alertname="SelfmanDatabaseConnectionsUsed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s
@@ -288,7 +304,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: the kept folder of a process has a database such as MariaDB, whose files cannot be copied while it runs."
+          summary: "{{ $labels.subject }}: the copied folder of a process has a database such as MariaDB, whose files cannot be copied while it runs."
           description: "selfman status has the cause. Run that database from an image, or use store: postgres."
       - alert: SelfmanServiceDown
         expr: max by (job, subject, app) (selfman_condition{kind="service"} or (ALERTS{alertname="SelfmanServiceDown", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
