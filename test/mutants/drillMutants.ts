@@ -11,10 +11,11 @@ interface DrillMutant extends Mutation {
 export const drillMutants: readonly DrillMutant[] = [
   {
     name: 'a new instance does not find the uploads',
-    file: 'runner/folders/keptFolder.ts',
+    file: 'runner/volumes/replicatedVolume.ts',
     find: 'claim.isOpen = true;',
     // Jobs claim the folder too, and would break the instance that runs.
-    replace: "claim.isOpen = true; if (!claim.isRun) void remove(join(this.#files, 'uploads'));",
+    replace:
+      "claim.isOpen = true; if (!claim.isRun) process.getBuiltinModule('fs').rmSync(mounted.files.path + '/uploads', { recursive: true, force: true });",
     faults: 'release',
     check: 'lost',
     violation: 'uploads lost',
