@@ -3,7 +3,7 @@ import { namesOf, type VolumeOrder } from '../hosting/index.ts';
 import { blankStamp, dirtyStamp, type Stamp } from './disk.ts';
 import { type Change, partOf, type Range, rangeOf, unitsOf } from './geometry.ts';
 import type { VolumeHost } from './host.ts';
-import { idleRegionTicks, syncTicks } from './limits.ts';
+import { idleRegionTicks, idleSyncTicks, syncTicks } from './limits.ts';
 import type { LocalImage } from './localImage.ts';
 import { noFlush, RemoteCopy } from './remoteCopy.ts';
 import { RequestQueue } from './requestQueue.ts';
@@ -34,6 +34,7 @@ export class Primary implements Device {
   #isClosed = false;
   #ticks = 0;
   #lastFlush = noFlush;
+  #lastTimedFlush = noFlush;
   #ownFlushed = noFlush;
   /** The first flush under the present version of the record. */
   #firstOfVersion: number;
@@ -96,8 +97,9 @@ export class Primary implements Device {
     });
   }
 
+  /** The other copies sync each second, and at once if the record names them. */
   flush(done: () => void): void {
-    this.#openFlushes.push({ number: this.#beginFlush(), done });
+    this.#openFlushes.push({ number: this.#beginFlush(namesOf(this.#order.record)), done });
   }
 
   tick(): void {
@@ -105,8 +107,7 @@ export class Primary implements Device {
     for (const { requests } of this.#copies.values()) requests.tick();
     this.#connect();
 
-    // A stalled disk gets no growing queue of syncs.
-    if (this.#ticks % syncTicks === 0 && this.#ownFlushed === this.#lastFlush) this.#beginFlush();
+    this.#syncIfDue();
     if (this.#ticks % idleRegionTicks === 0) this.#stampIdleRegions();
     this.scrub.tick(this.#order.scrubEveryMs);
 
@@ -133,10 +134,17 @@ export class Primary implements Device {
     }
   }
 
-  /** Returns the number of the flush. */
-  #beginFlush(): number {
+  /** A stalled disk gets no growing queue of syncs. */
+  #syncIfDue(): void {
+    const isDue = this.#ticks % (this.#lastWrites.size > 0 ? syncTicks : idleSyncTicks) === 0;
+
+    if (isDue && this.#ownFlushed >= this.#lastTimedFlush) this.#lastTimedFlush = this.#beginFlush();
+  }
+
+  /** Syncs the own disk and those of `peers`. Returns the number of the flush. */
+  #beginFlush(peers: Iterable<string> = this.#copies.keys()): number {
     const number = ++this.#lastFlush;
-    for (const copy of this.#copies.values()) copy.flush(number);
+    for (const peer of peers) this.#copies.get(peer)?.flush(number);
 
     this.#image.sync();
     this.#host.disk.afterAll(() => {
