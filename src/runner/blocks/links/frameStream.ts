@@ -64,7 +64,7 @@ export class FrameStream {
     this.#stream?.destroy();
   }
 
-  /** Like `close`, but the listener is told. */
+  /** Closes the stream, and calls the listener's `onClose`. */
   fail(): void {
     const listener = this.#listener;
 
