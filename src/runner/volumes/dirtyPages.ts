@@ -8,6 +8,7 @@ import type { Mount } from './mounts/mount.ts';
 
 /** By default the kernel lets this share of the memory be unwritten: of the machine, and of each cgroup of version 2. */
 const kernelDirtyShare = 0.2;
+const millionthsPerPercent = 10_000;
 const hasCgroups2 = existsSync('/sys/fs/cgroup/cgroup.controllers');
 const mounts = new Set<Mount>();
 
@@ -35,7 +36,7 @@ export class DirtyPages {
     mounts.add(this.#mount);
 
     const most = Math.min(dirtyPercentMax, Math.ceil((100 * dirtyBytesWanted) / (kernelDirtyShare * memoryBytes)));
-    const least = Math.min(most, Math.floor(guaranteedPercentMax / mounts.size));
+    const least = Math.min(most, guaranteedPercentMax / mounts.size);
     if (most === this.#percents?.most && least === this.#percents.least) return;
 
     // The kernel refuses a maximum below the minimum.
@@ -44,8 +45,8 @@ export class DirtyPages {
     set('max_ratio', most);
 
     if (existsSync(join(folder, 'strict_limit'))) {
-      set('min_ratio', least);
-      set('strict_limit', Number(least > 0));
+      set('min_ratio_fine', Math.floor(least * millionthsPerPercent));
+      set('strict_limit', 1);
     }
 
     this.#percents = { least, most };
