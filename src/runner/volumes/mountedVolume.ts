@@ -11,8 +11,9 @@ import { FolderBackups, type FolderClaim, type FolderClaims, RestoreFetcher } fr
 import { isContainerId, type Owner } from '../machine/index.ts';
 import { copiedFilesOf } from './conversionLeftovers.ts';
 import { DirtyPages } from './dirtyPages.ts';
-import { exportPauseMs, mountPollMs } from './limits.ts';
+import { exportPauseMs } from './limits.ts';
 import { Mount } from './mounts/mount.ts';
+import { msUntilPoll } from './pollTime.ts';
 import { SnapshotSource } from './snapshotSource.ts';
 import { VolumeFiles } from './volumeFiles.ts';
 import type { VolumeProcess } from './volumeProcess.ts';
@@ -92,7 +93,7 @@ export class MountedVolume {
 
     this.#updateSpace();
     this.#fitDirtyPages();
-    this.#watch = setInterval(() => this.#look(), mountPollMs).unref();
+    this.#scheduleLook();
 
     await this.files.inspect();
   }
@@ -127,7 +128,7 @@ export class MountedVolume {
     const evicted = this.#parts.claims.evictAll(this.#order.record.name, this.mount.signal.aborted ? 0 : undefined);
     await Promise.all([evicted, this.#backups.stop(), this.#fetcher.stop()]);
 
-    clearInterval(this.#watch);
+    clearTimeout(this.#watch);
     await this.mount.close();
   }
 
@@ -146,7 +147,12 @@ export class MountedVolume {
     return this.#parts.context.machine.uidOf(task) ?? rootUid;
   }
 
+  #scheduleLook(): void {
+    this.#watch = setTimeout(() => this.#look(), msUntilPoll()).unref();
+  }
+
   #look(): void {
+    this.#scheduleLook();
     this.mount.checkErrors();
 
     // The mount may have ended a moment ago.

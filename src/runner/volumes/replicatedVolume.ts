@@ -5,8 +5,9 @@ import { Alarm } from '../data/index.ts';
 import { type ClaimedFolder, type FolderClaim, otherKindReason, Workspace } from '../folders/index.ts';
 import { linkRetryMs } from '../links/index.ts';
 import { retireFormerFolder } from './conversionLeftovers.ts';
-import { mountPollMs, mountRetryMs, standbyPollMs } from './limits.ts';
+import { mountRetryMs, standbyPollMs } from './limits.ts';
 import { MountedVolume, type VolumeParts } from './mountedVolume.ts';
+import { msUntilPoll } from './pollTime.ts';
 
 /** The copy of a volume on this machine, as the runner sees it. It is mounted while this peer is its primary. */
 export class ReplicatedVolume implements ClaimedFolder {
@@ -112,7 +113,7 @@ export class ReplicatedVolume implements ClaimedFolder {
 
       try {
         await this.#step();
-        await this.#alarm.pause(this.#mayMount ? mountPollMs : standbyPollMs);
+        await this.#alarm.pause(this.#mayMount ? msUntilPoll() : standbyPollMs);
       } catch (error) {
         const isOwnFailure = this.#mayMount && term === this.#order.record.term;
         if (isOwnFailure) this.#setProblem((error as Error).message);

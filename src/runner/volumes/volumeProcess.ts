@@ -33,6 +33,9 @@ const program = fileURLToPath(new URL('../blocks/main.js', import.meta.url));
 const launchScript = `mount --no-mtab --make-private "$(stat --format %m "$mounts")"
 exec flock --no-fork "$stores" perl -e ${shellWord(asIoFlusher)} "$@"`;
 
+/** Larger buffers go back to the kernel. By default glibc raises this size, and then keeps the memory of each burst. */
+const allocatorSettings = { MALLOC_MMAP_THRESHOLD_: String(128 * 1024) };
+
 /** A device that the volume process shows as a file, in its own mount namespace. */
 export interface AttachedDevice {
   readonly path: string;
@@ -153,7 +156,7 @@ export class VolumeProcess {
     await this.places.prepare(machine);
 
     const settings: BlockSettings = { self, stores, keys: this.#keys };
-    const node = [process.execPath, '--max-semi-space-size=4', program, JSON.stringify(settings)];
+    const node = [process.execPath, '--max-semi-space-size=1', program, JSON.stringify(settings)];
     const threads = volumesMax + transfersMax + spareThreads;
     const child = spawn(
       'unshare',
@@ -161,6 +164,7 @@ export class VolumeProcess {
       {
         env: {
           ...process.env,
+          ...allocatorSettings,
           ...environmentWith({ stores, mounts: this.places.folder, UV_THREADPOOL_SIZE: threads }),
         },
         stdio: ['ignore', 'ignore', 'inherit', 'ipc'],

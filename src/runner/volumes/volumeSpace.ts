@@ -35,7 +35,7 @@ export class VolumeSpace {
   /** The bytes of the files at the last look, and by how much they have shrunk since that trim. */
   #usedBytes = 0;
   #freedBytes = 0;
-  /** The largest size that was asked for. */
+  /** The target of the last growth. A refused growth is not repeated. */
   #wantedBytes = 0;
   /** Infinity while a trim or a growth runs. */
   #nextWorkMs = 0;
