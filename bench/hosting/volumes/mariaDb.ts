@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { until } from '../../../test/e2e/processes.ts';
+import { pause, until } from '../../../test/e2e/processes.ts';
 import { admitPort } from '../../../test/testBed/firewall.ts';
 import type { Machine } from '../../../test/testBed/machine.ts';
 import type { TestBed } from '../../../test/testBed/testBed.ts';
@@ -11,6 +11,9 @@ const runSeconds = 4;
 const tableRows = 50_000;
 const roundTripMs = 20;
 const port = 3306;
+/** More than the default redo log. */
+const logMegabytes = 110;
+const settleMs = 20_000;
 
 const works = [
   { name: 'oltp_read_write', threads: 8, ratioMin: 0.7 },
@@ -48,6 +51,13 @@ class Server {
 
   async sql(text: string): Promise<string> {
     return (await this.#machine.run(`mariadb --no-defaults -N -S ${this.#socket} -e "${text}"`)).trim();
+  }
+
+  /** Until the redo log has been written once, a commit that reaches a new block also commits the journal of ext4. */
+  async fillLog(): Promise<void> {
+    await this.sql('create table test.filler (bytes longblob)');
+    await this.sql(`insert into test.filler select repeat('x', 1000000) from test.seq_1_to_${logMegabytes}`);
+    await this.sql('drop table test.filler');
   }
 
   /** Its replicas catch up afterwards, so that they slow no other run. */
@@ -113,6 +123,12 @@ export async function mariaDb(bed: TestBed, isSmall: boolean): Promise<PartResul
     goals.push(goal(`of a plain folder in ${work.name}`, ratio, `≥ ${work.ratioMin}`, ratio >= work.ratioMin));
   }
 
+  const unreplicated = servers.slice(0, 2);
+  for (const server of unreplicated) await server.fillLog();
+  await pause(settleMs);
+  for (const work of works.slice(0, 2))
+    rows.push([`${work.name} with a used log`, ...(await compare(unreplicated, work, rounds)).rates]);
+
   await bed.network.shapeAll({ delayMs: roundTripMs / 2 });
   await holderOf(bed);
   for (const work of works.slice(0, 2))
@@ -122,7 +138,7 @@ export async function mariaDb(bed: TestBed, isSmall: boolean): Promise<PartResul
   if (!unconfirmed.endsWith('\t0')) throw new Error(`MariaDB has stopped waiting for its replicas: ${unconfirmed}`);
 
   return {
-    method: `**MariaDB.** sysbench uses a table of ${tableRows} rows, which fits the cache. Medians of ${rounds} runs of ${runSeconds} s in alternating order. The semi-synchronous server syncs its binary log, and has two replicas without TLS that sync their relay logs. The last runs have round trips of ${roundTripMs} ms between the machines.`,
+    method: `**MariaDB.** sysbench uses a table of ${tableRows} rows, which fits the cache. Medians of ${rounds} runs of ${runSeconds} s in alternating order. The semi-synchronous server syncs its binary log, and has two replicas without TLS that sync their relay logs. The goals are for a new server. Later runs on the volume and the plain folder have a redo log that was written once, so that commits need no commit of ext4's journal. The last runs have round trips of ${roundTripMs} ms between the machines.`,
     rows,
     goals,
   };
