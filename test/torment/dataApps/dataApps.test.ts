@@ -4,17 +4,17 @@ import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { DataReport } from '../../../src/httpApi/index.ts';
 import { hangMs } from '../../hangLimit.ts';
 
 const { DataSystem } = await import(new URL('../../../bench/hosting/data/dataSystem.mjs', import.meta.url).href);
 
 const run = promisify(execFile);
 const limitMs = 1_200_000;
-/** The lag in a report was measured up to this long ago. */
-const reportAgeMsMax = 3_000;
+/** A crash may lose writes of this age that were not synced. */
+const unsyncedMsMax = 3_000;
 /** The applications, each in the folder of its name. All store a note with `POST /notes`, and list them with `GET`. */
 const names = ['drizzle', 'django', 'sqlite'] as const;
 type Name = (typeof names)[number];
@@ -104,17 +104,6 @@ function untilCompiled(): Promise<unknown> {
   return apps.system.until('better-sqlite3 on all peers', isDone, limitMs);
 }
 
-/** Waits until both copies of the folder have all earlier writes. A crash may lose those of the last seconds. */
-function untilCopied(): Promise<unknown> {
-  const beganMs = performance.now();
-  const isCopied = async (): Promise<boolean> => {
-    const { copies }: DataReport = await apps.untilWhole('sqlite', hangMs);
-    const lags = copies.flatMap(({ state, lag }) => (state === 'following' ? [lag!] : []));
-    return Math.max(...lags) + reportAgeMsMax < performance.now() - beganMs;
-  };
-  return apps.system.until('the copies of the folder', isCopied, hangMs);
-}
-
 test.each(names)(
   'the application %s is deployed by one command, and stores notes',
   async (name) => {
@@ -132,7 +121,7 @@ test.each(['a', 'b', 'c'])(
   async (peer) => {
     await untilCompiled();
     for (const name of names) await apps.untilWhole(name, hangMs);
-    await untilCopied();
+    await pause(unsyncedMsMax);
     const before = await Promise.all(
       names.map(async (name) => ({ name, data: await apps.data(name), ingresses: await ingressesOf(name, peer) })),
     );

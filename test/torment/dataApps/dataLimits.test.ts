@@ -53,7 +53,8 @@ test('with two copies the primary goes on alone, and its standby takes over only
   expect(await apps.selfman(['why', 'shop'])).toContain('an operator gave up the last commits');
 });
 
-test('without jails each database and each application has a user of its own', async () => {
+test('without jails each database and each copied folder has a user of its own', async () => {
+  vi.stubEnv('SELFMAN_VOLUMES', 'off');
   const apps = await start(3, (folder) => {
     writeFileSync(join(folder, 'bwrap'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
     vi.stubEnv('PATH', `${folder}:${process.env.PATH}`);
