@@ -18,7 +18,13 @@ import {
   Installations,
   retireCopy,
 } from './postgres/index.ts';
-import { ReplicatedVolume, removeFailedConversion, VolumeProcess, VolumeSupport } from './volumes/index.ts';
+import {
+  hasStrictPageLimit,
+  ReplicatedVolume,
+  removeFailedConversion,
+  VolumeProcess,
+  VolumeSupport,
+} from './volumes/index.ts';
 import type { Storage } from './workload/index.ts';
 
 export interface DataTierInit {
@@ -260,6 +266,7 @@ export class DataTier {
         folders: Object.fromEntries([...this.#folders].map(([id, { state }]) => [id, state])),
         volumes: Object.fromEntries([...this.#volumes].map(([id, { state }]) => [id, state])),
         volumeObstacle: this.#volumeSupport.obstacle,
+        hasStrictPageLimit,
       });
     });
   }

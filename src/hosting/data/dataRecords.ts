@@ -254,6 +254,8 @@ export interface MachineData {
   readonly volumes?: Readonly<Record<string, VolumeState>>;
   /** Why it cannot mount volumes, as a predicate. */
   readonly volumeObstacle?: string | undefined;
+  /** Whether its kernel keeps a writer from running ahead of the copies of a volume. */
+  readonly hasStrictPageLimit?: boolean;
   /** By the name of a folder: a random value for the instance that uses it or waits for it. */
   readonly claims: Readonly<Record<string, string>>;
 }

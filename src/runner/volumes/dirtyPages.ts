@@ -1,6 +1,7 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { join } from 'node:path';
+import { attempt } from '../../base/index.ts';
 import { hardMemoryFactor, type Machine } from '../machine/index.ts';
 import type { WorkloadTask } from '../workload/index.ts';
 import { dirtyBytesWanted, dirtyPercentMax, guaranteedPercentMax } from './limits.ts';
@@ -11,11 +12,16 @@ const kernelDirtyShare = 0.2;
 const millionthsPerPercent = 10_000;
 const hasCgroups2 = existsSync('/sys/fs/cgroup/cgroup.controllers');
 const mounts = new Set<Mount>();
+const allCaches = '/sys/class/bdi';
+
+/** False before Linux 6.2. */
+export const hasStrictPageLimit =
+  attempt(() => readdirSync(allCaches).some((device) => existsSync(join(allCaches, device, 'strict_limit')))) ?? false;
 
 /**
  * Limits the unwritten pages of a volume, so that a stalled one leaves room for other writers, and a fast writer does
- * not run ahead of the copies. From Linux 6.2 on the limit is strict. Then it needs a guaranteed share, or it shrinks
- * to a few pages while the volume is idle, and the next writes crawl.
+ * not run ahead of the copies. A strict limit needs a guaranteed share, or it shrinks to a few pages while the volume
+ * is idle, and the next writes crawl.
  */
 export class DirtyPages {
   readonly #machine: Machine;
@@ -44,7 +50,7 @@ export class DirtyPages {
     set('min_ratio', 0);
     set('max_ratio', most);
 
-    if (existsSync(join(folder, 'strict_limit'))) {
+    if (hasStrictPageLimit) {
       set('min_ratio_fine', Math.floor(least * millionthsPerPercent));
       set('strict_limit', 1);
     }

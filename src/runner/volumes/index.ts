@@ -1,6 +1,7 @@
 /** Replicated volumes in the runner: their mounts, space, backups and users. `../blocks` has their data. */
 
 export { removeFailedConversion } from './conversionLeftovers.ts';
+export { hasStrictPageLimit } from './dirtyPages.ts';
 export { VolumeSupport } from './mounts/volumeSupport.ts';
 export { ReplicatedVolume } from './replicatedVolume.ts';
 export { VolumeProcess } from './volumeProcess.ts';

@@ -37,7 +37,7 @@ import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
 import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';
 import { optionsProblem } from './postgresCheck.ts';
 import { promoted } from './promotion.ts';
-import { converting, copierWarning, volumeLevelProblem } from './volumeChecks.ts';
+import { converting, newFolderWarning, volumeLevelProblem } from './volumeChecks.ts';
 
 export interface DataAdminHost {
   readonly root: Root;
@@ -103,7 +103,7 @@ export class DataAdmin {
     const exists = (name: string): boolean => sets.some((set) => set.kind !== 'database' && set.name === name);
     if (!ofDatabases.ok || folders.every(exists)) return ofDatabases;
 
-    const ofFolders = copierWarning(await this.#surveyOnce(), await this.#allowsVolumes());
+    const ofFolders = newFolderWarning(await this.#surveyOnce(), await this.#allowsVolumes());
     return success([ofDatabases.value, ofFolders].filter(Boolean).join('\n'));
   }
 

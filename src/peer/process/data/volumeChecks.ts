@@ -22,13 +22,24 @@ function obstaclesOf(hosts: readonly DataPeerReport[]): string | undefined {
   return unable.map((host) => `${host.peer} ${obstacleOf(host)}`).join('; ') || undefined;
 }
 
-/** Returns the warning of `deploy` about new folders; undefined if they will be volumes. */
-export function copierWarning(hosts: readonly DataPeerReport[], hasLevel: boolean): string | undefined {
+/** Returns the warning of `deploy` about new folders; undefined if they keep all promises of volumes. */
+export function newFolderWarning(hosts: readonly DataPeerReport[], hasLevel: boolean): string | undefined {
   const obstacles = hasLevel ? obstaclesOf(hosts) : 'the upgrade of the peers is not complete';
-  if (obstacles === undefined) return undefined;
+  if (obstacles === undefined) return kernelWarning(hosts);
 
   const risk = 'A failover then loses the last writes, and can damage any database but SQLite.';
   return `Not all peers can mount replicated volumes: ${obstacles}. So new folders may be copied file by file. ${risk}`;
+}
+
+function kernelWarning(hosts: readonly DataPeerReport[]): string | undefined {
+  const peers = hosts.flatMap(({ peer, hasStrictPageLimit }) => (hasStrictPageLimit === false ? peer : []));
+  if (peers.length === 0) return undefined;
+
+  return [
+    `The kernel of ${peers.join(', ')} is older than Linux 6.2.`,
+    'Synced writes to volumes are safe, but a crash during a burst can lose more than 3 s of the others.',
+    'On Debian 12, install linux-image-6.12-amd64 (or -arm64) and reboot.',
+  ].join(' ');
 }
 
 /** Returns the record with which the conversion of a copied folder begins. */
