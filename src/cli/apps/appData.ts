@@ -31,7 +31,8 @@ function summaryOf(report: DataReport): string {
   });
 
   // The peer that writes the backups reports them.
-  const none = copies.some(({ state }) => state === 'absent') ? 'no backup reported' : 'no backup';
+  const isUnknown = report.state === 'unavailable' || copies.some(({ state }) => state === 'absent');
+  const none = isUnknown ? 'no backup reported' : 'no backup';
   const backup = backupAtMs === undefined ? none : `last backup ${new Date(backupAtMs).toISOString().slice(0, 16)}Z`;
   const parts = [
     `primary ${primary}`,

@@ -31,7 +31,8 @@ export function promoted(set: AnySet, promotion: Promotion, hosts: Hosts): Resul
 
 function promotedFolder(folder: Folder, { peer, mayLose }: Promotion, hosts: Hosts): Result<Folder, string> {
   const { name, id, primary, pinnedBy } = folder;
-  if (hosts.get(primary)?.folders[id]?.hasData) return failure('a folder moves only with its instance');
+  if (hosts.get(primary)?.folders[id]?.hasData)
+    return failure(`a copied folder moves only with its instance. selfman apps convert ${name} makes it a volume`);
   if (pinnedBy !== undefined)
     return failure(`no copy follows the files of ${pinnedBy}. Use selfman backups restore --folder ${name} --at 0s`);
   if (!hosts.get(peer)!.folders[id]?.hasData) return failure(`the copy on ${peer} is not complete`);

@@ -42,6 +42,7 @@ test.each([
   ['POST /split?key=', 400, 'Missing parameter. Use POST /split?key=KEY.'],
   [`POST /split?key=${'k'.repeat(1025)}`, 400, 'A key has at most 1024 bytes.'],
   ['GET /decisions?limit=1.5', 400, 'Invalid limit: 1.5. Use 1 to 10000.'],
+  ['GET /app-data/shop/web/convert', 405, 'use POST.'],
   ['GET /hold', 405, '/hold changes the system: use POST.'],
   ['GET /nothing', 404, 'There is nothing at /nothing. Try /, /health, /ready, /status,'],
 ])('an invalid request is refused before its handler runs (%#)', async (request, status, text) => {

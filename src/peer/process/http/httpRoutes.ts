@@ -74,8 +74,16 @@ function deployKeyCheck({ apps }: PeerServices): MiddlewareHandler {
   };
 }
 
+function needsPost(path: string): boolean {
+  const given = `POST ${path}`.split('/');
+  const matches = (parts: readonly string[]): boolean =>
+    parts.length === given.length && parts.every((part, i) => part.startsWith(':') || part === given[i]);
+
+  return operations.some(({ route }) => matches(route.split('/')));
+}
+
 function notFound({ req: { method, path } }: Context): Response {
-  if (method === 'GET' && byRoute.has(`POST ${path}`)) return reply(`${path} changes the system: use POST.`, 405);
+  if (method === 'GET' && needsPost(path)) return reply(`${path} changes the system: use POST.`, 405);
   const paths = operations.flatMap(({ route, summary }) => (summary && /^GET ([^:]+)$/.exec(route)?.[1]) || []);
   return reply(`There is nothing at ${path}. Try ${paths.join(', ')}.`, 404);
 }
