@@ -25,6 +25,12 @@ test('the time of a round is that of its last part', () => {
   expect(roundTimes([...stores, snapshot(108), snapshot(140), snapshot(199)], 'old')).toEqual([200, 108]);
 });
 
+test('the time of a round selects the snapshot that has replaced an unloadable dump', () => {
+  const folders = [108, 140].map((ms) => snapshot(ms, { kind: 'folder', round: 100 }));
+
+  expect(roundTimes([snapshot(100, { kind: 'store', data: 'store' }), ...folders], 'old')).toEqual([140]);
+});
+
 test('the snapshot that reaches a time is chosen, also if a later one has begun', () => {
   const snapshots = [snapshot(10, { toMs: 30 }), snapshot(20, { toMs: 25 }), snapshot(40, { data: 'other' })];
   const beginnings = [9, 15, 22, 28, Infinity].map((atMs) => snapshotAt(snapshots, 'old', database, atMs)?.fromMs);

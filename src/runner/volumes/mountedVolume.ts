@@ -7,8 +7,9 @@ import {
   type VolumeState,
 } from '../../hosting/index.ts';
 import type { DataContext } from '../data/index.ts';
-import { FolderBackups, type FolderClaim, type FolderClaims, RestoreFetcher } from '../folders/index.ts';
+import { FolderBackups, type FolderClaim, type FolderClaims, RestoreFetcher, trySqlDumps } from '../folders/index.ts';
 import { isContainerId, type Owner } from '../machine/index.ts';
+import type { VolumeUser } from '../workload/index.ts';
 import { copiedFilesOf } from './conversionLeftovers.ts';
 import { DirtyPages } from './dirtyPages.ts';
 import { exportPauseMs } from './limits.ts';
@@ -54,14 +55,19 @@ export class MountedVolume {
     this.files = new VolumeFiles(context, this.mount);
     this.#space = new VolumeSpace(context, this.mount);
     this.#dirtyPages = new DirtyPages(context.machine, this.mount);
-    this.#fetcher = new RestoreFetcher(context, record, this.files);
+    this.#fetcher = new RestoreFetcher(context, record, {
+      prepare: (restore) => this.files.prepare(restore),
+      take: (restore, source, signal) =>
+        this.files.take(restore, source, signal, () => trySqlDumps(source, this.#containers, signal)),
+    });
 
     const snapshots = new SnapshotSource(context, {
       live: this.files,
       space: this.#space,
       newSnapshot: () => new Mount(process, record, 'snapshot'),
       isolation: () => this.#owner.isolation,
-      containers: () => this.#claims.flatMap(({ container }) => container ?? []),
+      containers: () => this.#containers,
+      log: (line) => this.#log(line),
     });
     this.#backups = new FolderBackups(context, record, snapshots);
   }
@@ -136,6 +142,10 @@ export class MountedVolume {
     return this.#parts.claims.of(this.#order.record.name);
   }
 
+  get #containers(): readonly VolumeUser[] {
+    return this.#claims.flatMap(({ container }) => container ?? []);
+  }
+
   get #owner(): Owner {
     const { app } = partsOfDataName(this.#order.record.name);
     if (this.belongsToContainers) return { app, isolation: 'container' };
@@ -207,14 +217,17 @@ export class MountedVolume {
   #exportReplaced(): void {
     this.#nextExportMs = performance.now() + exportPauseMs;
 
-    const log = (line: string): void => this.#parts.context.log(this.#order.record.name, Buffer.from(`${line}\n`));
     const run = async (): Promise<void> => {
       for (const place of await this.files.exportReplaced())
-        log(`The folder was restored. Its former files stay for a day in ${place}`);
+        this.#log(`The folder was restored. Its former files stay for a day in ${place}`);
     };
 
     this.#lastExport = this.#lastExport
       .then(run)
-      .catch(({ message }: Error) => log(`The files that a restore has replaced stay in the volume: ${message}`));
+      .catch(({ message }: Error) => this.#log(`The files that a restore has replaced stay in the volume: ${message}`));
+  }
+
+  #log(line: string): void {
+    this.#parts.context.log(this.#order.record.name, Buffer.from(`${line}\n`));
   }
 }

@@ -1,5 +1,13 @@
 import type { DataContext } from '../data/index.ts';
-import { type BackupSource, type FilesAtRest, findEngines, planDumps, storeDumps, tryDumps } from '../folders/index.ts';
+import {
+  type BackupSource,
+  type FilesAtRest,
+  findEngines,
+  planDumps,
+  storeDumps,
+  tryDumps,
+  UnloadableDump,
+} from '../folders/index.ts';
 import type { Owner } from '../machine/index.ts';
 import type { VolumeUser } from '../workload/index.ts';
 import type { Mount } from './mounts/mount.ts';
@@ -12,12 +20,15 @@ export interface SnapshotHost {
   newSnapshot(): Mount;
   isolation(): Owner['isolation'];
   containers(): readonly VolumeUser[];
+  log(line: string): void;
 }
 
 /** VOL-8: a backup reads a snapshot, which is what a power loss would leave. The application goes on meanwhile. */
 export class SnapshotSource implements BackupSource {
   readonly #context: DataContext;
   readonly #host: SnapshotHost;
+  /** The servers whose dumps could not be loaded. */
+  readonly #savedAsFiles = new WeakSet<VolumeUser>();
 
   constructor(context: DataContext, host: SnapshotHost) {
     this.#context = context;
@@ -51,12 +62,25 @@ export class SnapshotSource implements BackupSource {
   }
 
   async check(files: string, signal: AbortSignal): Promise<void> {
-    if (this.isolation() === 'container') await tryDumps(files, () => this.#host.containers(), signal);
+    if (this.isolation() !== 'container') return;
+
+    try {
+      await tryDumps(files, () => this.#host.containers(), signal);
+    } catch (error) {
+      if (error instanceof UnloadableDump) this.#saveAsFiles(error);
+      throw error;
+    }
+  }
+
+  #saveAsFiles({ server, message }: UnloadableDump): void {
+    this.#savedAsFiles.add(server);
+    this.#host.log(`Until the database is restarted, its backups have its files instead of a dump: ${message}`);
   }
 
   async #replaceByDumps(mount: Mount, signal: AbortSignal): Promise<void> {
     const files = new VolumeFiles(this.#context, mount);
-    const dumps = await planDumps(await findEngines(files.path, true, []), this.#host.containers(), signal);
+    const servers = this.#host.containers().filter((one) => !this.#savedAsFiles.has(one));
+    const dumps = await planDumps(await findEngines(files.path, true, []), servers, signal);
 
     for (const { path } of dumps) await files.empty(path);
     await storeDumps(this.#context.machine, mount.folder, dumps, signal);

@@ -2,7 +2,7 @@ import { basename, join } from 'node:path';
 import { type FolderRestore, roomBytesMin } from '../../hosting/index.ts';
 import { filesName } from '../copier/index.ts';
 import { type DataContext, replacedName } from '../data/index.ts';
-import { replacedKeptMs, type VerifiedFiles } from '../folders/index.ts';
+import { replacedKeptMs } from '../folders/index.ts';
 import { makePassage } from '../machine/index.ts';
 import type { Mount } from './mounts/mount.ts';
 import { runScript, type Variables } from './mounts/shell.ts';
@@ -17,7 +17,7 @@ commit() { sync --file-system .; }`;
  * The changes that Selfman makes within a mounted volume. Each is durable at its end, and can be repeated after a crash.
  * VOL-9: they run in a shell, because they wait while the volume stalls.
  */
-export class VolumeFiles implements VerifiedFiles {
+export class VolumeFiles {
   readonly path: string;
   readonly #context: DataContext;
   readonly #mount: Mount;
@@ -71,6 +71,7 @@ export class VolumeFiles implements VerifiedFiles {
     await this.#change(script, { uid });
   }
 
+  /** Removes the files of other restores. Returns whether the verified ones of this restore are there. */
   async prepare({ id }: FolderRestore): Promise<boolean> {
     const script = `for one in incoming verified-*; do [ "$one" = "verified-$id" ] || rm -rf "$one"; done
       [ ! -e "verified-$id" ] || { commit; echo found; }`;
@@ -78,12 +79,15 @@ export class VolumeFiles implements VerifiedFiles {
     return (await this.#run(script, { id })) === 'found';
   }
 
-  async take({ id }: FolderRestore, source: string, signal: AbortSignal): Promise<void> {
-    const script = `trap 'rm -rf incoming' EXIT
-      mkdir incoming; cp -aT "$source" incoming/new
-      commit; mv -T incoming "verified-$id"; commit`;
-
-    await this.#run(script, { id, source }, signal);
+  /** Copies restored files in. They count as verified after `check`, which may change `source`. */
+  async take({ id }: FolderRestore, source: string, signal: AbortSignal, check: () => Promise<void>): Promise<void> {
+    try {
+      await this.#run('mkdir incoming; cp -aT --sparse=always "$source" incoming/new', { source }, signal);
+      await check();
+      await this.#run('commit; mv -T incoming "verified-$id"; commit', { id }, signal);
+    } finally {
+      await this.#run('rm -rf incoming', {});
+    }
   }
 
   /** Puts verified files in place. No process may use the folder meanwhile. Returns false if they are missing. */

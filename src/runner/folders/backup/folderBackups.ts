@@ -12,6 +12,7 @@ import type { DataSet, RepositoryOrder } from '../../../hosting/index.ts';
 import { filesName } from '../../copier/index.ts';
 import type { DataContext } from '../../data/index.ts';
 import type { Owner } from '../../machine/index.ts';
+import { UnloadableDump } from '../engines/dumpTrials.ts';
 import { repositoryGoneMs } from '../limits.ts';
 import { Workspace } from './workspace.ts';
 
@@ -52,6 +53,8 @@ export class FolderBackups {
   #address: string | undefined;
   /** The last goal that has a backup, and how far that has come. Undefined after a failure to save. */
   #reached: { readonly goal: string; readonly stage: 'saved' | 'verified' } | undefined;
+  /** The id of a snapshot whose dump cannot be loaded. Its round gets another one, which has the files instead. */
+  #unloadable: string | undefined;
   state: RepositoryState | undefined;
   /** The size of the folder in its last backup. */
   bytes = 0;
@@ -148,7 +151,8 @@ export class FolderBackups {
 
     const { backupQueue } = this.#context;
     const save = () => this.#save(repository, order.system, startSeries(snapshots, order, Date.now()), signal);
-    const snapshot = newest !== undefined && isOfRound(newest, order) ? newest : await backupQueue.run(signal, save);
+    const isCurrent = newest !== undefined && isOfRound(newest, order) && newest.id !== this.#unloadable;
+    const snapshot = isCurrent ? newest : await backupQueue.run(signal, save);
 
     this.bytes = snapshot.bytes;
     this.#report({ ...stateOf(snapshot), problem: undefined }, signal);
@@ -171,6 +175,9 @@ export class FolderBackups {
       await this.#scratch.download(repository, snapshot);
       await this.#scratch.run('check', this.#source.isolation(), signal);
       await this.#source.check?.(this.#scratch.files, signal);
+    } catch (error) {
+      if (error instanceof UnloadableDump) this.#unloadable = snapshot.id;
+      throw error;
     } finally {
       void this.#scratch.remove();
     }

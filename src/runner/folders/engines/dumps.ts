@@ -3,14 +3,12 @@ import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { setTimeout as pause } from 'node:timers/promises';
 import { syncPath } from '../../../disk/index.ts';
 import { hasRoom } from '../../copier/index.ts';
 import { containerRoot, privateFileMode } from '../../machine/index.ts';
 import type { VolumeUser } from '../../workload/index.ts';
-import { engineSearchMs, trialMsMax, trialServerMsMax } from '../limits.ts';
 import { type DumpMethod, mysqlLoad, mysqlMethod, postgresMethod } from './dumpScripts.ts';
-import { type EngineFolder, findEngines } from './engineSearch.ts';
+import type { EngineFolder } from './engineSearch.ts';
 
 /** A database whose server writes its part of a backup. */
 export interface Dump extends EngineFolder {
@@ -24,7 +22,7 @@ const methods: Partial<Record<EngineFolder['engine'], DumpMethod>> = {
 };
 const dumpPattern = /^\.dump-(.+)\.sql$/;
 
-function shell(script: string): readonly string[] {
+export function shell(script: string): readonly string[] {
   return ['/bin/sh', '-ec', script];
 }
 
@@ -129,22 +127,4 @@ export async function loadDump(path: string, server: VolumeUser): Promise<void> 
 
   await rm(path);
   await syncPath(dirname(path));
-}
-
-/** Starts each dumped database from restored files, in the image of its server. One that is stopped is left out. */
-export async function tryDumps(files: string, users: () => readonly VolumeUser[], signal: AbortSignal): Promise<void> {
-  const clusters = (await findEngines(files, true, [])).filter(({ engine }) => engine === 'PostgreSQL');
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(trialMsMax)]);
-
-  for (const volume of pendingDumps(files).keys()) {
-    const find = (): VolumeUser | undefined =>
-      users().find((one) => one.isServing && one.serves(volume, mysqlMethod.servers));
-    for (const endMs = performance.now() + trialServerMsMax; !find() && performance.now() < endMs; )
-      await pause(engineSearchMs, undefined, { signal });
-
-    await find()?.tryRestored(files, shell(mysqlMethod.probe), limited);
-  }
-
-  for (const { server, method } of await planDumps(clusters, users(), signal))
-    await server.tryRestored(files, shell(method.probe), limited);
 }
