@@ -34,7 +34,6 @@ export class Primary implements Device {
   #isClosed = false;
   #ticks = 0;
   #lastFlush = noFlush;
-  #lastTimedFlush = noFlush;
   #ownFlushed = noFlush;
   /** The first flush under the present version of the record. */
   #firstOfVersion: number;
@@ -97,9 +96,8 @@ export class Primary implements Device {
     });
   }
 
-  /** The other copies sync each second, and at once if the record names them. */
   flush(done: () => void): void {
-    this.#openFlushes.push({ number: this.#beginFlush(namesOf(this.#order.record)), done });
+    this.#openFlushes.push({ number: this.#beginFlush(), done });
   }
 
   tick(): void {
@@ -107,7 +105,9 @@ export class Primary implements Device {
     for (const { requests } of this.#copies.values()) requests.tick();
     this.#connect();
 
-    this.#syncIfDue();
+    // A stalled disk gets no growing queue of syncs.
+    const isSyncDue = this.#ticks % (this.#lastWrites.size > 0 ? syncTicks : idleSyncTicks) === 0;
+    if (isSyncDue && this.#ownFlushed === this.#lastFlush) this.#beginFlush();
     if (this.#ticks % idleRegionTicks === 0) this.#stampIdleRegions();
     this.scrub.tick(this.#order.scrubEveryMs);
 
@@ -134,17 +134,10 @@ export class Primary implements Device {
     }
   }
 
-  /** A stalled disk gets no growing queue of syncs. */
-  #syncIfDue(): void {
-    const isDue = this.#ticks % (this.#lastWrites.size > 0 ? syncTicks : idleSyncTicks) === 0;
-
-    if (isDue && this.#ownFlushed >= this.#lastTimedFlush) this.#lastTimedFlush = this.#beginFlush();
-  }
-
-  /** Syncs the own disk and those of `peers`. Returns the number of the flush. */
-  #beginFlush(peers: Iterable<string> = this.#copies.keys()): number {
+  /** Returns the number of the flush. Each copy needs it, because it orders the writes across a power loss (VOL-4). */
+  #beginFlush(): number {
     const number = ++this.#lastFlush;
-    for (const peer of peers) this.#copies.get(peer)?.flush(number);
+    for (const copy of this.#copies.values()) copy.flush(number);
 
     this.#image.sync();
     this.#host.disk.afterAll(() => {

@@ -29,7 +29,7 @@ export const spareBytes = 64 * mebibyte;
 export const greetingBytesMax = kibibyte;
 export const messageBytesMax = 64 * mebibyte;
 /** A link holds back writes and their replies up to this time and size, so that they travel with the next flush. */
-export const batchMsMax = 100;
+export const batchMsMax = 4;
 export const batchBytesMax = 256 * kibibyte;
 /** How long a new link may wait for the order of its term. */
 export const greetingMsMax = 2_000;

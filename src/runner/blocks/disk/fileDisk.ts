@@ -8,9 +8,8 @@ import {
   type Range,
   type StoredCopy,
 } from '../../../volume/index.ts';
-import { batchLengthMax, diskRetryMs } from '../limits.ts';
+import { batchLengthMax, diskRetryMs, transferBytesMax } from '../limits.ts';
 import type { CopyFiles } from './copyFiles.ts';
-import { type Run, runsOf } from './runs.ts';
 import { Snapshot } from './snapshot.ts';
 
 /** These may run side by side. */
@@ -20,6 +19,13 @@ type Transfer =
   | { readonly kind: 'callback'; readonly done: () => void };
 
 type Call = Transfer | { readonly kind: 'exclusive'; readonly run: () => Promise<void> };
+
+/** Writes that follow each other in the image. Without pieces they are discards. */
+interface Run {
+  readonly offset: number;
+  length: number;
+  readonly pieces: Bytes[];
+}
 
 /** Executes the calls of one copy on its files, as if one after the other. A failure makes them wait. */
 export class FileDisk implements Disk {
@@ -103,7 +109,7 @@ export class FileDisk implements Disk {
     this.#work = undefined;
   }
 
-  /** Takes the next calls among which no read overlaps a write. */
+  /** Takes the next calls whose order makes no difference. */
   #takeBatch(): readonly Transfer[] {
     const batch: Transfer[] = [];
 
@@ -164,5 +170,26 @@ export class FileDisk implements Disk {
 function isConflict(a: Transfer, b: Transfer): boolean {
   if (a.kind === 'callback' || b.kind === 'callback') return false;
 
-  return a.kind !== b.kind && overlaps(a.range, b.range);
+  return (a.kind === 'write' || b.kind === 'write') && overlaps(a.range, b.range);
+}
+
+function runsOf(changes: readonly Change[]): readonly Run[] {
+  const runs: Run[] = [];
+
+  for (const change of changes.toSorted((a, b) => a.offset - b.offset)) {
+    if (runs.length === 0 || !continues(runs.at(-1)!, change))
+      runs.push({ offset: change.offset, length: 0, pieces: [] });
+
+    const run = runs.at(-1)!;
+    run.length += change.length;
+    if (change.bytes !== undefined) run.pieces.push(change.bytes);
+  }
+
+  return runs;
+}
+
+function continues(run: Run, { offset, length, bytes }: Change): boolean {
+  if (offset !== run.offset + run.length) return false;
+
+  return run.pieces.length === 0 ? bytes === undefined : bytes !== undefined && run.length + length <= transferBytesMax;
 }

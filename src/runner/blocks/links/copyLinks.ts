@@ -109,30 +109,23 @@ function firstFrameOf(frames: FrameStream): Promise<Buffer> {
 function followerLinkOf(frames: FrameStream): FollowerLink {
   /** For each open request: whether the primary may wait for its reply. */
   const urgency: boolean[] = [];
-  let deferredBytes = 0;
-
-  const isUrgent = (request: CopyRequest): boolean => {
-    if (request.kind === 'write') {
-      for (const { length } of request.changes) deferredBytes += length;
-      if (deferredBytes < batchBytesMax) return false;
-    }
-
-    deferredBytes = 0;
-    return true;
-  };
 
   return {
     listen: (listener) =>
       listenTo(frames, copyRequest, {
         onClose: () => listener.onClose(),
         onMessage: (request) => {
-          urgency.push(isUrgent(request));
+          urgency.push(!isSmallWrite(request));
           listener.onMessage(request);
         },
       }),
     send: (reply) => frames.send(copyReply, reply, urgency.shift()!),
     close: () => frames.close(),
   };
+}
+
+function isSmallWrite(request: CopyRequest): boolean {
+  return request.kind === 'write' && request.changes.reduce((sum, { length }) => sum + length, 0) < batchBytesMax;
 }
 
 function listenTo<T>(frames: FrameStream, schema: Schema<T>, listener: LinkListener<T>): void {
