@@ -1,9 +1,8 @@
 /** The protocol counts ticks and reads no clock, so a primary that was paused blames no copy for it. */
 export const volumeTickMs = 250;
 
-/** How often the primary syncs all copies by itself. An idle volume needs that only to find a silent copy. */
+/** How often the primary syncs all copies by itself. That also finds a silent copy of an idle volume. */
 export const syncTicks = 1_000 / volumeTickMs;
-export const idleSyncTicks = 5 * syncTicks;
 /** A copy loses its link if a request has no reply for this long. */
 export const replyTicksMax = 3_000 / volumeTickMs;
 /** Writes wait while a copy is behind by this time, or by this many bytes. */

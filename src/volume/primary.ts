@@ -3,7 +3,7 @@ import { namesOf, type VolumeOrder } from '../hosting/index.ts';
 import { blankStamp, dirtyStamp, type Stamp } from './disk.ts';
 import { type Change, partOf, type Range, rangeOf, unitsOf } from './geometry.ts';
 import type { VolumeHost } from './host.ts';
-import { idleRegionTicks, idleSyncTicks, syncTicks } from './limits.ts';
+import { idleRegionTicks, syncTicks } from './limits.ts';
 import type { LocalImage } from './localImage.ts';
 import { noFlush, RemoteCopy } from './remoteCopy.ts';
 import { RequestQueue } from './requestQueue.ts';
@@ -106,8 +106,7 @@ export class Primary implements Device {
     this.#connect();
 
     // A stalled disk gets no growing queue of syncs.
-    const isSyncDue = this.#ticks % (this.#lastWrites.size > 0 ? syncTicks : idleSyncTicks) === 0;
-    if (isSyncDue && this.#ownFlushed === this.#lastFlush) this.#beginFlush();
+    if (this.#ticks % syncTicks === 0 && this.#ownFlushed === this.#lastFlush) this.#beginFlush();
     if (this.#ticks % idleRegionTicks === 0) this.#stampIdleRegions();
     this.scrub.tick(this.#order.scrubEveryMs);
 

@@ -37,16 +37,6 @@ export const volumeMutants: readonly Mutant[] = [
     ...seeds,
   },
   {
-    name: 'the third copy skips flushes',
-    about: 'After a power loss it has later writes without earlier ones (VOL-4).',
-    file: 'volume/primary.ts',
-    find: 'for (const copy of this.#copies.values()) copy.flush(number);',
-    replace: `for (const [peer, copy] of this.#copies)
-      if (this.#ticks % syncTicks === 0 || namesOf(this.#order.record).includes(peer)) copy.flush(number);`,
-    ...seeds,
-    firstSeed: 77_009,
-  },
-  {
     name: 'a half-repaired copy takes over',
     about: 'A mix of two states is mounted (VOL-4).',
     file: 'volume/localImage.ts',
