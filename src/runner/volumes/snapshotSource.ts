@@ -52,8 +52,9 @@ export class SnapshotSource implements BackupSource {
       await mount.open();
       if (this.isolation() === 'container') await this.#replaceByDumps(mount, signal);
 
+      const untilMs = Date.now();
       const bytes = await new VolumeFiles(this.#context, mount).measure(signal);
-      return await save({ parent: mount.folder.own, bytes, isSpread: false });
+      return await save({ parent: mount.folder.own, bytes, untilMs, isSpread: false });
     } catch (error) {
       throw mount.signal.aborted ? new Error(`its snapshot has ended: ${mount.signal.reason.message}`) : error;
     } finally {

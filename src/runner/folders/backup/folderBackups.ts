@@ -1,12 +1,5 @@
 import { BackupCycle, type BackupSteps } from '../../../backup/cycle/index.ts';
-import {
-  isOfRound,
-  type RepositoryState,
-  type SeriesStart,
-  type Snapshot,
-  singleSnapshot,
-  startSeries,
-} from '../../../backup/index.ts';
+import { isOfRound, type RepositoryState, type Snapshot, singleSnapshot, startSeries } from '../../../backup/index.ts';
 import { Repository } from '../../../backup/repository/index.ts';
 import type { DataSet, RepositoryOrder } from '../../../hosting/index.ts';
 import { filesName } from '../../copier/index.ts';
@@ -21,6 +14,8 @@ export interface FilesAtRest {
   /** The folder that has `files`. */
   readonly parent: string;
   readonly bytes: number;
+  /** They have no later write, in milliseconds since 1970. A dump can have commits up to its end. */
+  readonly untilMs: number;
   /** They are not all of the same moment. */
   readonly isSpread: boolean;
 }
@@ -150,7 +145,7 @@ export class FolderBackups {
     this.#report(stateOf(newest), signal);
 
     const { backupQueue } = this.#context;
-    const save = () => this.#save(repository, order.system, startSeries(snapshots, order, Date.now()), signal);
+    const save = () => this.#save(repository, order, snapshots, signal);
     const isCurrent = newest !== undefined && isOfRound(newest, order) && newest.id !== this.#unloadable;
     const snapshot = isCurrent ? newest : await backupQueue.run(signal, save);
 
@@ -159,14 +154,25 @@ export class FolderBackups {
     return snapshot;
   }
 
-  #save(repository: Repository, system: string, start: SeriesStart, signal: AbortSignal): Promise<Snapshot> {
+  #save(
+    repository: Repository,
+    order: BackupOrder,
+    listed: readonly Snapshot[],
+    signal: AbortSignal,
+  ): Promise<Snapshot> {
     const { name, id: data } = this.#record;
+    const start = startSeries(listed, order, Date.now());
 
-    return this.#source.withFiles(signal, ({ parent, bytes, isSpread }) => {
+    return this.#source.withFiles(signal, ({ parent, bytes, untilMs, isSpread }) => {
       this.#report({ isSpread }, signal);
 
-      const label = { system, kind: 'folder', name, data, ...singleSnapshot(start), bytes } as const;
-      return repository.save(label, parent, [filesName]);
+      // A restore to the time before a mistake must not bring that mistake back.
+      const { atMs } = startSeries(listed, order, untilMs);
+      const place = singleSnapshot({ ...start, atMs });
+
+      return repository.save({ system: order.system, kind: 'folder', name, data, ...place, bytes }, parent, [
+        filesName,
+      ]);
     });
   }
 

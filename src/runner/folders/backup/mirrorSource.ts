@@ -51,7 +51,7 @@ export class MirrorSource implements BackupSource {
       throw error;
     });
 
-    return save({ parent: folder.own, bytes: bytes + dumpBytes, isSpread: !isAligned });
+    return save({ parent: folder.own, bytes: bytes + dumpBytes, untilMs: Date.now(), isSpread: !isAligned });
   }
 
   removeFiles(): void {
