@@ -48,7 +48,7 @@ export function roundTimes(snapshots: readonly Snapshot[], system: string): read
     // Another part may begin the next round shortly before the store does.
     const endMs = (beganMs + (beginnings[i - 1] ?? Infinity)) / 2;
     const within = latestFirst.filter(({ fromMs }) => fromMs >= beganMs && fromMs <= endMs);
-    const usable = within.filter((one) => !within.some((other) => replaces(other, one)));
+    const usable = within.filter((one) => !wasRepeated(one, within));
     const firstByPart = new Map(usable.map(({ data, fromMs }) => [data, fromMs]));
 
     return Math.max(...firstByPart.values());
@@ -56,10 +56,10 @@ export function roundTimes(snapshots: readonly Snapshot[], system: string): read
 }
 
 /** A folder gets a second snapshot in one round if the dump in the first cannot be loaded. */
-function replaces(later: Snapshot, { kind, data, round, fromMs }: Snapshot): boolean {
-  return (
-    kind === 'folder' && round !== undefined && later.data === data && later.round === round && later.fromMs > fromMs
-  );
+export function wasRepeated({ kind, data, round, fromMs }: Snapshot, all: readonly Snapshot[]): boolean {
+  if (kind !== 'folder' || round === undefined) return false;
+
+  return all.some((other) => other.data === data && other.round === round && other.fromMs > fromMs);
 }
 
 /** Returns the snapshot of a part that comes closest to a time without passing it. Infinity: the newest. */

@@ -1,4 +1,4 @@
-import { currentSnapshots, lastWriters, roundTimes, type Snapshot } from '../../backup/index.ts';
+import { currentSnapshots, lastWriters, roundTimes, type Snapshot, wasRepeated } from '../../backup/index.ts';
 import { Repository } from '../../backup/repository/index.ts';
 import { refusalIn } from '../../httpApi/client/index.ts';
 import type { BackupPartReport, RepositoryReport, StatusReport } from '../../httpApi/index.ts';
@@ -47,7 +47,7 @@ function printListing(listing: Listing, system: string, { json }: ListFlags, rep
     nameOf(one),
     one.id.slice(0, 8),
     size(one.bytes),
-    timesOf(one) + (one.system === system ? '' : ` (of system ${one.system})`),
+    timesOf(one) + remarkOn(one, snapshots, system),
   ]);
 
   const rounds = roundTimes(snapshots, system);
@@ -58,6 +58,12 @@ function printListing(listing: Listing, system: string, { json }: ListFlags, rep
   else console.log(table(['PART', 'SNAPSHOT', 'SIZE', 'CAN BE RESTORED TO'], rows));
 
   if (listing.damage !== undefined) throw new Exit(1, `A snapshot cannot be read: ${listing.damage}.`);
+}
+
+function remarkOn(snapshot: Snapshot, all: readonly Snapshot[], system: string): string {
+  if (snapshot.system !== system) return ` (of system ${snapshot.system})`;
+
+  return wasRepeated(snapshot, all) ? ' (not verified, and repeated)' : '';
 }
 
 export function reportText({ name, parts, problem, isKeySaved }: RepositoryReport): string {

@@ -30,6 +30,7 @@ test('a dump that cannot be loaded replaces no database, and its files are saved
   expect(await selfman('logs bank.db')).toContain('its files instead of a dump');
 
   const [, bad] = await backups();
+  expect(await selfman('backups')).toMatch(new RegExp(`${bad.id.slice(0, 8)}.*not verified`));
   await sql('insert into t values (100)');
   await expect(selfman(`backups restore --folder bank.db --snapshot ${bad.id}`)).rejects.toThrow('cannot be loaded');
   await expectSum(91);
