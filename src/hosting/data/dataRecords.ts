@@ -22,6 +22,8 @@ export interface SynchronousSet extends DataSet {
   readonly sync: string;
   /** The standby that is about to be named (PG-3); empty: none. */
   readonly next: string;
+  /** While none is named: the last other peer that had all acknowledged commits. A forced failover loses least there. */
+  readonly lastWhole?: string | undefined;
   /** Commits wait for no standby (PG-5). */
   readonly isAlone: boolean;
   /** Names one history. A restore or a forced failover begins a new one, and the other copies are made again. */
@@ -344,7 +346,7 @@ export function isReadyWith(database: Database, extensions: readonly string[]): 
 /** Returns the record for the next primary. Its commits wait until it has a standby or goes on alone. */
 export function withPrimary<T extends Replicated>(set: T, primary: string): T {
   const reset = { sync: noPeer, next: noPeer, isAlone: false, isMoving: false, isWaiting: false, preferred: noPeer };
-  return { ...set, ...reset, term: set.term + 1, primary };
+  return { ...set, ...reset, term: set.term + 1, primary, lastWhole: set.primary };
 }
 
 /** Whether a peer has the only copy that may continue a database or a folder. `isAlive` judges other peers. */

@@ -77,7 +77,7 @@ function isFollowing(peer: string, set: Replicated, own: CopyState, situation: S
 function confirmStandby({ set, own, situation }: Primary, version: number): Step<Replicated> | undefined {
   const { next, sync, isAlone } = set;
   if (own.confirmed === version) {
-    const record = { ...set, sync: next, next: noPeer, isAlone: false };
+    const record = { ...set, sync: next, next: noPeer, isAlone: false, lastWhole: undefined };
     if (sync === noPeer && !isAlone) return { record };
     const cause = own.standbys.includes(sync) ? `it replaces ${sync}` : `${sync} does not answer any more`;
     return { record, note: { change: 'standby', peer: next, reason: isAlone ? 'it has caught up' : cause } };
@@ -124,7 +124,8 @@ function goOnAlone(set: Replicated, { standbys }: CopyState, situation: Situatio
   if (!isLate && copies.some(isComing)) return undefined;
 
   const note = { change: 'alone', peer: primary, reason: 'no standby follows it' } as const;
-  return { record: { ...set, sync: noPeer, isAlone: true }, note };
+  const lastWhole = set.sync === noPeer ? set.lastWhole : set.sync;
+  return { record: { ...set, sync: noPeer, isAlone: true, lastWhole }, note };
 }
 
 /** Begins to name a standby that is nearer, or in another failure domain. The first one is named for being ready first. */

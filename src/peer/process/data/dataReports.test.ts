@@ -21,3 +21,17 @@ test.each([
   const [report] = dataReports({ sets: [database], hosts, specs: [], backupFolder: '/backups' });
   expect(report.backupProblem).toBe(problem);
 });
+
+test.each([
+  [{ b: 'L', c: 'L' }, /--lose-commits. The last copy that was up to date is on c$/],
+  [{ b: 'L' }, /is on c, which does not answer$/],
+  [{ b: 'L', c: '' }, /--lose-commits$/],
+])('a volume that waits names its best copy, with the lineages %j', (lineages, problem) => {
+  const roles = { primary: 'a', copies: ['a', 'b', 'c'], sync: '', lastWhole: 'c' };
+  const volume = { kind: 'volume', id: '1', name: 'shop.db', lineage: 'L', ...roles };
+  const reportOf = (peer, lineage) => ({ peer, databases: {}, folders: {}, volumes: { 1: { lineage } } });
+  const hosts = new Map(Object.entries(lineages).map(([peer, lineage]) => [peer, reportOf(peer, lineage)]));
+
+  const [report] = dataReports({ sets: [volume], hosts, specs: [{ kind: 'folder', name: 'shop.db' }] });
+  expect(report.problem).toMatch(problem);
+});

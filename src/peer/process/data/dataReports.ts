@@ -198,10 +198,21 @@ function outageOf(set: Replicated, hosts: DataSnapshot['hosts']): string {
   if (isMoving) return `it moves to ${sync}`;
   if (!hosts.has(primary))
     return sync === ''
-      ? waitingText(name, primary, set.kind === 'volume' ? 'writes' : 'commits')
+      ? waitingText(name, primary, set.kind === 'volume' ? 'writes' : 'commits') + bestCopyText(set, hosts)
       : `${primary} does not answer`;
   if (own?.role === 'primary' && own.term === term) return own.isOpen ? '' : 'it waits for a standby';
   return own?.problem ? `it fails on ${primary}: ${own.problem}` : `it starts on ${primary}`;
+}
+
+/** Returns a further sentence about the best peer for a forced failover; empty if that is unknown. */
+export function bestCopyText(set: Replicated, hosts: DataSnapshot['hosts']): string {
+  const { primary, sync, lastWhole, copies, lineage } = set;
+  if (sync !== noPeer || lastWhole === undefined || lastWhole === primary || !copies.includes(lastWhole)) return '';
+
+  const text = `. The last copy that was up to date is on ${lastWhole}`;
+  if (!hosts.has(lastWhole)) return `${text}, which does not answer`;
+
+  return copyOn(hosts.get(lastWhole), set)?.lineage === lineage ? text : '';
 }
 
 function waitingText(name: string, primary: string, what: string): string {

@@ -7,7 +7,7 @@ import {
   withFailover,
   withPrimary,
 } from '../../../hosting/index.ts';
-import type { DataSnapshot } from './dataReports.ts';
+import { bestCopyText, type DataSnapshot } from './dataReports.ts';
 
 export interface Promotion {
   readonly peer: string;
@@ -49,9 +49,10 @@ function promotedReplica(
   if (copyOn(hosts.get(primary), set)?.role === 'primary') return success({ ...set, preferred: peer });
   if (copyOn(hosts.get(peer), set)?.lineage !== set.lineage) return failure(`the copy on ${peer} is not complete`);
   if (peer === sync) return success(withPrimary(set, peer));
-  if (mayLose) return success({ ...withPrimary(set, peer), lineage, origin: set.lineage });
+  if (mayLose) return success({ ...withPrimary(set, peer), lineage, origin: set.lineage, lastWhole: undefined });
 
-  return failure(lossWarning(peer, primary, hosts.has(sync) ? `Choose ${sync}, which has them all, or` : undefined));
+  const choice = hosts.has(sync) ? `Choose ${sync}, which has them all, or` : undefined;
+  return failure(lossWarning(peer, primary, choice) + bestCopyText(set, hosts));
 }
 
 function lossWarning(peer: string, primary: string, choice = 'To go on without them,'): string {
