@@ -273,7 +273,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.subject }}: a database or a folder has fewer copies than the peers can hold. A copy of a folder counts up to a lag of 30 s."
-          description: selfman status has the cause. Stop no other peer meanwhile. selfman apps data shows the progress.
+          description: selfman status has the cause. Stop no other peer meanwhile. selfman apps data shows each copy.
       - alert: SelfmanFilesDiscarded
         expr: max by (job, subject, app) (selfman_condition{kind="discarded-files"} or (ALERTS{alertname="SelfmanFilesDiscarded", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 10s

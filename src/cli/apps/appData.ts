@@ -20,7 +20,7 @@ export function dataStateText(report: DataReport): string {
 
 /** Returns the copies, the size and the last backup in one line. */
 function summaryOf(report: DataReport): string {
-  const { kind, isVolume, primary, standby, copies, bytes, backupAtMs } = report;
+  const { kind, isVolume, primary, standby, copies, bytes, backupAtMs, restore } = report;
   const lagText = (lag: number): string => (kind === 'database' ? size(lag) : `${(lag / 1_000).toFixed(1)} s`);
   const others = copies.map(({ peer, state, lag }) => {
     const notes = [
@@ -38,7 +38,9 @@ function summaryOf(report: DataReport): string {
     `primary ${primary}`,
     `${kind === 'database' || isVolume ? 'standbys' : 'copies'} ${others.join(' ') || 'none'}`,
   ];
-  return [...parts, ...(bytes > 0 ? [size(bytes)] : []), backup].join(', ');
+  return [...parts, bytes > 0 && size(bytes), backup, restore?.state === 'running' && 'a restore runs']
+    .filter(Boolean)
+    .join(', ');
 }
 
 /** Shows all databases and kept folders, also those of removed applications. */

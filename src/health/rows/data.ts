@@ -103,7 +103,7 @@ export const dataRows: readonly Row[] = [
     alert: { name: 'DataCopiesMissing', afterMs: 5 * minuteMs },
     isAwaited: true,
     when: `a database or a folder has fewer copies than the peers can hold. A copy of a folder counts up to a lag of ${seconds(folderLagMsMax)}`,
-    nextStep: 'Stop no other peer meanwhile. `selfman apps data` shows the progress.',
+    nextStep: 'Stop no other peer meanwhile. `selfman apps data` shows each copy.',
     source: 'apps',
     *find(apps, context) {
       for (const data of dataOf(apps)) {

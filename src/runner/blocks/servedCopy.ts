@@ -142,6 +142,9 @@ export class ServedCopy {
       this.#openProblem = files instanceof Error ? files.message : undefined;
       if (files instanceof Error) continue;
 
+      files.onSetAside = (place) =>
+        this.#log(`The blocks that a forced takeover has replaced stay for a day in ${place}`);
+
       const disk = new FileDisk(files, () => this.#context.space.releaseSpare());
       this.#running = { disk, copy: new VolumeCopy(this.#hostWith(disk), this.#order) };
       return this.measure();

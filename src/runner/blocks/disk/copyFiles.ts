@@ -36,6 +36,8 @@ export class CopyFiles {
   readonly image: DirectFile;
   readonly #stamps: TableFile;
   #saved: SavedExtents | undefined;
+  /** Gets the folder in which overwritten extents stay. */
+  onSetAside: ((place: string) => void) | undefined;
 
   private constructor(folder: string, image: DirectFile, stamps: TableFile) {
     this.folder = folder;
@@ -93,7 +95,7 @@ export class CopyFiles {
       case 'dropSaved':
         return this.#removeSaved((folder) => rm(folder, { recursive: true }));
       case 'setSavedAside':
-        return this.#removeSaved((folder) => syncPath(setAside(dirname(this.folder), folder)));
+        return this.#removeSaved((folder) => this.#setAside(folder));
       case 'sync':
         await this.image.sync();
         await this.#stamps.sync();
@@ -112,6 +114,13 @@ export class CopyFiles {
   async #openSaved(): Promise<SavedExtents> {
     this.#saved ??= await SavedExtents.open(this.#savedFolder);
     return this.#saved;
+  }
+
+  async #setAside(folder: string): Promise<void> {
+    const place = setAside(dirname(this.folder), folder);
+
+    await syncPath(dirname(place));
+    this.onSetAside?.(place);
   }
 
   async #removeSaved(remove: (folder: string) => Promise<void>): Promise<void> {
@@ -138,11 +147,12 @@ function headerIn(stamps: Buffer | undefined): Header {
   return found?.format === format ? { lineage: found.lineage, phase: found.phase } : newHeader;
 }
 
-/** Moves a part of a copy to the replaced files, where it expires. Returns their folder. */
+/** Moves a part of a copy to the replaced files, where it expires. Returns its new path. */
 function setAside(base: string, path: string): string {
   const replaced = join(dirname(base), replacedName);
+  const place = join(replaced, `${Date.now()}.${basename(base)}`);
   makePassage(replaced);
-  renameSync(path, join(replaced, `${Date.now()}.${basename(base)}`));
+  renameSync(path, place);
 
-  return replaced;
+  return place;
 }
