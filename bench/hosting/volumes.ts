@@ -13,7 +13,7 @@ export const experiment = {
   parts: Object.keys(parts),
 
   async run({ part, isSmall }: { readonly part?: string; readonly isSmall: boolean }) {
-    requirePackages(['mariadb-server', 'sysbench', 'fio']);
+    requirePackages(['mariadb', 'fio']);
 
     const results: PartResult[] = [];
     for (const name of part === undefined ? Object.keys(parts) : [part])

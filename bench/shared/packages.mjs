@@ -6,6 +6,8 @@ const packagesOf = {
   redis: { 'redis-server': 'redis-server', 'redis-cli': 'redis-tools' },
   zookeeper: { java: 'default-jre-headless', '/usr/share/java/zookeeper.jar': 'zookeeper' },
   galera: { '/usr/sbin/mariadbd': 'mariadb-server', '/usr/lib/galera/libgalera_smm.so': 'galera-4', rsync: 'rsync' },
+  mariadb: { '/usr/sbin/mariadbd': 'mariadb-server', sysbench: 'sysbench' },
+  fio: { fio: 'fio' },
   nginx: { nginx: 'nginx-light', wrk: 'wrk', openssl: 'openssl' },
   valkey: { 'redis-benchmark': 'redis-tools' },
   sidekiq: { sidekiq: 'ruby-sidekiq' },
