@@ -68,4 +68,7 @@ export const levelFor = {
 
   /** Folders on replicated block volumes. */
   volumes: 10,
+
+  /** Databases whose programs come from an image. */
+  imageDatabases: 11,
 } as const;

@@ -74,6 +74,7 @@ const cases: [string, string, Fault][] = [
   ['volume-damage/shop.db', 'no two agree', { database: { isDisputed: true } }],
   ['convertible/shop.db', 'no replicated volume', { database: { isConvertible: true } }],
   ['connections/shop.db', 'are in use', { database: { isCrowded: true } }],
+  ['database-risk/shop.db', 'at risk: it has a tablespace', { database: { risk: 'it has a tablespace' } }],
   ['data-copies/shop.db', 'b does not answer', { database: copy('absent') }],
   ['data-copies/shop.db', 'no version 15', { database: { ...copy('failed'), problem: 'no version 15' } }],
   ['data-copies/shop.db', 'another one is due', { database: { spareCopies: 1 } }],

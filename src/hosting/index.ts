@@ -24,6 +24,7 @@ export {
   wantedOf,
 } from './app.ts';
 export { freeBytesOn, roomFor } from './capacity.ts';
+export { dataPlaceOf, withImageDatabase } from './containers/imageDatabase.ts';
 export { holdersOfImage, inImageOrder, savedImagesOf, shortDigest, type WantedImage } from './containers/imageOrder.ts';
 export { withReplacements } from './containers/replacement.ts';
 export { chooseStore, renamedStoreProblem, type StoreSituation } from './containers/replacementChoice.ts';
@@ -174,17 +175,20 @@ export {
   hasRequestLimits,
   type ImageSource,
   type InstalledExtensions,
+  isInitMount,
   keeperOf,
   keptPathsOf,
   type Mount,
   missingExtensions,
   type PinnedImage,
+  type PostgresBuild,
   type PostgresOptions,
   type PublicPort,
   privilegedExtensions,
   type RateLimit,
   type Replacement,
   type StartCondition,
+  settingsInCommand,
   type Template,
   volumeNamePattern,
 } from './service/index.ts';

@@ -1,7 +1,7 @@
 import { type App, baseOf, entryOf, type Job, memoryOf, type Release, releaseOf } from './app.ts';
 import { type WantedImage, wantedImagesOf } from './containers/imageOrder.ts';
 import { isStepIn, reasonToWait } from './containers/startOrder.ts';
-import { type DataSpec, dataNameOf, dataSpecsOf } from './data/dataOrder.ts';
+import { type DataSpec, dataNameOf, dataSpecsOf, releasesWithData } from './data/dataOrder.ts';
 import { type Owner, recipientsOf } from './domains/owners.ts';
 import { type Endpoint, endpointsOf } from './endpoints.ts';
 import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
@@ -13,6 +13,7 @@ import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
 import {
   type Container,
   hasInstances,
+  isImageDatabase,
   isolationOf,
   isWorker,
   keeperOf,
@@ -112,6 +113,8 @@ export interface RunnerOrder {
   readonly isLeaving?: boolean;
   /** The databases and folders of all applications. */
   readonly data?: readonly DataSpec[];
+  /** The containers of the databases with images. Their copies start them. */
+  readonly servers?: readonly Assignment[];
   /** The names of the folders with a service that has no ready instance, also if it was stopped. */
   readonly failingData?: readonly string[];
 }
@@ -193,7 +196,21 @@ export function orderFor(
   );
   const recipients = recipientsOf(apps.map(({ app }) => app));
   const failingData = apps.flatMap((one) => failingDataOf(one, hosts));
-  return { assignments, standby, data, failingData, routes, recipients, endpoints, images };
+  const servers = apps.flatMap(({ app }) => serversOf(app));
+  return { assignments, standby, data, servers, failingData, routes, recipients, endpoints, images };
+}
+
+/** A restart of the application changes their ids, which restarts them too. */
+function serversOf(app: App): readonly Assignment[] {
+  const servers = new Map<string, Assignment>();
+
+  for (const release of releasesWithData(app))
+    for (const service of release.services.filter(isImageDatabase)) {
+      const assignment = assignmentOf(app, release, service, `${service.name}.server${app.restarts}`);
+      servers.set(service.name, { ...assignment, kind: 'program', isolation: 'container' });
+    }
+
+  return [...servers.values()];
 }
 
 function failingDataOf({ app, placed }: PlacedApp, hosts: readonly Host[]): readonly string[] {

@@ -1,5 +1,5 @@
 import { type AppPlan, secretNamesOf } from './app.ts';
-import { runsCode, type StoredService, specOf } from './service/index.ts';
+import { isImageDatabase, runsCode, type StoredService, specOf } from './service/index.ts';
 
 /** The variables that tell an instance where it listens and what it is. */
 export const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INSTANCE', 'APP_RELEASE', 'APP_START_ID'];
@@ -38,6 +38,8 @@ export interface UsedService {
   readonly service: string;
   readonly isStore: boolean;
   readonly isDatabase?: true;
+  /** A database that checks the passwords of its own roles. */
+  readonly hasOwnLogins?: true | undefined;
   readonly protocol?: StoredService['protocol'];
   readonly login?: StoredService['login'];
   /** The port in its container. */
@@ -60,6 +62,8 @@ export function asUsed(service: StoredService): UsedService {
       return { ...common, isStore: true, login: spec.login };
     case 'postgres': {
       const { extensions } = spec.options;
+      if (isImageDatabase(service)) return { ...common, isDatabase: true, hasOwnLogins: true };
+
       return { ...common, isDatabase: true, login: spec.login, ...(extensions && { extensions }) };
     }
   }

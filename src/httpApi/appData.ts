@@ -49,6 +49,10 @@ export interface DataReport {
   readonly discardedOn?: string;
   /** All connections of a database are in use. */
   readonly isCrowded?: true;
+  /** The programs of a database come from the image of its service. */
+  readonly hasImage?: true;
+  /** Something in a database that puts its data at risk. */
+  readonly risk?: string;
   /** A database has not accepted clients yet. */
   readonly isNew?: true;
   /** The id of the data, and those of the data that it was restored from. Missing before version 0.5.0. */

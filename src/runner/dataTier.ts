@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { dataNameOf, isReadyWith, type MachineData, partsOfDataName } from '../hosting/index.ts';
@@ -17,6 +18,7 @@ import {
   Gate,
   Installations,
   retireCopy,
+  type ServerImages,
 } from './postgres/index.ts';
 import {
   hasStrictPageLimit,
@@ -35,6 +37,7 @@ export interface DataTierInit {
   /** The folders for the copies, and for logs. */
   readonly folder: string;
   readonly logs: string;
+  readonly images: () => ServerImages;
   readonly onReport: (report: Omit<MachineData, 'relay'>) => void;
 }
 
@@ -45,6 +48,7 @@ export class DataTier {
   readonly #volumeSupport: VolumeSupport;
   readonly #context: DataContext;
   readonly #onReport: DataTierInit['onReport'];
+  readonly #images: DataTierInit['images'];
   readonly #installations = new Installations();
   readonly #databaseBackups = new DatabaseBackups((name) => this.#partsOf(name));
   readonly #claims: FolderClaims;
@@ -59,7 +63,8 @@ export class DataTier {
   #order: DataMessage | undefined;
   #isReportPending = false;
 
-  constructor({ machine, streams, keys, folder, logs, onReport }: DataTierInit) {
+  constructor({ machine, streams, keys, folder, logs, images, onReport }: DataTierInit) {
+    this.#images = images;
     this.#onReport = onReport;
     this.#context = {
       backupQueue: new BackupQueue(),
@@ -165,7 +170,13 @@ export class DataTier {
 
   #partsOf(name: string): DatabaseParts {
     const gate = this.#gateOf(name);
-    return { context: this.#context, installations: this.#installations, gate, places: this.#databaseBackups };
+    return {
+      context: this.#context,
+      installations: this.#installations,
+      images: this.#images(),
+      gate,
+      places: this.#databaseBackups,
+    };
   }
 
   /** A copy whose record is merely missing keeps its files. */
@@ -196,16 +207,20 @@ export class DataTier {
   /** Returns the URL of a database. It waits for a new one and for new extensions, so that a migration finds them. */
   async urlOf(app: string, service: string, extensions: readonly string[] = []): Promise<string> {
     const name = dataNameOf(app, service);
-    const findReady = () =>
-      this.#order?.databases.find(
-        ({ record, spec }) => record.name === name && spec && isReadyWith(record, extensions),
-      );
-    for (const endMs = performance.now() + newDatabaseMsMax; !findReady(); await pause(readyPollMs))
-      if (performance.now() > endMs)
-        throw new Error(
-          `the database ${service} is not ready. selfman apps and selfman logs ${app}.${service} show why`,
-        );
-    return this.#gateOf(name).url(findReady()!.record.owner);
+
+    for (const endMs = performance.now() + newDatabaseMsMax; performance.now() < endMs; await pause(readyPollMs)) {
+      const { record, failure } = this.#order?.databases.find((one) => one.record.name === name && one.spec) ?? {};
+      if (record && isReadyWith(record, extensions)) return this.#gateOf(name).url(record.owner);
+
+      // An init script would fail in the same way each time.
+      if (record?.hasImage && failure) throw new Error(`the database ${service} cannot be created: ${failure}`);
+    }
+
+    throw new Error(`the database ${service} is not ready. selfman apps and selfman logs ${name} show why`);
+  }
+
+  admit(app: string, service: string, client: Socket): void {
+    void this.#gateOf(dataNameOf(app, service)).accept(client, 'server');
   }
 
   get storage(): Storage {

@@ -1,6 +1,6 @@
 /** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
-export { blobFolderOf, checkBlobFolder, containerSupport, type ImageJob } from './drivers/index.ts';
+export { blobFolderOf, checkBlobFolder, containerSupport, type ImageJob, type MadeImage } from './drivers/index.ts';
 export type { HostCertificate } from './ingress/index.ts';
 export {
   ChildSockets,

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { shortDigest, type Throttling } from '../hosting/index.ts';
 import { authenticator, keepTickShape } from '../network/index.ts';
 import { DataTier } from './dataTier.ts';
-import { Containers, containerSupport, type ImageJob, ImageJobs, Images } from './drivers/index.ts';
+import { Containers, containerSupport, type ImageJob, ImageJobs, Images, ServerContainers } from './drivers/index.ts';
 import { drainMsMax, Ingress, PeerLinks, RequestLog, TrustedProxies } from './ingress/index.ts';
 import { Workloads } from './instance/workloads.ts';
 import { cacheReserveBytes, cleanUpMs, faultLogMs, heartbeatMs, patientDrainMsMax } from './limits.ts';
@@ -96,12 +96,14 @@ const machine = new Machine(
 );
 const streams = new RunnerStreams('runner', credential.value, { send, serve: servePeer });
 const links = new PeerLinks(streams);
+const stores = join(settings.folder, '..', storesName);
 const data: DataTier = new DataTier({
   machine,
   streams,
   keys: settings.keys,
   logs: folder,
-  folder: join(settings.folder, '..', storesName),
+  folder: stores,
+  images: () => servers,
   onReport: (report) => send({ kind: 'data', data: { ...report, relay: olderPeerPort.address } }),
 });
 const tcpRouter = new TcpRouter(data.links, (app, id, port) => tasks.connect(app, id, port));
@@ -114,21 +116,27 @@ const images: Images = new Images({
   machine,
   folder: join(settings.folder, imagesName),
   links: data.links,
-  inUse: () => tasks.images,
+  inUse: () => [...tasks.images, ...servers.digests],
   repository: () => data.order?.repository,
   onFault: ({ message }) => send({ kind: 'fault', text: message }),
 });
-const imageJobs = new ImageJobs(machine, images);
+const imageJobs = new ImageJobs(machine, images, (...trial) => servers.tryImage(...trial));
 const containers = new Containers({
   machine,
   folder: join(settings.folder, 'containers'),
   router: tcpRouter,
+  admit: (app, service, client) => data.admit(app, service, client),
   openImage: (digest) => images.open(digest),
 });
-const tasks: TaskList = new TaskList(
-  folder,
-  new Workloads({ machine, storage: data.storage, containers, servicesFor }),
-);
+const workloads = new Workloads({ machine, storage: data.storage, containers, servicesFor });
+const tasks: TaskList = new TaskList(folder, workloads);
+const servers: ServerContainers = new ServerContainers({
+  machine,
+  stores,
+  runc: containers.runc,
+  openImage: (digest) => images.open(digest),
+  openRelease: (task) => workloads.releases.folderOf(task),
+});
 /** The log of an application is removed after a day without requests. */
 const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
 const ingress = new Ingress(
@@ -206,6 +214,7 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     ingress.certificates.follow(order.certificates, order.challenges);
     if (order.images !== undefined) images.follow(order.images);
     if (order.failingData !== undefined) data.replaced.follow(order.failingData);
+    if (order.servers !== undefined) servers.follow(order.servers);
     credential.follow(order);
     data.volumeProcess.trust(order);
     followVideo(order);

@@ -4,14 +4,13 @@ import type {
   Endpoint,
   MachineData,
   Owner,
-  PinnedImage,
   RequestCounts,
   Route,
   RunnerReport,
   WantedImage,
 } from '../hosting/index.ts';
 import type { HandoverMessage } from '../network/index.ts';
-import type { ImageJob } from './drivers/index.ts';
+import type { ImageJob, MadeImage } from './drivers/index.ts';
 import type { HostCertificate } from './ingress/index.ts';
 import type { PathOrder, SocketNote, StreamRequest, TrustedPeers, VideoRoute } from './links/index.ts';
 import type { ClientTask, PackedRelease, PlacedTask } from './workload/index.ts';
@@ -22,6 +21,8 @@ export interface TaskOrder extends TrustedPeers {
   readonly tasks: readonly PlacedTask[];
   /** Releases that are installed, but not started. */
   readonly standby: readonly PackedRelease[];
+  /** The containers of databases. One is missing while the peer fetches its files. */
+  readonly servers?: readonly PlacedTask[];
   /** Missing until the peer has read them. */
   readonly routes?: readonly Route[];
   readonly recipients?: readonly Owner[] | undefined;
@@ -107,7 +108,7 @@ export interface CommandReport {
 export interface ImageReport {
   readonly kind: 'image';
   readonly id: string;
-  readonly news: string | Result<PinnedImage, string>;
+  readonly news: string | Result<MadeImage, string>;
 }
 
 export interface StateReport extends RunnerReport {

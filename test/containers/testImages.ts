@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { run } from '../e2e/processes.ts';
 import { root } from '../testBed/checkout.ts';
@@ -20,6 +20,7 @@ const packages = {
   ],
   mariadb: ['mariadb-server', 'gosu'],
   mosquitto: ['mosquitto', 'mosquitto-clients'],
+  pgvector: ['locales', 'gosu'],
   postgres: ['postgresql', 'gosu'],
   python: ['python3-django', 'python3-celery', 'python3-redis', 'gunicorn'],
   wordpress: ['apache2', 'libapache2-mod-php', 'wordpress', 'wordpress-theme-twentytwentythree'],
@@ -34,11 +35,12 @@ export async function testImage(name: TestImage): Promise<string> {
 
   const folder = await cached(cache, name, [...texts, ...packages[name]], async (scratch, result) => {
     const context = join(scratch, 'context');
-    cpSync(recipe, context, { recursive: true });
+    cpSync(recipe, context, { recursive: true, dereference: true });
 
     if (name === 'busybox') cpSync('/bin/busybox', join(context, 'busybox'));
     else cpSync(await debianWith(cache, packages[name]), join(context, 'debian.tar'));
     if (name === 'gitea') cpSync(join(await condaPrograms('gitea'), 'gitea'), join(context, 'gitea'));
+    if (name === 'pgvector') await installForImage(['postgresql=17', 'pgvector'], join(context, 'conda'));
     if (name === 'ledger')
       await copyWithLibraries(join(await condaPrograms('mongodb'), 'mongod'), join(context, 'mongodb'));
 
@@ -46,6 +48,15 @@ export async function testImage(name: TestImage): Promise<string> {
   });
 
   return `dir:${folder}`;
+}
+
+/** Installs packages of conda-forge into a folder that an image has at `/opt/conda`. */
+async function installForImage(names: readonly string[], folder: string): Promise<void> {
+  const places = ['--prefix', folder, '--relocate-prefix', '/opt/conda', '--channel', 'conda-forge'];
+  await run('micromamba', ['create', '--quiet', '--yes', '--always-copy', ...places, ...names], buildMsMax);
+
+  for (const unused of ['include', 'share/man', 'share/terminfo'])
+    rmSync(join(folder, unused), { recursive: true, force: true });
 }
 
 /** A program of conda-forge finds its libraries beside its own folder. */

@@ -98,6 +98,17 @@ export const dataRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'database-risk/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'DatabaseAtRisk', afterMs: 20 * secondMs },
+    when: 'a role or a database commits without its standby, there is a tablespace, or an index cannot be rebuilt',
+    nextStep: 'Remove the cause with SQL. For an index, then run `selfman apps restart APP`.',
+    source: 'apps',
+    *find(apps) {
+      for (const data of dataOf(apps)) if (data.risk !== undefined) yield about(data, `is at risk: ${data.risk}`);
+    },
+  }),
+  row({
     id: 'data-copies/APP.NAME',
     severity: 'warning',
     alert: { name: 'DataCopiesMissing', afterMs: 5 * minuteMs },

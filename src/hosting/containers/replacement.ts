@@ -13,7 +13,7 @@ export function withReplacements(
     return found.ok ? found.value.map(({ name }) => name) : [];
   });
 
-  return services.map(({ replacement, ...service }) => {
+  return services.map(({ replacement, mayBeDatabase: _decided, ...service }) => {
     const { name, uses, references = [] } = service;
     if (stores.includes(name)) return storeFor(service, replacement!);
     if (kindOf(service) !== 'container' || chosen.length === 0) return service;

@@ -12,6 +12,7 @@ const fresh: StoreSituation = {
   earlier: [],
   folders: [],
   databases: new Map(),
+  imageDatabases: [],
   majors: [15],
   mayLeaveData: false,
 };

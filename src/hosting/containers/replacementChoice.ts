@@ -10,6 +10,8 @@ export interface StoreSituation {
   /** The keepers whose folders exist, and the major versions of the databases by their services. */
   readonly folders: readonly string[];
   readonly databases: ReadonlyMap<string, number>;
+  /** Those of the databases whose programs come from images. */
+  readonly imageDatabases: readonly string[];
   /** The versions of PostgreSQL in which a new database can run. */
   readonly majors: readonly number[];
   readonly mayLeaveData: boolean;
@@ -32,6 +34,8 @@ export function chooseStore(service: StoredService, situation: StoreSituation): 
   if (replacement === undefined) return success({ isReplaced: false });
 
   const { engine, version } = replacement;
+  if (situation.imageDatabases.includes(name)) return success({ isReplaced: false });
+
   const reason = managed === engine ? undefined : reasonToStay(service, situation);
   if (reason !== undefined) return success({ isReplaced: false, note: `${name} stays a container, because ${reason}` });
   if (engine === 'redis')
@@ -72,7 +76,7 @@ export function renamedStoreProblem(
 }
 
 /** After `--leave-data` a service has data in both places. Then the live release tells which counts. */
-function managedEngineOf(service: StoredService, situation: StoreSituation): string | undefined {
+export function managedEngineOf(service: StoredService, situation: StoreSituation): string | undefined {
   const before = situation.live.find(({ name }) => name === service.name);
   if (before !== undefined) return storeKindOf(before);
   if (hasFolder(service, situation)) return undefined;
@@ -80,7 +84,7 @@ function managedEngineOf(service: StoredService, situation: StoreSituation): str
   return situation.databases.has(service.name) ? 'postgres' : undefined;
 }
 
-function hasFolder(service: StoredService, { earlier, folders }: StoreSituation): boolean {
+export function hasFolder(service: StoredService, { earlier, folders }: StoreSituation): boolean {
   const isSame = (one: StoredService): boolean =>
     one.name === service.name || volumesOf(one).some((name) => volumesOf(service).includes(name));
   return [service, ...earlier.filter(isSame)].some((one) => folders.includes(keeperOf(one)));

@@ -1,5 +1,5 @@
 import type { AppPlan } from '../app.ts';
-import { type Container, type StoredService, specOf } from '../service/index.ts';
+import type { Container, StoredService } from '../service/index.ts';
 
 /** The support of a machine for containers. */
 export interface ContainerSupport {
@@ -33,8 +33,7 @@ export function canRunOn(
   service: StoredService | undefined,
   host: { readonly containers?: ContainerSupport },
 ): boolean {
-  const spec = service && specOf(service);
-  return spec?.kind !== 'container' || obstacleTo(spec.container, host.containers) === undefined;
+  return service?.container === undefined || obstacleTo(service.container, host.containers) === undefined;
 }
 
 /** Whether a plan has a field that peers below `levelFor.containers` would ignore. */

@@ -13,7 +13,7 @@ export function volumesOf({ container }: StoredService): readonly string[] {
 /** Adds the volumes that the image declares. Several instances cannot share one, so each writes to its own layer. */
 export function withImageVolumes(service: StoredService): StoredService {
   const { name, container, instances } = service;
-  if (container?.image === undefined || instances.max > 1) return service;
+  if (container?.image === undefined || kindOf(service) !== 'container' || instances.max > 1) return service;
 
   const isCovered = (path: string): boolean =>
     container.mounts.some(

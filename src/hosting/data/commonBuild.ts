@@ -1,3 +1,4 @@
+import { obstacleTo } from '../containers/requirements.ts';
 import { missingExtensions, type PostgresOptions } from '../service/index.ts';
 import type { DataSpec } from './dataOrder.ts';
 import type { MachineData } from './dataRecords.ts';
@@ -13,16 +14,17 @@ export interface Build<Host> {
 /** Returns the highest version that most peers have; undefined if none has one that meets the options. */
 export function commonBuildOf<Host extends MachineData>(
   hosts: readonly Host[],
-  { version, extensions }: PostgresOptions = {},
+  options: PostgresOptions = {},
 ): Build<Host> | undefined {
+  const { version, extensions } = options;
   const has = (host: Host, major: number): boolean =>
-    host.majors.includes(major) && missingExtensions(host, major, extensions).length === 0;
+    majorsOn(host, options).includes(major) && missingExtensions(host, major, extensions).length === 0;
 
-  const builds = hosts.flatMap(({ majors, architecture }) =>
-    majors.map((major) => ({
+  const builds = hosts.flatMap((one) =>
+    majorsOn(one, options).map((major) => ({
       major,
-      architecture,
-      able: hosts.filter((host) => host.architecture === architecture && has(host, major)),
+      architecture: one.architecture,
+      able: hosts.filter((host) => host.architecture === one.architecture && has(host, major)),
     })),
   );
 
@@ -30,8 +32,21 @@ export function commonBuildOf<Host extends MachineData>(
   return fitting.sort((a, b) => b.able.length - a.able.length || b.major - a.major)[0];
 }
 
+function majorsOn(
+  { majors, containers }: MachineData,
+  { version, imageArchitecture }: PostgresOptions,
+): readonly number[] {
+  if (imageArchitecture === undefined) return majors;
+
+  return containers?.architecture === imageArchitecture && obstacleTo({}, containers) === undefined ? [version!] : [];
+}
+
 /** Returns how long new data waits for missing reports. `hosts`: the peers that have reported. */
-export function reportWaitMsFor(kind: DataSpec['kind'], hosts: readonly MachineData[]): number {
-  const isUndecided = kind === 'database' && (commonBuildOf(hosts)?.able.length ?? 0) < copiesWanted;
+export function reportWaitMsFor(
+  kind: DataSpec['kind'],
+  hosts: readonly MachineData[],
+  options?: PostgresOptions,
+): number {
+  const isUndecided = kind === 'database' && (commonBuildOf(hosts, options)?.able.length ?? 0) < copiesWanted;
   return isUndecided ? versionsKnownMs : dataPeersKnownMs;
 }

@@ -1,3 +1,4 @@
+import { obstacleTo } from '../containers/requirements.ts';
 import { missingExtensions } from '../service/index.ts';
 import type { AnySet, Database, DataPeerReport } from './dataRecords.ts';
 import { copiesWanted, replaceCopyMs, roomBytesMin, volumesMax } from './limits.ts';
@@ -47,7 +48,9 @@ export function canHoldVolumes({ volumes, volumeObstacle }: DataPeerReport): boo
   return volumes !== undefined && volumeObstacle === undefined && Object.keys(volumes).length < volumesMax;
 }
 
-export function canRun(host: DataPeerReport, { architecture, major, extensions }: Database): boolean {
+export function canRun(host: DataPeerReport, { architecture, major, extensions, hasImage }: Database): boolean {
+  if (hasImage) return host.architecture === architecture && obstacleTo({}, host.containers) === undefined;
+
   const hasExtensions = missingExtensions(host, major, extensions).length === 0;
   return host.architecture === architecture && host.majors.includes(major) && hasExtensions;
 }

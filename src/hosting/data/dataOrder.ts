@@ -1,6 +1,6 @@
 import type { BackupSettings } from '../../autopilot/index.ts';
 import type { RepositoryAccess } from '../../backup/index.ts';
-import { type App, memoryOf, releaseOf } from '../app.ts';
+import { type App, memoryOf, type Release, releaseOf } from '../app.ts';
 import { dataKindOf, isolationOf, keeperOf, type StoredService, type WantedIsolation } from '../service/index.ts';
 import type { Database, Folder, Volume } from './dataRecords.ts';
 
@@ -21,6 +21,8 @@ export interface DatabaseOrder {
   readonly isFull: boolean;
   /** Missing until the primary of this term has reported. */
   readonly primaryTimeline?: number | undefined;
+  /** Why the primary has failed, while it waits for its next attempt. */
+  readonly failure?: string | undefined;
   /** The `segment` that its archiver reports for the repository. */
   readonly savedSegment?: string | undefined;
 }
@@ -77,11 +79,16 @@ export function partsOfDataName(name: string): { readonly app: string; readonly 
   return { app, service };
 }
 
-/** Returns the data of the release that serves, and of one that is rolled out. A stopped application keeps its data. */
-export function dataSpecsOf(app: App): readonly DataSpec[] {
+/** Returns the release that serves, and then one that is rolled out. The settings of the later one count for data. */
+export function releasesWithData(app: App): readonly Release[] {
   const coming = app.rollout === null || app.rollout.phase === 'back' ? 0 : app.rollout.to;
+  return [app.live, coming].flatMap((number) => releaseOf(app, number) ?? []);
+}
+
+/** A stopped application keeps its data. */
+export function dataSpecsOf(app: App): readonly DataSpec[] {
   const specs = new Map<string, DataSpec>();
-  for (const service of [app.live, coming].flatMap((number) => releaseOf(app, number)?.services ?? [])) {
+  for (const service of releasesWithData(app).flatMap(({ services }) => services)) {
     const kind = dataKindOf(service);
     const name = dataNameOf(app.name, keeperOf(service));
     const isolation = isolationOf(service);

@@ -184,7 +184,8 @@ export class DataPeer {
       const archiver = reported.find(({ peer }) => peer === record.archiver);
       const savedSegment = archiver?.databases[record.id]?.repository?.segment;
       const bytes = state?.figures.bytes ?? 0;
-      return [{ record, version, spec, primaryTimeline, savedSegment, bytes, isFull: state?.isFull ?? false }];
+      const failure = state?.role === 'failed' ? state.problem : undefined;
+      return [{ record, version, spec, primaryTimeline, savedSegment, failure, bytes, isFull: state?.isFull ?? false }];
     });
     return {
       self: this.#host.name,
@@ -255,7 +256,11 @@ export class DataPeer {
       // After a deletion this peer may not know yet that the application is gone.
       const wasDeleted = this.records.some((one) => one.kind === 'deleted' && one.name === name);
       const waitMs =
-        hosts.size < members.length ? reportWaitMsFor(kind, [...hosts.values()]) : wasDeleted ? idleDataTickMs : 0;
+        hosts.size < members.length
+          ? reportWaitMsFor(kind, [...hosts.values()], spec.postgres)
+          : wasDeleted
+            ? idleDataTickMs
+            : 0;
       if (!situation.hasLasted('missing', true, waitMs)) return [];
 
       const record = newRecord(spec, this.#host.allowsVolumes(), situation);

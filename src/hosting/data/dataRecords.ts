@@ -59,6 +59,8 @@ export interface Database extends SynchronousSet {
   readonly kind: 'database';
   readonly major: number;
   readonly architecture: string;
+  /** Its programs come from the image of its service, and its application has a superuser. */
+  readonly hasImage?: true;
   /** Missing: the role and its database have the name of the application. */
   readonly owner?: DatabaseOwner | undefined;
   /** The peer that writes the backups; empty: none. */
@@ -161,6 +163,8 @@ export interface DatabaseState extends CopyState {
   /** On a primary: the extensions of the application file that exist, and why the next one does not. */
   readonly extensions?: readonly string[];
   readonly extensionProblem?: string;
+  /** On a primary: something in the database that puts its data at risk, and that only its application can change. */
+  readonly risk?: string | undefined;
   /** `major` and `owner`: the version and the database of the backup. */
   readonly restored?: RestoreOutcome & { readonly lineage: string; readonly major?: number; readonly owner?: string };
   /** On the archiver: the commits before the running restore are on their way to the backups. */

@@ -30,6 +30,7 @@ export function newDatabase(name: string, situation: Situation, options?: Postgr
     major,
     architecture,
     ...owner,
+    ...(options?.imageArchitecture !== undefined && { hasImage: true }),
     archiver: noPeer,
   };
 }

@@ -159,8 +159,9 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     read: readImage,
     stored: {
       container,
-      // Only a Compose file gives these two.
+      // Only a Compose file gives these three.
       replacement: replacementSchema.optional(),
+      mayBeDatabase: z.literal(true).optional(),
       aliases: z.array(hostNameSchema).max(entriesMax).optional(),
     },
     example: 'nginx:1.27',

@@ -26,10 +26,12 @@ function isConsistent({
   keepList,
   isolation,
   replacement,
+  mayBeDatabase,
   path,
   publicPorts = [],
 }: StoredService): boolean {
-  if (replacement !== undefined && (container === undefined || path !== '' || publicPorts.length > 0)) return false;
+  const mayBeStore = replacement !== undefined || mayBeDatabase;
+  if (mayBeStore && (container === undefined || path !== '' || publicPorts.length > 0)) return false;
   if (keepList !== undefined && !keepList.paths.includes(keep ?? '')) return false;
 
   const hasFittingPorts = publicPorts.every(({ target }) => (target === undefined) === (container === undefined));

@@ -27,6 +27,14 @@ export interface PinnedImage {
   /** The TCP ports of `EXPOSE`, and the paths of `VOLUME`. */
   readonly ports: readonly number[];
   readonly volumes: readonly string[];
+  /** Only if a trial has shown that it can run a managed database. */
+  readonly postgres?: PostgresBuild | undefined;
+}
+
+export interface PostgresBuild {
+  readonly major: number;
+  /** Names the libraries that sort text, with their versions. */
+  readonly collations: string;
 }
 
 /** A file or a folder of the release. The hash of its content tells whether a new release changes it. */

@@ -8,11 +8,13 @@ export {
   type ImageSource,
   type Mount,
   type PinnedImage,
+  type PostgresBuild,
   type PublicPort,
   type StartCondition,
   type Template,
   volumeNamePattern,
 } from './container.ts';
+export { isInitMount, settingsInCommand } from './postgresCommand.ts';
 export {
   allowedExtensions,
   type DatabaseOwner,
@@ -29,6 +31,7 @@ export { type Count, keeperOf, keptPathsOf, type StoredService } from './storedS
 export {
   dataKindOf,
   hasInstances,
+  isImageDatabase,
   isolationOf,
   isPublic,
   isWorker,

@@ -10,6 +10,8 @@ export interface DatabaseOwner {
 export interface PostgresOptions {
   /** The major version of a new database. */
   readonly version?: number | undefined;
+  /** Set if its programs come from an image, and not from the machine. Such as `amd64`. */
+  readonly imageArchitecture?: string | undefined;
   /** The names in a new database that replaces an image. */
   readonly owner?: DatabaseOwner | undefined;
   readonly extensions?: readonly string[] | undefined;

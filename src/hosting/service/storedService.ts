@@ -26,10 +26,12 @@ export interface StoredService extends RequestLimits {
   readonly keepList?: { readonly paths: readonly string[]; readonly former?: string | undefined } | undefined;
   /** The service after which that folder is named; missing: this one. Services with one keeper run on one peer. */
   readonly keeper?: string | undefined;
-  /** It runs an image instead of `command`. */
+  /** It runs an image instead of `command`. For a database: the container of each of its servers. */
   readonly container?: Container | undefined;
   /** Only in the plan of a client. */
   readonly replacement?: Replacement | undefined;
+  /** Only in the plan of a client: it becomes a managed database if its image passes a trial. */
+  readonly mayBeDatabase?: true | undefined;
   /** Only for a store that has replaced a container. */
   readonly login?: StoreLogin | undefined;
   /** The earlier release whose instance keeps running, because nothing of this service has changed since. */

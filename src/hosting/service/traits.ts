@@ -68,6 +68,10 @@ export function isWorker(service: StoredService, services: readonly StoredServic
   }
 }
 
+export function isImageDatabase(service: StoredService): boolean {
+  return kindOf(service) === 'postgres' && service.container !== undefined;
+}
+
 export function isolationOf(service: StoredService): WantedIsolation {
   return kindOf(service) === 'container' ? 'container' : service.isolation;
 }

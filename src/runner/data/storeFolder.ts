@@ -3,7 +3,15 @@ import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { attempt } from '../../base/index.ts';
 import { draftOf, publish } from '../../disk/index.ts';
-import { handOver, makePassage, makePrivate, privateDirectoryMode, remove, removedName } from '../machine/index.ts';
+import {
+  handOver,
+  isImageUser,
+  makePassage,
+  makePrivate,
+  privateDirectoryMode,
+  remove,
+  removedName,
+} from '../machine/index.ts';
 
 /** The folder in `stores` with entries `TIME.APP.SERVICE.ID/files`. */
 export const replacedName = 'replaced';
@@ -45,6 +53,8 @@ export async function replaceFile(path: string, text: string, uid: number | unde
 
   const handle = await open(draft, 'wx', 0o640);
   await handle.writeFile(text).finally(() => handle.close());
-  if (uid !== undefined) lchownSync(draft, 0, uid);
+
+  // The entry point of an image fails on a file whose owner does not exist in its container.
+  if (uid !== undefined) lchownSync(draft, isImageUser(uid) ? uid : 0, uid);
   await publish(draft, path);
 }

@@ -5,7 +5,13 @@ export { measureBytes, spaceOf } from './diskUsage.ts';
 export { ErrorTail } from './errorTail.ts';
 export { Guard } from './guard.ts';
 export { InstanceLog } from './instanceLog.ts';
-export { belongsToContainers, containerIdCount, containerRoot, isContainerId } from './isolation/containerUsers.ts';
+export {
+  belongsToContainers,
+  containerIdCount,
+  containerRoot,
+  isContainerId,
+  isImageUser,
+} from './isolation/containerUsers.ts';
 export { closeInheritedFiles } from './isolation/inheritedFiles.ts';
 export { fixedReleasePath, type KeptPart, type Places } from './isolation/jail.ts';
 export { findProgram, Launcher, nobodyUid } from './isolation/launcher.ts';

@@ -1,15 +1,12 @@
 import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import { attempt } from '../../base/index.ts';
 import { publish, publishSync, syncTree } from '../../disk/index.ts';
-import { type Database, icuMajorMin } from '../../hosting/index.ts';
+import type { Database } from '../../hosting/index.ts';
 import { diskReserveBytes, replacedName, replaceFile, StoreFolder } from '../data/index.ts';
-import { makePassage, nobodyUid, remove, removedName, spaceOf } from '../machine/index.ts';
-import { ownerStatements } from './databaseOwner.ts';
+import { makePassage, remove, removedName, spaceOf } from '../machine/index.ts';
 import { clockSettleMs, oldLineageMs } from './limits.ts';
 import type { PostgresHome } from './postgresHome.ts';
-import { superuser } from './settings.ts';
 
 /** A data directory gets the name of its lineage only when it is complete. */
 const draftName = 'draft';
@@ -24,36 +21,23 @@ const sightings = new Map<string, { readonly monotonicMs: number; readonly wasOl
 interface CopyRequest {
   readonly lineage: string;
   readonly bytes: number;
-  /** The variables for the gate. */
-  readonly login: Record<string, string>;
   /** The earlier copy has followed this primary, so it has no commits of its own. */
   readonly hasFollowed: boolean;
 }
 
-/** Creates a new database with the role of its application. */
-export async function createDirectory(home: PostgresHome, record: Database, signal: AbortSignal): Promise<void> {
+/** Creates a new database. After a failure the next attempt begins again, also with the init scripts of an image. */
+export async function createDirectory(home: PostgresHome, signal: AbortSignal): Promise<void> {
   const draft = home.pathOf(draftName);
   await remove(draft);
-  await home.folder.prepare(home.uid && nobodyUid);
 
-  // Other collations differ between versions of the C library, and would corrupt the indexes of standbys.
-  const locale = ['--encoding=UTF8', '--locale=C.UTF-8', '--lc-collate=C'];
-  if (record.owner?.sortsByLanguage && record.major >= icuMajorMin)
-    locale.push('--locale-provider=icu', '--icu-locale=en-US');
-
-  const initdb = ['initdb', '-D', draft, '-U', superuser, '--auth=trust', '--data-checksums', ...locale];
-  await home.run(initdb, { isNobody: true }, signal);
-
-  const input = Readable.from(ownerStatements(record).map((statement) => `${statement}\n`));
-  const single = ['postgres', '--single', '-D', draft, '-c', 'exit_on_error=on', 'postgres'];
-  await home.run(single, { input, isNobody: true }, signal);
-  await publish(draft, home.pathOf(record.lineage));
+  await home.create(draft, signal);
+  await publish(draft, home.pathOf(home.record.lineage));
 }
 
 /** Copies the primary. An earlier copy that may have other commits stays for a day (PG-9). */
 export async function copyDirectory(
   home: PostgresHome,
-  { lineage, bytes, login, hasFollowed }: CopyRequest,
+  { lineage, bytes, hasFollowed }: CopyRequest,
   signal: AbortSignal,
 ): Promise<void> {
   const draft = home.pathOf(draftName);
@@ -68,8 +52,15 @@ export async function copyDirectory(
   }
 
   try {
-    const words = ['pg_basebackup', '-D', draft, '--checkpoint=fast', '--no-manifest', '--no-password'];
-    await home.run(words, { env: login }, signal);
+    const words = [
+      'pg_basebackup',
+      '-D',
+      home.shownPathOf(draft),
+      '--checkpoint=fast',
+      '--no-manifest',
+      '--no-password',
+    ];
+    await home.run(words, { directory: draft, env: await home.primaryLogin() }, signal);
   } catch (error) {
     await remove(draft);
     throw error;

@@ -43,9 +43,11 @@ import {
   removeExpired,
   retireOthers,
 } from './dataDirectories.ts';
+import { ImageUpkeep } from './image/imageUpkeep.ts';
 import { orderAgeMsMax, standbyExitsMax, standbyReplyMsMax } from './limits.ts';
 import { limitLogOfStandby } from './logRetention.ts';
-import { type DatabaseParts, PostgresHome } from './postgresHome.ts';
+import { openHome } from './openHome.ts';
+import type { DatabaseParts, PostgresHome } from './postgresHome.ts';
 import { PostgresServer } from './postgresServer.ts';
 import { PrimaryControl } from './primaryControl.ts';
 import { Restorer } from './restore/restorer.ts';
@@ -67,6 +69,8 @@ export class DatabaseCopy {
   readonly #folder: StoreFolder;
   readonly #promotion: Promotion;
   readonly #restorer: Restorer;
+  /** Only for a database with an image. */
+  readonly #upkeep: ImageUpkeep | undefined;
   readonly #alarm = new Alarm();
   /** The connections to this server. */
   readonly #links = new Map<Duplex, LinkRequest['purpose']>();
@@ -95,6 +99,7 @@ export class DatabaseCopy {
     this.#folder = new StoreFolder(parts.context.stores, order.record);
     this.#promotion = new Promotion(this.#folder.base);
     this.#restorer = new Restorer(parts);
+    this.#upkeep = order.record.hasImage && new ImageUpkeep();
 
     // The server of an earlier runner may still use the files.
     this.#ended = parts.context.machine.isAlone.then(() => this.#supervise());
@@ -149,8 +154,8 @@ export class DatabaseCopy {
     return this.#openLink(phase.run, purpose);
   }
 
-  #openLink({ server }: ServerRun, purpose: LinkRequest['purpose']): Duplex {
-    const link = server.connect();
+  #openLink({ home }: ServerRun, purpose: LinkRequest['purpose']): Duplex {
+    const link = home.connect();
     this.#links.set(link, purpose);
     return link.on('error', () => link.destroy()).once('close', () => this.#links.delete(link));
   }
@@ -203,6 +208,8 @@ export class DatabaseCopy {
       return dataRetryMsMax;
     }
 
+    await this.#restartIfDue();
+
     const phase = this.#phase;
     const ending = phase.run?.server.ending;
     if (ending !== undefined) {
@@ -222,6 +229,15 @@ export class DatabaseCopy {
     }
   }
 
+  async #restartIfDue(): Promise<void> {
+    const { run } = this.#phase;
+    const reason = run && this.#upkeep?.takeRestartReason(run.home);
+    if (reason === undefined) return;
+
+    this.#log(`Restarting, because ${reason}.`);
+    await this.#endServer('stop');
+  }
+
   /** Returns the pause before the next attempt. */
   async #fail({ message }: Error, signal: AbortSignal): Promise<number> {
     await this.#endServer('kill');
@@ -238,7 +254,7 @@ export class DatabaseCopy {
     const { lineage, term } = record;
     const isPrimary = record.primary === this.#self;
 
-    const home = await PostgresHome.of(this.#parts, order);
+    const home = await openHome(this.#parts, order, signal);
     if (this.#copyReason !== undefined || !hasDirectory(home.folder.own, lineage))
       await this.#makeDirectory(home, order, signal);
     await home.folder.prepare(home.uid);
@@ -251,7 +267,7 @@ export class DatabaseCopy {
 
     // PG-5: a standby has this setting from its start, so no commit slips through after its promotion.
     const names = wasPromoted ? namesOf(record) : blockAllCommits;
-    const upstream = isPrimary ? {} : await this.#upstream();
+    const upstream = isPrimary ? {} : await this.#upstream(home);
 
     signal.throwIfAborted();
     assert(term === this.#order.record.term, 'PG-1: a server starts only for the newest term that its peer has read');
@@ -262,7 +278,7 @@ export class DatabaseCopy {
         ? `Starting as the primary, because this copy was promoted in term ${term}.`
         : `Starting as a standby, because this copy was not promoted in term ${term}.`,
     );
-    const server = new PostgresServer(home, home.pathOf(lineage));
+    const server = new PostgresServer(home, home.pathOf(lineage), wasPromoted ? {} : this.#upkeep?.standbySettings);
     const run = { home, server, lineage };
     await server.start({ synchronous_standby_names: synchronousNames(names), ...upstream }, (text) =>
       this.#onOutput(run, text),
@@ -274,6 +290,8 @@ export class DatabaseCopy {
   }
 
   #onOutput(run: ServerRun, text: string): void {
+    if (this.#phase.kind !== 'primary') this.#upkeep?.onOutput(text);
+
     // A standby that is about to lead may have the only copy of some commits.
     const isFollowing = this.#phase.kind === 'standby' && this.#order.record.primary !== this.#self;
     if (isFollowing && this.#phase.run === run && divergedPattern.test(text))
@@ -291,11 +309,10 @@ export class DatabaseCopy {
       await this.#parts.gate.whenReachable(signal);
       this.#log(`Copying the database from ${primary}, because ${reason}.`);
 
-      const login = await this.#parts.gate.adminLogin();
-      await copyDirectory(home, { lineage, bytes, login, hasFollowed: this.#followedTerm === record.term }, signal);
+      await copyDirectory(home, { lineage, bytes, hasFollowed: this.#followedTerm === record.term }, signal);
     } else if (origin === 'new') {
       this.#log('Creating the database, because it is new.');
-      await createDirectory(home, record, signal);
+      await createDirectory(home, signal);
     } else if (origin !== '' && hasDirectory(home.folder.own, origin)) {
       this.#log('Continuing from this copy, because an operator gave up the last commits.');
       await publish(home.pathOf(origin), home.pathOf(lineage));
@@ -308,8 +325,8 @@ export class DatabaseCopy {
   }
 
   /** A standby reaches the primary through the gate, so a failover changes none of its settings. */
-  async #upstream(): Promise<Settings> {
-    const { PGHOST, PGPORT, PGUSER, PGPASSWORD } = await this.#parts.gate.adminLogin();
+  async #upstream(home: PostgresHome): Promise<Settings> {
+    const { PGHOST, PGPORT, PGUSER, PGPASSWORD } = await home.primaryLogin();
     const login = `host=${PGHOST} port=${PGPORT} user=${PGUSER} password=${PGPASSWORD} sslmode=disable`;
     return { primary_conninfo: `${login} application_name=${standbyNameOf(this.#self)}` };
   }
@@ -322,6 +339,8 @@ export class DatabaseCopy {
     const rows = await run.server.query<{ timeline: number | null }>(query);
     const timeline = rows?.[0]?.timeline ?? undefined;
     this.#enter({ kind: 'standby', run, timeline });
+
+    if (rows !== undefined) await this.#upkeep?.follow(run.server);
 
     const { record, primaryTimeline } = this.#order;
     if (timeline === undefined) return rows === undefined || !hasNamedStandby(record) ? busyServerPollMs : serverPollMs;
@@ -345,7 +364,7 @@ export class DatabaseCopy {
     const query = 'select case when pg_is_in_recovery() then pg_promote(false) end as "isPromoting"';
     const [row] = (await run.server.query<{ isPromoting: boolean | null }>(query)) ?? [];
     const hasLeftRecovery = row?.isPromoting === null;
-    if (!hasLeftRecovery) return busyServerPollMs;
+    if (!hasLeftRecovery || (await this.#upkeep?.takeOver(run.server)) === false) return busyServerPollMs;
 
     // The note follows the promotion. After a crash between the two, the copy is promoted again, which loses nothing.
     await this.#promotion.note(record);
@@ -359,6 +378,7 @@ export class DatabaseCopy {
 
     const { folder, repository } = this.#parts.places;
     const places = { hasFolder: folder !== undefined, hasRepository: repository?.dueMs !== undefined };
+    await this.#upkeep?.lead(run.server);
     await control.step(order, spaceOf(this.#folder.base).free, places);
 
     if (this.#isCutOff(control)) this.#closeClients();

@@ -72,3 +72,10 @@ export const inspectedBytesMax = 64 * 1024;
 export const sessionStateBytesMax = 16 * 1024 * 1024;
 /** A clock that is wrong after a boot is expected to be corrected within this time. */
 export const clockSettleMs = 3_600_000;
+
+/** The time for the trial of an image, and for its init scripts. */
+export const imageTrialMsMax = 300_000;
+export const creationMsMax = 3_600_000;
+/** How often the settings of `ALTER SYSTEM` are compared, and the size of their file. */
+export const systemSettingsMs = 1_000;
+export const systemSettingsBytesMax = 256 * 1024;

@@ -118,7 +118,7 @@ export class LogRetention {
     // The next check repeats one that has failed.
     this.#isCheckpointing = true;
     void this.#server
-      .withSession('postgres', (client) => client.query('checkpoint'))
+      .withSession(this.#server.maintenance, (client) => client.query('checkpoint'))
       .catch(() => undefined)
       .then(() => {
         this.#isCheckpointing = false;

@@ -1,30 +1,38 @@
-import { dirname, join } from 'node:path';
-import { shellWord } from '../../base/index.ts';
-import type { DatabaseOrder } from '../../hosting/index.ts';
+import type { Socket } from 'node:net';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import type { Database } from '../../hosting/index.ts';
 import { type DataContext, StoreFolder } from '../data/index.ts';
-import { ErrorTail, type Owner, type ProcessGroup, type StartRequest } from '../machine/index.ts';
-import type { Gate } from './gate/gate.ts';
-import { extensionsBeside, type Installations } from './installations.ts';
+import { ErrorTail, type Print, type ProcessGroup } from '../machine/index.ts';
+import type { AdminLogin, Gate } from './gate/gate.ts';
+import type { ServerImages } from './image/serverImage.ts';
+import type { Installations } from './installations.ts';
 import type { BackupPlaces } from './restore/backupSearch.ts';
+import type { Settings } from './settings.ts';
 
-/** The line with which a server answers each poll while it starts. */
-const pollNoise = /^FATAL: {2}the database system is starting up\n$/;
+/** The lines with which a server answers each poll while it starts. */
+const pollNoise = /^FATAL: {2}the database system is (starting up|not (yet )?accepting connections)\n(DETAIL:.*\n)?$/;
 
 /** The parts of the runner that serve one database. */
 export interface DatabaseParts {
   readonly context: DataContext;
   readonly installations: Installations;
+  readonly images: ServerImages;
   readonly gate: Gate;
   readonly places: BackupPlaces;
 }
 
 /** A folder other than that of the copy. `isQuiet`: the output stays out of the log of the service. */
-interface Scratch {
+export interface Scratch {
   readonly folder: StoreFolder;
   readonly isQuiet: boolean | undefined;
 }
 
-interface ProgramOptions extends Partial<Pick<StartRequest, 'env' | 'input' | 'isNobody' | 'memoryGroup'>> {
+export interface ProgramOptions {
+  /** The data directory on which it works. It finds that at `shownPathOf`. */
+  readonly directory?: string;
+  readonly env?: Readonly<Record<string, string>>;
+  readonly input?: Readable;
   readonly hasErrorsOnStdout?: true;
 }
 
@@ -41,78 +49,68 @@ export async function outcomeOf(group: ProcessGroup, tail: ErrorTail, program: s
   if (code !== 0) throw new Error(`${program} ended with ${tail.explain(text)}`);
 }
 
-/** The folder of a database on this machine, and the isolation in which the programs of PostgreSQL run there. */
-export class PostgresHome {
+/** The folder of a database on this machine, and the way in which the programs of PostgreSQL run there. */
+export abstract class PostgresHome {
+  readonly parts: DatabaseParts;
+  readonly record: Database;
   readonly folder: StoreFolder;
-  readonly name: string;
-  /** Undefined if it runs as the user of the peer. */
-  readonly uid: number | undefined;
-  readonly memoryBytes: number;
-  readonly context: DataContext;
-  readonly #owner: Owner;
-  readonly #programs: string;
   readonly #isQuiet: boolean;
+  /** Undefined if it runs as the user of the peer. */
+  abstract readonly uid: number | undefined;
+  /** The value of `PGHOST` with which its programs reach its server. */
+  abstract readonly socketFolder: string;
 
-  private constructor(context: DataContext, { record, spec }: DatabaseOrder, programs: string, scratch?: Scratch) {
-    const { machine } = context;
-    const canIsolate = machine.shownIsolation({ isolation: 'any' }) !== 'none';
-    if (!canIsolate && process.getuid?.() === 0)
-      throw new Error(
-        `PostgreSQL does not run as root, and this machine cannot isolate it: ${machine.advice}, or let other users pass through the parents of the peer's folder`,
-      );
-
-    this.context = context;
-    this.name = record.name;
+  constructor(parts: DatabaseParts, record: Database, scratch: Scratch | undefined) {
+    this.parts = parts;
+    this.record = record;
+    this.folder = scratch?.folder ?? new StoreFolder(parts.context.stores, record);
     this.#isQuiet = scratch?.isQuiet ?? false;
-    this.folder = scratch?.folder ?? new StoreFolder(context.stores, record);
-    this.memoryBytes = spec!.memoryBytes;
-    this.#programs = programs;
-    this.#owner = { app: record.name, isolation: canIsolate ? 'any' : spec!.isolation };
-    this.uid = machine.uidOf(this.#owner);
   }
 
-  /** Throws if this machine cannot run the database. */
-  static async of(
-    { context, installations }: DatabaseParts,
-    order: DatabaseOrder,
-    scratch?: Scratch,
-  ): Promise<PostgresHome> {
-    return new PostgresHome(context, order, await installations.folderOf(order.record.major), scratch);
-  }
+  /** Returns the path under which its programs see a data directory. */
+  abstract shownPathOf(directory: string): string;
 
-  /** The privileged extensions that are installed for its version. */
-  get extensions(): readonly string[] {
-    return extensionsBeside(this.#programs);
-  }
+  /** Returns the variables with which its programs reach the primary. */
+  abstract primaryLogin(): Promise<AdminLogin>;
+
+  /** Creates a new database. */
+  abstract create(directory: string, signal: AbortSignal): Promise<void>;
+
+  /** Stores the settings of its server. Those of the application may change `defaults`. */
+  abstract writeSettings(defaults: Settings, required: Settings): Promise<void>;
+
+  /** `fixed`: those of the stored settings that stay until the server ends. */
+  abstract startServer(directory: string, fixed: Settings, print: Print): Promise<ProcessGroup>;
+
+  /** Opens a connection to its server. */
+  abstract connect(): Socket;
+
+  protected abstract start(words: readonly string[], options: ProgramOptions, print: Print): Promise<ProcessGroup>;
 
   /** Returns the path of a data directory. */
   pathOf(lineage: string): string {
     return join(this.folder.own, lineage);
   }
 
-  /** Starts a program. Its output goes to the log of the service, and to `onOutput`. */
-  start(
-    [program, ...words]: readonly string[],
-    { hasErrorsOnStdout, ...options }: ProgramOptions,
-    onOutput: (chunk: Buffer) => void,
-  ): ProcessGroup {
-    const command = `exec ${[join(this.#programs, program!), ...words].map(shellWord).join(' ')}`;
-    const { base, own } = this.folder;
-    const readOnly = ['bin', 'lib', 'share'].map((name) => join(dirname(this.#programs), name));
-    const env = { HOME: own, PATH: '/usr/bin:/bin', LANG: 'C.UTF-8', ...options.env };
-    const request = { ...options, release: base, home: own, env, readOnly, isForData: true };
+  /** Runs a program to its end. Throws if it fails. */
+  async run(words: readonly string[], options: ProgramOptions, signal: AbortSignal): Promise<void> {
+    const tail = new ErrorTail();
+    const group = await this.start(words, options, this.printTo(tail, options.hasErrorsOnStdout));
 
-    return this.context.machine.start({ ...this.#owner, command }, request, (chunk, isError) => {
-      if (!isError && !hasErrorsOnStdout) return;
-      onOutput(chunk);
-      if (!this.#isQuiet && !pollNoise.test(String(chunk))) this.context.log(this.name, chunk);
-    });
+    await outcomeOf(group, tail, words[0]!, signal);
   }
 
-  /** Runs a program to its end. Throws if it fails. */
-  run(words: readonly string[], options: ProgramOptions, signal: AbortSignal): Promise<void> {
-    const tail = new ErrorTail();
-    const group = this.start(words, options, (chunk) => tail.append(chunk));
-    return outcomeOf(group, tail, words[0]!, signal);
+  /** Passes the errors of a program to the log of the service too. */
+  printTo(reader: Pick<ErrorTail, 'append'>, withStdout = false): Print {
+    return (chunk, isError) => {
+      if (!isError && !withStdout) return;
+
+      reader.append(chunk);
+      if (!pollNoise.test(String(chunk))) this.log(chunk);
+    };
+  }
+
+  log(output: string | Buffer): void {
+    if (!this.#isQuiet) this.parts.context.log(this.record.name, Buffer.from(output));
   }
 }

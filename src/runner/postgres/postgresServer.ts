@@ -1,42 +1,27 @@
-import { closeSync, openSync } from 'node:fs';
-import { connect, type Socket } from 'node:net';
-import { basename, join } from 'node:path';
+import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from 'pg';
-import { replaceFile } from '../data/index.ts';
-import { ErrorTail, hardMemoryFactor, type ProcessGroup, processes, signal, spaceOf } from '../machine/index.ts';
+import { ErrorTail, type ProcessGroup, processes, signal, spaceOf } from '../machine/index.ts';
 import { int32, message, requestCodes } from './gate/wireMessages.ts';
 import { queryMsMax, serverSilentMs, shutdownMsMax } from './limits.ts';
 import type { PostgresHome } from './postgresHome.ts';
-import {
-  accessRules,
-  commonSettings,
-  logSettings,
-  type Settings,
-  sessionOptions,
-  superuser,
-  textOfSettings,
-} from './settings.ts';
-
-/** The shortest limit of the path of a socket on the supported systems. */
-const socketPathBytesMax = 103;
-/** Only names the socket and the file with the settings. */
-const port = 5432;
-const socketName = `.s.PGSQL.${port}`;
+import { logSettings, maintenanceOf, type Settings, sessionOptions, superuser } from './settings.ts';
 
 /** One run of a PostgreSQL server. */
 export class PostgresServer {
-  readonly #home: PostgresHome;
-  readonly #directory: string;
+  readonly home: PostgresHome;
+  readonly directory: string;
+  /** The database in which the superuser works. */
+  readonly maintenance: string;
   readonly #tail = new ErrorTail();
-  readonly #common: Settings;
+  readonly #fixed: Settings;
   #group: ProcessGroup | undefined;
   #client: Client | undefined;
-  /** The settings of its role, and the text of its file. */
+  /** The settings of its role, and a text that changes with its file. */
   #ofRole: Settings = {};
   #text = '';
   readonly #diskBytes: number;
-  #ofLog: Settings = {};
+  #ofLog: Settings;
   /** Why it has exited; undefined while it runs. */
   ending: string | undefined;
   /** When it last answered a query, and a new connection. */
@@ -44,31 +29,26 @@ export class PostgresServer {
   #acceptedMs = Number.NEGATIVE_INFINITY;
   #probe: Socket | undefined;
 
-  constructor(home: PostgresHome, directory: string) {
-    this.#home = home;
-    this.#directory = directory;
-    const { base } = home.folder;
-    this.#diskBytes = spaceOf(base).total;
-
-    const common = commonSettings(home.memoryBytes, this.#diskBytes, home.extensions);
-    this.#common = { ...common, port, hba_file: join(base, 'hba.conf') };
+  /** `fixed`: settings that it keeps until it ends. */
+  constructor(home: PostgresHome, directory: string, fixed: Settings = {}) {
+    this.home = home;
+    this.directory = directory;
+    this.maintenance = maintenanceOf(home.record);
+    this.#fixed = fixed;
+    this.#diskBytes = spaceOf(home.folder.base).total;
+    this.#ofLog = logSettings(this.#diskBytes, Number.POSITIVE_INFINITY);
   }
 
   async start(settings: Settings, onOutput: (text: string) => void): Promise<void> {
-    const home = this.#home;
-    await replaceFile(String(this.#common['hba_file']), accessRules, home.uid);
     await this.#write(settings);
 
-    const memoryGroup = home.context.machine.memoryGroups?.create(hardMemoryFactor * home.memoryBytes);
-    const words = ['postgres', '-D', this.#directory, '-c', `config_file=${this.#settingsPath}`];
-    const group = home.start(words, { memoryGroup }, (chunk) => {
+    const append = (chunk: Buffer): void => {
       this.#tail.append(chunk);
       onOutput(String(chunk));
-    });
+    };
 
-    this.#group = group;
-    void group.ended.then(({ text }) => void (this.ending = this.#tail.explain(text)));
-    void group.isGone.then(() => memoryGroup?.remove());
+    this.#group = await this.home.startServer(this.directory, this.#fixed, this.home.printTo({ append }));
+    void this.#group.ended.then(({ text }) => void (this.ending = this.#tail.explain(text)));
   }
 
   /** Changes the settings of the running server. They take effect a moment later. */
@@ -87,43 +67,25 @@ export class PostgresServer {
 
   async #write(settings: Settings): Promise<void> {
     const text = this.#textOf(settings);
-    await replaceFile(this.#settingsPath, text, this.#home.uid);
+    await this.home.writeSettings(this.#ofLog, { ...this.#fixed, ...settings });
 
     this.#ofRole = settings;
     this.#text = text;
   }
 
   #textOf(settings: Settings): string {
-    return textOfSettings({ ...this.#common, ...this.#ofLog, ...settings });
-  }
-
-  get #settingsPath(): string {
-    return join(this.#home.folder.base, `postgresql.${port}.conf`);
-  }
-
-  /** The value of `PGHOST` for the programs of its home. */
-  get socketFolder(): string {
-    const { own } = this.#home.folder;
-    return Buffer.byteLength(join(own, socketName)) <= socketPathBytesMax ? own : `/proc/self/cwd/${basename(own)}`;
-  }
-
-  /** Opens a connection to the server. */
-  connect(): Socket {
-    const path = join(this.#home.folder.own, socketName);
-    if (Buffer.byteLength(path) <= socketPathBytesMax) return connect(path);
-    const folder = openSync(this.#home.folder.own, 'r');
-    return connect(`/proc/self/fd/${folder}/${socketName}`).once('close', () => closeSync(folder));
+    return JSON.stringify([this.#ofLog, settings]);
   }
 
   /** Returns the rows of a query as the superuser; undefined if the server does not answer. */
-  async query<Row>(text: string): Promise<readonly Row[] | undefined> {
+  async query<Row>(text: string, values?: string[]): Promise<readonly Row[] | undefined> {
     try {
       if (this.#client === undefined) {
-        this.#client = await this.#login('postgres', queryMsMax);
+        this.#client = await this.#login(this.maintenance, queryMsMax);
         this.#acceptedMs = performance.now();
       }
 
-      const { rows } = await this.#client.query(text);
+      const { rows } = await this.#client.query(text, values);
       this.#answeredMs = performance.now();
       this.#probeIfDue();
       return rows;
@@ -142,7 +104,7 @@ export class PostgresServer {
   /** Open sessions go on while the postmaster hangs. Any reply counts, also that there are too many clients. */
   #probeIfDue(): void {
     if (this.#probe?.destroyed === false || performance.now() - this.#acceptedMs < serverSilentMs) return;
-    const probe = (this.#probe = this.connect());
+    const probe = (this.#probe = this.home.connect());
     probe.on('error', () => probe.destroy()).write(message('', int32(requestCodes.tls)));
     probe.once('data', () => {
       this.#acceptedMs = performance.now();
@@ -162,7 +124,7 @@ export class PostgresServer {
 
   async #login(database: string, timeoutMs: number): Promise<Client> {
     const { Client } = (await import('pg')).default;
-    const socket = this.connect();
+    const socket = this.home.connect();
     // The library would connect the socket itself.
     const client = new Client({
       user: superuser,

@@ -11,6 +11,7 @@ import {
 import { diskReserveBytes } from '../data/index.ts';
 import { CollationRepair } from './collationRepair.ts';
 import { ExtensionInstaller } from './extensions.ts';
+import { findRisk } from './image/risks.ts';
 import { databaseSizeMs, standbyReplyMsMax } from './limits.ts';
 import { type ArchivePlaces, followedPosition, LogRetention } from './logRetention.ts';
 import type { PostgresServer } from './postgresServer.ts';
@@ -67,7 +68,11 @@ export class PrimaryControl {
   #replies = new Map<number, { readonly at: string | null; readonly seenMs: number }>();
   #measuredMs = Number.NEGATIVE_INFINITY;
   #bytes = 0;
-  state: Pick<DatabaseState, 'timeline' | 'standbys' | 'confirmed' | 'isOpen' | 'isFull' | 'isCrowded' | 'figures'> = {
+  #risk: string | undefined;
+  state: Pick<
+    DatabaseState,
+    'timeline' | 'standbys' | 'confirmed' | 'isOpen' | 'isFull' | 'isCrowded' | 'risk' | 'figures'
+  > = {
     timeline: 0,
     standbys: [],
     confirmed: noVersion,
@@ -114,13 +119,14 @@ export class PrimaryControl {
     const opens = !this.state.isOpen && (isConfirmed || (this.#isInEffect && this.#names.length === 0));
     assert(!opens || isConfirmed || record.isAlone, 'PG-6: clients are admitted after a standby has confirmed');
 
-    const isOpen = this.state.isOpen || (opens && (await this.#collations.isDone(record.major)));
+    const isOpen = this.state.isOpen || (opens && (await this.#collations.isDone()));
     this.state = {
       ...this.#standbysIn(order, status),
       timeline: status.timeline,
       confirmed: isConfirmed ? version : noVersion,
       isOpen,
       isFull,
+      risk: this.#collations.problem ?? this.#risk,
       ...(status.isCrowded && { isCrowded: true }),
     };
 
@@ -183,7 +189,9 @@ export class PrimaryControl {
   async #passBarrier(): Promise<void> {
     this.#barrier = 'running';
     const names = this.#names;
-    const checkpoints = this.#server.withSession('postgres', (client) => client.query('checkpoint; checkpoint'));
+    const checkpoints = this.#server.withSession(this.#server.maintenance, (client) =>
+      client.query('checkpoint; checkpoint'),
+    );
     const isPassed = (await checkpoints.catch(() => undefined)) !== undefined;
     this.#barrier = isPassed && names === this.#names ? 'none' : 'needed';
   }
@@ -230,6 +238,8 @@ export class PrimaryControl {
     this.#measuredMs = performance.now();
     const query = 'select sum(pg_database_size(oid))::float8 as bytes from pg_database';
     this.#bytes = (await this.#server.query<{ bytes: number }>(query))?.[0]?.bytes ?? this.#bytes;
+
+    if (this.#server.home.record.hasImage) this.#risk = await findRisk(this.#server);
   }
 }
 

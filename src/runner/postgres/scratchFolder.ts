@@ -7,7 +7,7 @@ import { remove, removedName } from '../machine/index.ts';
  * the folder is in use for long, so `selfman disk` counts it for that database.
  */
 export async function withScratchFolder<T>(
-  { machine, stores }: DataContext,
+  { machine, stores }: Pick<DataContext, 'machine' | 'stores'>,
   use: (folder: StoreFolder) => Promise<T>,
   database?: string,
 ): Promise<T> {

@@ -1,12 +1,16 @@
 import { createHash } from 'node:crypto';
-import { noPeer, type PostgresOptions, partsOfDataName } from '../../hosting/index.ts';
+import { type Database, noPeer, type PostgresOptions, partsOfDataName } from '../../hosting/index.ts';
 import { connectionsMax, followedLogBytesMin, keptLogBytesMax, keptLogShareMax } from './limits.ts';
 
 /** No application can have this name. */
 export const superuser = '_selfman';
 
-/** Servers listen only on a socket in their folder, which other users cannot enter. */
-export const accessRules = 'local all all trust\nlocal replication all trust\n';
+export const port = 5432;
+export const socketName = `.s.PGSQL.${port}`;
+
+/** The files with the settings of a server, and with the rules for its logins. */
+export const settingsName = `postgresql.${port}.conf`;
+export const accessRulesName = 'hba.conf';
 
 /** The start of the `application_name` with which an archiver receives the log. */
 export const archiverPrefix = 'archiver-';
@@ -17,6 +21,11 @@ export type Settings = Readonly<Record<string, string | number>>;
 export function roleOf(name: string): string {
   const { app } = partsOfDataName(name);
   return /^(postgres|template[01]|public|none)$/.test(app) ? `${app}_app` : app;
+}
+
+/** Returns the database in which the superuser works. An application with a superuser of its own may drop `postgres`. */
+export function maintenanceOf({ hasImage }: Pick<Database, 'hasImage'>): string {
+  return hasImage ? superuser : 'postgres';
 }
 
 /** Returns the `application_name` of a peer's standby. PostgreSQL would cut long names, and ignores their case. */
@@ -38,26 +47,30 @@ export function synchronousNames(peers: readonly string[]): string {
   return peers.length === 0 ? '' : `FIRST ${peers.length} (${peers.map(standbyNameOf).join(', ')})`;
 }
 
-/** Returns the settings that a server has in any role. */
-export function commonSettings(memoryBytes: number, diskBytes: number, installed: readonly string[]): Settings {
+/** The settings that each server has, whatever its programs and its role. */
+export const commonSettings: Settings = {
+  port,
+  ident_file: '/dev/null',
+  checkpoint_warning: 0,
+  wal_receiver_status_interval: '1s',
+  wal_retrieve_retry_interval: '100ms',
+  wal_sender_timeout: '20s',
+  wal_receiver_timeout: '20s',
+  // PG-6 needs to see each restart. The gate and the standbys read messages, so those are in English.
+  restart_after_crash: 'off',
+  lc_messages: 'C',
+  log_line_prefix: '',
+};
+
+/** Returns the settings of a server that runs the programs of its machine. */
+export function hostSettings(memoryBytes: number, installed: readonly string[]): Settings {
   return {
+    ...commonSettings,
     // The path of a socket is limited to about 100 bytes, so it is given relative to the data.
     listen_addresses: '',
     unix_socket_directories: '..',
-    ident_file: '/dev/null',
     max_connections: connectionsMax,
     shared_buffers: megabytes(memoryBytes / 4, 8),
-    ...logSettings(diskBytes, Number.POSITIVE_INFINITY),
-    min_wal_size: '32MB',
-    checkpoint_warning: 0,
-    wal_receiver_status_interval: '1s',
-    wal_retrieve_retry_interval: '100ms',
-    wal_sender_timeout: '20s',
-    wal_receiver_timeout: '20s',
-    // PG-6 needs to see each restart. The gate and the standbys read messages, so those are in English.
-    restart_after_crash: 'off',
-    lc_messages: 'C',
-    log_line_prefix: '',
     log_checkpoints: 'off',
     timezone: 'UTC',
     log_timezone: 'UTC',
@@ -82,6 +95,7 @@ export function logSettings(diskBytes: number, wantedBytes: number): Settings {
   return {
     wal_keep_size: megabytes(Math.min(bytes, bytesMax), 32),
     max_slot_wal_keep_size: megabytes(bytesMax, 32),
+    min_wal_size: '32MB',
     max_wal_size: megabytes(Math.min(bytes, bytesMax / 3), 32),
   };
 }
@@ -105,7 +119,10 @@ export function sessionOptions(commit: 'local' | 'on'): string {
     statement_timeout: 0,
     lock_timeout: 0,
     idle_in_transaction_session_timeout: 0,
+    default_transaction_isolation: 'read\\ committed',
     log_min_duration_statement: -1,
+    log_duration: 'off',
+    log_statement: 'none',
     'pg_stat_statements.track': 'none',
   };
   return Object.entries(settings)

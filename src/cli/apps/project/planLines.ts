@@ -54,7 +54,7 @@ function serviceLines(service: StoredService): readonly string[] {
   ];
 }
 
-function rowsOfKind(spec: InstanceSpec, { references, replacement }: StoredService): readonly Row[] {
+function rowsOfKind(spec: InstanceSpec, { references, replacement, mayBeDatabase }: StoredService): readonly Row[] {
   switch (spec.kind) {
     case 'process':
       return [
@@ -64,7 +64,9 @@ function rowsOfKind(spec: InstanceSpec, { references, replacement }: StoredServi
     case 'container':
       return [
         ...containerRows(spec.container, references !== undefined),
-        ['replaced by', replacement && replacementText(replacement)],
+        mayBeDatabase
+          ? ['runs as', 'managed PostgreSQL']
+          : ['replaced by', replacement && replacementText(replacement)],
       ];
     case 'static':
       return [

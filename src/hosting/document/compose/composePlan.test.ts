@@ -178,19 +178,29 @@ test.each([
 });
 
 test.each([
-  ['postgres', 'names no version'],
-  ['postgres:15', 'no POSTGRES_PASSWORD'],
-  ['postgis/postgis:15', 'variant'],
-  ['postgres:15, volumes: ["./init:/docker-entrypoint-initdb.d"]', 'it mounts'],
+  'postgres',
+  'postgis/postgis:15, command: -c work_mem=8MB',
+  'pgvector/pgvector:pg17, volumes: ["./init:/docker-entrypoint-initdb.d"]',
+  'registry.example.org/db, environment: [POSTGRES_DB=a], volumes: ["v:/var/lib/postgresql"]',
+])('%s can be managed only in its image', (keys) => {
+  const { first } = read(`services: { db: { image: ${keys} } }`);
+
+  expect([first.mayBeDatabase, first.replacement]).toEqual([true, undefined]);
+});
+
+test.each([
+  ['postgres:12', 'older than version 13'],
+  ['postgres:15, volumes: ["v:/backups"]', 'it mounts'],
+  ['postgres:15, tmpfs: /var/lib/postgresql/data', 'it mounts'],
   ['postgres:15, command: -c wal_level=logical', 'command'],
-  ['postgres:15, environment: [POSTGRES_USER=_selfman]', 'reserved'],
+  ['postgres:15, environment: [PGPORT=5433]', 'PGPORT'],
   ['redis:8', 'modules'],
   ['redis:7, command: redis-server --maxmemory 1gb', '--maxmemory'],
   ['redis:7, volumes: ["v:/data"] }, b: { image: a, volumes: ["v:/v"]', 'shares a volume'],
 ])('%s stays a container', (keys, reason) => {
   const { first, notes } = read(`services: { db: { image: ${keys} } }`);
 
-  expect(first.replacement).toBeUndefined();
+  expect(first.replacement ?? first.mayBeDatabase).toBeUndefined();
   expect(notes.join()).toContain(reason);
 });
 

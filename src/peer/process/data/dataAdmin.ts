@@ -23,7 +23,7 @@ import {
   servedKindOf,
   surveyMs,
 } from '../../../hosting/index.ts';
-import { keeperOf, kindOf, type StoredService } from '../../../hosting/service/index.ts';
+import { isImageDatabase, keeperOf, kindOf, type StoredService } from '../../../hosting/service/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
@@ -35,7 +35,7 @@ import { poll } from '../timeLimit.ts';
 import { beginRestore, type DatabaseRestoreRequest } from './databaseRestore.ts';
 import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
 import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';
-import { optionsProblem } from './postgresCheck.ts';
+import { imageProblem, optionsProblem } from './postgresCheck.ts';
 import { promoted } from './promotion.ts';
 import { converting, newFolderWarning, volumeLevelProblem } from './volumeChecks.ts';
 
@@ -93,9 +93,11 @@ export class DataAdmin {
     for (const service of services.filter((one) => kindOf(one) === 'postgres')) {
       const name = dataNameOf(app, service.name);
       const database = sets.find((set): set is Database => set.kind === 'database' && set.name === name);
-      const problem = database && optionsProblem(service, database, [...hosts!.values()]);
+      const problem = isImageDatabase(service)
+        ? imageProblem(service, database, await this.#surveyOnce())
+        : database && optionsProblem(service, database, [...hosts!.values()]);
       if (problem !== undefined) return failure(problem);
-      if (database === undefined) created.push(service);
+      if (database === undefined && !isImageDatabase(service)) created.push(service);
     }
 
     const ofDatabases = created.length === 0 ? success('') : await this.#checkNewDatabases(created);

@@ -188,6 +188,7 @@ export class HostRunner implements Runner {
     this.#running().follow({
       kind: 'order',
       ...tasks,
+      servers: this.#tasksOf(order.servers ?? []),
       routes,
       recipients,
       failingData: order.failingData,
@@ -262,13 +263,13 @@ export class HostRunner implements Runner {
   }
 
   /** Instances that end need their files until the runner does not report them any more. */
-  #removeUnused({ assignments, standby = [] }: RunnerOrder): void {
+  #removeUnused({ assignments, standby = [], servers = [] }: RunnerOrder): void {
     const ending = this.report.instances.flatMap((one) => {
       const files = this.#inUse.get(nameOf(one));
       return files === undefined ? [] : [[nameOf(one), files] as const];
     });
     this.#inUse = new Map([...ending, ...assignments.map((one) => [nameOf(one), one.files] as const)]);
-    const others = [...this.#commands, ...standby].map(({ files }) => files);
+    const others = [...this.#commands, ...standby, ...servers].map(({ files }) => files);
     const { installing = [], hasRoom, relay, ingress } = this.report;
 
     // The store has all releases, so on a short disk the unused ones go like a cache.

@@ -14,13 +14,13 @@ import {
   type PinnedImage,
   registrySecret,
 } from '../../../hosting/index.ts';
-import { type StoredService, specOf } from '../../../hosting/service/index.ts';
-import { containerSupport, type ImageJob } from '../../../runner/index.ts';
+import type { StoredService } from '../../../hosting/service/index.ts';
+import { containerSupport, type ImageJob, type MadeImage } from '../../../runner/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Completion } from './planCompletion.ts';
 import { printLine } from './runnerProcess.ts';
 
-interface Pinning extends Completion {
+export interface Pinning extends Completion {
   readonly peers: ImageJob['peers'];
   readonly secretOf: (name: string) => string | undefined;
 }
@@ -30,10 +30,18 @@ export async function withImages(
   services: readonly StoredService[],
   completion: Completion,
 ): Promise<Result<readonly StoredService[], string>> {
-  const { app, store, runtime, deployment } = completion;
-  const containers = services.flatMap(({ container }) => container ?? []);
+  const containers = services.flatMap(({ container }) => (container && !container.image ? container : []));
   if (containers.length === 0) return success(services);
 
+  const pinning = await preparePinning(containers, completion);
+  return pinning.ok ? pinAll(services, pinning.value) : pinning;
+}
+
+export async function preparePinning(
+  containers: readonly Container[],
+  completion: Completion,
+): Promise<Result<Pinning, string>> {
+  const { app, store, runtime, deployment } = completion;
   const peers = await ablePeers(containers, completion);
   if (!peers.ok) return peers;
 
@@ -46,7 +54,7 @@ export async function withImages(
     return sealed && runtime.seal.canOpen(sealed) ? runtime.seal.open(sealed) : entryOf(deployment.values ?? {}, name);
   };
 
-  return pinAll(services, { ...completion, peers: peers.value, secretOf });
+  return success({ ...completion, peers: peers.value, secretOf });
 }
 
 async function pinAll(
@@ -57,23 +65,15 @@ async function pinAll(
   const pinned: StoredService[] = [];
 
   for (const service of services) {
-    const { name, references } = service;
-    const spec = specOf(service);
-    if (spec.kind !== 'container') {
+    const { container } = service;
+    if (container === undefined || container.image !== undefined) {
       pinned.push(service);
       continue;
     }
 
-    const { container } = spec;
-    const source =
-      references === undefined ? success(container.source) : withArguments(container.source, pinning.secretOf);
-    if (!source.ok) return source;
-
-    const key = JSON.stringify([source.value, container.platform]);
-    const image = images.has(key)
-      ? success(images.get(key)!)
-      : await pin(name, { ...container, source: source.value }, pinning);
-    if (!image.ok) return failure(`${name} has no image: ${image.error.replace(/\.$/, '')}`);
+    const key = JSON.stringify([sourceOf(service, pinning.secretOf), container.platform]);
+    const image = images.has(key) ? success(images.get(key)!) : await pin(service, pinning);
+    if (!image.ok) return image;
 
     images.set(key, image.value);
     pinned.push({ ...service, container: { ...container, image: image.value } });
@@ -82,23 +82,30 @@ async function pinAll(
   return success(pinned);
 }
 
-async function pin(
-  service: string,
-  { source, platform }: Container,
+/** `serverCommand`: see `ImageJob`. */
+export async function pin(
+  service: StoredService,
   pinning: Pinning,
-): Promise<Result<PinnedImage, string>> {
+  serverCommand?: readonly string[],
+): Promise<Result<MadeImage, string>> {
   const { app, peers, runtime, client, secretOf } = pinning;
-  const id = randomUUID();
-  const file = await fileFor(source, id, pinning);
-  if (!file.ok) return file;
+  const lacking = (reason: string) => failure(`${service.name} has no image: ${reason.replace(/\.$/, '')}`);
 
-  const logins = secretOf(registrySecret) ?? '';
-  const job = { kind: 'image', id, app, source, platform, logins, peers, file: file.value } as const;
-  const say = (line: string): Promise<void> => printLine(client, `${service}: ${line}`);
+  const source = sourceOf(service, secretOf);
+  if (!source.ok) return source;
+
+  const id = randomUUID();
+  const file = await fileFor(source.value, id, pinning);
+  if (!file.ok) return lacking(file.error);
+
+  const request = { source: source.value, platform: service.container!.platform, file: file.value, serverCommand };
+  const job = { kind: 'image', id, app, peers, logins: secretOf(registrySecret) ?? '', ...request } as const;
+  const say = (line: string): Promise<void> => printLine(client, `${service.name}: ${line}`);
 
   const image = await runtime.runner!.makeImage(job, say, client.left);
-  if (image.ok) await say(`${image.value.origin ?? image.value.digest}, ${size(image.value.bytes)}`);
+  if (!image.ok) return lacking(image.error);
 
+  await say(`${image.value.origin ?? image.value.digest}, ${size(image.value.bytes)}`);
   return image;
 }
 
@@ -118,8 +125,10 @@ async function fileFor(
   return stored.ok ? success(uploads.pathOf(app, id)) : stored;
 }
 
-function withArguments(source: ImageSource, lookUp: LookUp): Result<ImageSource, string> {
-  if (source.kind !== 'build') return success(source);
+/** Expands the arguments of a build. */
+function sourceOf({ container, references }: StoredService, lookUp: LookUp): Result<ImageSource, string> {
+  const { source } = container!;
+  if (source.kind !== 'build' || references === undefined) return success(source);
 
   const args = new Map<string, string>();
   for (const [name, template] of Object.entries(source.args)) {

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { failure, type Result } from '../../../base/index.ts';
-import type { InstanceReport, MachineData, PinnedImage } from '../../../hosting/index.ts';
+import type { InstanceReport, MachineData } from '../../../hosting/index.ts';
 import type {
   ClientEvent,
   ClientTask,
@@ -9,6 +9,7 @@ import type {
   DataMessage,
   ImageJob,
   ImageReport,
+  MadeImage,
   Output,
   PlacedTask,
   RunnerMessage,
@@ -122,7 +123,7 @@ export class RunnerProcess {
   }
 
   /** `say` gets the progress. */
-  makeImage(job: ImageJob, say: (line: string) => void, left: AbortSignal): Promise<Result<PinnedImage, string>> {
+  makeImage(job: ImageJob, say: (line: string) => void, left: AbortSignal): Promise<Result<MadeImage, string>> {
     if (left.aborted) return Promise.resolve(failure('the client has left'));
     if (!this.#process.connected) return Promise.resolve(failure('the runner of this peer starts again: try again'));
 

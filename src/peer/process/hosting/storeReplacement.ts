@@ -9,17 +9,22 @@ import {
 } from '../../../hosting/index.ts';
 import { kindOf, type StoredService } from '../../../hosting/service/index.ts';
 import { unreachable } from '../records/recordStore.ts';
+import { withImageDatabases } from './imageDatabases.ts';
 import type { Completion } from './planCompletion.ts';
 import { printLine } from './runnerProcess.ts';
 
 /** Replaces the containers for which a managed store can stand in, and prints each decision. */
 export async function withManagedStores(
-  services: readonly StoredService[],
+  planned: readonly StoredService[],
   completion: Completion,
 ): Promise<Result<readonly StoredService[], string>> {
-  const situation = await situationOf(services, completion);
+  const situation = await situationOf(planned, completion);
   if (situation === undefined) return failure(unreachable);
 
+  const withDatabases = await withImageDatabases(planned, situation, completion);
+  if (!withDatabases.ok) return withDatabases;
+
+  const services = withDatabases.value;
   const chosen: StoredService[] = [];
   for (const service of services.filter((one) => kindOf(one) === 'container')) {
     const choice = chooseStore(service, situation);
@@ -54,6 +59,7 @@ async function situationOf(
     earlier: known?.releases.flatMap((release) => release.services) ?? [],
     folders: own.flatMap(({ kind, service }) => (kind === 'folder' ? service : [])),
     databases: new Map(own.filter(({ kind }) => kind === 'database').map(({ service, major }) => [service, major!])),
+    imageDatabases: own.flatMap(({ hasImage, service }) => (hasImage ? service : [])),
     majors: hosts.flatMap(({ majors, freeBytes }) => (freeBytes > roomBytesMin ? majors : [])),
     mayLeaveData,
   };

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { shellWord } from '../../../base/index.ts';
 import type { DeployedPath, Mount } from '../../../hosting/index.ts';
 import type { Filling } from '../../copier/index.ts';
-import { containerRoot, makePrivate, privateFileMode } from '../../machine/index.ts';
+import { installCopier } from '../../folders/index.ts';
+import { containerRoot, type Machine, makePrivate, type Places, privateFileMode } from '../../machine/index.ts';
 import { type ContainerUser, resolveIn } from './imageFiles.ts';
 import { withInfiniteLimits } from './processLimits.ts';
 import type { RuntimeMount } from './runtimeSpec.ts';
@@ -33,8 +34,8 @@ export class Bundle {
   readonly folder: string;
   readonly mounts: RuntimeMount[] = [];
   /** The work that must be done before the commands run. */
-  readonly fillings: Filling[] = [];
-  readonly commands = [
+  readonly #fillings: Filling[] = [];
+  readonly #commands = [
     `mkdir -p ${stage}`,
     `mount -n -t tmpfs -o mode=755 stage ${stage}`,
     `mkdir ${stagedRoot} ${stage}/sys`,
@@ -60,6 +61,20 @@ export class Bundle {
     this.mounts.push({ destination: '/sys', type: 'bind', source: `${stage}/sys`, options });
   }
 
+  /** Returns the commands that fill and make its mounts. Containers that share a folder fill it one at a time. */
+  commandsFor(machine: Machine, app: string, places: Pick<Places, 'release' | 'own' | 'kept'>): readonly string[] {
+    if (this.#fillings.length === 0) return this.#commands;
+
+    const program = [
+      process.execPath,
+      join(installCopier(machine.provided), 'volumes/main.js'),
+      JSON.stringify(this.#fillings),
+    ];
+    const command = ['flock', places.kept?.target ?? places.own, ...program].map(shellWord).join(' ');
+
+    return [`${machine.jailLine(app, command, { ...places, readOnly: [this.#image] })} < /dev/null`, ...this.#commands];
+  }
+
   /** It holds secrets. */
   writeSpec(spec: object): void {
     writeFileSync(join(this.folder, 'config.json'), withInfiniteLimits(JSON.stringify(spec)), {
@@ -81,7 +96,13 @@ export class Bundle {
   /** No application may be able to replace the file. */
   addFile(source: string, target: string, isReadOnly: boolean): void {
     const staged = this.#stage(target);
-    this.commands.push(`: > ${staged}`, `mount -n ${bindOption(isReadOnly)} ${shellWord(source)} ${staged}`);
+    this.#commands.push(`: > ${staged}`, `mount -n ${bindOption(isReadOnly)} ${shellWord(source)} ${staged}`);
+  }
+
+  /** No application may be able to replace the folder. Only the commands touch it, so its disk may hang. */
+  addFixedFolder(source: string, target: string, isReadOnly: boolean): void {
+    const staged = this.#stage(target);
+    this.#commands.push(`mkdir ${staged}`, `mount -n ${bindOption(isReadOnly)} ${shellWord(source)} ${staged}`);
   }
 
   add(mount: Mount, sources: MountSources): void {
@@ -107,7 +128,7 @@ export class Bundle {
     const source = findDeployed(sources.release, deployed);
     const name = `mount${this.mounts.length}`;
     const copy = join(sources.home, name);
-    this.fillings.push({ kind: 'copy', source, target: copy, owner: ownerFor(sources.user) });
+    this.#fillings.push({ kind: 'copy', source, target: copy, owner: ownerFor(sources.user) });
 
     if (lstatSync(source).isDirectory()) this.#addFolder(sources.home, name, target, isReadOnly);
     else this.addFile(copy, target, isReadOnly);
@@ -119,10 +140,10 @@ export class Bundle {
     const { name, deployed, skipsImage } = mount;
     const target = join(volumes, name);
     if (deployed !== undefined) {
-      this.fillings.push({ kind: 'follow', source: findDeployed(release, deployed), target, owner: ownerFor(user) });
+      this.#fillings.push({ kind: 'follow', source: findDeployed(release, deployed), target, owner: ownerFor(user) });
     } else {
       const source = skipsImage ? undefined : resolveIn(this.#image, mount.target);
-      this.fillings.push({ kind: 'begin', source, target, owner: skipsImage ? ownerFor(user) : [user.uid, user.gid] });
+      this.#fillings.push({ kind: 'begin', source, target, owner: skipsImage ? ownerFor(user) : [user.uid, user.gid] });
     }
 
     this.#addFolder(volumes, name, mount.target, mount.isReadOnly);
@@ -134,7 +155,7 @@ export class Bundle {
     const source = shellWord(join(realpathSync(parent), name));
     const mount = `cd -P ${source} && [ "$(pwd -P)" = ${source} ] && mount -n --no-canonicalize ${bindOption(isReadOnly)} . ${staged}`;
 
-    this.commands.push(`mkdir ${staged}`, `(${mount}) || exit 1`);
+    this.#commands.push(`mkdir ${staged}`, `(${mount}) || exit 1`);
   }
 
   #stage(destination: string): string {

@@ -1,13 +1,12 @@
-import { randomBytes } from 'node:crypto';
 import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { assert, attempt, shellWord } from '../../../base/index.ts';
+import { assert, attempt } from '../../../base/index.ts';
 import type { Container, Endpoint } from '../../../hosting/index.ts';
-import { installCopier, loadDump, mysqlMethod, pendingDumps } from '../../folders/index.ts';
-import { ErrorTail, type Machine, type Places, type ProcessGroup, processes } from '../../machine/index.ts';
+import { loadDump, mysqlMethod, pendingDumps } from '../../folders/index.ts';
+import { ErrorTail, type Machine, type ProcessGroup, processes } from '../../machine/index.ts';
 import type {
   CheckRequest,
   ContainerTask,
@@ -29,7 +28,7 @@ import { ListenerWatch } from './network/listenerWatch.ts';
 import { configure, PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
 import type { Member, ServiceSwitch } from './network/serviceSwitch.ts';
 import { processLimitsOf } from './processLimits.ts';
-import type { Runc } from './runc.ts';
+import { newContainerId, type Runc } from './runc.ts';
 import { runtimeSpecOf } from './runtimeSpec.ts';
 import { pathOf } from './tools.ts';
 
@@ -51,7 +50,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   readonly init: WorkloadInit;
   readonly variables: Variables;
   readonly network: PrivateNetwork;
-  readonly #id = `selfman-${randomBytes(8).toString('hex')}`;
+  readonly #id = newContainerId();
   readonly #host: ContainerHost;
   readonly #image: UnpackedImage;
   readonly #settings: Container;
@@ -116,11 +115,9 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     if (kept !== undefined)
       this.#dumps = new Map([...pendingDumps(kept.source)].filter(([name]) => this.#mounts(name)));
 
+    const commands = this.#bundle.commandsFor(machine, this.task.app, { release: this.release, own: home, kept });
     const launch = {
-      words: runc.wordsToRun(this.#id, this.network.path, [
-        ...this.#fillCommands(home, kept),
-        ...this.#bundle.commands,
-      ]),
+      words: runc.wordsToRun(this.#id, this.network.path, commands),
       uid: undefined,
       isJailed: true,
       // The shell of a run would not pass a signal on.
@@ -298,23 +295,6 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
         memoryLimitBytes: this.task.memoryLimitBytes,
       }),
     );
-  }
-
-  /** Containers that share a folder fill it one at a time. */
-  #fillCommands(home: string, kept: Places['kept']): readonly string[] {
-    const { machine } = this.#host;
-    const { fillings } = this.#bundle;
-    if (fillings.length === 0) return [];
-
-    const program = [
-      process.execPath,
-      join(installCopier(machine.provided), 'volumes/main.js'),
-      JSON.stringify(fillings),
-    ];
-    const command = ['flock', kept?.target ?? home, ...program].map(shellWord).join(' ');
-    const places = { release: this.release, own: home, readOnly: [this.#image.rootfs], kept };
-
-    return [`${machine.jailLine(this.task.app, command, places)} < /dev/null`];
   }
 
   /** Declared ports come first, in case there are too many. */

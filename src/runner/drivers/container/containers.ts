@@ -15,6 +15,8 @@ export interface ContainersInit {
   /** For the state of the runtime. */
   readonly folder: string;
   readonly router: TcpRouter;
+  /** Passes a client to a database that checks its own passwords. */
+  admit(app: string, service: string, client: Socket): void;
   /** Fetches and unpacks an image, unless this machine has it. */
   openImage(digest: string): Promise<UnpackedImage>;
 }
@@ -73,7 +75,9 @@ export class Containers implements ContainerHost, Driver<ContainerTask> {
 
     // Other services are reached only by those that depend on them.
     const address = addressesOf(task, init.services).get(service);
-    const login = task.uses.find((used) => used.service === service)?.login;
+    const { login, hasOwnLogins } = task.uses.find((used) => used.service === service) ?? {};
+    if (hasOwnLogins) return this.#init.admit(app, service, socket);
+
     // The secret for a password may have been removed.
     const password = login && attempt(() => variables.expand(login.password));
     if (address === undefined || (login !== undefined && password === undefined)) {

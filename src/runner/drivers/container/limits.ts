@@ -31,3 +31,5 @@ export const toolMsMax = 60_000;
 export const socketConnectMsMax = 10_000;
 /** How often a trial restore asks whether its database serves. */
 export const trialProbeMs = 1_000;
+/** How long a database waits until its peer has the files and the secrets of its release. */
+export const serverTaskMsMax = 60_000;

@@ -1,9 +1,14 @@
+import { randomBytes } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { attempt, shellWord } from '../../../base/index.ts';
 import { makePrivate, remove } from '../../machine/index.ts';
 import { cgroupMounts } from './cgroupMounts.ts';
 import { pathOf, runTool } from './tools.ts';
+
+export function newContainerId(): string {
+  return `selfman-${randomBytes(8).toString('hex')}`;
+}
 
 /** The command lines of the container runtime. */
 export class Runc {

@@ -12,7 +12,7 @@ import {
 import type { ContainerUser } from './imageFiles.ts';
 import { sharedMemoryBytesDefault } from './limits.ts';
 import { processLimitsOf } from './processLimits.ts';
-import { systemCallFilter } from './systemCalls.ts';
+import { plainFilesFilter, systemCallFilter } from './systemCalls.ts';
 
 export interface RuntimeMount {
   readonly destination: string;
@@ -32,6 +32,9 @@ export interface SpecInput {
   readonly workingFolder: string;
   readonly mounts: readonly RuntimeMount[];
   readonly memoryLimitBytes: number | undefined;
+  /** It serves a database, so the kernel kills instances first. */
+  readonly isForData?: true;
+  readonly hasOnlyPlainFiles?: boolean;
 }
 
 const cpuPeriodMicros = 100_000;
@@ -63,14 +66,21 @@ export function runtimeSpecOf(input: SpecInput): object {
       // With version 2 it lies beside the cgroup of the runner: within a delegated unit, but outside a login session.
       cgroupsPath: id,
       resources: resourcesOf(input),
-      seccomp: systemCallFilter,
+      seccomp: input.hasOnlyPlainFiles ? plainFilesFilter : systemCallFilter,
       maskedPaths,
       readonlyPaths,
     },
   };
 }
 
-function processOf({ settings, words, environment, user: { home: _home, ...user }, workingFolder }: SpecInput): object {
+function processOf({
+  settings,
+  words,
+  environment,
+  user: { home: _home, ...user },
+  workingFolder,
+  isForData,
+}: SpecInput): object {
   const granted = defaultCapabilities.filter((name) => settings.capabilities?.includes(name) ?? true);
   const capabilities = granted.map((name) => `CAP_${name}`);
 
@@ -81,7 +91,7 @@ function processOf({ settings, words, environment, user: { home: _home, ...user 
     user: { ...user, umask: 0o022 },
     capabilities: { bounding: capabilities, effective: capabilities, permitted: capabilities },
     noNewPrivileges: settings.hasNoNewPrivileges ?? false,
-    oomScoreAdj: oomScores.instance,
+    oomScoreAdj: isForData ? oomScores.data : oomScores.instance,
     rlimits: processLimitsOf(settings).limits,
   };
 }

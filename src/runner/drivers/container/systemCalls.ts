@@ -33,3 +33,9 @@ export const systemCallFilter = {
     })),
   ],
 };
+
+/** For a program whose files the peer reads with its own rights: it can create no symbolic link and no pipe. */
+export const plainFilesFilter = {
+  ...systemCallFilter,
+  syscalls: [...systemCallFilter.syscalls, { ...refusal, names: ['symlink', 'symlinkat', 'mknod', 'mknodat'] }],
+};

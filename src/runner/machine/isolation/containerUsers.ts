@@ -14,6 +14,11 @@ export function isContainerId(id: number): boolean {
   return id >= containerRoot && id < containerRoot + containerIdCount;
 }
 
+/** Whether an ID is that of a user of containers other than their root, such as the owner of a database. */
+export function isImageUser(id: number): boolean {
+  return isContainerId(id) && id !== containerRoot;
+}
+
 export function belongsToContainers(path: string): boolean {
   return isContainerId(lstatSync(path, { throwIfNoEntry: false })?.uid ?? 0);
 }

@@ -3,7 +3,7 @@ import { chmod, lchown, lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { attempt } from '../../../base/index.ts';
 import { remove } from '../removal.ts';
-import { isContainerId } from './containerUsers.ts';
+import { isContainerId, isImageUser } from './containerUsers.ts';
 
 /** Modes of the peer's private files, and of the parent directories of application files. */
 export const privateFileMode = 0o600;
@@ -71,7 +71,7 @@ export function closeToOthers(path: string): void {
 export async function handOver(path: string | Buffer, uid: number): Promise<void> {
   const stats = await lstat(path);
   // Volumes keep their owners.
-  if (isContainerId(stats.uid)) return;
+  if (isContainerId(stats.uid) && !isImageUser(uid)) return;
 
   if (stats.isDirectory()) await forEntries(path, (inner) => handOver(inner, uid));
   await lchown(path, uid, uid);

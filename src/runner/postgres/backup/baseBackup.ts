@@ -1,11 +1,12 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type BaseBackup, baseNameAt, firstSegmentName, placeName } from '../chains/backupChains.ts';
+import { type BaseBackup, baseNameAt, firstSegmentName, fromImageName, placeName } from '../chains/backupChains.ts';
 import { baseBackupPollMs, lastSegmentMsMax } from '../limits.ts';
 import { backupNameOf } from '../settings.ts';
 import { type BackupJob, runBackupProgram } from './backupProgram.ts';
 import { withPrimarySession } from './primarySession.ts';
 
+const command = ['pg_basebackup', '--format=tar', '--checkpoint=fast'];
 const damagePattern = /checksum verification failed in file "(?:\.\/)?([\w/.]{1,100})"/;
 const timeQuery = 'select ceil(extract(epoch from now()) * 1000)::float8 as "atMs"';
 
@@ -17,7 +18,7 @@ export function backUpPrimary(job: BackupJob, firstSegment: string): Promise<Bas
       damagedFile ??= damagePattern.exec(text)?.[1];
     };
 
-    await runBackupProgram(job, commandFor(draft), { onOutput }).catch((error: Error) => {
+    await runBackupProgram(job, command, { folder: draft, onOutput }).catch((error: Error) => {
       if (damagedFile === undefined) throw error;
       throw new Error(`the primary on ${job.record.primary} has a damaged page in ${damagedFile}`);
     });
@@ -28,16 +29,12 @@ export function backUpPrimary(job: BackupJob, firstSegment: string): Promise<Bas
 /** Like `backUpPrimary`. This backup ends within a segment, so a restore needs that whole segment from the chain. */
 export function backUpStandby(job: BackupJob, standby: string): Promise<BaseBackup> {
   return addBase(job, async (draft) => {
-    await runBackupProgram(job, commandFor(draft), { name: backupNameOf(standby) });
+    await runBackupProgram(job, command, { folder: draft, name: backupNameOf(standby) });
 
     const segment = await job.files.lastSegmentOf(draft);
     await completeSegment(job, segment);
     return segment;
   });
-}
-
-function commandFor(draft: string): readonly string[] {
-  return ['pg_basebackup', '-D', draft, '--format=tar', '--checkpoint=fast'];
 }
 
 /** `write` fills the folder, and returns the first segment that the backup needs from its chain. */
@@ -47,6 +44,7 @@ async function addBase(job: BackupJob, write: (draft: string) => Promise<string>
   await files.rm(draft, { recursive: true, force: true });
   try {
     await files.writeNote(join(draft, firstSegmentName), await write(draft));
+    if (job.record.hasImage) await files.writeNote(join(draft, fromImageName), '');
 
     // The times of commits are on the clock of the primary too.
     const [{ atMs }] = (await withPrimarySession(job, (client) => client.query(timeQuery))).rows;

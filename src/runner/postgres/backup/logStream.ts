@@ -56,12 +56,16 @@ export class LogStream {
 
   /** Ends only by an error. Another call continues the chain, unless that is broken. */
   async receive(): Promise<never> {
-    const words = ['pg_receivewal', '-D', join(this.#job.chain, logFolderName), '--synchronous', '--no-loop'];
+    const words = ['pg_receivewal', '--synchronous', '--no-loop'];
     const onOutput = (text: string): void => {
       this.isBroken ||= isChainBroken(text);
     };
 
-    await runBackupProgram(this.#job, words, { name: this.#name, onOutput });
+    await runBackupProgram(this.#job, words, {
+      folder: join(this.#job.chain, logFolderName),
+      name: this.#name,
+      onOutput,
+    });
     throw new Error('the primary has ended the stream of its log');
   }
 

@@ -1,15 +1,21 @@
 import type { Client } from 'pg';
-import { sessionOptions } from '../settings.ts';
+import { maintenanceOf, sessionOptions } from '../settings.ts';
 import type { BackupJob } from './backupProgram.ts';
 
 /** Runs `use` in a session of the superuser on the primary. A new term breaks it, and so does the signal of the job. */
 export async function withPrimarySession<T>(
-  { parts, signal }: BackupJob,
+  { parts, record, signal }: BackupJob,
   use: (client: Client) => Promise<T>,
 ): Promise<T> {
   const { Client } = (await import('pg')).default;
   const { PGHOST, PGPORT, PGUSER, PGPASSWORD } = await parts.gate.adminLogin();
-  const login = { host: PGHOST, port: Number(PGPORT), user: PGUSER, password: PGPASSWORD, database: 'postgres' };
+  const login = {
+    host: PGHOST,
+    port: Number(PGPORT),
+    user: PGUSER,
+    password: PGPASSWORD,
+    database: maintenanceOf(record),
+  };
   signal.throwIfAborted();
 
   const client = new Client({ ...login, ssl: false, options: sessionOptions('on') });

@@ -41,6 +41,8 @@ export const markName = 'mark';
 export const firstSegmentName = 'first-segment';
 export const placeName = 'place';
 export const verifiedName = 'verified';
+/** An empty note in the base backup of a database with an image. */
+export const fromImageName = 'from-image';
 
 export const segmentBytes = 16 * 2 ** 20;
 export const segmentPattern = /^[0-9A-F]{24}(\.partial)?$/;

@@ -5,6 +5,7 @@ import { privateDirectoryMode, spaceOf } from '../../machine/index.ts';
 import { scratchReserveBytes } from '../limits.ts';
 import {
   finalNameOf,
+  fromImageName,
   historyPattern,
   logFolderName,
   namesIn,
@@ -18,6 +19,7 @@ export const manifestName = 'backup_manifest';
 /** A data directory that is ready for recovery. */
 export interface Unpacked {
   readonly major: number;
+  readonly hasImage: boolean;
   /** The last timeline of its log. A recovery that names it fails if the history of that timeline is missing. */
   readonly timeline: number;
 }
@@ -45,11 +47,11 @@ export async function unpackBackup(base: string, chain: string, directory: strin
   await rm(join(directory, 'standby.signal'), { force: true });
   await writeFile(join(directory, 'recovery.signal'), '');
 
-  // The manifest does not protect these settings, and no server of the system has any.
+  // The manifest does not protect these settings, and a database that has any keeps them in a table too.
   await writeFile(join(directory, 'postgresql.auto.conf'), '');
 
   const last = (await namesIn(log)).toSorted().findLast((name) => segmentPattern.test(name)) ?? first;
-  return { major, timeline: Number.parseInt(last.slice(0, 8), 16) };
+  return { major, hasImage: names.includes(fromImageName), timeline: Number.parseInt(last.slice(0, 8), 16) };
 }
 
 /** Throws unless `bytes` fit into a folder without putting the databases on its disk at risk. */

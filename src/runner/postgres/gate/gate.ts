@@ -23,6 +23,10 @@ export interface GateRoute {
   readonly isFull: boolean;
 }
 
+export type AdminLogin = Record<'PGHOST' | 'PGPORT' | 'PGUSER' | 'PGPASSWORD' | 'PGSSLMODE', string>;
+
+type Login = Greeting & { readonly kind: 'login' };
+
 const host = '127.0.0.1';
 
 /** A local port that checks passwords and leads to the primary of one database, wherever that is. */
@@ -52,7 +56,7 @@ export class Gate {
   }
 
   /** The variables with which the programs of PostgreSQL log in as the superuser. */
-  async adminLogin(): Promise<Record<'PGHOST' | 'PGPORT' | 'PGUSER' | 'PGPASSWORD' | 'PGSSLMODE', string>> {
+  async adminLogin(): Promise<AdminLogin> {
     const PGPORT = String(splitAddress(await this.#listen()).port);
     const PGPASSWORD = this.#links.secretFor(this.#purposeOf(superuser));
     return { PGHOST: host, PGPORT, PGUSER: superuser, PGPASSWORD, PGSSLMODE: 'disable' };
@@ -86,25 +90,46 @@ export class Gate {
 
   #listen(): Promise<string> {
     if (this.#address !== undefined) return this.#address;
-    const server = createServer(tcpOptions, (client) => void this.#accept(client));
+    const server = createServer(tcpOptions, (client) => void this.accept(client, 'gate'));
     server.maxConnections = gateSessionsMax;
     this.#server = server;
     return (this.#address = listen(server, host, 0));
   }
 
-  async #accept(socket: Socket): Promise<void> {
+  /** `checker`: the one that knows the password of this client. */
+  async accept(socket: Socket, checker: 'gate' | 'server'): Promise<void> {
     socket.on('error', () => socket.destroy());
     const timeout = setTimeout(() => socket.destroy(), loginMsMax);
-    const greeting = await readGreeting(socket);
+    const greeting = await readGreeting(socket, checker === 'gate');
     clearTimeout(timeout);
     if (greeting === undefined) return;
 
     greeting.client.pause();
     if (greeting.kind === 'cancel') await this.#cancel(greeting.key, greeting.client);
-    else await this.#logIn(greeting);
+    else await (checker === 'gate' ? this.#logIn(greeting) : this.#passLogin(greeting));
   }
 
-  async #logIn({ client, version, parameters, password }: Greeting & { kind: 'login' }): Promise<void> {
+  /** PG-14: the server trusts the superuser of the system, and the servers of a machine trust everyone. */
+  async #passLogin({ client, version, parameters }: Login): Promise<void> {
+    if (!this.#route?.record.hasImage) {
+      client.end(noPrimary, () => client.destroy());
+      return;
+    }
+
+    if (parameters.get('user') === superuser)
+      return refuse(client, '28P01', `password authentication failed for user "${superuser}"`);
+    if (parameters.has('replication'))
+      return refuse(
+        client,
+        '42501',
+        'a managed database offers no replication. That needs x-selfman: { store: false }',
+      );
+    if (this.#sessions.size >= gateSessionsMax) return refuse(client, '53300', 'sorry, too many clients already');
+
+    await this.#beginSession(client, startupMessage(version, parameters));
+  }
+
+  async #logIn({ client, version, parameters, password }: Login): Promise<void> {
     const user = parameters.get('user') ?? '';
     const { role } = ownerOf({ name: this.#name, owner: this.#owner });
     if (![role, superuser].includes(user) || !this.#links.isSecretFor(this.#purposeOf(user), password))
@@ -116,6 +141,10 @@ export class Gate {
     if (this.#owner === undefined && (parameters.get('database') || user) !== role)
       return refuse(client, '3D000', `the only database here is ${role}`);
 
+    await this.#beginSession(client, startup);
+  }
+
+  async #beginSession(client: Socket, startup: Buffer): Promise<void> {
     const gate = this;
     const session = new Session(client, startup, {
       dial: (waitMs) => this.#dial('client', waitMs, () => client.destroyed),

@@ -28,8 +28,10 @@ const unconfirmedCommit = 'canceling wait for synchronous replication';
 export class Session {
   readonly #client: Socket;
   readonly #startup: Buffer;
+  /** The message with the password, if the server has asked for one. The next primary asks again. */
+  #password: Buffer = Buffer.alloc(0);
   readonly #host: SessionHost;
-  readonly #requests = new MessageScanner((type) => (type === 'Q' || type === 'P' ? inspectedBytesMax : 0));
+  readonly #requests = new MessageScanner((type) => ('QPp'.includes(type) ? inspectedBytesMax : 0));
   readonly #replies = new MessageScanner((type) => ('ZKNE'.includes(type) ? inspectedBytesMax : 0));
   /** Undefined while it waits for a primary. */
   upstream: Upstream | undefined;
@@ -97,7 +99,7 @@ export class Session {
     const upstream = await this.#host.dial(heldSessionMsMax);
     if (upstream === undefined) return this.#end(noPrimary);
 
-    for (const request of [this.#startup, ...state]) {
+    for (const request of [Buffer.concat([this.#startup, this.#password]), ...state]) {
       const replies = await exchange(upstream.link, request);
       this.serverKey = replies?.key ?? this.serverKey;
       if (replies !== undefined) continue;
@@ -135,8 +137,10 @@ export class Session {
   }
 
   readonly #onRequest = (type: string, body: Buffer): void => {
-    // The data of COPY belongs to a request that has begun.
-    if (type === 'd' || type === 'c' || type === 'f') return;
+    if (type === 'p') this.#password = message(type, body);
+
+    // A password and the data of COPY belong to a request that has begun.
+    if ('pdcf'.includes(type)) return;
     this.#isInRequest = type !== 'Q' && type !== 'S' && type !== 'F';
     if (!this.#isInRequest) this.#pending++;
     if (type === 'P' || type === 'Q' || type === 'E') this.#hasUnnamedStatement = type === 'P' && body[0] === 0;

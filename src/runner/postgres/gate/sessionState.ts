@@ -22,6 +22,7 @@ union all select 'statement', name, statement, array_to_string(parameter_types::
 union all select 'function', prosrc, '', '' from pg_catalog.pg_proc
   where oid >= 16384 and prosrc ~* 'set_config|set[[:space:]]+(session[[:space:]]+)?[^[:space:]]+[.]'
 union all select 'obstacle', '', '', '' where pg_catalog.pg_my_temp_schema() <> 0 or current_user <> session_user
+  or session_user <> (select pg_catalog.pg_get_userbyid(usesysid) from pg_catalog.pg_stat_get_activity(pg_catalog.pg_backend_pid()))
   or exists (select from pg_catalog.pg_locks where locktype = 'advisory' and pid = pg_catalog.pg_backend_pid())
   or exists (select from pg_catalog.pg_cursors) or exists (select from pg_catalog.pg_listening_channels())
   or exists (select from pg_catalog.pg_prepared_statements where from_sql)`;

@@ -4,7 +4,7 @@ import type { Repository } from '../../../backup/repository/index.ts';
 import { publish } from '../../../disk/index.ts';
 import type { RestoreSource } from '../../../hosting/index.ts';
 import { connectionsMax } from '../limits.ts';
-import { roleOf, textOfSettings } from '../settings.ts';
+import { roleOf, superuser, textOfSettings } from '../settings.ts';
 import { chooseBackups, type Target, timeText } from './backupChoice.ts';
 import { pairsFor } from './backupSearch.ts';
 import { rangeOf, unpackSnapshots } from './backupSources.ts';
@@ -42,7 +42,7 @@ export async function writeLocalCopy(
   const scratch = await mkdtemp(`${directory}.restoring-`);
   try {
     const draft = join(scratch, 'data');
-    const { major, timeline } = await unpackSnapshots(repository, pair, draft, new AbortController().signal);
+    const { major, hasImage, timeline } = await unpackSnapshots(repository, pair, draft, new AbortController().signal);
 
     // It has no passwords, so it listens only in its private directory, and only after the replay.
     const access = { listen_addresses: '', unix_socket_directories: '.', hot_standby: 'off' };
@@ -52,7 +52,7 @@ export async function writeLocalCopy(
     await writeFile(join(draft, 'postgresql.conf'), textOfSettings(settings));
 
     await publish(draft, directory);
-    return { major, atMs, role: roleOf(source.name) };
+    return { major, atMs, role: hasImage ? superuser : roleOf(source.name) };
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }

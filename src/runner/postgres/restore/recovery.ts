@@ -1,15 +1,19 @@
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { DatabaseOrder } from '../../../hosting/index.ts';
+import type { Database, DatabaseOrder } from '../../../hosting/index.ts';
 import { type StoreFolder, serverPollMs } from '../../data/index.ts';
 import { errorTailBytesMax } from '../../machine/index.ts';
-import { checkRoom, manifestName } from '../chains/unpacking.ts';
-import { type DatabaseParts, PostgresHome } from '../postgresHome.ts';
+import { checkRoom, manifestName, type Unpacked } from '../chains/unpacking.ts';
+import { openHome } from '../openHome.ts';
+import type { DatabaseParts, PostgresHome } from '../postgresHome.ts';
 import { PostgresServer } from '../postgresServer.ts';
 import type { Settings } from '../settings.ts';
 import { type Target, timeText } from './backupChoice.ts';
 import type { BackupSource } from './backupSources.ts';
+
+/** A hot standby would need as many connections as the primary ever had. The messages have their times in `timezone`. */
+const replaySettings = { autovacuum: 'off', hot_standby: 'off', timezone: 'UTC' } as const;
 
 /** A trial restore is thrown away, and must not take the memory of the live database a second time. */
 const trialSettings = { fsync: 'off', shared_buffers: '16MB', maintenance_work_mem: '16MB' } as const;
@@ -80,7 +84,7 @@ export async function recoverBackup(request: RecoveryRequest, use: Use): Promise
     await use(replay.server, recovered);
 
     // A shutdown has a time limit.
-    await replay.server.withSession('postgres', (client) => client.query('checkpoint'));
+    await replay.server.withSession(replay.server.maintenance, (client) => client.query('checkpoint'));
     await replay.server.stop();
     return recovered;
   } finally {
@@ -91,26 +95,40 @@ export async function recoverBackup(request: RecoveryRequest, use: Use): Promise
 async function prepareDirectory({ parts, order, backup, scratch, isTrial, signal }: RecoveryRequest) {
   // The database's user cannot change the files here while the peer writes them.
   const unpacked = join(scratch.base, 'unpacked');
-  const { major, timeline } = await backup.unpack(unpacked, signal);
-
-  await parts.installations.folderOf(major).catch(() => {
-    throw new Error(`its backup is from PostgreSQL ${major}. Install postgresql-${major} on the peers, and try again`);
-  });
+  const { major, hasImage, timeline } = await backup.unpack(unpacked, signal);
+  await checkPrograms(parts, order.record, { major, hasImage });
 
   const ofBackup = { ...order, record: { ...order.record, major } };
-  const home = await PostgresHome.of(parts, ofBackup, { folder: scratch, isQuiet: isTrial });
+  const home = await openHome(parts, ofBackup, signal, { folder: scratch, isQuiet: isTrial });
   const directory = home.pathOf('data');
   await rename(unpacked, directory);
   await scratch.prepare(home.uid);
 
   await home
-    .run(['pg_verifybackup', '--no-parse-wal', '--exit-on-error', directory], {}, signal)
+    .run(['pg_verifybackup', '--no-parse-wal', '--exit-on-error', home.shownPathOf(directory)], { directory }, signal)
     .catch((error: Error) => {
       throw new Error(`its base backup is damaged: ${error.message}`);
     });
   await rm(join(directory, manifestName));
 
   return { home, directory, major, timeline };
+}
+
+/** PG-13: files that the superuser of an application could write never run with the programs of a machine. */
+async function checkPrograms(
+  { installations }: DatabaseParts,
+  record: Database,
+  { major, hasImage }: Omit<Unpacked, 'timeline'>,
+): Promise<void> {
+  if (hasImage !== Boolean(record.hasImage))
+    throw new Error(
+      `its backup is from a database ${hasImage ? 'with' : 'without'} an image, unlike this one. Restore it --to a directory, and copy it with pg_dump`,
+    );
+  if (hasImage) return;
+
+  await installations.folderOf(major).catch(() => {
+    throw new Error(`its backup is from PostgreSQL ${major}. Install postgresql-${major} on the peers, and try again`);
+  });
 }
 
 /** Throws unless a log that ends at `endMs` has all commits that the request asks for. */
@@ -130,12 +148,12 @@ function checkEnd({ backup: { toMs }, target }: RecoveryRequest, endMs: number):
 
 /** Returns a server that accepts writes, or one that has exited because its log ends before the target. */
 async function replayLog({ isTrial, signal }: RecoveryRequest, { home, directory }: Recovered, settings: Settings) {
-  const server = new PostgresServer(home, directory);
+  const server = new PostgresServer(home, directory, { ...settings, ...replaySettings, ...(isTrial && trialSettings) });
   let output = '';
   let lastCommitMs: number | undefined;
   let hasEndedEarly = false;
 
-  await server.start({ ...settings, autovacuum: 'off', ...(isTrial && trialSettings) }, (text) => {
+  await server.start({}, (text) => {
     output = output.slice(-errorTailBytesMax) + text;
     hasEndedEarly ||= output.includes('recovery ended before configured recovery target');
 

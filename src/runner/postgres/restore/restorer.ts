@@ -12,6 +12,9 @@ import { StoreFolder } from '../../data/index.ts';
 import { readNote, writeNote } from '../chains/backupChains.ts';
 import { renameOwner } from '../databaseOwner.ts';
 import { hasDirectory } from '../dataDirectories.ts';
+import { ImageHome } from '../image/imageHome.ts';
+import { applyLogin } from '../image/restoredLogin.ts';
+import { takeSystemSettings } from '../image/systemSettings.ts';
 import { restoreAttemptsMax } from '../limits.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import type { PostgresServer } from '../postgresServer.ts';
@@ -112,8 +115,9 @@ function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutc
   assert(isPermitted, 'PG-7: the backup of another database is restored only by its id');
 
   return withScratchFolder(parts.context, async (scratch) => {
-    const rename = (server: PostgresServer) => renameOwner(server, order.record);
-    const { home, directory, ...result } = await recoverBackup({ ...job, backup, scratch }, rename);
+    const { home, directory, ...result } = await recoverBackup({ ...job, backup, scratch }, (server) =>
+      adopt(server, job),
+    );
     signal.throwIfAborted();
 
     const outcome = { ...result, problem: '', owner: backup.owner };
@@ -122,4 +126,13 @@ function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutc
     await publish(directory, join(folder.own, restore.lineage));
     return outcome;
   });
+}
+
+/** Fits a restored backup to the service whose database it replaces. */
+async function adopt(server: PostgresServer, { order: { record }, signal }: RestoreJob): Promise<void> {
+  const { home } = server;
+  if (!(home instanceof ImageHome)) return renameOwner(server, record);
+
+  if ((await takeSystemSettings(server)) === undefined) throw new Error('its settings cannot be read');
+  if (sourceOfRestore(record).name !== record.name) await applyLogin(server, home.image, signal);
 }

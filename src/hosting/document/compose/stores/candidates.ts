@@ -6,32 +6,35 @@ import { flagOf } from '../model/values.ts';
 import type { Draft } from '../service/draft.ts';
 import { postgresReplacement } from './postgresImage.ts';
 import { redisReplacement } from './redisImage.ts';
+import { seemsToBePostgres, serverImageProblem } from './serverImage.ts';
 
-const relatedPattern = /^(postgres(ql)?|postgis|pgvector|timescaledb|redis(-stack(-server)?|mod)?|valkey)$/;
+const redisPattern = /^(redis(-stack(-server)?|mod)?|valkey)$/;
 const officialPattern =
   /^(?:(?:index\.)?docker\.io\/)?(?:(?:library\/)?(postgres|redis)|valkey\/(valkey))(?::(\d[\d.]*)?-?(?:latest|alpine[\d.]*|buster|bullseye|bookworm|trixie)?)?$/;
 
-/** Marks an official image of PostgreSQL or Redis whose settings a managed store can meet, or notes why none can. */
+/** Marks a PostgreSQL or a Redis whose settings a managed store can meet, or notes why none can. */
 export function markCandidate(draft: Draft, drafts: readonly Draft[]): void {
   const { service, container, definition, findings } = draft;
   const option = at(definition, 'x-selfman', 'store');
-  if (!flagOf(option, relatedPattern.test(imageNameOf(container.source)))) return;
+  const isRedis = redisPattern.test(imageNameOf(container.source));
+  if (!flagOf(option, isRedis || seemsToBePostgres(draft))) return;
 
-  const replacement = replacementOf(
-    draft,
-    drafts.filter((one) => one !== draft),
-    option !== undefined,
-  );
+  const others = drafts.filter((one) => one !== draft);
+  const replacement = replacementOf(draft, others, option !== undefined);
   if (replacement.ok) service.replacement = replacement.value;
-  else if (option === undefined)
-    findings.note(definition, `${service.name} stays a container, because ${replacement.error}`);
-  else
-    findings.report(option, `${service.name} cannot be a managed store, because ${replacement.error}. Remove store.`);
+
+  const imageProblem = isRedis ? undefined : (reasonToStay(draft, others) ?? serverImageProblem(draft));
+  if (!isRedis && imageProblem === undefined) service.mayBeDatabase = true;
+  if (replacement.ok || service.mayBeDatabase) return;
+
+  const reason = imageProblem ?? replacement.error;
+  if (option === undefined) findings.note(definition, `${service.name} stays a container, because ${reason}`);
+  else findings.report(option, `${service.name} cannot be a managed store, because ${reason}. Remove store.`);
 }
 
-/** `isRequested`: the file accepts the version that Selfman has. */
+/** Returns a store that needs no image. `isRequested`: the file accepts the version that Selfman has. */
 function replacementOf(draft: Draft, others: readonly Draft[], isRequested: boolean): Result<Replacement, string> {
-  const { source } = draft.container;
+  const { source, mounts } = draft.container;
   const [, official, name = official, release] =
     officialPattern.exec(source.kind === 'registry' ? source.reference : '') ?? [];
   if (name === undefined) return failure('its image is a variant, or is not named by an official tag');
@@ -39,6 +42,9 @@ function replacementOf(draft: Draft, others: readonly Draft[], isRequested: bool
   const version = release === undefined ? undefined : Number.parseFloat(release);
   const reason = reasonToStay(draft, others) ?? (isRequested ? undefined : versionProblem(name, version));
   if (reason !== undefined) return failure(reason);
+
+  const foreign = mounts.find((mount) => !isPlain(mount, draft.environment.get('PGDATA')?.text));
+  if (foreign !== undefined) return failure(`it mounts ${foreign.target}`);
 
   return name === 'postgres'
     ? postgresReplacement(draft, others, version && Math.floor(version))
@@ -53,13 +59,10 @@ function versionProblem(name: string, version: number | undefined): string | und
   return isNewer ? `version ${version} has modules or commands that the managed store lacks. ${advice}` : undefined;
 }
 
-function reasonToStay({ service, container, environment }: Draft, others: readonly Draft[]): string | undefined {
+function reasonToStay({ service, container }: Draft, others: readonly Draft[]): string | undefined {
   if (container.entrypoint !== undefined) return 'it has an entry point of its own';
   if (service.instances.max > 1) return 'it has replicas';
   if (service.publicPorts !== undefined || service.path !== '') return 'it is reached from outside';
-
-  const foreign = container.mounts.find((mount) => !isPlain(mount, environment.get('PGDATA')?.text));
-  if (foreign !== undefined) return `it mounts ${foreign.target}`;
 
   const volumesIn = (mounts: readonly Mount[]): string[] =>
     mounts.flatMap((one) => (one.kind === 'volume' ? one.name : []));

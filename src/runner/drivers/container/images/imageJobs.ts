@@ -4,6 +4,7 @@ import { failure, type Result, success } from '../../../../base/index.ts';
 import { copiesWanted, type ImageSource, type PinnedImage } from '../../../../hosting/index.ts';
 import type { RemoteRunner } from '../../../links/index.ts';
 import type { Machine } from '../../../machine/index.ts';
+import type { ImageTrial } from '../../../postgres/index.ts';
 import type { BuildCaches } from '../build/buildCaches.ts';
 import { buildImage } from '../build/imageBuild.ts';
 import { importArchive, type PullRequest, pullImage } from './imagePull.ts';
@@ -18,23 +19,31 @@ export interface ImageJob extends PullRequest {
   readonly source: ImageSource;
   /** The path of the uploaded archive, or for a build that of the packed release. The job may take the file. */
   readonly file: string | undefined;
+  /** The image gets a trial as a managed database, with this command. Empty: with its own. */
+  readonly serverCommand?: readonly string[] | undefined;
   /** The peers that can run containers, the preferred ones first. */
   readonly peers: readonly (RemoteRunner & { readonly architecture: string })[];
 }
+
+export type MadeImage = PinnedImage & ImageTrial;
+
+type TryImage = (job: ImageJob, image: PinnedImage, signal: AbortSignal) => Promise<ImageTrial>;
 
 /** Gets the images of deployments, and passes them on before any release depends on them. */
 export class ImageJobs {
   readonly #machine: Machine;
   readonly #images: Images;
+  readonly #tryImage: TryImage;
   readonly #running = new Map<string, AbortController>();
 
-  constructor(machine: Machine, images: Images) {
+  constructor(machine: Machine, images: Images, tryImage: TryImage) {
     this.#machine = machine;
     this.#images = images;
+    this.#tryImage = tryImage;
   }
 
   /** `self`: the name of this peer. */
-  async run(job: ImageJob, self: string, say: ImageWork['say']): Promise<Result<PinnedImage, string>> {
+  async run(job: ImageJob, self: string, say: ImageWork['say']): Promise<Result<MadeImage, string>> {
     const { store, buildCaches } = this.#images;
     const abort = new AbortController();
     this.#running.set(job.id, abort);
@@ -51,7 +60,10 @@ export class ImageJobs {
       });
 
       await this.#distribute(image, job, self, say);
-      return success(image);
+      if (job.serverCommand === undefined) return success(image);
+
+      say('trying its server');
+      return success({ ...image, ...(await this.#tryImage(job, image, abort.signal)) });
     } catch (error) {
       return failure((error as Error).message);
     } finally {

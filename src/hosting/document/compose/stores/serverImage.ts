@@ -1,0 +1,61 @@
+import { expand, postgresMajorMin } from '../../../index.ts';
+import { isInitMount, type Mount, settingsInCommand } from '../../../service/index.ts';
+import { imageNameOf } from '../../containers/wellKnown.ts';
+import type { Draft } from '../service/draft.ts';
+
+const serverNames = /^(postgres(ql)?|postgis|pgvector|pgvecto-rs|vchord-postgres|timescaledb)$/;
+/** Its purpose is to change the major version of its files. */
+const upgraderName = 'pgautoupgrade';
+const usualDataPattern = /^\/var\/lib\/postgresql(\/data|\/\d+(\/docker)?)?$/;
+
+/** The values of variables with which a server would differ from a managed one. */
+const unmanageableValues = { POSTGRES_INITDB_WALDIR: /./, POSTGRES_INITDB_ARGS: /--wal|-X/, PGPORT: /^(?!5432$)./ };
+
+/** A derived image is known by the variables and the volume of the official one. */
+export function seemsToBePostgres({ container, environment }: Draft): boolean {
+  const name = imageNameOf(container.source);
+  const hasVariables = [...environment.keys()].some((key) => key.startsWith('POSTGRES_'));
+  const hasVolume = container.mounts.some(({ target }) => usualDataPattern.test(target));
+
+  return serverNames.test(name) || (hasVariables && hasVolume && name !== upgraderName);
+}
+
+/** Returns why the settings of a service rule out a database that is managed in its image; undefined if they do not. */
+export function serverImageProblem(draft: Draft): string | undefined {
+  const { container, environment } = draft;
+  if (taggedMajorOf(draft) < postgresMajorMin) return `it is older than version ${postgresMajorMin}`;
+  if (container.waitsFor !== undefined) return 'it depends on other services';
+
+  for (const [name, pattern] of Object.entries(unmanageableValues))
+    if (pattern.test(environment.get(name)?.text ?? '')) return `it sets ${name}`;
+
+  const foreign = container.mounts.find((mount) => !isManageable(mount, environment.get('PGDATA')?.text));
+  if (foreign !== undefined) return `it mounts ${foreign.target}`;
+
+  const settings = settingsInCommand(commandOf(draft));
+  return settings.ok ? undefined : settings.error;
+}
+
+/** Not a number if the tag names none. The peer asks the image itself. */
+function taggedMajorOf({ container: { source } }: Draft): number {
+  return Number(/\b(?:postgres|postgis):(\d+)/.exec(source.kind === 'registry' ? source.reference : '')?.[1]);
+}
+
+/** Only the data directory has copies, and nothing else may lie in it. */
+function isManageable(mount: Mount, dataFolder = '/var/lib/postgresql/data'): boolean {
+  const { kind, target } = mount;
+  if (isInitMount(mount)) return true;
+
+  const holdsData = usualDataPattern.test(target) || `${dataFolder}/`.startsWith(`${target}/`);
+  if (kind === 'volume') return holdsData && mount.deployed === undefined;
+
+  return !holdsData && !target.startsWith(`${dataFolder}/`) && !target.endsWith('/pg_hba.conf');
+}
+
+/** A secret is unknown here, and stands for itself. */
+function commandOf({ container: { command = [] }, templates }: Draft): readonly string[] {
+  return command.map((template) => {
+    const word = expand(template, (name) => templates.values.get(name) ?? name);
+    return word.ok ? word.value : template;
+  });
+}

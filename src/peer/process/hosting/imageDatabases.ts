@@ -1,0 +1,101 @@
+import { failure, levelFor, type Result, success } from '../../../base/index.ts';
+import { dataPlaceOf, expand, type StoreSituation, withImageDatabase } from '../../../hosting/index.ts';
+import { kindOf, type StoredService } from '../../../hosting/service/index.ts';
+import type { MadeImage } from '../../../runner/index.ts';
+import { reachesLevel } from '../featureLevel.ts';
+import { pin, preparePinning } from './imagePinning.ts';
+import type { Completion } from './planCompletion.ts';
+import { printLine } from './runnerProcess.ts';
+
+type Services = Result<readonly StoredService[], string>;
+
+/** Turns the containers whose images pass a trial into managed databases, and prints each decision. */
+export async function withImageDatabases(
+  planned: readonly StoredService[],
+  situation: StoreSituation,
+  completion: Completion,
+): Promise<Services> {
+  let services = planned;
+
+  for (const service of planned.filter((one) => kindOf(one) === 'container')) {
+    const next = await decide(service, services, situation, completion);
+    if (!next.ok) return next;
+    services = next.value;
+  }
+
+  return success(services);
+}
+
+async function decide(
+  service: StoredService,
+  services: readonly StoredService[],
+  situation: StoreSituation,
+  completion: Completion,
+): Promise<Services> {
+  const { name, mayBeDatabase } = service;
+  const say = (line: string) => printLine(completion.client, line);
+  const place = dataPlaceOf(service, situation);
+  if (!mayBeDatabase) return success(place === 'image database' ? asContainer(services, name) : services);
+  if (place === 'elsewhere' || !(await reachesLevel(completion.root, levelFor.imageDatabases)))
+    return success(services);
+
+  const made = await tryImage(service, completion);
+  if (!made.ok) {
+    if (place !== 'nowhere' || !needsNoImage(service, situation)) return made;
+
+    await say(`${made.error}. It gets the programs of the peers instead`);
+    return success(services);
+  }
+
+  const { trialFailure, overridden = [], ...image } = made.value;
+  if (trialFailure?.cause === 'other') return failure(`${name} does not start: ${trialFailure.reason}`);
+  if (trialFailure !== undefined) {
+    await say(`${name} stays a container, because ${trialFailure.reason}`);
+    return success(asContainer(services, name, image));
+  }
+
+  const { major } = image.postgres!;
+  const existing = situation.databases.get(name) ?? major;
+  if (existing !== major) return failure(otherMajorText(name, existing, major));
+
+  await say(
+    `${name} runs as managed PostgreSQL ${major} from its image. For a plain container: x-selfman: { store: false }`,
+  );
+  if (overridden.length > 0)
+    await say(`${name}: Selfman manages these settings, and ignores their values: ${overridden.join(', ')}`);
+
+  return success(withImageDatabase(services, name, image));
+}
+
+async function tryImage(service: StoredService, completion: Completion): Promise<Result<MadeImage, string>> {
+  const container = service.container!;
+  const pinning = await preparePinning([container], completion);
+  if (!pinning.ok) return pinning;
+
+  const command: string[] = [];
+  for (const template of container.command ?? []) {
+    const word = expand(template, pinning.value.secretOf);
+    if (!word.ok) return word;
+    command.push(word.value);
+  }
+
+  return pin(service, pinning.value, command);
+}
+
+/** Earlier versions deployed such a service without a registry. */
+function needsNoImage({ replacement }: StoredService, { majors }: StoreSituation): boolean {
+  return replacement !== undefined && majors.some((major) => major === (replacement.version ?? major));
+}
+
+/** `chooseStore` then refuses it if it would leave a database behind. */
+function asContainer(services: readonly StoredService[], name: string, image?: MadeImage): readonly StoredService[] {
+  return services.map((one) =>
+    one.name === name ? { ...one, replacement: undefined, container: { ...one.container!, image } } : one,
+  );
+}
+
+function otherMajorText(name: string, existing: number, wanted: number): string {
+  const steps = `add a second service with that image, copy the data with pg_dumpall and psql, and point the application at it, as docs/operate/compose.md shows`;
+
+  return `${name} has PostgreSQL ${existing}, and a database keeps its version. Its image now has ${wanted}: use a tag of version ${existing}. To change to ${wanted}, ${steps}`;
+}

@@ -1,0 +1,65 @@
+import { systemSettingsMs } from '../limits.ts';
+import type { PostgresHome } from '../postgresHome.ts';
+import type { PostgresServer } from '../postgresServer.ts';
+import type { Settings } from '../settings.ts';
+import { ImageHome } from './imageHome.ts';
+import { publishSystemSettings, takeSystemSettings } from './systemSettings.ts';
+
+/** With this message a standby ends, or stops its replay. */
+const lowSettingPattern = /\b(max_\w+) = \d+ is a lower setting than on the \w+ server\D+(\d+)/;
+
+/** Keeps the server of a copy in step with its service, and with the settings that the application makes itself. */
+export class ImageUpkeep {
+  /** A standby needs limits at least as high as those in the log that it replays. */
+  standbySettings: Settings = {};
+  #restartReason: string | undefined;
+  #comparedMs = Number.NEGATIVE_INFINITY;
+  #hasReloaded = false;
+
+  /** Returns why the server must restart now; undefined if it need not. */
+  takeRestartReason(home: PostgresHome): string | undefined {
+    const reason = this.#restartReason;
+    this.#restartReason = undefined;
+    if (!(home instanceof ImageHome && home.isOutdated)) return reason;
+
+    this.standbySettings = {};
+    return 'its service has changed, or its application restarts';
+  }
+
+  /** Reads the output of a standby. */
+  onOutput(text: string): void {
+    const [, name, value] = lowSettingPattern.exec(text) ?? [];
+    if (name === undefined || this.standbySettings[name] === value) return;
+
+    this.standbySettings = { ...this.standbySettings, [name]: value! };
+    this.#restartReason = `the log of the primary needs ${name} = ${value}`;
+  }
+
+  async lead(server: PostgresServer): Promise<void> {
+    if (this.#isDue()) await publishSystemSettings(server);
+  }
+
+  /** A standby restarts for a new setting at once, because the primary may have done so before it failed. */
+  async follow(server: PostgresServer): Promise<void> {
+    if (!this.#isDue()) return;
+
+    const pending = this.#hasReloaded ? await server.query('select from pg_settings where pending_restart') : [];
+    if (pending?.length) this.#restartReason = 'ALTER SYSTEM has changed a setting that needs it';
+
+    this.#hasReloaded = (await takeSystemSettings(server)) === 'changed';
+  }
+
+  /** Returns whether a promoted server has the last settings of the former primary. */
+  async takeOver(server: PostgresServer): Promise<boolean> {
+    this.#comparedMs = Number.NEGATIVE_INFINITY;
+
+    return (await takeSystemSettings(server)) !== undefined;
+  }
+
+  #isDue(): boolean {
+    if (performance.now() - this.#comparedMs < systemSettingsMs) return false;
+
+    this.#comparedMs = performance.now();
+    return true;
+  }
+}
