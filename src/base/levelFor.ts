@@ -71,4 +71,6 @@ export const levelFor = {
 
   /** Databases whose programs come from an image. */
   imageDatabases: 11,
+  /** UDP and internal networks. */
+  containerNetworks: 11,
 } as const;

@@ -1,8 +1,8 @@
 import { type App, baseOf, releaseOf } from './app.ts';
 import type { Host, InstanceReport } from './instance.ts';
-import { type PublicPort, type StoredService, specOf } from './service/index.ts';
+import { type PublicPort, publicPortsOf, type StoredService, specOf } from './service/index.ts';
 
-/** Where TCP connections to a service go. */
+/** Where connections and datagrams to a service go. */
 export interface Endpoint {
   readonly app: string;
   readonly service: string;
@@ -18,7 +18,7 @@ export interface Endpoint {
   readonly instances: readonly EndpointInstance[];
 }
 
-export interface EndpointInstance extends Pick<InstanceReport, 'id' | 'release' | 'state' | 'ports'> {
+export interface EndpointInstance extends Pick<InstanceReport, 'id' | 'release' | 'state' | 'ports' | 'udpPorts'> {
   /** Missing if it runs on this peer. */
   readonly runner?: Pick<Host, 'peer' | 'relay'>;
 }
@@ -35,16 +35,17 @@ export function endpointsOf(app: App, self: string, hosts: readonly Host[]): rea
     service: service.name,
     kind: endpointKindOf(service),
     names: [service.name, ...(service.aliases ?? [])],
-    publicPorts: app.isStopped ? [] : (service.publicPorts ?? []),
+    publicPorts: app.isStopped ? [] : publicPortsOf(service),
     release,
     instances: hosts.flatMap(({ peer, relay, instances }) =>
       instances
         .filter((one) => one.app === app.name && one.service === service.name)
-        .map(({ id, release, state, ports }) => ({
+        .map(({ id, release, state, ports, udpPorts }) => ({
           id,
           release,
           state,
           ports,
+          udpPorts,
           ...(peer !== self && { runner: { peer, relay } }),
         })),
     ),

@@ -28,7 +28,12 @@ export { dataPlaceOf, withImageDatabase } from './containers/imageDatabase.ts';
 export { holdersOfImage, inImageOrder, savedImagesOf, shortDigest, type WantedImage } from './containers/imageOrder.ts';
 export { withReplacements } from './containers/replacement.ts';
 export { chooseStore, renamedStoreProblem, type StoreSituation } from './containers/replacementChoice.ts';
-export { type ContainerSupport, needsContainerLevel, obstacleTo } from './containers/requirements.ts';
+export {
+  type ContainerSupport,
+  needsContainerLevel,
+  needsNetworkLevel,
+  obstacleTo,
+} from './containers/requirements.ts';
 export { isStepIn } from './containers/startOrder.ts';
 export { withUnchanged } from './containers/unchangedServices.ts';
 export {
@@ -180,6 +185,7 @@ export {
   keptPathsOf,
   type Mount,
   missingExtensions,
+  nameOfPort,
   type PinnedImage,
   type PostgresBuild,
   type PostgresOptions,

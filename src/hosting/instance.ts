@@ -75,6 +75,8 @@ export interface InstanceReport {
   readonly isolation: Isolation;
   /** The TCP ports on which its container listens. */
   readonly ports?: readonly number[] | undefined;
+  /** Missing if it has none. */
+  readonly udpPorts?: readonly number[] | undefined;
 }
 
 /** A peer that is alive, with its report and its failure domains. */

@@ -40,8 +40,12 @@ export interface AppReport {
     readonly isDefaultForRuns?: boolean;
     /** Its container has completed. */
     readonly isDone?: boolean;
-    /** The TCP ports that lead to it, and the peers that cannot open each. */
-    readonly publicPorts?: readonly { readonly port: number; readonly blockedOn: readonly string[] }[];
+    /** The ports that lead to it, for TCP unless they name a protocol, and the peers that cannot open each. */
+    readonly publicPorts?: readonly {
+      readonly port: number;
+      readonly protocol?: 'udp';
+      readonly blockedOn: readonly string[];
+    }[];
     /** The path at which clients reach it; empty if they do not. */
     readonly path: string;
     readonly domains: readonly string[];

@@ -8,7 +8,14 @@ import { Containers, containerSupport, type ImageJob, ImageJobs, Images, ServerC
 import { drainMsMax, Ingress, PeerLinks, RequestLog, TrustedProxies } from './ingress/index.ts';
 import { Workloads } from './instance/workloads.ts';
 import { cacheReserveBytes, cleanUpMs, faultLogMs, heartbeatMs, patientDrainMsMax } from './limits.ts';
-import { OlderPeerPort, type PathOrder, RunnerStreams, StreamCredential, TcpPorts, TcpRouter } from './links/index.ts';
+import {
+  OlderPeerPort,
+  type PathOrder,
+  PublicPorts,
+  RunnerStreams,
+  StreamCredential,
+  TcpRouter,
+} from './links/index.ts';
 import { closeInheritedFiles, imagesName, Machine, orphanMsMax, spaceOf, storesName } from './machine/index.ts';
 import type { ImageReport, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
 import { ServicePorts } from './servicePorts.ts';
@@ -66,7 +73,7 @@ function scheduleReport(): void {
       ...report,
       containers: containerSupport(),
       images: images.store.digests.map(shortDigest),
-      blockedPorts: tcpPorts.blocked,
+      blockedPorts: publicPorts.blocked,
       traffic: [...report.traffic, ...ingress.outcomes.refused],
       refusals: ingress.overload.refusals.counts,
       throttled,
@@ -87,7 +94,7 @@ function sendHeartbeat(): void {
 
 /** Other services of an application are reached at ports of this ingress, which balances over their instances. */
 const servicePorts: ServicePorts = new ServicePorts((app, service, scheme) =>
-  scheme === 'tcp' ? tcpPorts.serverFor(() => ({ app, service })) : ingress.openFor(app, service),
+  scheme === 'tcp' ? tcpRouter.serverFor({ app, service }) : ingress.openFor(app, service),
 );
 
 const machine = new Machine(
@@ -106,8 +113,8 @@ const data: DataTier = new DataTier({
   images: () => servers,
   onReport: (report) => send({ kind: 'data', data: { ...report, relay: olderPeerPort.address } }),
 });
-const tcpRouter = new TcpRouter(data.links, (app, id, port) => tasks.connect(app, id, port));
-const tcpPorts: TcpPorts = new TcpPorts(
+const tcpRouter: TcpRouter = new TcpRouter(data.links, (app, id, port) => tasks.connect(app, id, port));
+const publicPorts: PublicPorts = new PublicPorts(
   tcpRouter,
   settings.ingress.map(({ host }) => host),
   scheduleReport,
@@ -219,7 +226,7 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     data.volumeProcess.trust(order);
     followVideo(order);
     followed = order.tasks;
-    for (const part of [tcpRouter, tcpPorts, containers]) part.follow(order.endpoints ?? []);
+    for (const part of [tcpRouter, publicPorts, containers]) part.follow(order.endpoints ?? []);
     tasks.follow(followed, order.standby);
     tasks.setPatience(order.isLeaving ? patientDrainMsMax : drainMsMax);
     if (order.isCut) tasks.hurry();
@@ -259,7 +266,7 @@ function cleanUp(): void {
 function shutDownGracefully(): void {
   tasks.follow(followed.filter(servesRequests));
   olderPeerPort.close();
-  tcpPorts.follow([]);
+  publicPorts.follow([]);
   const databases = data.stopDatabases();
   void listeners
     .close()

@@ -9,6 +9,7 @@ import type { Instance } from './instance/instance.ts';
 import { Program } from './instance/program.ts';
 import type { Workloads } from './instance/workloads.ts';
 import { failurePollMs, freeDiskBytesMin, measureMs } from './limits.ts';
+import type { PortOfService } from './links/index.ts';
 import { KeptLogs, logCleanupMs, type Machine, machineMemory, processes, remove, spaceOf } from './machine/index.ts';
 import type { ClientEvent, CommandInput, CommandOrder } from './messages.ts';
 import { Standby } from './release/index.ts';
@@ -113,7 +114,7 @@ export class TaskList {
   }
 
   /** Opens a TCP connection to an instance; undefined if it refuses. */
-  async connect(app: string, id: string, port: number | undefined): Promise<Duplex | undefined> {
+  async connect(app: string, id: string, port: PortOfService): Promise<Duplex | undefined> {
     const instance = this.#instances.get(`${app}.${id}`);
     return instance instanceof Program ? instance.openStream(port) : undefined;
   }

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { levelFor } from '../../base/index.ts';
-import { dataKindOf, hasRequestLimits, needsContainerLevel } from '../../hosting/index.ts';
+import { dataKindOf, hasRequestLimits, needsContainerLevel, needsNetworkLevel } from '../../hosting/index.ts';
 import type { AppReport, StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
@@ -45,6 +45,8 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
       'the current version',
       flags,
     );
+  if (needsNetworkLevel(file))
+    await checkLevel('UDP or an internal network', levelFor.containerNetworks, 'the current version', flags);
   if (file.services.some(hasRequestLimits))
     await checkLevel('rate_limits or max_body_size', levelFor.overload, 'the current version', flags);
 

@@ -142,7 +142,7 @@ export const appRows: readonly Row[] = [
     id: 'port/APP.NAME',
     severity: 'warning',
     alert: { name: 'PortBlocked', afterMs: 20 * secondMs },
-    when: 'a machine cannot open a public TCP port of a service',
+    when: 'a machine cannot open a public port of a service',
     nextStep: 'Stop the program that has this port, or publish another one. Ports below 1024 need root.',
     source: 'apps',
     *find(apps) {

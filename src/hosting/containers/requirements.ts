@@ -44,3 +44,8 @@ export function needsContainerLevel({ services, jobs }: AppPlan): boolean {
     services.some(({ container, protocol, publicPorts, keepList }) => container ?? protocol ?? publicPorts ?? keepList)
   );
 }
+
+/** The same for `levelFor.containerNetworks`. */
+export function needsNetworkLevel({ services }: AppPlan): boolean {
+  return services.some(({ container }) => container?.udpPorts ?? container?.isInternal);
+}

@@ -86,6 +86,10 @@ export interface Container {
   readonly command?: readonly Template[] | undefined;
   /** The port for the requests of the ingress, and for services without a container. */
   readonly port?: number | undefined;
+  /** The UDP ports that its file names. Every peer opens the published ones. */
+  readonly udpPorts?: readonly UdpPort[] | undefined;
+  /** It reaches only the services of its application. */
+  readonly isInternal?: true | undefined;
   readonly mounts: readonly Mount[];
   readonly check?: ContainerCheck | undefined;
   readonly waitsFor?: readonly StartCondition[] | undefined;
@@ -119,10 +123,17 @@ export interface Container {
   readonly hasOpenInput?: true | undefined;
 }
 
-/** A TCP port that every peer opens. `target` is the port in a container, and missing for a process. */
+export interface UdpPort {
+  readonly target: number;
+  readonly published?: number | undefined;
+}
+
+/** A port that every peer opens. `target` is the port in a container, and missing for a process. */
 export interface PublicPort {
   readonly published: number;
   readonly target?: number | undefined;
+  /** Missing: TCP. */
+  readonly protocol?: 'udp' | undefined;
 }
 
 /** Docker's defaults. They count only within the user namespace of a container. */

@@ -1,5 +1,5 @@
 import type { InstanceSpec, Scaling, ServiceKind, ServiceSpec, StoreSpec } from './serviceSpec.ts';
-import { keptPathsOf, type StoredService } from './storedService.ts';
+import { keptPathsOf, publicPortsOf, type StoredService } from './storedService.ts';
 
 /** Interprets the empty and missing fields of a stored service. */
 export function specOf(stored: StoredService): ServiceSpec {
@@ -32,10 +32,10 @@ export function storeKindOf({ kind, engine }: Pick<StoredService, 'kind' | 'engi
 }
 
 function instanceFieldsOf(stored: StoredService): Pick<InstanceSpec, 'access' | 'scaling'> {
-  const { protocol = 'http', path, domains, publicPorts = [] } = stored;
+  const { protocol = 'http', path, domains } = stored;
   const route = path === '' ? undefined : { path, domains };
 
-  return { access: { protocol, route, publicPorts }, scaling: scalingIn(stored) };
+  return { access: { protocol, route, publicPorts: publicPortsOf(stored) }, scaling: scalingIn(stored) };
 }
 
 function scalingIn({ goalMs, backlog }: StoredService): Scaling {

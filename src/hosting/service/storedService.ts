@@ -84,3 +84,17 @@ export function keeperOf({ name, keeper = name }: StoredService): string {
 export function keptPathsOf({ keep, keepList }: Pick<StoredService, 'keep' | 'keepList'>): readonly string[] {
   return keepList?.paths ?? (keep === undefined ? [] : [keep]);
 }
+
+/** The UDP ports are stored in the container, where earlier versions refuse them. They would take others for TCP. */
+export function publicPortsOf({ publicPorts = [], container }: StoredService): readonly PublicPort[] {
+  const ofUdp = container?.udpPorts?.flatMap(({ published, target }): PublicPort[] =>
+    published === undefined ? [] : [{ published, target, protocol: 'udp' }],
+  );
+
+  return [...publicPorts, ...(ofUdp ?? [])];
+}
+
+/** Returns `53` or `53/udp`. */
+export function nameOfPort({ published, protocol }: PublicPort): string {
+  return protocol === undefined ? String(published) : `${published}/${protocol}`;
+}

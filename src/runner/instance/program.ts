@@ -15,6 +15,7 @@ import {
   type ResponseObserver,
 } from '../ingress/index.ts';
 import { hungMsMax, measuresMax, restartFirstMs, restartMsMax, stableMs } from '../limits.ts';
+import type { PortOfService } from '../links/index.ts';
 import { linkPollMs } from '../links/index.ts';
 import {
   ErrorTail,
@@ -84,11 +85,12 @@ export class Program extends Instance<InstanceTask> implements Backend {
 
   override get report(): InstanceReport {
     const warning = this.isReady && this.problem !== '' && { checkWarning: this.problem };
-    const ports = this.#workload?.ports;
+    const { ports, udpPorts = [] } = this.#workload ?? {};
     return {
       ...super.report,
       ...warning,
       ...(ports && { ports }),
+      ...(udpPorts.length > 0 && { udpPorts }),
       lastRunMs: this.#lastRunMs,
       problem: this.problem || this.#ending,
     };
@@ -119,8 +121,11 @@ export class Program extends Instance<InstanceTask> implements Backend {
   }
 
   /** Opens a connection for a client of a TCP service; undefined if the instance refuses it. */
-  async openStream(port: number | undefined): Promise<Duplex | undefined> {
-    const socket = this.isStopping ? undefined : await this.#workload?.connect(port);
+  async openStream({ port, protocol }: PortOfService): Promise<Duplex | undefined> {
+    if (this.isStopping) return undefined;
+    if (protocol === 'udp') return this.#workload?.connectUdp?.(port!);
+
+    const socket = await this.#workload?.connect(port);
     // A single instance has no successor yet, so it ends its connections itself.
     if (!this.task.isOnce)
       socket?.once(

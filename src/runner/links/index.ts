@@ -1,4 +1,4 @@
-/** Streams between the runners of peers, and the TCP connections that they carry. */
+/** Streams between the runners of peers, and the connections and datagrams that they carry. */
 
 export { ChildSockets } from './childSockets.ts';
 export { DataLinks, type LinkRequest } from './dataLinks.ts';
@@ -20,11 +20,13 @@ export type { PathOrder, SocketNote, StreamRequest } from './messages.ts';
 export { familyOf, isNetwork, listOfNetworks } from './networks.ts';
 export { OlderPeerPort } from './olderPeerPort.ts';
 export type { PeerDialer, RemoteRunner } from './peerDialer.ts';
+export { PublicPorts } from './publicPorts.ts';
 export { RunnerStreams } from './runnerStreams.ts';
 export { StreamCredential, type TrustedPeers } from './streamCredential.ts';
 export { splice } from './tcp/splice.ts';
-export { TcpPorts } from './tcp/tcpPorts.ts';
-export { TcpRouter } from './tcp/tcpRouter.ts';
+export { type PortOfService, TcpRouter } from './tcp/tcpRouter.ts';
+export { connectDatagrams, DatagramStream } from './udp/datagramStream.ts';
+export { serveFlows } from './udp/udpFlows.ts';
 export {
   hasToken,
   peerHeader,

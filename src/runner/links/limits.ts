@@ -26,3 +26,8 @@ export const publicPortRetryMs = 2_000;
 
 /** The connections that wait to be accepted at a port. The kernel drops further ones, which costs their clients a second. */
 export const listenBacklog = 4_096;
+/** The senders that one UDP port remembers, and for how long after their last datagram. */
+export const udpFlowsMax = 1_000;
+export const udpFlowIdleMs = 120_000;
+/** Datagrams of one sender are dropped while this much waits for its link. */
+export const udpFlowBytesMax = 128 * 1024;

@@ -50,26 +50,31 @@ export function portsOfProcesses(pids: readonly number[]): readonly number[] {
 }
 
 /** The ports in the network namespace of a process, except those on loopback. None until it has left that of the runner. */
-export async function portsInNetworkOf(pid: number): Promise<readonly number[]> {
+export async function portsInNetworkOf(pid: number, protocol: 'tcp' | 'udp' = 'tcp'): Promise<readonly number[]> {
   const [theirs, own] = [pid, 'self'].map((one) => attempt(() => readlinkSync(`/proc/${one}/ns/net`)));
   if (theirs === own) return [];
 
   // A table is missing after the end of the process, and on a machine without that version of IP.
-  const tables = tableNames.map((name) => readFile(`/proc/${pid}/${name}`, 'utf8').catch(() => ''));
-  return portsIn(await Promise.all(tables), (address) => !loopbackPattern.test(address));
+  const tables = [protocol, `${protocol}6`].map((name) => readFile(`/proc/${pid}/net/${name}`, 'utf8').catch(() => ''));
+  return portsIn(await Promise.all(tables), (address) => !loopbackPattern.test(address), protocol);
 }
 
 /** 127.0.0.0/8 and ::1, as a little-endian kernel prints them. */
 const loopbackPattern = /7F$|^0{24}01000000$/;
 const tableNames = ['net/tcp', 'net/tcp6'];
-const listeningState = '0A';
+/** For UDP: that of a socket without a fixed partner. */
+const listeningStates = { tcp: '0A', udp: '07' } as const;
 
-function portsIn(tables: readonly string[], isWanted: (address: string, inode: string) => boolean): readonly number[] {
+function portsIn(
+  tables: readonly string[],
+  isWanted: (address: string, inode: string) => boolean,
+  protocol: 'tcp' | 'udp' = 'tcp',
+): readonly number[] {
   const lines = tables.flatMap((table) => table.split('\n').slice(1));
   const ports = lines.flatMap((line) => {
     const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/);
     const [address = '', port = ''] = local.split(':');
-    return state === listeningState && isWanted(address, inode) ? [Number.parseInt(port, 16)] : [];
+    return state === listeningStates[protocol] && isWanted(address, inode) ? [Number.parseInt(port, 16)] : [];
   });
 
   return [...new Set(ports)];

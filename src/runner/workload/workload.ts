@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Readable } from 'node:stream';
+import type { Duplex, Readable } from 'node:stream';
 import type { Places, Print, ProcessGroup } from '../machine/index.ts';
 import type { CheckRequest, OnCheck } from './healthCheck.ts';
 import type { VolumeUser } from './storage.ts';
@@ -20,6 +20,7 @@ export interface Workload {
   readonly release: string;
   /** The ports of a container that others can reach. */
   readonly ports?: readonly number[];
+  readonly udpPorts?: readonly number[];
   readonly container?: VolumeUser;
   /** Whether it is done if it exits with code 0. */
   readonly mayComplete?: boolean;
@@ -28,6 +29,8 @@ export interface Workload {
   start(start: WorkloadStart): ProcessGroup;
   /** Connects to a port of a container, or else to the one port. Undefined if it refuses. */
   connect(port?: number): Promise<Socket | undefined>;
+  /** Returns the datagrams to and from a port of a container. They end with the container. */
+  connectUdp?(port: number): Promise<Duplex | undefined>;
   /** Reports each result. Resolves with the reason only if it fails to start or hangs. */
   runChecks(request: CheckRequest, onResult: OnCheck): Promise<string>;
   /** Frees what was prepared, after its processes have ended or if it never starts. */

@@ -42,7 +42,9 @@ function serviceLines(service: StoredService): readonly string[] {
   const rows: readonly Row[] = [
     ...rowsOfKind(spec, service),
     ['HTTP', addresses && addresses + toPort(service.container?.port)],
-    ...publicPorts.map(({ published, target }): Row => ['TCP', `${published}${toPort(target)}`]),
+    ...publicPorts.map(
+      ({ published, target, protocol = 'tcp' }): Row => [protocol.toUpperCase(), `${published}${toPort(target)}`],
+    ),
     ['scaling', isUnscaled ? `none without goal or backlog, so it stays at ${instances.min}` : undefined],
     ['variables', [...Object.keys(service.environment), ...service.secrets].join(', ')],
     ['also named', service.aliases?.join(', ')],
@@ -77,7 +79,7 @@ function rowsOfKind(spec: InstanceSpec, { references, replacement, mayBeDatabase
 }
 
 function containerRows(
-  { source, entrypoint, command, mounts, waitsFor }: Container,
+  { source, entrypoint, command, mounts, waitsFor, isInternal }: Container,
   hasTemplates: boolean,
 ): readonly Row[] {
   const lineOf = (words: readonly Template[] = []): string =>
@@ -93,6 +95,7 @@ function containerRows(
         `${mountText(mount)} at ${mount.target}${'isReadOnly' in mount && mount.isReadOnly ? ', read-only' : ''}`,
       ],
     ),
+    ['network', isInternal && 'internal: it reaches only the other services'],
     ['waits for', waitsFor?.map(({ service, until }) => `${service} (${until})`).join(', ')],
   ];
 }

@@ -137,7 +137,7 @@ test('all problems are listed, each with its line', () => {
   const keys = [
     'privileged: true',
     'imagee: a',
-    'ports: ["53:53/udp"]',
+    'ports: ["53:53/sctp"]',
     'volumes: ["/etc:/e"]',
     'env_file: ../x',
     'depends_on: [web]',
@@ -202,6 +202,22 @@ test.each([
 
   expect(first.replacement ?? first.mayBeDatabase).toBeUndefined();
   expect(notes.join()).toContain(reason);
+});
+
+test('a UDP port is published beside the same one for TCP, and once', () => {
+  const { first } = read(web('ports: ["53:53", "53:53/udp", "127.0.0.1:54:54/udp"], expose: [40000/udp]'));
+
+  expect(first.container.udpPorts).toEqual([{ target: 53, published: 53 }, { target: 54 }, { target: 40_000 }]);
+  expect(() => read(web('ports: ["53:53/udp", "53:54/udp"]'))).toThrow('53/udp is published twice');
+});
+
+test.each([
+  ['[inner]', true, undefined],
+  ['[inner, default]', undefined, 1],
+])('the networks %s', (names, isInternal, count) => {
+  const { first } = read(`${web(`networks: ${names}, ports: ["81:80"]`)}networks: { inner: { internal: true } }`);
+
+  expect([first.container.isInternal, first.publicPorts?.length]).toEqual([isInternal, count]);
 });
 
 test('any value of any key gives problems, or a plan that the peers accept', () => {

@@ -101,7 +101,8 @@ function checkTopLevel(model: Setting, findings: Findings): void {
   if (own !== undefined) findings.report(own, 'x-selfman belongs to a service. Indent it below one.');
 
   const networks = at(model, 'networks');
-  if (membersOf(networks).length > 0) findings.note(networks!, 'all services of the application share one network');
+  if (membersOf(networks).length > 0)
+    findings.note(networks!, 'all services of the application reach each other, whatever their networks');
 }
 
 function enabledServices({ model, profiles }: ComposeModel, findings: Findings): readonly Setting[] {

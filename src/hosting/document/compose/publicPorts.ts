@@ -1,4 +1,4 @@
-import type { PublicPort } from '../../service/index.ts';
+import { nameOfPort, type PublicPort, publicPortsOf } from '../../service/index.ts';
 import { isDatabaseImage, isDatabasePort, isDebuggerPort } from '../containers/wellKnown.ts';
 import { publicPortsMax } from '../limits.ts';
 import { at } from './model/setting.ts';
@@ -6,7 +6,7 @@ import type { Draft, PortMapping } from './service/draft.ts';
 
 /** Publishes the `ports` of the services that list none under `x-selfman`. */
 export function publishPorts(drafts: readonly Draft[]): void {
-  const taken = new Set<number>();
+  const taken = new Set<string>();
 
   for (const draft of drafts) {
     const { service, definition, findings } = draft;
@@ -14,13 +14,14 @@ export function publishPorts(drafts: readonly Draft[]): void {
     const all = service.publicPorts ?? draft.ports.flatMap((mapping) => publicPortOf(mapping, draft) ?? []);
     const ports = [...new Map(all.map((port) => [`${port.published}:${port.target}`, port])).values()];
 
-    for (const { published } of ports) {
+    service.publicPorts = ports.length > 0 ? ports : undefined;
+
+    for (const published of publicPortsOf(service).map(nameOfPort)) {
       if (taken.has(published)) findings.report(setting, `Port ${published} is published twice. Use another one.`);
       taken.add(published);
     }
 
     if (ports.length > publicPortsMax) findings.report(setting, `Too many ports. Publish at most ${publicPortsMax}.`);
-    service.publicPorts = ports.length > 0 ? ports : undefined;
   }
 }
 

@@ -10,6 +10,7 @@ import {
   mountsMax,
   pathLengthMax,
   portMax,
+  publicPortsMax,
   textLengthMax,
   valueLengthMax,
   wordsMax,
@@ -96,6 +97,11 @@ export const containerSchema = z.strictObject({
   entrypoint: words,
   command: words,
   port: portSchema.optional(),
+  udpPorts: z
+    .array(z.object({ target: portSchema, published: portSchema.optional() }))
+    .max(publicPortsMax)
+    .optional(),
+  isInternal: flag,
   mounts: z.array(mountSchema).max(mountsMax),
   check: z
     .object({

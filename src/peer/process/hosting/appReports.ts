@@ -20,7 +20,7 @@ import {
   textOfAddress,
   wantedOf,
 } from '../../../hosting/index.ts';
-import { kindOf } from '../../../hosting/service/index.ts';
+import { kindOf, publicPortsOf } from '../../../hosting/service/index.ts';
 import type { AppReport, DataReport } from '../../../httpApi/index.ts';
 import { storePrefixOf } from '../../../records/index.ts';
 
@@ -104,12 +104,13 @@ function containerReport(
   service: Service,
   hosts: Known['hosts'],
 ): Partial<AppReport['services'][number]> {
-  const { container, publicPorts = [] } = service;
+  const { container } = service;
   // Of the peers on one machine only the first can listen.
   const isBlockedAt = ({ machine, peer }: Known['hosts'][number], port: number): boolean =>
     hosts.every((one) => (one.machine || one.peer) !== (machine || peer) || one.blockedPorts?.includes(port));
-  const ports = publicPorts.map(({ published: port }) => ({
+  const ports = publicPortsOf(service).map(({ published: port, protocol }) => ({
     port,
+    ...(protocol && { protocol }),
     blockedOn: hosts.filter((host) => isBlockedAt(host, port)).map(({ peer }) => peer),
   }));
 

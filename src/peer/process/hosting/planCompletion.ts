@@ -6,6 +6,7 @@ import {
   keeperOf,
   lostFolderProblem,
   needsContainerLevel,
+  needsNetworkLevel,
   renamedVolumeProblem,
   withImageVolumes,
   withKeepHistory,
@@ -50,7 +51,8 @@ export async function completePlan(completion: Completion): Promise<Result<AppPl
 
   if (!needsContainerLevel(plan)) return success(plan);
 
-  if (!(await reachesLevel(completion.root, levelFor.containers)))
+  const level = needsNetworkLevel(plan) ? levelFor.containerNetworks : levelFor.containers;
+  if (!(await reachesLevel(completion.root, level)))
     return failure('this application needs the current version on all peers. Upgrade them first');
 
   let { services } = plan;

@@ -1,7 +1,9 @@
-import { createServer } from 'node:net';
+import { createSocket } from 'node:dgram';
+import type { EventEmitter } from 'node:events';
+import { createServer, isIPv6 } from 'node:net';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { type App, type PublicPort, releaseOf } from '../../../hosting/index.ts';
-import { isPublic, type StoredService, specOf } from '../../../hosting/service/index.ts';
+import { isPublic, nameOfPort, publicPortsOf, type StoredService, specOf } from '../../../hosting/service/index.ts';
 import type { RunnerSettings } from '../../../runner/index.ts';
 
 interface PortSituation {
@@ -19,21 +21,21 @@ export async function withFreePorts(
   services: readonly StoredService[],
   situation: PortSituation,
 ): Promise<Result<readonly StoredService[], string>> {
-  const users = new Map<number, string>();
+  const users = new Map<string, string>();
   const dropped = new Set<PublicPort>();
 
   for (const service of services) {
-    const { name, publicPorts = [] } = service;
+    const { name } = service;
     const spec = specOf(service);
 
-    for (const port of publicPorts) {
-      const user = users.get(port.published) ?? (await userOf(port.published, situation));
-      users.set(port.published, user ?? `the service ${name}`);
+    for (const port of publicPortsOf(service)) {
+      const user = users.get(nameOfPort(port)) ?? (await userOf(port, situation));
+      users.set(nameOfPort(port), user ?? `the service ${name}`);
       if (user === undefined) continue;
 
       const isServed = isPublic(service) && spec.kind === 'container' && spec.container.port === port.target;
-      if (!isServed)
-        return failure(`${name} cannot have port ${port.published}, because ${user} has it. Publish another one`);
+      if (!isServed || port.protocol === 'udp')
+        return failure(`${name} cannot have port ${nameOfPort(port)}, because ${user} has it. Publish another one`);
 
       dropped.add(port);
       await situation.note(`${name} is reached by its host name only, because ${user} has port ${port.published}`);
@@ -47,25 +49,29 @@ export async function withFreePorts(
   );
 }
 
-async function userOf(port: number, { app, apps, ingress }: PortSituation): Promise<string | undefined> {
-  if (ingress.some((one) => one.port === port)) return 'the ingress';
+async function userOf(port: PublicPort, { app, apps, ingress }: PortSituation): Promise<string | undefined> {
+  if (port.protocol !== 'udp' && ingress.some((one) => one.port === port.published)) return 'the ingress';
 
-  const owner = apps.find((one) => portsOf(one).includes(port))?.name;
+  const owner = apps.find((one) => portsOf(one).includes(nameOfPort(port)))?.name;
   if (owner !== undefined) return owner === app ? undefined : `the application ${owner}`;
 
   for (const { host } of ingress) if (await isInUse(host, port)) return 'another program on this machine';
   return undefined;
 }
 
-function portsOf(app: App): readonly number[] {
+function portsOf(app: App): readonly string[] {
   const services = [app.live, app.rollout?.to ?? app.live].flatMap((number) => releaseOf(app, number)?.services ?? []);
-  return services.flatMap(({ publicPorts = [] }) => publicPorts.map(({ published }) => published));
+  return services.flatMap(publicPortsOf).map(nameOfPort);
 }
 
-function isInUse(host: string, port: number): Promise<boolean> {
+function isInUse(host: string, { published, protocol }: PublicPort): Promise<boolean> {
   return new Promise((resolve) => {
-    const probe = createServer((client) => client.destroy());
-    probe.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'EADDRINUSE'));
-    probe.listen(port, host, () => probe.close(() => resolve(false)));
+    const probe: EventEmitter & { close(done: () => void): unknown } =
+      protocol === 'udp'
+        ? createSocket(isIPv6(host) ? 'udp6' : 'udp4').bind(published, host)
+        : createServer((client) => client.destroy()).listen(published, host);
+
+    probe.once('error', ({ code }: NodeJS.ErrnoException) => probe.close(() => resolve(code === 'EADDRINUSE')));
+    probe.once('listening', () => probe.close(() => resolve(false)));
   });
 }

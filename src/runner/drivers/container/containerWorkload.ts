@@ -1,11 +1,12 @@
 import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
-import { PassThrough } from 'node:stream';
+import { type Duplex, PassThrough } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { assert, attempt } from '../../../base/index.ts';
 import type { Container, Endpoint } from '../../../hosting/index.ts';
 import { loadDump, mysqlMethod, pendingDumps } from '../../folders/index.ts';
+import type { TcpRouter } from '../../links/index.ts';
 import { ErrorTail, type Machine, type ProcessGroup, processes } from '../../machine/index.ts';
 import type {
   CheckRequest,
@@ -23,9 +24,10 @@ import { runContainerChecks } from './containerChecks.ts';
 import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './containerProcess.ts';
 import { userIn } from './imageFiles.ts';
 import type { UnpackedImage } from './images/imageUnpacking.ts';
-import { portsMax, startingCheckMs, trialProbeMs } from './limits.ts';
-import { ListenerWatch } from './network/listenerWatch.ts';
-import { configure, PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
+import { startingCheckMs, trialProbeMs } from './limits.ts';
+import { nameServerAddress } from './network/addresses.ts';
+import { ContainerPorts } from './network/containerPorts.ts';
+import { PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
 import type { Member, ServiceSwitch } from './network/serviceSwitch.ts';
 import { processLimitsOf } from './processLimits.ts';
 import { newContainerId, type Runc } from './runc.ts';
@@ -36,6 +38,7 @@ export interface ContainerHost {
   readonly machine: Machine;
   readonly runc: Runc;
   readonly serviceSwitch: ServiceSwitch;
+  readonly router: TcpRouter;
   /** Passes on a connection that a container has made to a service. */
   route(socket: Socket, from: ContainerWorkload, endpoint: Endpoint, port: number): void;
 }
@@ -55,16 +58,15 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   readonly #image: UnpackedImage;
   readonly #settings: Container;
   readonly #bundle: Bundle;
-  readonly #listeners = new ListenerWatch();
+  readonly #ports: ContainerPorts;
+  readonly #udpFlows = new Set<Duplex>();
   readonly #hostsFile: string;
   #hostsText: string | undefined;
   #address: string | undefined;
   #group: ProcessGroup | undefined;
   #portTimer: NodeJS.Timeout | undefined;
-  #hasListened = false;
   /** The restored dumps that it has to load, by their volumes. */
   #dumps = new Map<string, string>();
-  ports: readonly number[] = [];
   fault: string | undefined;
 
   constructor(task: ContainerTask, image: UnpackedImage, init: WorkloadInit, host: ContainerHost) {
@@ -74,11 +76,12 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     this.#host = host;
     this.#image = image;
     this.#settings = task.container;
+    this.#ports = new ContainerPorts(task.container, host.machine.changed);
 
     this.#bundle = new Bundle(join(init.folder, 'container'), image.rootfs);
     this.#hostsFile = this.#bundle.addText('/etc/hosts', '');
     this.#bundle.addText('/etc/hostname', `${this.#hostname}\n`);
-    this.#bundle.addText('/etc/resolv.conf', resolverSettings());
+    this.#bundle.addText('/etc/resolv.conf', resolverSettings(nameServerAddress));
 
     this.network = new PrivateNetwork();
     this.network.onBroken = () => {
@@ -91,13 +94,21 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     return this.init.release;
   }
 
+  get ports(): readonly number[] {
+    return this.#ports.tcp;
+  }
+
+  get udpPorts(): readonly number[] {
+    return this.#ports.udp;
+  }
+
   get mayComplete(): boolean {
     if (this.task.kind === 'command') return true;
 
     const { mayComplete = false, port } = this.#settings;
     const { isOnce, isStep } = this.task;
 
-    return isOnce && (isStep ?? (mayComplete && port === undefined && !this.#hasListened));
+    return isOnce && (isStep ?? (mayComplete && port === undefined && !this.#ports.hasListened));
   }
 
   /** Programs such as RabbitMQ name their files after the host, so a single instance always has the same name. */
@@ -142,6 +153,16 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     return this.#host.serviceSwitch.connect(this.#address, target);
   }
 
+  async connectUdp(port: number): Promise<Duplex | undefined> {
+    const flow =
+      this.#address === undefined ? undefined : await this.#host.serviceSwitch.connectUdp(this.#address, port);
+    if (flow === undefined) return undefined;
+    if (this.#address === undefined) flow.destroy();
+
+    this.#udpFlows.add(flow);
+    return flow.once('close', () => this.#udpFlows.delete(flow));
+  }
+
   get isServing(): boolean {
     return this.ports.length > 0;
   }
@@ -156,7 +177,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     await this.#loadDumps(request, onResult);
 
     const { path, protocol, startMs } = this.task;
-    this.#portTimer = setInterval(() => void this.#readPorts(), 2 * startingCheckMs).unref();
+    this.#portTimer = setInterval(() => void this.#ports.read(request.group), 2 * startingCheckMs).unref();
 
     const container = {
       settings: this.#settings,
@@ -164,7 +185,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
       servesRequests: path !== '' && protocol === undefined,
       hasStartTimeout: startMs !== undefined,
       expand: this.variables.expand,
-      readPorts: (isUrgent?: boolean) => this.#readPorts(isUrgent),
+      readPorts: (isUrgent?: boolean) => this.#ports.read(request.group, isUrgent),
       connect: () => this.connect(),
       test: (words: readonly string[], ms: number) =>
         this.execute(words, { signal: AbortSignal.timeout(Math.ceil(ms)) }),
@@ -198,7 +219,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     const trial = new ContainerWorkload(this.task, this.#image, init, this.#host);
 
     try {
-      await configure(trial.network, ['link set lo up']);
+      await trial.network.open(false);
       trial.onNames(new Map(), '127.0.0.1');
       await trial.#serveOnce(files, probe, signal);
     } finally {
@@ -245,9 +266,14 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     this.#host.route(socket, this, endpoint, port);
   }
 
+  onDatagrams(flow: Duplex, { app, service }: Endpoint, port: number): void {
+    this.#host.router.pass(flow, { app, service, port, protocol: 'udp', release: this.task.release });
+  }
+
   close(): void {
     clearInterval(this.#portTimer);
-    this.ports = [];
+    this.#ports.clear();
+    for (const flow of this.#udpFlows) flow.destroy();
     this.#address = undefined;
 
     this.#host.serviceSwitch.remove(this);
@@ -265,7 +291,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
       onResult(false, `it waits until the restored dump of ${volume} is loaded`);
 
       while (existsSync(path) && !group.hasEnded) {
-        const isUp = (await this.#listeners.portsAt(group.id)).length > 0 && this.serves(volume, mysqlMethod.servers);
+        const isUp = (await this.#ports.isListening(group)) && this.serves(volume, mysqlMethod.servers);
         await (isUp ? loadDump(path, this) : pause(startingCheckMs));
       }
     }
@@ -295,22 +321,5 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
         memoryLimitBytes: this.task.memoryLimitBytes,
       }),
     );
-  }
-
-  /** Declared ports come first, in case there are too many. */
-  async #readPorts(isUrgent = false): Promise<readonly number[]> {
-    const { image, port } = this.#settings;
-    const rankOf = (one: number): number => (one === port || image!.ports.includes(one) ? one - 2 ** 16 : one);
-    const group = this.#group!;
-    const found = await this.#listeners.portsAt(group.id, isUrgent);
-    if (group.hasEnded) return [];
-
-    const ports = found.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, portsMax);
-
-    this.#hasListened ||= ports.length > 0;
-    if (ports.join() !== this.ports.join()) this.#host.machine.changed();
-    this.ports = ports;
-
-    return ports;
   }
 }

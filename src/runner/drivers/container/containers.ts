@@ -25,6 +25,7 @@ export interface ContainersInit {
 export class Containers implements ContainerHost, Driver<ContainerTask> {
   readonly machine: Machine;
   readonly runc: Runc;
+  readonly router: TcpRouter;
   readonly #init: ContainersInit;
   #switch: ServiceSwitch | undefined;
   #endpoints: readonly Endpoint[] = [];
@@ -32,6 +33,7 @@ export class Containers implements ContainerHost, Driver<ContainerTask> {
   constructor(init: ContainersInit) {
     this.#init = init;
     this.machine = init.machine;
+    this.router = init.router;
     this.runc = new Runc(init.folder);
 
     for (const id of this.runc.ids) void this.machine.isAlone.then(() => this.runc.remove(id));
@@ -56,7 +58,7 @@ export class Containers implements ContainerHost, Driver<ContainerTask> {
 
     const workload = new ContainerWorkload(task, image, init, this);
     try {
-      await workload.network.open();
+      await workload.network.open(!task.container.isInternal);
       await this.serviceSwitch.add(workload);
       return workload;
     } catch (error) {
@@ -71,7 +73,7 @@ export class Containers implements ContainerHost, Driver<ContainerTask> {
     { app, service, kind }: Endpoint,
     port: number,
   ): void {
-    if (kind === 'container') return this.#init.router.pass(socket, { app, service, port, release: task.release });
+    if (kind === 'container') return this.router.pass(socket, { app, service, port, release: task.release });
 
     // Other services are reached only by those that depend on them.
     const address = addressesOf(task, init.services).get(service);

@@ -33,3 +33,11 @@ export const socketConnectMsMax = 10_000;
 export const trialProbeMs = 1_000;
 /** How long a database waits until its peer has the files and the secrets of its release. */
 export const serverTaskMsMax = 60_000;
+/** From this number on, a UDP port counts as that of a client, unless its service names it. */
+export const firstClientPort = 32_768;
+/** For how long a container may remember the address of a service. */
+export const nameSeconds = 10;
+/** The time that each name server of the machine gets, and the open queries and connections of one container. */
+export const upstreamQueryMsMax = 2_000;
+export const openQueriesMax = 256;
+export const nameConnectionMsMax = 10_000;

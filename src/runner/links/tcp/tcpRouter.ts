@@ -1,19 +1,26 @@
+import { createServer, type Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Endpoint, EndpointInstance } from '../../../hosting/index.ts';
 import type { DataLinks } from '../dataLinks.ts';
-import { linkRetryMs, movingMsMax, readyMsMax } from '../limits.ts';
+import { linkRetryMs, movingMsMax, readyMsMax, tcpConnectionsMax } from '../limits.ts';
+import { tcpOptions } from '../listening.ts';
 import { splice } from './splice.ts';
 
-export interface TcpTarget extends Pick<Endpoint, 'app' | 'service'> {
+export interface PortOfService {
   /** The port in a container; missing: the one port of the service. */
   readonly port?: number | undefined;
+  /** With it the client is a `DatagramStream`. */
+  readonly protocol?: 'udp' | undefined;
+}
+
+export interface TcpTarget extends Pick<Endpoint, 'app' | 'service'>, PortOfService {
   /** The preferred release; missing: the one that serves. */
   readonly release?: number;
 }
 
 /** Connects to an instance on this peer; undefined if that fails. */
-export type ConnectHere = (app: string, id: string, port: number | undefined) => Promise<Duplex | undefined>;
+export type ConnectHere = (app: string, id: string, port: PortOfService) => Promise<Duplex | undefined>;
 
 /** Passes TCP connections to the instances of services, on this peer and on others. */
 export class TcpRouter {
@@ -27,8 +34,11 @@ export class TcpRouter {
     this.#links = links;
     this.#connectHere = connectHere;
 
-    links.serve('tcp', async ([app = '', id = '', port]) => {
-      const target = await connectHere(app, id, port === undefined ? undefined : Number(port));
+    links.serve('tcp', async ([app = '', id = '', port, protocol]) => {
+      const target = await connectHere(app, id, {
+        port: port === undefined ? undefined : Number(port),
+        protocol: protocol === 'udp' ? protocol : undefined,
+      });
       return target && ((link) => void splice(link, Promise.resolve(target)));
     });
   }
@@ -44,6 +54,14 @@ export class TcpRouter {
   /** The client waits while an instance is replaced, and is closed if none accepts it in time. */
   pass(client: Duplex, target: TcpTarget): void {
     void splice(client, this.#connect(target, client));
+  }
+
+  /** Returns a server that passes its connections to a service. */
+  serverFor(target: TcpTarget): Server {
+    const server = createServer(tcpOptions, (client) => this.pass(client, target));
+    server.maxConnections = tcpConnectionsMax;
+
+    return server;
   }
 
   async #connect(target: TcpTarget, client: Duplex): Promise<Duplex | undefined> {
@@ -62,12 +80,14 @@ export class TcpRouter {
   }
 
   /** As with Docker, an unhealthy container is reached too, if there is no other. Equal ones come in random order. */
-  #candidatesFor({ app, service, port, release }: TcpTarget): readonly EndpointInstance[] {
+  #candidatesFor({ app, service, port, protocol, release }: TcpTarget): readonly EndpointInstance[] {
     const endpoint = this.#endpoints.get(`${app} ${service}`);
     if (endpoint === undefined) return [];
 
-    const accepts = ({ state, ports }: EndpointInstance): boolean =>
-      port === undefined ? state === 'ready' : state !== 'stopping' && (ports?.includes(port) ?? false);
+    const accepts = ({ state, ports = [], udpPorts = [] }: EndpointInstance): boolean =>
+      port === undefined
+        ? state === 'ready'
+        : state !== 'stopping' && (protocol === 'udp' ? udpPorts : ports).includes(port);
     const rankOf = (one: EndpointInstance): number =>
       2 * Number(one.state !== 'ready') + Number(one.release !== (release ?? endpoint.release)) + Math.random();
 
@@ -78,10 +98,15 @@ export class TcpRouter {
       .map(({ instance }) => instance);
   }
 
-  async #dial({ id, runner }: EndpointInstance, { app, port }: TcpTarget): Promise<Duplex | undefined> {
-    if (runner === undefined) return this.#connectHere(app, id, port);
+  async #dial({ id, runner }: EndpointInstance, { app, port, protocol }: TcpTarget): Promise<Duplex | undefined> {
+    if (runner === undefined) return this.#connectHere(app, id, { port, protocol });
 
-    const link = await this.#links.open(runner, ['tcp', app, id, ...(port === undefined ? [] : [port])]);
+    const link = await this.#links.open(runner, [
+      'tcp',
+      app,
+      id,
+      ...[port, protocol].filter((part) => part !== undefined),
+    ]);
     if (link === undefined) return undefined;
 
     this.#remote.set(link, `${app} ${id}`);

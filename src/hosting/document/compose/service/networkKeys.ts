@@ -1,8 +1,8 @@
 import { hostNameSchema } from '../../containers/containerSchema.ts';
 import { entriesMax } from '../../limits.ts';
 import { checkKeys, type Keys } from '../model/keys.ts';
-import { at, type Setting } from '../model/setting.ts';
-import { checked, entriesOf, invalid, itemsOf, textOf } from '../model/values.ts';
+import { at, membersOf, type Setting } from '../model/setting.ts';
+import { checked, entriesOf, flagOf, invalid, itemsOf, textOf } from '../model/values.ts';
 import type { Draft, ReadKey } from './draft.ts';
 
 const attachmentKeys: Keys = {
@@ -13,10 +13,9 @@ const attachmentKeys: Keys = {
   },
 };
 const declarationKeys: Keys = {
-  honoured: 'name',
+  honoured: 'name internal',
   ignored: 'attachable driver_opts enable_ipv4 enable_ipv6 external ipam labels',
   refused: {
-    'every container can open outbound connections': 'internal',
     'a container cannot join a network of its host': 'driver',
   },
 };
@@ -37,6 +36,18 @@ export function addAlias({ service }: Draft, setting: Setting, alias: string): v
 
 export function checkNetwork(name: string, { model, findings }: Draft): void {
   checkKeys(at(model, 'networks', name), declarationKeys, findings);
+}
+
+/** As with Docker, a container that is only on internal networks has no way out, and no published ports. */
+export function readInternal({ definition, model, container, ports, findings }: Draft): void {
+  const named = membersOf(at(definition, 'networks')).map(({ key }) => key);
+  const networks = named.length > 0 ? named : ['default'];
+  if (!networks.every((name) => flagOf(at(model, 'networks', name, 'internal')))) return;
+
+  container.isInternal = true;
+  container.udpPorts &&= container.udpPorts.map(({ target }) => ({ target }));
+  if (ports.splice(0).length > 0)
+    findings.note(definition, `${definition.key} publishes no ports, because its networks are internal`);
 }
 
 function readNetworks(group: Setting, draft: Draft): void {

@@ -11,14 +11,39 @@ const advice = 'Write PUBLIC:INNER, such as "8080:80".';
 const shortPattern = /^(?:(?:(.*):)?([\d-]*):)?([\d-]+)(?:\/(\w+))?$/;
 
 export const portKeys: Readonly<Record<string, ReadKey>> = {
-  ports: (list, draft) => draft.ports.push(...draft.findings.each(itemsOf(list), (one) => mappingsOf(one, draft))),
-  // Services reach all TCP ports of each other anyway.
-  expose: (list, { findings }) => findings.each(itemsOf(list), (one) => checkProtocol(one, textOf(one).split('/')[1])),
+  ports: (list, draft) => draft.findings.each(itemsOf(list), (one) => readPort(one, draft)),
+  expose: (list, draft) => draft.findings.each(itemsOf(list), (one) => readExposed(one, draft)),
 };
 
-function checkProtocol(setting: Setting, protocol = ''): void {
-  if (!/^(tcp)?$/i.test(protocol))
-    refuse(setting, `${protocol.toUpperCase()} is not supported: peers pass on only TCP. Remove this port.`);
+function readPort(setting: Setting, draft: Draft): void {
+  const parts = partsOf(setting, draft);
+  const mappings = mappingsOf(setting, parts);
+
+  if (isUdp(setting, parts[3])) addUdpPorts(mappings, draft);
+  else draft.ports.push(...mappings);
+}
+
+/** Services reach all ports of each other anyway. Only a high UDP port must be named, because a client has such ports too. */
+function readExposed(setting: Setting, draft: Draft): void {
+  if (isUdp(setting, textOf(setting).split('/')[1])) readPort(setting, draft);
+}
+
+function isUdp(setting: Setting, protocol = ''): boolean {
+  if (!/^(tcp|udp)?$/i.test(protocol))
+    refuse(setting, `${protocol.toUpperCase()} is not supported: peers pass on only TCP and UDP. Remove this port.`);
+
+  return protocol.toLowerCase() === 'udp';
+}
+
+function addUdpPorts(mappings: readonly PortMapping[], { container, findings }: Draft): void {
+  for (const { setting, target, published, isRestricted } of mappings) {
+    const port = { target, published: isRestricted ? undefined : published };
+    const others = container.udpPorts?.filter((one) => one.target !== target || one.published !== port.published) ?? [];
+    if (others.length >= publicPortsMax) invalid(setting, `Use at most ${publicPortsMax} UDP ports.`);
+    if (isRestricted) findings.note(setting, `port ${target}/udp is not published, because it is bound to one address`);
+
+    container.udpPorts = [...others, port];
+  }
 }
 
 /** Returns the address, the public ports, the inner ports and the protocol. */
@@ -29,10 +54,10 @@ function partsOf(setting: Setting, { findings }: Draft): readonly (string | unde
   return ['host_ip', 'published', 'target', 'protocol'].map((key) => at(setting, key)).map((one) => one && textOf(one));
 }
 
-function mappingsOf(setting: Setting, draft: Draft): readonly PortMapping[] {
-  const [host = '', outer = '', inner = '', protocol] = partsOf(setting, draft);
-  checkProtocol(setting, protocol);
-
+function mappingsOf(
+  setting: Setting,
+  [host = '', outer = '', inner = '']: ReturnType<typeof partsOf>,
+): readonly PortMapping[] {
   const address = host.replace(/^\[(.*)\]$/, '$1');
   if (address !== '' && isIP(address) === 0) invalid(setting, advice);
 

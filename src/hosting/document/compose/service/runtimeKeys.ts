@@ -13,7 +13,7 @@ export const runtimeKeys: Readonly<Record<string, ReadKey>> = {
   group_add: field('extraGroups', (list) => itemsOf(list).map(textOf), 'Use names or numbers of groups.'),
   working_dir: field('workingFolder', textOf, 'Use an absolute path.'),
   hostname: field('hostname', textOf, 'Use at most 64 letters, digits, dots and dashes.'),
-  extra_hosts: field('extraHosts', hostsOf, 'Write NAME=ADDRESS.'),
+  extra_hosts: (group, draft) => field('extraHosts', () => hostsOf(group, draft), 'Write NAME=ADDRESS.')(group, draft),
   stop_signal: field('stopSignal', textOf, 'Use a signal such as SIGQUIT.'),
   read_only: field('isReadOnly', flagOf),
   init: field('hasInit', flagOf),
@@ -47,14 +47,15 @@ function platformOf(setting: Setting): string {
   return platform === 'linux' ? '' : platform.replace(/^(amd64|arm64)$/, 'linux/$1');
 }
 
-function hostsOf(group: Setting): Record<string, string> {
-  const pairs = entriesOf(group).map((host) => {
+function hostsOf(group: Setting, { findings }: Draft): Record<string, string> {
+  const pairs = entriesOf(group).flatMap((host) => {
     const address = textOf(host.items?.[0] ?? host);
-    if (address === 'host-gateway')
-      refuse(host, 'host-gateway is not supported: a container cannot reach its host. Remove it.');
+    if (address !== 'host-gateway') return [[host.key, address.replace(/^\[(.*)\]$/, '$1')]];
 
-    return [host.key, address.replace(/^\[(.*)\]$/, '$1')];
+    findings.note(host, `${host.key} gets no address, because a container cannot reach its host`);
+    return [];
   });
+
   return Object.fromEntries(pairs);
 }
 

@@ -7,7 +7,7 @@ import { normalisedName } from '../names.ts';
 import type { Draft, Surroundings } from './draft.ts';
 import { fileKeys } from './fileKeys.ts';
 import { readImageSource } from './imageKeys.ts';
-import { addAlias, checkNetwork, networkKeys } from './networkKeys.ts';
+import { addAlias, checkNetwork, networkKeys, readInternal } from './networkKeys.ts';
 import { readOwnKeys } from './ownKeys.ts';
 import { portKeys } from './portKeys.ts';
 import { processKeys } from './processKeys.ts';
@@ -54,6 +54,7 @@ export function readService(definition: Setting, surroundings: Surroundings): Dr
   readKeys(definition, readers, draft);
   findings.each([definition.key, container.hostname ?? ''], (alias) => addAlias(draft, definition, alias));
   if (at(definition, 'networks') === undefined) checkNetwork('default', draft);
+  findings.attempt(() => readInternal(draft));
 
   const names = [...draft.environment.keys()].sort();
   const templateOf = (name: string): string =>

@@ -8,6 +8,11 @@ export const ownNetwork = `${prefix}.0.0/16`;
 /** Between a namespace and `slirp4netns`, which passes DNS queries on at the third address. */
 export const outboundNetwork = `${prefix}.0.0/24`;
 export const resolverAddress = `${prefix}.0.3`;
+/** Docker's. It is routed to the switch, so a container can have a name server of its own at port 53. */
+export const nameServerAddress = '127.0.0.11';
+export const nameServerPort = 53;
+/** The end of the names by which these addresses are looked up. */
+export const reverseZone = `.${prefix.split('.').reverse().join('.')}.in-addr.arpa`;
 /** The source of all connections to a container. */
 export const switchAddress = `${prefix}.1.1`;
 /** One block for each application, with one address for each service. */

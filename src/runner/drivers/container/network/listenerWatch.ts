@@ -1,6 +1,8 @@
 import { portsInNetworkOf, readProcFile } from '../../../machine/index.ts';
 import { portPauseMsMax, portsKnownMs } from '../limits.ts';
 
+const countPatterns = { tcp: /^TCP6?: inuse \d+/m, udp: /^UDP6?: inuse \d+/m };
+
 /** One read at a time leaves the other threads to files. */
 let lastRead: Promise<unknown> = Promise.resolve();
 
@@ -9,15 +11,20 @@ let lastRead: Promise<unknown> = Promise.resolve();
  * their count is checked first, and the pauses grow while the ports stay the same.
  */
 export class ListenerWatch {
+  readonly #protocol: 'tcp' | 'udp';
   #ports: Promise<readonly number[]> = Promise.resolve([]);
   #counts: string | undefined;
   #readMs = Number.NEGATIVE_INFINITY;
   #changedMs = performance.now();
 
+  constructor(protocol: 'tcp' | 'udp') {
+    this.#protocol = protocol;
+  }
+
   /** `pid`: a process in its network. `isUrgent`: no pause applies. */
   portsAt(pid: number, isUrgent = false): Promise<readonly number[]> {
     const counts = ['sockstat', 'sockstat6']
-      .map((name) => /^TCP6?: inuse \d+/m.exec(readProcFile(pid, `net/${name}`)))
+      .map((name) => countPatterns[this.#protocol].exec(readProcFile(pid, `net/${name}`)))
       .join();
     const nowMs = performance.now();
     const stableMs = nowMs - this.#changedMs;
@@ -36,7 +43,7 @@ export class ListenerWatch {
 
   async #read(pid: number, before: Promise<readonly number[]>, turn: Promise<unknown>): Promise<readonly number[]> {
     await turn;
-    const ports = await portsInNetworkOf(pid);
+    const ports = await portsInNetworkOf(pid, this.#protocol);
 
     this.#readMs = performance.now();
     if (ports.join() !== (await before).join()) this.#changedMs = this.#readMs;

@@ -19,6 +19,8 @@ import { hostAddresses } from './hostAddresses.ts';
 const linkLocalNetwork = '169.254.0.0/16';
 const kernelSettings = {
   'ipv4/ip_forward': '0',
+  // For the address of the name server.
+  'ipv4/conf/all/route_localnet': '1',
   'ipv4/ip_unprivileged_port_start': '0',
   'ipv4/ping_group_range': `${containerRoot} ${containerRoot + containerIdCount - 1}`,
 };
@@ -31,10 +33,10 @@ export function configure({ path }: Pick<Namespace, 'path'>, commands: readonly 
   return runTool('nsenter', [`--net=${path}`, '/bin/sh', '-c', script, pathOf('ip')], commands.join('\n'));
 }
 
-/** Returns the text of `/etc/resolv.conf` for a private network. */
-export function resolverSettings(): string {
+/** Returns the text of `/etc/resolv.conf` for a private network. The default needs no switch. */
+export function resolverSettings(server = resolverAddress): string {
   const search = attempt(() => readFileSync('/etc/resolv.conf', 'utf8').match(/^search .*\n/m)?.[0]) ?? '';
-  return `nameserver ${resolverAddress}\n${search}`;
+  return `nameserver ${server}\n${search}`;
 }
 
 /**
@@ -56,7 +58,9 @@ export class PrivateNetwork {
   }
 
   /** The caller closes it, also after a failure. */
-  async open(): Promise<void> {
+  async open(reachesOutside = true): Promise<void> {
+    if (!reachesOutside) return configure(this, ['link set lo up']);
+
     const routes = [`route add unreachable ${ownNetwork}`, `rule add to ${linkLocalNetwork} prohibit`];
     this.#guarded = hostAddresses();
 

@@ -1,6 +1,7 @@
-import type { Server, Socket } from 'node:net';
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { Endpoint } from '../../../../hosting/index.ts';
-import { tcpConnectionsMax } from '../../../links/index.ts';
+import { connectDatagrams, serveFlows } from '../../../links/index.ts';
 import { Namespace } from '../../../machine/index.ts';
 import { type ContainerTask, serviceOf } from '../../../workload/index.ts';
 import {
@@ -10,12 +11,16 @@ import {
   containerAddressAt,
   containersMax,
   Numbering,
+  nameServerAddress,
+  nameServerPort,
   serviceAddressAt,
   serviceNetwork,
   switchAddress,
 } from './addresses.ts';
+import { type NameScope, NameServer } from './nameServer.ts';
 import { configure, type PrivateNetwork } from './privateNetwork.ts';
 import { SocketProcess } from './socketProcess.ts';
+import { SwitchListeners } from './switchListeners.ts';
 
 /** The ports at which containers find the services that are no containers. */
 export const fixedPorts = { http: 80, tcp: 7000, redis: 6379, postgres: 5432 } as const;
@@ -28,6 +33,7 @@ export interface Member {
   onNames(addresses: ReadonlyMap<string, string>, own: string): void;
   /** Takes a connection that it has made to one of them. */
   onConnection(socket: Socket, endpoint: Endpoint, port: number): void;
+  onDatagrams(flow: Duplex, endpoint: Endpoint, port: number): void;
 }
 
 /**
@@ -41,8 +47,9 @@ export class ServiceSwitch {
   readonly #memberNumbers = new Numbering<Member>(containersMax);
   readonly #blocks = new Numbering<string>(blocksMax);
   readonly #serviceNumbers = new Map<string, Numbering<string>>();
-  /** By `ADDRESS:PORT`. */
-  readonly #listeners = new Map<string, Promise<Server | undefined>>();
+  readonly #listeners = new SwitchListeners(this.#sockets);
+  readonly #names = new NameServer((address) => this.#scopeOf(address));
+  #hasAddresses = false;
   #endpoints: readonly Endpoint[] = [];
   #endpointsByAddress = new Map<string, Endpoint>();
 
@@ -72,14 +79,17 @@ export class ServiceSwitch {
       `address add ${switchAddress} peer ${address} dev ${link}`,
       `link set ${link} up`,
     ]);
+    this.#hasAddresses = true;
+
     await configure(member.network, [
       `address add ${address} peer ${switchAddress} dev eth0`,
       'link set eth0 up',
       `route add ${blockAt(this.#blocks.of(member.task.app))} via ${switchAddress}`,
+      `route add table local unicast ${nameServerAddress} via ${switchAddress} dev eth0 onlink src ${address}`,
     ]);
 
     this.follow(this.#endpoints);
-    await Promise.all(this.#listeners.values());
+    await this.#listeners.opened();
   }
 
   remove(member: Member): void {
@@ -91,6 +101,12 @@ export class ServiceSwitch {
   /** Returns undefined if the container refuses the connection. */
   connect(address: string, port: number): Promise<Socket | undefined> {
     return this.#sockets.connect(address, port);
+  }
+
+  async connectUdp(address: string, port: number): Promise<Duplex | undefined> {
+    const socket = await this.#sockets.bindUdp(switchAddress, 0);
+
+    return socket && connectDatagrams(socket, address, port);
   }
 
   #addressesOf(app: string): readonly (readonly [string, Endpoint])[] {
@@ -110,44 +126,52 @@ export class ServiceSwitch {
     return new Map(pairs);
   }
 
-  /** A port without a listening instance refuses connections, which scripts that wait for a service rely on. */
-  #updateListeners(): void {
-    const wanted = new Set<string>();
+  #scopeOf(address: string): NameScope | undefined {
+    const member = this.#members.get(address);
 
-    for (const [address, { kind, instances }] of this.#endpointsByAddress)
-      for (const port of kind === 'container' ? instances.flatMap(({ ports = [] }) => ports) : [fixedPorts[kind]]) {
-        const key = `${address}:${port}`;
-        wanted.add(key);
-        if (!this.#listeners.has(key)) this.#listeners.set(key, this.#listen(key, address, port));
-      }
-
-    for (const [key, listener] of this.#listeners) {
-      if (wanted.has(key)) continue;
-
-      this.#listeners.delete(key);
-      void listener.then((server) => server?.close());
-    }
+    return member && { names: this.#namesFor(member, address), reachesOutside: !member.task.container.isInternal };
   }
 
-  /** After a failure the next call of `follow` tries again. */
-  async #listen(key: string, address: string, port: number): Promise<Server | undefined> {
-    const server = await this.#sockets.listen(address, port).catch(() => undefined);
-    if (server === undefined) {
-      this.#listeners.delete(key);
-      return undefined;
+  /** A port without a listening instance refuses connections, which scripts that wait for a service rely on. */
+  #updateListeners(): void {
+    const listeners = this.#listeners;
+    if (!this.#hasAddresses) return;
+
+    listeners.keepTcp(nameServerAddress, nameServerPort, (client) => this.#names.acceptTcp(client));
+    listeners.keepUdp(nameServerAddress, nameServerPort, (socket) => this.#names.serveUdp(socket));
+
+    for (const [address, { kind, instances }] of this.#endpointsByAddress) {
+      for (const port of kind === 'container' ? instances.flatMap(({ ports = [] }) => ports) : [fixedPorts[kind]])
+        listeners.keepTcp(address, port, (client) => this.#acceptTcp(client, address, port));
+
+      for (const port of instances.flatMap(({ udpPorts = [] }) => udpPorts))
+        listeners.keepUdp(address, port, (socket) =>
+          serveFlows(socket, (flow, source) => this.#acceptUdp(flow, source, address, port)),
+        );
     }
 
-    server.maxConnections = tcpConnectionsMax;
-    return server.on('error', () => undefined).on('connection', (socket) => this.#accept(socket, address, port));
+    listeners.closeOthers();
+  }
+
+  #acceptTcp(client: Socket, address: string, port: number): void {
+    const way = this.#wayBetween(client.remoteAddress ?? '', address);
+
+    if (way === undefined) client.destroy();
+    else way.member.onConnection(client, way.endpoint, port);
+  }
+
+  #acceptUdp(flow: Duplex, source: string, address: string, port: number): void {
+    const way = this.#wayBetween(source, address);
+
+    if (way === undefined) flow.destroy();
+    else way.member.onDatagrams(flow, way.endpoint, port);
   }
 
   /** CONT-3: the source address names the container, which cannot forge one. */
-  #accept(socket: Socket, address: string, port: number): void {
-    socket.setNoDelay().on('error', () => socket.destroy());
-
-    const member = this.#members.get(socket.remoteAddress ?? '');
+  #wayBetween(source: string, address: string): { member: Member; endpoint: Endpoint } | undefined {
+    const member = this.#members.get(source);
     const endpoint = this.#endpointsByAddress.get(address);
-    if (endpoint !== undefined && member?.task.app === endpoint.app) member.onConnection(socket, endpoint, port);
-    else socket.destroy();
+
+    return endpoint !== undefined && member?.task.app === endpoint.app ? { member, endpoint } : undefined;
   }
 }

@@ -1,10 +1,11 @@
 /** Opens sockets in the network namespace in which it runs, and passes them to its parent. No data flows through it. */
+import { createSocket } from 'node:dgram';
 import { connect, createServer } from 'node:net';
 import { socketConnectMsMax } from '../limits.ts';
 
 export interface SocketRequest {
   readonly id: number;
-  readonly kind: 'listen' | 'connect';
+  readonly kind: 'listen' | 'connect' | 'udp';
   readonly host: string;
   readonly port: number;
 }
@@ -15,6 +16,12 @@ function open({ id, kind, host, port }: SocketRequest): void {
   if (kind === 'listen') {
     const server = createServer((early) => early.destroy()).once('error', refuse);
     server.listen(port, host, () => process.send!(id, server, () => server.close()));
+    return;
+  }
+
+  if (kind === 'udp') {
+    const socket = createSocket('udp4').once('error', () => socket.close(refuse));
+    socket.bind(port, host, () => process.send!(id, socket, () => socket.close()));
     return;
   }
 

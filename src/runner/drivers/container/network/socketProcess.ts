@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import type { Socket as UdpSocket } from 'node:dgram';
 import type { Server, Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { waitingStreamsMax } from '../../../links/index.ts';
@@ -23,6 +24,10 @@ export class SocketProcess {
 
   listen(host: string, port: number): Promise<Server | undefined> {
     return this.#request({ kind: 'listen', host, port });
+  }
+
+  bindUdp(host: string, port: number): Promise<UdpSocket | undefined> {
+    return this.#request({ kind: 'udp', host, port });
   }
 
   async connect(host: string, port: number): Promise<Socket | undefined> {

@@ -11,7 +11,7 @@ import { Bundle, stagedRoot } from '../bundle.ts';
 import { imageVariables } from '../containerProcess.ts';
 import { type ContainerUser, userIn } from '../imageFiles.ts';
 import type { UnpackedImage } from '../images/imageUnpacking.ts';
-import { configure, PrivateNetwork, resolverSettings } from '../network/privateNetwork.ts';
+import { PrivateNetwork, resolverSettings } from '../network/privateNetwork.ts';
 import { newContainerId, type Runc } from '../runc.ts';
 import { runtimeSpecOf } from '../runtimeSpec.ts';
 
@@ -83,7 +83,7 @@ export class ServerContainer implements ServerImage {
     running.set(id, this.#definition.settings.image!.digest);
 
     try {
-      await (run.reachesOutside ? network.open() : configure(network, ['link set lo up']));
+      await network.open(run.reachesOutside === true && !this.#definition.settings.isInternal);
       if (run.socket !== undefined) addSocket(bundle, run.socket, ended.signal);
 
       const commands = await this.#addMounts(bundle, folder, run);

@@ -1,0 +1,96 @@
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { createServer, isIPv6, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { type Endpoint, nameOfPort, type PublicPort } from '../../hosting/index.ts';
+import { publicPortRetryMs, tcpConnectionsMax } from './limits.ts';
+import { listen, tcpOptions } from './listening.ts';
+import type { TcpRouter } from './tcp/tcpRouter.ts';
+import { serveFlows } from './udp/udpFlows.ts';
+
+interface Listener {
+  readonly opened: Promise<unknown>;
+  close(): void;
+}
+
+/** The ports of this machine that services have published. All maps are by `nameOfPort`. */
+export class PublicPorts {
+  readonly #router: TcpRouter;
+  readonly #hosts: readonly string[];
+  readonly #onChange: () => void;
+  readonly #listeners = new Map<string, readonly Listener[]>();
+  readonly #blocked = new Set<string>();
+  #wanted = new Map<string, { readonly endpoint: Endpoint; readonly port: PublicPort }>();
+
+  /** `hosts`: those of the ingress. */
+  constructor(router: TcpRouter, hosts: readonly string[], onChange: () => void) {
+    this.#router = router;
+    this.#hosts = [...new Set(hosts)];
+    this.#onChange = onChange;
+    setInterval(() => this.#openMissing(), publicPortRetryMs).unref();
+  }
+
+  /** Those that could not be opened. They are tried again. */
+  get blocked(): readonly number[] {
+    return [...this.#blocked].flatMap((name) => this.#wanted.get(name)?.port.published ?? []);
+  }
+
+  follow(endpoints: readonly Endpoint[]): void {
+    const all = endpoints.flatMap((endpoint) => endpoint.publicPorts.map((port) => ({ endpoint, port })));
+    this.#wanted = new Map(all.map((one) => [nameOfPort(one.port), one]));
+
+    for (const name of this.#listeners.keys()) if (!this.#wanted.has(name)) this.#close(name);
+    this.#openMissing();
+  }
+
+  #openMissing(): void {
+    for (const [name, { port }] of this.#wanted) if (!this.#listeners.has(name)) void this.#open(name, port);
+  }
+
+  async #open(name: string, { published, protocol }: PublicPort): Promise<void> {
+    const listeners = this.#hosts.map((host) =>
+      protocol === 'udp'
+        ? listenForUdp(host, published, (flow) => this.#pass(flow, name))
+        : listenForTcp(host, published, (client) => this.#pass(client, name)),
+    );
+    this.#listeners.set(name, listeners);
+
+    const results = await Promise.allSettled(listeners.map(({ opened }) => opened));
+    const isBlocked = results.some(({ status }) => status === 'rejected');
+    if (isBlocked) this.#close(name);
+    if (isBlocked === this.#blocked.has(name)) return;
+
+    if (isBlocked) this.#blocked.add(name);
+    else this.#blocked.delete(name);
+    this.#onChange();
+  }
+
+  #pass(client: Duplex, name: string): void {
+    const { endpoint, port } = this.#wanted.get(name)!;
+
+    this.#router.pass(client, {
+      app: endpoint.app,
+      service: endpoint.service,
+      port: port.target,
+      protocol: port.protocol,
+    });
+  }
+
+  #close(name: string): void {
+    for (const listener of this.#listeners.get(name) ?? []) listener.close();
+    this.#listeners.delete(name);
+  }
+}
+
+function listenForTcp(host: string, port: number, accept: (client: Socket) => void): Listener {
+  const server = createServer(tcpOptions, accept);
+  server.maxConnections = tcpConnectionsMax;
+
+  return { opened: listen(server, host, port), close: () => server.close() };
+}
+
+function listenForUdp(host: string, port: number, accept: (flow: Duplex) => void): Listener {
+  const socket = serveFlows(createSocket(isIPv6(host) ? 'udp6' : 'udp4'), accept).bind(port, host);
+
+  return { opened: once(socket, 'listening'), close: () => socket.close() };
+}
