@@ -71,6 +71,6 @@ export const levelFor = {
 
   /** Databases whose programs come from an image. */
   imageDatabases: 11,
-  /** UDP and internal networks. */
+  /** UDP, internal networks, and proxies with TLS of their own. */
   containerNetworks: 11,
 } as const;

@@ -1,6 +1,6 @@
 import { type App, baseOf, releaseOf } from './app.ts';
 import type { Host, InstanceReport } from './instance.ts';
-import { type PublicPort, publicPortsOf, type StoredService, specOf } from './service/index.ts';
+import { isPublic, type PublicPort, publicPortsOf, type StoredService, specOf } from './service/index.ts';
 
 /** Where connections and datagrams to a service go. */
 export interface Endpoint {
@@ -11,6 +11,9 @@ export interface Endpoint {
   /** Its host names in containers. */
   readonly names: readonly string[];
   readonly publicPorts: readonly PublicPort[];
+  /** The ports of a container to which the ingress sends requests, and TLS connections. */
+  readonly httpPort?: number | undefined;
+  readonly tlsPort?: number | undefined;
   /** The release that serves. */
   readonly release: number;
   /** As in a route. */
@@ -18,7 +21,8 @@ export interface Endpoint {
   readonly instances: readonly EndpointInstance[];
 }
 
-export interface EndpointInstance extends Pick<InstanceReport, 'id' | 'release' | 'state' | 'ports' | 'udpPorts'> {
+export interface EndpointInstance
+  extends Pick<InstanceReport, 'id' | 'release' | 'state' | 'ports' | 'udpPorts' | 'speaksHttp'> {
   /** Missing if it runs on this peer. */
   readonly runner?: Pick<Host, 'peer' | 'relay'>;
 }
@@ -36,16 +40,18 @@ export function endpointsOf(app: App, self: string, hosts: readonly Host[]): rea
     kind: endpointKindOf(service),
     names: [service.name, ...(service.aliases ?? [])],
     publicPorts: app.isStopped ? [] : publicPortsOf(service),
+    ...(isPublic(service) && { httpPort: service.container?.port, tlsPort: service.container?.tlsPort }),
     release,
     instances: hosts.flatMap(({ peer, relay, instances }) =>
       instances
         .filter((one) => one.app === app.name && one.service === service.name)
-        .map(({ id, release, state, ports, udpPorts }) => ({
+        .map(({ id, release, state, ports, udpPorts, speaksHttp }) => ({
           id,
           release,
           state,
           ports,
           udpPorts,
+          speaksHttp,
           ...(peer !== self && { runner: { peer, relay } }),
         })),
     ),

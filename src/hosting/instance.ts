@@ -75,6 +75,8 @@ export interface InstanceReport {
   readonly isolation: Isolation;
   /** The TCP ports on which its container listens. */
   readonly ports?: readonly number[] | undefined;
+  /** Its container has answered an HTTP request at the port for the ingress. */
+  readonly speaksHttp?: true | undefined;
   /** Missing if it has none. */
   readonly udpPorts?: readonly number[] | undefined;
 }

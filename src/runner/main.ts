@@ -153,6 +153,8 @@ const ingress = new Ingress(
   new TrustedProxies(settings.trustedProxies),
 );
 ingress.onFault = onFault;
+ingress.containers.pass = (client, target) => tcpRouter.pass(client, target);
+publicPorts.intercept = ingress.openPublished();
 const { listeners } = ingress;
 
 const relay = ingress.openRelay((handlers) => data.forPeers(handlers));
@@ -226,7 +228,7 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     data.volumeProcess.trust(order);
     followVideo(order);
     followed = order.tasks;
-    for (const part of [tcpRouter, publicPorts, containers]) part.follow(order.endpoints ?? []);
+    for (const part of [tcpRouter, publicPorts, containers, ingress.containers]) part.follow(order.endpoints ?? []);
     tasks.follow(followed, order.standby);
     tasks.setPatience(order.isLeaving ? patientDrainMsMax : drainMsMax);
     if (order.isCut) tasks.hurry();

@@ -47,5 +47,5 @@ export function needsContainerLevel({ services, jobs }: AppPlan): boolean {
 
 /** The same for `levelFor.containerNetworks`. */
 export function needsNetworkLevel({ services }: AppPlan): boolean {
-  return services.some(({ container }) => container?.udpPorts ?? container?.isInternal);
+  return services.some(({ container }) => container?.udpPorts ?? container?.isInternal ?? container?.tlsPort);
 }

@@ -86,6 +86,8 @@ export interface Container {
   readonly command?: readonly Template[] | undefined;
   /** The port for the requests of the ingress, and for services without a container. */
   readonly port?: number | undefined;
+  /** It has certificates of its own. The ingress passes the TLS connections for its names to this port unread. */
+  readonly tlsPort?: number | undefined;
   /** The UDP ports that its file names. Every peer opens the published ones. */
   readonly udpPorts?: readonly UdpPort[] | undefined;
   /** It reaches only the services of its application. */

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import type { Server } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Owner, Route } from '../../hosting/index.ts';
@@ -7,6 +7,7 @@ import { type Handlers, movingMsMax, readyMsMax, readyPollMs, refuseUpgrade, rel
 import type { Backend, Outcome } from './backend.ts';
 import { cookieFor } from './canaryRouting.ts';
 import { Certificates } from './certificates.ts';
+import { ContainerRoutes } from './containerRoutes.ts';
 import { isRepeatable } from './forward.ts';
 import { internalHeader, passedHeaders, sessionHeader } from './headers.ts';
 import { abandonedAfterMs } from './limits.ts';
@@ -48,6 +49,7 @@ export class Ingress {
   readonly #sessions = new SessionTable<Target>();
   #hasRoutes = false;
   readonly certificates = new Certificates();
+  readonly containers = new ContainerRoutes(this.#table, this.certificates);
   readonly outcomes = new RequestOutcomes();
   readonly listeners = new Listeners();
   readonly overload: OverloadGuard;
@@ -94,7 +96,29 @@ export class Ingress {
       else this.overload.connections.onRequest(response, () => handlers.request(request, response));
     };
 
-    return openPort({ ...handlers, request: onRequest }, this.certificates, this.overload.connections, timeouts);
+    const { certificates, overload, containers } = this;
+    return openPort(
+      { ...handlers, request: onRequest },
+      certificates,
+      overload.connections,
+      containers.bypassByName,
+      timeouts,
+    );
+  }
+
+  /** Returns a function that takes a client of a published port, if that port leads to the HTTP port of its service. */
+  openPublished(): (client: Socket) => boolean {
+    const { certificates, overload, containers } = this;
+    const handlers = this.#handlers(({ socket }) => containers.routeAt(socket), 'client');
+    let server: Server | undefined;
+
+    return (client) => {
+      if (!containers.isHttpAt(client)) return false;
+
+      server ??= openPort(handlers, certificates, overload.connections, containers.bypassAtPort);
+      this.listeners.adopt(server, client);
+      return true;
+    };
   }
 
   /** Serves other services of an application. */
@@ -132,12 +156,19 @@ export class Ingress {
     if (domain === undefined && !isRedirected) return undefined;
 
     const name = domain ?? hostNameOf(host);
-    const hasTls = isRedirected && this.certificates.contextFor(name) !== undefined;
+    const hasTls = isRedirected && this.#mustUseTls(name);
     if (!url.startsWith('/') || (domain === undefined && !hasTls)) return undefined;
 
     const { scheme } = this.#proxies.originOf(request);
     if (hasTls && scheme === 'http') return `https://${name}${url}`;
     return domain && `${scheme}://${domain}${/:\d+$/.exec(host)?.[0] ?? ''}${url}`;
+  }
+
+  /** A proxy with a plain port redirects by itself, and answers its own challenges there. */
+  #mustUseTls(name: string): boolean {
+    const own = this.containers.tlsServerFor(name);
+
+    return own === undefined ? this.certificates.contextFor(name) !== undefined : own.httpPort === own.tlsPort;
   }
 
   #handlers(routeOf: (request: IncomingMessage) => Route | undefined, sender: Sender): Handlers {

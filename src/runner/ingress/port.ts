@@ -39,6 +39,9 @@ const defaultTimeouts: Timeouts = { headersMs: headersMsMax, idleMs: keepAliveMs
 type Http2Listener = (request: Http2ServerRequest, response: Http2ServerResponse) => void;
 type Accept = (socket: Duplex) => void;
 
+/** Takes an unread connection that is no plain HTTP/1.1, or calls `serve`. */
+export type Bypass = (client: Socket, protocol: 'tls' | 'http2', serve: () => void) => void;
+
 /** A port for plain HTTP/1.1. Its requests have the headers that an ingress has added. */
 export function openPlainPort(handlers: Handlers): Server {
   const port = createServer(tcpOptions);
@@ -50,6 +53,7 @@ export function openPort(
   handlers: Handlers,
   certificates: Certificates,
   gate: Pick<ConnectionGate, 'onConnection'>,
+  bypass: Bypass,
   timeouts = defaultTimeouts,
 ): Server {
   const port = createServer(tcpOptions);
@@ -72,8 +76,8 @@ export function openPort(
   return port.on('connection', (tcp) => {
     tcp.on('error', () => tcp.destroy());
     const onSorted = (isTls: boolean): void => {
-      if (isTls) tls.emit('connection', tcp);
-      else findVersion(tcp, timeouts, (isHttp2) => (isHttp2 ? http2 : http1)(tcp));
+      if (isTls) bypass(tcp, 'tls', () => tls.emit('connection', tcp));
+      else findVersion(tcp, timeouts, (isHttp2) => (isHttp2 ? bypass(tcp, 'http2', () => http2(tcp)) : http1(tcp)));
     };
     gate.onConnection(tcp, () => connections.sort(tcp, onSorted, silentMsMax));
   });

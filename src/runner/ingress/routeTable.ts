@@ -23,9 +23,12 @@ export class RouteTable {
 
     const isMeant = ({ domains }: Route): boolean =>
       recipients === undefined || domains.length === 0 || domains.includes(name);
-    return this.#routesByApp
-      .get(app)
-      ?.find((route) => route.path !== '' && isMeant(route) && isBelow(path, route.path));
+    const routes = this.#routesByApp.get(app) ?? [];
+    const first = routes.find((route) => route.path !== '' && isMeant(route) && isBelow(path, route.path));
+    if (first?.domains.length !== 0) return first;
+
+    // A service without domains gets only the requests that no other one names.
+    return routes.find((route) => route.path === first.path && route.domains.includes(name)) ?? first;
   }
 
   of(app: string, service: string): Route | undefined {

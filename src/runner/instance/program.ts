@@ -85,11 +85,12 @@ export class Program extends Instance<InstanceTask> implements Backend {
 
   override get report(): InstanceReport {
     const warning = this.isReady && this.problem !== '' && { checkWarning: this.problem };
-    const { ports, udpPorts = [] } = this.#workload ?? {};
+    const { ports, udpPorts = [], speaksHttp } = this.#workload ?? {};
     return {
       ...super.report,
       ...warning,
       ...(ports && { ports }),
+      ...(speaksHttp && { speaksHttp }),
       ...(udpPorts.length > 0 && { udpPorts }),
       lastRunMs: this.#lastRunMs,
       problem: this.problem || this.#ending,

@@ -24,7 +24,7 @@ export { PublicPorts } from './publicPorts.ts';
 export { RunnerStreams } from './runnerStreams.ts';
 export { StreamCredential, type TrustedPeers } from './streamCredential.ts';
 export { splice } from './tcp/splice.ts';
-export { type PortOfService, TcpRouter } from './tcp/tcpRouter.ts';
+export { type PortOfService, TcpRouter, type TcpTarget } from './tcp/tcpRouter.ts';
 export { connectDatagrams, DatagramStream } from './udp/datagramStream.ts';
 export { serveFlows } from './udp/udpFlows.ts';
 export {

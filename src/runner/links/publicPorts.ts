@@ -15,6 +15,8 @@ interface Listener {
 
 /** The ports of this machine that services have published. All maps are by `nameOfPort`. */
 export class PublicPorts {
+  /** Gets each TCP client first. Returns whether it has taken it. */
+  intercept = (_client: Socket): boolean => false;
   readonly #router: TcpRouter;
   readonly #hosts: readonly string[];
   readonly #onChange: () => void;
@@ -51,7 +53,7 @@ export class PublicPorts {
     const listeners = this.#hosts.map((host) =>
       protocol === 'udp'
         ? listenForUdp(host, published, (flow) => this.#pass(flow, name))
-        : listenForTcp(host, published, (client) => this.#pass(client, name)),
+        : listenForTcp(host, published, (client) => this.intercept(client) || this.#pass(client, name)),
     );
     this.#listeners.set(name, listeners);
 

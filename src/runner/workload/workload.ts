@@ -21,6 +21,7 @@ export interface Workload {
   /** The ports of a container that others can reach. */
   readonly ports?: readonly number[];
   readonly udpPorts?: readonly number[];
+  readonly speaksHttp?: boolean;
   readonly container?: VolumeUser;
   /** Whether it is done if it exits with code 0. */
   readonly mayComplete?: boolean;

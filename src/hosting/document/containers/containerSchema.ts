@@ -97,6 +97,7 @@ export const containerSchema = z.strictObject({
   entrypoint: words,
   command: words,
   port: portSchema.optional(),
+  tlsPort: portSchema.optional(),
   udpPorts: z
     .array(z.object({ target: portSchema, published: portSchema.optional() }))
     .max(publicPortsMax)

@@ -33,7 +33,10 @@ export async function withFreePorts(
       users.set(nameOfPort(port), user ?? `the service ${name}`);
       if (user === undefined) continue;
 
-      const isServed = isPublic(service) && spec.kind === 'container' && spec.container.port === port.target;
+      const isServed =
+        isPublic(service) &&
+        spec.kind === 'container' &&
+        [spec.container.port, spec.container.tlsPort].includes(port.target);
       if (!isServed || port.protocol === 'udp')
         return failure(`${name} cannot have port ${nameOfPort(port)}, because ${user} has it. Publish another one`);
 

@@ -12,7 +12,15 @@ import {
   workerMs,
 } from '../../workload/index.ts';
 import type { ImageConfig } from './images/manifest.ts';
-import { checkDefaults, firstCheckMsMin, listenMsMax, portPollMs, startingCheckMs, unhealthyMsMax } from './limits.ts';
+import {
+  checkDefaults,
+  firstCheckMsMin,
+  httpAttemptsMax,
+  listenMsMax,
+  portPollMs,
+  startingCheckMs,
+  unhealthyMsMax,
+} from './limits.ts';
 
 /** A running container, as its health checks see it. */
 export interface CheckedContainer {
@@ -25,6 +33,7 @@ export interface CheckedContainer {
   /** Returns the ports on which it listens. Unless `isUrgent`, they may be some seconds old. */
   readPorts(isUrgent?: boolean): Promise<readonly number[]>;
   connect(): Promise<Socket | undefined>;
+  onHttpResponse(): void;
   expand(template: string): string;
   /** Runs a command in it. Returns why that has failed; undefined after a success. */
   test(words: readonly string[], timeoutMs: number): Promise<string | undefined>;
@@ -110,7 +119,28 @@ function deafText(port: number, ports: readonly number[]): string {
 
 function probeFor(container: CheckedContainer, request: CheckRequest): Probe {
   const command = request.rules?.isExplicit ? undefined : commandProbe(container);
-  return command ?? (container.servesRequests ? requestProbe(container, request) : portProbe(container));
+  if (!container.servesRequests) return command ?? portProbe(container);
+
+  return command ? withHttpAttempts(command, container, request) : requestProbe(container, request);
+}
+
+/** The port for requests may be a guess, and a command does not show which protocol it has. */
+function withHttpAttempts(command: Probe, container: CheckedContainer, request: CheckRequest): Probe {
+  let attempts = httpAttemptsMax;
+  const onHttpResponse = (): void => {
+    attempts = 0;
+    container.onHttpResponse();
+  };
+  const http = requestProbe({ ...container, onHttpResponse }, request);
+
+  const run = async (): Promise<string | undefined> => {
+    const failure = await command.run();
+    if (failure === undefined && attempts-- > 0) void http.run();
+
+    return failure;
+  };
+
+  return { ...command, run };
 }
 
 function commandProbe({ settings: { check = {} }, config, expand, test }: CheckedContainer): Probe | undefined {
@@ -139,11 +169,12 @@ function commandProbe({ settings: { check = {} }, config, expand, test }: Checke
 
 const ownTiming = { startingMs: startupCheckMs, intervalMs: healthCheckMs, retries: failuresMax, patienceMs: 0 };
 
-function requestProbe({ settings, connect }: CheckedContainer, request: CheckRequest): Probe {
+function requestProbe({ settings, connect, onHttpResponse }: CheckedContainer, request: CheckRequest): Probe {
   const probe = new HealthProbe({ ...request, port: settings.port!, connect });
 
   const run = async (): Promise<string | undefined> => {
     const { status, isReady } = await probe.check();
+    if (status !== noResponse) onHttpResponse();
     if (isReady) return undefined;
 
     return status === noResponse

@@ -67,6 +67,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   #portTimer: NodeJS.Timeout | undefined;
   /** The restored dumps that it has to load, by their volumes. */
   #dumps = new Map<string, string>();
+  speaksHttp = false;
   fault: string | undefined;
 
   constructor(task: ContainerTask, image: UnpackedImage, init: WorkloadInit, host: ContainerHost) {
@@ -182,7 +183,11 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     const container = {
       settings: this.#settings,
       config: this.#image.config,
-      servesRequests: path !== '' && protocol === undefined,
+      servesRequests: path !== '' && protocol === undefined && this.#settings.port !== this.#settings.tlsPort,
+      onHttpResponse: () => {
+        if (!this.speaksHttp) this.#host.machine.changed();
+        this.speaksHttp = true;
+      },
       hasStartTimeout: startMs !== undefined,
       expand: this.variables.expand,
       readPorts: (isUrgent?: boolean) => this.#ports.read(request.group, isUrgent),

@@ -41,3 +41,5 @@ export const nameSeconds = 10;
 export const upstreamQueryMsMax = 2_000;
 export const openQueriesMax = 256;
 export const nameConnectionMsMax = 10_000;
+/** How often a container with a health check of its own is asked whether it speaks HTTP. */
+export const httpAttemptsMax = 3;
