@@ -30,7 +30,7 @@ const folders = [
 const releasedCommits = ['1c2f2605', '5f65bcea', '36fe1ad8'];
 
 async function planIn(folder: string): Promise<AppPlan> {
-  const { file } = await chosenAppIn(folder, {}, { shell: {}, secretsOf: async () => [] });
+  const { file } = await chosenAppIn(folder, {}, { shell: {}, setupOf: async () => ({ secrets: [] }) });
   return planSchema.parse(file);
 }
 

@@ -73,4 +73,6 @@ export const levelFor = {
   imageDatabases: 11,
   /** UDP, internal networks, and proxies with TLS of their own. */
   containerNetworks: 11,
+  /** Options of `deploy` that are remembered, and generated values. */
+  deploySetup: 11,
 } as const;

@@ -56,6 +56,7 @@ function addDeployCommand(program: Command, add: Add): void {
         ...ofCompose,
         'dockerfile',
         'check',
+        'domain',
       ]),
     )
     .option('--check', 'say what would run, and deploy nothing')
@@ -67,6 +68,13 @@ function addDeployCommand(program: Command, add: Add): void {
     .option('-f, --file <path>', 'a Compose file; repeat it to merge several', repeated)
     .option('--profile <name>', 'also run the Compose services of this profile; can be repeated', repeated)
     .option('--env-file <path>', 'variables for the Compose file, instead of .env; can be repeated', repeated)
+    .option(
+      '--domain <[service=]name[:port]>',
+      'serve it under this name; can be repeated, and is remembered',
+      repeated,
+    )
+    .option('--forget-domains', 'forget the names of earlier deployments')
+    .option('--paths-as-volumes', 'make empty volumes of the absolute data paths in a Compose file; is remembered')
     .option('--leave-data', 'go on although a renamed service gets an empty database or folder')
     .action(async (folder, options) => (await import('./apps/deploy.ts')).deploy(folder, options));
 }
@@ -186,6 +194,9 @@ function addSecretsCommand(program: Command, add: Add): void {
   add(secrets, 'remove <name> <secret>', 'remove a secret').action(async (name, secret, options) =>
     (await import('./apps/secrets.ts')).removeSecret(name, secret, options),
   );
+  add(secrets, 'generated <name>', 'show the values that were generated for the variables of a Compose file')
+    .option('--json', 'print them as JSON')
+    .action(async (name, options) => (await import('./apps/secrets.ts')).showGenerated(name, options));
   add(secrets, 'list <name>', 'show the names of the secrets')
     .option('--json', 'print them as JSON')
     .action(async (name, options) => (await import('./apps/secrets.ts')).listSecrets(name, options));

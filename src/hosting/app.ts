@@ -1,3 +1,4 @@
+import type { Remembered } from '../httpApi/index.ts';
 import type { Claim } from './domains/owners.ts';
 import { type Count, hasInstances, type StoredService } from './service/index.ts';
 
@@ -24,6 +25,7 @@ export interface AppPlan {
   readonly shell?: 'bash' | undefined;
   /** No file lists secrets, so each release gives its services all of them. */
   readonly hasAllSecrets?: true | undefined;
+  readonly remembered?: Remembered | undefined;
 }
 
 /** Files, settings and secrets together. A rollback restores all three. */

@@ -24,6 +24,12 @@ export {
   wantedOf,
 } from './app.ts';
 export { freeBytesOn, roomFor } from './capacity.ts';
+export {
+  generatedNamesIn,
+  generatedSecretsOf,
+  shapeOfVariable,
+  type ValueShape,
+} from './containers/generatedValues.ts';
 export { dataPlaceOf, withImageDatabase } from './containers/imageDatabase.ts';
 export { holdersOfImage, inImageOrder, savedImagesOf, shortDigest, type WantedImage } from './containers/imageOrder.ts';
 export { withReplacements } from './containers/replacement.ts';

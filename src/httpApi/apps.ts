@@ -100,6 +100,36 @@ export interface AppReport {
   }[];
 }
 
+/** A domain that `deploy --domain` has given to a service. `port`: in its container; missing: as without the option. */
+export interface GivenDomain {
+  readonly service: string;
+  readonly domain: string;
+  readonly port?: number | undefined;
+}
+
+/** The choices of one deployment that hold for the next ones too. */
+export interface Remembered {
+  readonly domains?: readonly GivenDomain[] | undefined;
+  /** The domain of the policy, from when the application got its name. */
+  readonly baseDomain?: string | undefined;
+  /** Paths of the host in its Compose file are volumes. */
+  readonly hasPathsAsVolumes?: true | undefined;
+  /** The labels of proxies and the variables of Coolify count. Missing if it began before version 0.6.0. */
+  readonly followsHints?: true | undefined;
+}
+
+/** What a client needs to know to plan the next release of an application, which need not exist. */
+export interface AppSetup {
+  /** The names of its secrets. */
+  readonly secrets: readonly string[];
+  /** Missing while the system has peers that would forget them. */
+  readonly remembered?: Remembered | undefined;
+  /** The domain of the policy. */
+  readonly baseDomain?: string | undefined;
+  /** A live service gets the requests under the name of the application. */
+  readonly hasDefaultRoute?: boolean;
+}
+
 /** The log of an instance or a run on a peer. It stays for some time after the end of that. */
 export interface LogReport {
   /** Such as `web.3`, `nightly@2026-12-21T03:00Z` or `prepare@v7`. */

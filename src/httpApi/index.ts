@@ -2,7 +2,16 @@
 
 export type { AlertNotification, AlertTestReport } from './alerts.ts';
 export type { DataReport } from './appData.ts';
-export type { AppReport, CertificateReport, DeployLine, DomainReport, LogReport } from './apps.ts';
+export type {
+  AppReport,
+  AppSetup,
+  CertificateReport,
+  DeployLine,
+  DomainReport,
+  GivenDomain,
+  LogReport,
+  Remembered,
+} from './apps.ts';
 export { isRollingOut, stateOfApp } from './apps.ts';
 export type { AuditReport, RotationReport } from './audit.ts';
 export {

@@ -39,7 +39,7 @@ async function compare(path: string): Promise<{ readonly outcome: string; readon
   const validity = reference === undefined ? 'invalid' : 'valid';
 
   try {
-    const app = await composeAppIn(dirname(path), { file: [path] }, { shell, secretsOf: async () => [] });
+    const app = await composeAppIn(dirname(path), { file: [path] }, { shell, setupOf: async () => ({ secrets: [] }) });
     const errors = [planSchema.safeParse(app.file), valuesSchema.safeParse(app.values)].flatMap(
       ({ error }) => error?.message ?? [],
     );

@@ -20,6 +20,7 @@ import {
 import {
   bytesPerHour,
   choice,
+  domainName,
   duration,
   folder,
   type Notation,
@@ -142,6 +143,12 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     notation: duration({ min: everyLeast, max: everyMost, never }, 'h'),
     about: 'how often the copies of a cell or a volume are compared',
     alsoCalled: ['scrub-hours'],
+  },
+  baseDomain: {
+    name: 'domain',
+    notation: domainName,
+    about: 'public services without a domain get a name below it at their next deployment',
+    alsoCalled: ['base-domain', 'wildcard'],
   },
   'backup.folder': {
     name: 'backup.folder',

@@ -26,3 +26,5 @@ export const backupEveryMs = 86_400_000;
 export const backupsKept = 7;
 /** Maximum length of the URL of a webhook. */
 export const urlLengthMax = 2_048;
+/** It leaves room for the name of a service. */
+export const baseDomainLengthMax = 128;

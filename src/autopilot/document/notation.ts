@@ -1,6 +1,6 @@
 import { addressForms, locationOf } from '../../backup/index.ts';
 import type { SettingValue } from '../index.ts';
-import { pathLengthMax, urlLengthMax } from './limits.ts';
+import { baseDomainLengthMax, pathLengthMax, urlLengthMax } from './limits.ts';
 
 /** How a document writes the values of a setting. */
 export interface Notation {
@@ -100,6 +100,18 @@ export const folder: Notation = {
   parse: (text) => (/^\/[^\0\n]*$/.test(text) && text.length <= pathLengthMax ? text : undefined),
   print: String,
   guess: () => undefined,
+};
+
+export const domainPattern = /^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)*[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
+
+export const domainName: Notation = {
+  allowed: 'a domain, such as apps.example.org',
+  parse(text) {
+    const name = text.toLowerCase();
+    return name.length <= baseDomainLengthMax && name.includes('.') && domainPattern.test(name) ? name : undefined;
+  },
+  print: String,
+  guess: (text) => domainName.parse(text.replaceAll(/^https?:\/\/|\*\.|[./]$/g, ''))?.toString(),
 };
 
 /** A URL, which may have a login. */

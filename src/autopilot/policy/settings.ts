@@ -33,6 +33,8 @@ export interface Settings {
   readonly scriptBudgetMs: number;
   /** The authority of the loops of each axis. */
   readonly authority: Readonly<Record<Axis, Authority>>;
+  /** Public services without a domain get a name below this one. */
+  readonly baseDomain?: string;
   /** Regular backups; undefined: none. */
   readonly backup: BackupPolicy | undefined;
   /** The URL that is called when an alert fires or is resolved; undefined: none. */

@@ -27,6 +27,7 @@ export async function change(path: string, flags: PeerFlags, body?: string, meth
     readonly release?: number;
     readonly instances?: Range;
     readonly unused?: readonly string[];
+    readonly hasKeptSecrets?: true;
   };
 }
 
@@ -36,8 +37,11 @@ export async function changeApp(what: keyof typeof done, name: string, flags: Pe
 }
 
 export async function removeApp(name: string, flags: PeerFlags): Promise<void> {
-  await change(`/apps/${name}`, flags, undefined, 'DELETE');
+  const { hasKeptSecrets } = await change(`/apps/${name}`, flags, undefined, 'DELETE');
   console.log(`${name} is removed. Its instances stop.`);
+  if (hasKeptSecrets)
+    console.log('Its generated values stay, because its data needs them. To delete them, remove it again.');
+
   // The list also has the data of earlier releases. Peers before 0.4.0 have no list.
   const all = await fetchJson<readonly DataReport[]>('/app-data', flags).catch(() => []);
   for (const { app, service, kind } of all)

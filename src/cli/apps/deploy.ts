@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { levelFor } from '../../base/index.ts';
 import { dataKindOf, hasRequestLimits, needsContainerLevel, needsNetworkLevel } from '../../hosting/index.ts';
-import type { AppReport, StatusReport } from '../../httpApi/index.ts';
+import type { StatusReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { deployPollMs, featureLevelMsMax } from '../limits.ts';
@@ -11,6 +11,7 @@ import { archivesOf, uploadArchive } from './imageArchives.ts';
 import { writeAppFile } from './initialFile.ts';
 import { packedRelease, releaseLine } from './packedFiles.ts';
 import { PatientReader } from './patientReader.ts';
+import { readSetup } from './project/appSetup.ts';
 import { chosenAppIn } from './project/chosenApp.ts';
 import { type CheckFlags, checkDeployment } from './project/deployCheck.ts';
 import { followRollout } from './rollout.ts';
@@ -32,7 +33,7 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
 
   const app = await chosenAppIn(folder, flags, {
     shell: process.env,
-    secretsOf: (name) => readSecretNames(name, flags),
+    setupOf: (name) => readSetup(name, flags),
   });
   const { name, file } = app;
   if (file.services.some(({ backlog }) => backlog !== undefined))
@@ -62,12 +63,6 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (done.kind !== 'release')
     throw new Exit(1, `Nothing was deployed: ${done.kind === 'error' ? done.error : done.code}.`);
   await followRollout(name, done.release, flags);
-}
-
-/** Exits if no peer answers: a secret that was missed would become an empty variable. */
-async function readSecretNames(name: string, flags: PeerFlags): Promise<readonly string[]> {
-  const apps = await new PatientReader(flags).read<readonly AppReport[]>('/apps');
-  return apps.find((app) => app.name === name)?.secrets ?? [];
 }
 
 /** An older peer would drop the field from the plan, or ignore it as the manager. */

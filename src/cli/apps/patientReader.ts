@@ -23,12 +23,12 @@ export class PatientReader {
     this.#patienceMs = patienceMs;
   }
 
-  /** Throws an `Exit` if a peer refuses the request, or with code 3 if none answers for too long. */
-  async read<T>(path: string): Promise<T> {
+  /** Throws an `Exit` if a peer refuses the request, or with code 3 if none answers for too long. `missing`: the result if the peer lacks that route. */
+  async read<T>(path: string, missing?: T): Promise<T> {
     const state = this.#ongoing ? `${this.#ongoing} continues without this command.` : 'Nothing was changed so far.';
 
     for (const endMs = performance.now() + this.#patienceMs; performance.now() < endMs; await pause(deployPollMs)) {
-      const text = await this.#tryToRead(path);
+      const text = await this.#tryToRead(path, missing);
       if (text !== undefined) return JSON.parse(text) as T;
 
       if (!this.#hasWarned) console.error(`Waiting for a peer that is busy or restarts. ${state}`);
@@ -43,7 +43,7 @@ export class PatientReader {
   }
 
   /** Returns undefined if another attempt may succeed. */
-  async #tryToRead(path: string): Promise<string | undefined> {
+  async #tryToRead(path: string, missing: unknown): Promise<string | undefined> {
     const { http, data } = this.#flags;
     const urls = candidates(http, data).sort((a, b) => Number(b === lastAnswering()) - Number(a === lastAnswering()));
     const response = await fetchFirst(urls, path, 'GET', undefined, undefined, this.#timeoutMs);
@@ -51,6 +51,7 @@ export class PatientReader {
     const isAbsent = response === undefined && !urls.some(hasTimedOut);
     if (isAbsent && this.#ongoing === undefined) throw new Exit(3, unreachable(urls, data));
     if (response === undefined) return undefined;
+    if (response.status === 404 && missing !== undefined) return JSON.stringify(missing);
     if (!response.ok && !busyStatuses.includes(response.status)) throw new Exit(1, await refusalIn(response));
 
     // The peer may stop or stall in the middle of its response.

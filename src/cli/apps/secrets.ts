@@ -68,3 +68,14 @@ export async function listSecrets(
   if (json) return console.log(JSON.stringify(secrets));
   console.log(secrets.length === 0 ? `${name} has no secrets.` : secrets.join('\n'));
 }
+
+export async function showGenerated(
+  name: string,
+  { json, ...flags }: PeerFlags & { readonly json?: boolean },
+): Promise<void> {
+  const values = await change(`/apps/${name}/generated`, flags);
+  if (json) return console.log(JSON.stringify(values));
+
+  const lines = Object.entries(values).map(([secret, value]) => `${secret}=${value}`);
+  console.log(lines.join('\n') || `${name} has no generated values.`);
+}

@@ -1,7 +1,7 @@
+import { domainPattern } from '../../autopilot/document/index.ts';
 import { failure, type Result, success } from '../../base/index.ts';
 import { type Address, rootPath } from '../index.ts';
 import { pathLengthMax } from './limits.ts';
-import { domainPattern } from './readers/routeFields.ts';
 
 /** Reads `shop.example.org` or `shop.example.org/blog`. */
 export function parseAddress(text: string): Result<Address, string> {

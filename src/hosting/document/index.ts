@@ -10,6 +10,7 @@ export { planOfDockerfile } from './containers/dockerfilePlan.ts';
 export { DockerIgnore } from './containers/dockerIgnore.ts';
 export { newService } from './defaults.ts';
 export { adviceIn, commandsOf, type FoundPlan, planFrom, withBuild } from './folderPlan.ts';
+export { type DomainOption, parseDomainOption, withDomains } from './givenDomains.ts';
 export { textLengthMax } from './limits.ts';
 export { hasRedisClient, type PlanFiles, packageProblemIn } from './packageJson.ts';
 export { isBelow, isWithin } from './paths.ts';

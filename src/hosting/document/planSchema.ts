@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { type AppPlan, type Job, partsMax, releaseValuePrefix } from '../index.ts';
+import { type AppPlan, domainsMax, type Job, partsMax, releaseValuePrefix } from '../index.ts';
 import type { StoredService } from '../service/index.ts';
+import { hostNameSchema, portSchema } from './containers/containerSchema.ts';
 import type { FieldTable, OpenService } from './fieldRow.ts';
 import { appFields, jobFields, nameSchema, serviceFields, variableSchema } from './fields.ts';
 import { secretsMax, textLengthMax } from './limits.ts';
@@ -17,6 +18,17 @@ function objectOf<Target>(shape: z.ZodRawShape): z.ZodType<Target> {
 
 const service = objectOf<StoredService>({ name: nameSchema, ...shapeOf<OpenService>(serviceFields) });
 const job = objectOf<Job>({ name: nameSchema, ...shapeOf(jobFields) });
+
+const flag = z.literal(true).optional();
+const remembered = z.object({
+  domains: z
+    .array(z.object({ service: nameSchema, domain: hostNameSchema, port: portSchema.optional() }))
+    .max(partsMax * domainsMax)
+    .optional(),
+  baseDomain: hostNameSchema.optional(),
+  hasPathsAsVolumes: flag,
+  followsHints: flag,
+});
 
 /** The peer derives the kept folder of a container from its mounts. */
 function isConsistent({
@@ -56,5 +68,6 @@ export const planSchema = objectOf<AppPlan>({
   services: z.array(service.refine(isConsistent, 'Its settings do not fit its kind')).max(partsMax),
   jobs: z.array(job).max(partsMax),
   ...shapeOf(appFields),
-  hasAllSecrets: z.literal(true).optional(),
+  hasAllSecrets: flag,
+  remembered: remembered.optional(),
 });

@@ -19,7 +19,8 @@ function write(files: Readonly<Record<string, string>>): void {
   }
 }
 
-const read = (flags: FormatFlags = {}) => chosenAppIn(folder, flags, { shell: {}, secretsOf: async () => ['TOKEN'] });
+const read = (flags: FormatFlags = {}) =>
+  chosenAppIn(folder, flags, { shell: {}, setupOf: async () => ({ secrets: ['TOKEN'] }) });
 const web = (keys: string) => ({ 'compose.yaml': `services:\n  web: { image: a, ${keys} }\n` });
 
 test('a folder that runs without containers still does, and options choose the other formats', async () => {

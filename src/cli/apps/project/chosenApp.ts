@@ -8,6 +8,7 @@ import {
   planProblemsOf,
   textLengthMax,
   valuesSchema,
+  withDomains,
 } from '../../../hosting/document/index.ts';
 import { Exit } from '../../exit.ts';
 import { counted } from '../../format.ts';
@@ -20,6 +21,7 @@ import {
   nameFrom,
   secretFilesIn,
 } from '../appFolder.ts';
+import { domainOptionsIn, withOptions } from './appSetup.ts';
 import { type ComposeFlags, type ComposeHost, composeAppIn } from './composeApp.ts';
 import { LocalProject } from './localProject.ts';
 import { packageAdviceFor } from './packageAdvice.ts';
@@ -54,19 +56,33 @@ async function readChosenFormat(folder: string, flags: FormatFlags, host: Compos
   if (!statSync(folder).isDirectory()) throw new Exit(2, `${folder} is no folder. Name a Compose file with --file.`);
 
   if (flags.compose || flags.file || flags.profile || flags.envFile) return composeAppIn(folder, flags, host);
-  if (flags.dockerfile) return dockerfileAppIn(folder, flags.name);
+  if (flags.dockerfile) return withNames(dockerfileAppIn(folder, flags.name), flags, host);
 
   const composeFile = composeFileNames.find((name) => existsSync(join(folder, name)));
   const hasDockerfile = existsSync(join(folder, 'Dockerfile'));
   if (composeFile && !hasOwnPlan(folder)) return composeAppIn(folder, flags, host);
-  if (hasDockerfile && !hasOwnPlan(folder)) return dockerfileAppIn(folder, flags.name);
+  if (hasDockerfile && !hasOwnPlan(folder)) return withNames(dockerfileAppIn(folder, flags.name), flags, host);
 
   const app = ownAppIn(folder, flags.name);
   const unused = [
     ...(composeFile ? [`${composeFile} is not used. To deploy it instead, add --compose`] : []),
     ...(hasDockerfile && !hasBuild(app) ? ['Dockerfile is not used. To deploy it instead, add --dockerfile'] : []),
   ];
-  return { ...app, notes: [...app.notes, ...unused] };
+  return withNames({ ...app, notes: [...app.notes, ...unused] }, flags, host);
+}
+
+/** Adds the domains that are not in its file. The problems of the file come first, and need no peer. */
+async function withNames(app: DeployedApp, flags: FormatFlags, host: ComposeHost): Promise<DeployedApp> {
+  checkAsPeer(app);
+
+  const options = domainOptionsIn(flags);
+  const setup = withOptions(await host.setupOf(app.name), flags);
+  if (setup.remembered === undefined) return app;
+
+  const named = withDomains(app.file.services, { app: app.name, options, setup });
+  if (!named.ok) throw new Exit(2, `${named.error}. Nothing was deployed.`);
+
+  return { ...app, file: { ...app.file, ...named.value } };
 }
 
 function hasBuild({ file }: Pick<AppFolder, 'file'>): boolean {

@@ -1,12 +1,14 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import { isWithin, readCompose } from '../../../hosting/document/index.ts';
+import type { AppSetup } from '../../../httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import { type DeployedApp, textIn } from '../appFolder.ts';
+import { domainOptionsIn, type SetupFlags, setupOfNewApp, withOptions } from './appSetup.ts';
 import { InvalidFiles } from './invalidFiles.ts';
 import { LocalProject } from './localProject.ts';
 
-export interface ComposeFlags {
+export interface ComposeFlags extends SetupFlags {
   readonly name?: string;
   readonly file?: readonly string[];
   readonly envFile?: readonly string[];
@@ -16,16 +18,18 @@ export interface ComposeFlags {
 export interface ComposeHost {
   /** The variables of the shell. */
   readonly shell: Readonly<Record<string, string | undefined>>;
-  /** Returns the names of the secrets that an application has. */
-  secretsOf(app: string): Promise<readonly string[]>;
+  setupOf(app: string): Promise<AppSetup>;
 }
 
-/** Reads the Compose project of a folder. It asks for the application's secrets only if a variable has no value. */
+/** Reads the Compose project of a folder: once for the name of the application, and then with what the peers know of that. */
 export async function composeAppIn(folder: string, flags: ComposeFlags, host: ComposeHost): Promise<DeployedApp> {
-  const first = read(folder, flags, host, []);
-  const secrets = first.unset.length > 0 ? await host.secretsOf(first.name) : [];
-  const { root, project, name, plan, notes, warnings } =
-    secrets.length > 0 ? read(folder, flags, host, secrets) : first;
+  const first = read(folder, flags, host, setupOfNewApp);
+  const setup = await host.setupOf(first.name).catch((error: Error) => {
+    if (first.plan.ok) throw error;
+    return setupOfNewApp;
+  });
+
+  const { root, project, name, plan, notes, warnings } = read(folder, flags, host, setup);
   if (!plan.ok) throw new InvalidFiles(plan.error, (file) => shownTextOf(file, project), warnings);
 
   // A release cannot be empty.
@@ -43,7 +47,7 @@ export async function composeAppIn(folder: string, flags: ComposeFlags, host: Co
   };
 }
 
-function read(folder: string, flags: ComposeFlags, { shell }: ComposeHost, secrets: readonly string[]) {
+function read(folder: string, flags: ComposeFlags, { shell }: ComposeHost, setup: AppSetup) {
   const paths = (flags.file ?? []).map((path) => pathOf(path, folder));
   const home = paths[0] === undefined ? resolve(folder) : dirname(paths[0]);
   const root = isWithin(relative(folder, home)) ? folder : home;
@@ -58,7 +62,8 @@ function read(folder: string, flags: ComposeFlags, { shell }: ComposeHost, secre
     envFiles,
     profiles: flags.profile ?? [],
     shell: new Map(Object.entries({ ...shell, PWD: resolve(root) })),
-    secrets,
+    setup: withOptions(setup, flags),
+    domains: domainOptionsIn(flags),
     givenName: flags.name,
     folderName: basename(home),
   });

@@ -2,20 +2,23 @@ import { kindOf } from '../../../hosting/service/index.ts';
 import { Exit } from '../../exit.ts';
 import type { PeerFlags } from '../../httpClient.ts';
 import type { DeployedApp } from '../appFolder.ts';
-import { secretsOf } from '../initialFile.ts';
 import { packedRelease, releaseLine } from '../packedFiles.ts';
+import { guessSetup } from './appSetup.ts';
 import { chosenAppIn, type FormatFlags } from './chosenApp.ts';
 import { InvalidFiles } from './invalidFiles.ts';
+import { outlookOf } from './outlook.ts';
 import { planLines } from './planLines.ts';
 
 export interface CheckFlags extends FormatFlags, PeerFlags {
   readonly json?: boolean;
 }
 
+const volumeNeeds = 'Volumes survive a machine if the peers can mount them. deploy warns if they cannot.';
+
 /** Says what a deployment would run. It changes nothing, and needs no running system. */
 export async function checkDeployment(folder: string, flags: CheckFlags): Promise<void> {
   try {
-    const app = await chosenAppIn(folder, flags, { shell: process.env, secretsOf: (name) => secretsOf(name, flags) });
+    const app = await chosenAppIn(folder, flags, { shell: process.env, setupOf: (name) => guessSetup(name, flags) });
     const packed = await packedRelease(app);
 
     console.log(flags.json ? jsonOf(app) : textOf(app, packed));
@@ -30,7 +33,9 @@ export async function checkDeployment(folder: string, flags: CheckFlags): Promis
 }
 
 function jsonOf({ name, source, file, files, notes }: DeployedApp): string {
-  return JSON.stringify({ ...file, name, source, files, notes, problems: [] });
+  const services = file.services.map((service) => ({ ...service, ...outlookOf(service) }));
+
+  return JSON.stringify({ ...file, services, name, source, files, notes, problems: [] });
 }
 
 function textOf(app: DeployedApp, packed: Buffer): string {
@@ -42,6 +47,7 @@ function textOf(app: DeployedApp, packed: Buffer): string {
     ...planLines(app.file),
     ...app.notes,
     ...needs,
+    ...(app.file.services.some((one) => outlookOf(one).onLoss === 'volume') ? [volumeNeeds] : []),
     'No problems. Nothing was deployed.',
   ].join('\n');
 }

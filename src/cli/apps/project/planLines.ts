@@ -11,6 +11,7 @@ import {
 } from '../../../hosting/index.ts';
 import { type InstanceSpec, isPublic, kindOf, type StoredService, specOf } from '../../../hosting/service/index.ts';
 import { counted } from '../../format.ts';
+import { lossTexts, outlookOf } from './outlook.ts';
 
 /** A label and its text. Rows without a text are left out. */
 type Row = readonly [label: string, text: string | undefined];
@@ -33,7 +34,8 @@ export function planLines({ services, jobs, prepare }: AppPlan): readonly string
 function serviceLines(service: StoredService): readonly string[] {
   const { name, instances } = service;
   const spec = specOf(service);
-  if (spec.kind === 'redis' || spec.kind === 'postgres') return [`${name}: managed ${spec.kind}`];
+  if (spec.kind === 'redis' || spec.kind === 'postgres')
+    return [`${name}: managed ${spec.kind}`, ...linesOf(outlookRows(service))];
 
   const { route, publicPorts } = spec.access;
   const addresses = route && (route.domains.map((domain) => domain + route.path).join(', ') || route.path);
@@ -42,17 +44,32 @@ function serviceLines(service: StoredService): readonly string[] {
   const rows: readonly Row[] = [
     ...rowsOfKind(spec, service),
     ['HTTP', addresses && addresses + toPort(service.container?.port)],
+    ['HTTPS', service.container?.tlsPort ? `unread${toPort(service.container.tlsPort)}` : undefined],
     ...publicPorts.map(
       ({ published, target, protocol = 'tcp' }): Row => [protocol.toUpperCase(), `${published}${toPort(target)}`],
     ),
     ['scaling', isUnscaled ? `none without goal or backlog, so it stays at ${instances.min}` : undefined],
     ['variables', [...Object.keys(service.environment), ...service.secrets].join(', ')],
     ['also named', service.aliases?.join(', ')],
+    ...outlookRows(service),
   ];
 
   return [
     `${name}: ${instances.min < instances.max ? `${instances.min} to ` : ''}${counted(instances.max, 'instance')}`,
-    ...rows.flatMap(([label, text]) => (text ? `  ${label.padEnd(labelWidth)}${text}` : [])),
+    ...linesOf(rows),
+  ];
+}
+
+function linesOf(rows: readonly Row[]): readonly string[] {
+  return rows.flatMap(([label, text]) => (text ? `  ${label.padEnd(labelWidth)}${text}` : []));
+}
+
+function outlookRows(service: StoredService): readonly Row[] {
+  const { reachableAt, onLoss } = outlookOf(service);
+
+  return [
+    ['reachable', reachableAt.length === 0 ? 'only within the application' : undefined],
+    ['on a loss', lossTexts[onLoss]],
   ];
 }
 

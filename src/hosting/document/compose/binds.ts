@@ -1,11 +1,11 @@
-import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { shellWord } from '../../../base/index.ts';
-import { type DeployedPath, volumeNamePattern } from '../../service/index.ts';
+import type { DeployedPath } from '../../service/index.ts';
 import { isDatabaseImage } from '../containers/wellKnown.ts';
 import { isBelow } from '../paths.ts';
 import { refuse } from './model/findings.ts';
 import { fileOf, locationOf } from './model/localFiles.ts';
+import { volumeNameOf } from './names.ts';
 import type { Location } from './projectFolder.ts';
 import type { Bind, Draft } from './service/draft.ts';
 import { addMount, addText } from './service/volumeKeys.ts';
@@ -19,9 +19,6 @@ interface Use extends Bind, Location {
  * changes of each release. `empty`: a volume that gets nothing.
  */
 type Treatment = 'hidden' | 'copy' | 'following' | 'empty';
-
-const hashDigits = 8;
-const readableLength = 100;
 
 /** Turns the paths of the project that services mount into files of the release, and into volumes. */
 export function mountBinds(drafts: readonly Draft[], app: string): void {
@@ -74,14 +71,9 @@ function mount(use: Use, treatment: Treatment): void {
   }
 }
 
-/** The name is the same from whichever folder the project is deployed, and differs for different paths. */
+/** The name is the same from whichever folder the project is deployed. */
 function volumeOf({ draft, path }: Use): string {
-  const relative = posix.relative(`/${draft.model.folder}`, `/${path}`);
-  const plain = ['project', ...relative.split('/').filter(Boolean)].join('.');
-  if (!relative.includes('.') && relative !== '' && volumeNamePattern.test(plain)) return plain;
-
-  const hash = createHash('sha256').update(relative).digest('hex').slice(0, hashDigits);
-  return `${plain.replaceAll(/[^\w.-]/g, '_').slice(0, readableLength)}-${hash}`;
+  return volumeNameOf('project', posix.relative(`/${draft.model.folder}`, `/${path}`));
 }
 
 function checkWritableFile({ draft, source, path, target, kind }: Use): void {

@@ -1,5 +1,7 @@
 import { posix } from 'node:path';
+import type { AppSetup } from '../../../httpApi/index.ts';
 import { expand } from '../../index.ts';
+import type { DomainOption } from '../givenDomains.ts';
 import { type EnvFile, readEnvFile } from './model/envFile.ts';
 import { refuse } from './model/findings.ts';
 import { fileOf, locationOf, privateFileOf } from './model/localFiles.ts';
@@ -17,8 +19,8 @@ export interface ComposeRequest {
   readonly envFiles: readonly EnvFile[];
   readonly profiles: readonly string[];
   readonly shell: ReadonlyMap<string, string>;
-  /** The names of the application's secrets. */
-  readonly secrets: readonly string[];
+  readonly setup: AppSetup;
+  readonly domains: readonly DomainOption[];
   /** The name from the command line, and that of the folder of the first file. */
   readonly givenName: string | undefined;
   readonly folderName: string;

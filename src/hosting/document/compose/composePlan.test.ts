@@ -33,7 +33,8 @@ function outcomeOf(text: string, others: Files = {}, request: Partial<ComposeReq
     envFiles: [],
     profiles: [],
     shell: new Map(),
-    secrets: [],
+    setup: { secrets: [] },
+    domains: [],
     givenName: undefined,
     folderName: 'My_Shop',
     ...request,
@@ -115,7 +116,7 @@ test('files of variables have the syntax of Compose', () => {
 });
 
 test('the shell wins over .env, and both over secrets. A missing value gets a warning', () => {
-  const request = { shell: new Map([['A', 'shell']]), secrets: ['A', 'B', 'C'] };
+  const request = { shell: new Map([['A', 'shell']]), setup: { secrets: ['A', 'B', 'C'] } };
   const { environment, warnings } = read(web('environment: [X=$A $B $C $D]'), { '.env': 'A=file\nB=file' }, request);
 
   expect(environment).toEqual({ X: 'shell file <C> ' });
@@ -224,7 +225,7 @@ test('any value of any key gives problems, or a plan that the peers accept', () 
   const anyOf = (words: string) => fc.constantFrom(...words.split(/\s+/));
   const anyKey =
     anyOf(`build command entrypoint environment env_file healthcheck ports expose volumes tmpfs secrets configs user
-    ulimits deploy scale mem_limit cpus networks links extends depends_on volumes_from extra_hosts hostname profiles x-selfman`);
+    ulimits deploy scale mem_limit cpus networks links extends depends_on volumes_from extra_hosts hostname profiles labels x-selfman`);
   const innerKey = anyOf(
     'test retries type source target path replicas nofile aliases args tcp port store s constructor',
   );
@@ -237,7 +238,11 @@ test('any value of any key gives problems, or a plan that the peers accept', () 
 
   const property = fc.property(fc.dictionary(anyKey, nested(nested(anyScalar)), { minKeys: 1, maxKeys: 2 }), (keys) => {
     const text = JSON.stringify({ services: { web: { image: 'a', ...keys } }, secrets: { s: { environment: 'S' } } });
-    const { plan } = outcomeOf(text, { Dockerfile: '' }, { secrets: ['S'] });
+    const { plan } = outcomeOf(
+      text,
+      { Dockerfile: '' },
+      { setup: { secrets: ['S'], remembered: { followsHints: true } } },
+    );
 
     if (plan.ok) planSchema.parse(plan.value.file);
   });

@@ -1,20 +1,21 @@
 import { failure, type Result, success } from '../../../base/index.ts';
-import { partsMax } from '../../index.ts';
+import { partsMax, shapeOfVariable } from '../../index.ts';
 import type { StoredService } from '../../service/index.ts';
 import type { AppFile } from '../appFile.ts';
 import { mountsMax, planBytesMax, secretsMax } from '../limits.ts';
 import { mountBinds } from './binds.ts';
 import { type ComposeModel, type ComposeRequest, loadModel } from './composeModel.ts';
 import { Dependencies, hasNoReplicas } from './dependencies.ts';
-import { routeRequests } from './httpService.ts';
 import { type ComposeProblem, Findings, refuse } from './model/findings.ts';
 import { checkKeys } from './model/keys.ts';
-import { at, membersOf, type Place, type Setting } from './model/setting.ts';
+import { at, markedSecret, membersOf, type Place, type Setting } from './model/setting.ts';
 import { itemsOf, textOf } from './model/values.ts';
 import { normalisedName } from './names.ts';
-import type { ProjectFolder } from './projectFolder.ts';
 import { publishPorts } from './publicPorts.ts';
+import { routeRequests } from './routing/routes.ts';
+import { siteAddressOf } from './routing/siteVariables.ts';
 import type { Draft } from './service/draft.ts';
+import { httpHintPattern } from './service/processKeys.ts';
 import { readService } from './service/serviceReader.ts';
 import { markCandidate } from './stores/candidates.ts';
 
@@ -29,8 +30,6 @@ export interface ComposePlan {
 export interface ComposeOutcome {
   /** The name of the application. */
   readonly name: string;
-  /** The variables without a value. Secrets with these names would change the plan. */
-  readonly unset: readonly string[];
   readonly notes: readonly string[];
   /** One for each variable that has neither a value nor a default. */
   readonly warnings: readonly string[];
@@ -41,22 +40,45 @@ const topKeys = { honoured: 'name include services volumes networks secrets conf
 
 /** Turns a Compose project into a plan, or finds all of its problems. */
 export function readCompose(request: ComposeRequest): ComposeOutcome {
+  const first = readWith(request, []);
+
+  // The addresses of sites are variables of the file, and follow from its services.
+  return first.hasUnnamedSites ? readWith(request, first.drafts).outcome : first.outcome;
+}
+
+/** `earlier`: the services from the first reading. */
+function readWith(request: ComposeRequest, earlier: readonly Draft[]) {
+  const { secrets, remembered } = request.setup;
   const findings = new Findings();
   const unset = new Map<string, Place | undefined>();
+  const unnamedSites = new Set<string>();
 
-  const loaded = findings.attempt(() => loadModel(request, { findings, unset, secrets: request.secrets }));
+  const supply = (variable: string): string | undefined => {
+    if (!remembered?.followsHints) return undefined;
+    if (!httpHintPattern.test(variable)) return shapeOfVariable(variable) && markedSecret(variable);
+
+    const address = siteAddressOf(variable, earlier);
+    if (address === undefined) unnamedSites.add(variable);
+    return address ?? (variable.startsWith('SERVICE_URL') ? 'http://localhost' : 'localhost');
+  };
+
+  const loaded = findings.attempt(() => loadModel(request, { findings, unset, secrets, supply }));
   const name = request.givenName ?? normalisedName(loaded?.name ?? request.folderName, 'app');
-  const plan = loaded && findings.attempt(() => planOf(loaded, name, request.project, findings));
+  const drafts = loaded && findings.attempt(() => draftsOf(loaded, request, findings));
+  const plan = drafts?.length ? findings.attempt(() => planOf(loaded!, drafts, name, request, findings)) : undefined;
 
   const warnings = [...unset].flatMap(([variable, place]) => (place ? unsetWarning(variable, place, name) : []));
+  if (unnamedSites.size > 0)
+    warnings.push(`warning: without --domain, these variables name localhost: ${[...unnamedSites].join(', ')}`);
+
   const { problems, notes } = findings;
-  return {
+  const outcome: ComposeOutcome = {
     name,
-    unset: [...unset.keys()],
     notes: [...notes],
     warnings,
     plan: problems.length === 0 ? success(plan!) : failure(problems),
   };
+  return { outcome, drafts: drafts ?? [], hasUnnamedSites: unnamedSites.size > 0 };
 }
 
 function unsetWarning(variable: string, { file, line }: Place, app: string): string {
@@ -64,19 +86,33 @@ function unsetWarning(variable: string, { file, line }: Place, app: string): str
   return `${file}:${line}: warning: ${variable} is not set, so it is empty. ${advice}`;
 }
 
-function planOf(loaded: ComposeModel, name: string, project: ProjectFolder, findings: Findings): ComposePlan {
+function draftsOf(
+  loaded: ComposeModel,
+  { project, setup: { remembered = {} } }: ComposeRequest,
+  findings: Findings,
+): readonly Draft[] {
   const { model, variablesOf } = loaded;
   checkTopLevel(model, findings);
 
   const drafts = enabledServices(loaded, findings).map((one) =>
-    readService(one, { model, project, findings, variables: variablesOf(one.key) }),
+    readService(one, { model, project, findings, remembered, variables: variablesOf(one.key) }),
   );
   const dependencies = new Dependencies(drafts);
   for (const draft of drafts) dependencies.read(draft);
 
+  return drafts;
+}
+
+function planOf(
+  { model, files }: ComposeModel,
+  drafts: readonly Draft[],
+  name: string,
+  { setup, domains }: ComposeRequest,
+  findings: Findings,
+): ComposePlan {
   mountBinds(drafts, name);
   publishPorts(drafts);
-  routeRequests(drafts, findings);
+  const ofRoutes = routeRequests(drafts, { app: name, options: domains, setup }, findings);
   findings.each(drafts, (draft) => markCandidate(draft, drafts));
 
   const services = findings.each(drafts, (draft) => serviceOf(draft, drafts));
@@ -88,9 +124,16 @@ function planOf(loaded: ComposeModel, name: string, project: ProjectFolder, find
     );
 
   return {
-    file: { name, build: '', prepare: '', services, jobs: [] },
+    file: {
+      name,
+      build: '',
+      prepare: '',
+      services,
+      jobs: [],
+      remembered: setup.remembered && { ...setup.remembered, ...ofRoutes },
+    },
     values: Object.fromEntries(values),
-    sources: loaded.files,
+    sources: files,
   };
 }
 

@@ -32,6 +32,14 @@ export function isToolImage(source: ImageSource): boolean {
   return toolImages.test(imageNameOf(source));
 }
 
+export function isProxyImage(source: ImageSource): boolean {
+  return /^(caddy|nginx|traefik|haproxy|swag)$/.test(imageNameOf(source));
+}
+
+export function isUsualHttpPort(port: number | undefined): boolean {
+  return port !== undefined && usualHttpPorts.includes(port);
+}
+
 export function isDatabasePort(port: number): boolean {
   return databasePorts.includes(port);
 }

@@ -1,10 +1,9 @@
+import { domainPattern } from '../../../autopilot/document/index.ts';
 import { domainsMax } from '../../index.ts';
 import { isWorker, type StoredService } from '../../service/index.ts';
 import type { Advice, OpenService } from '../fieldRow.ts';
 import type { FieldValue } from '../fieldValue.ts';
 import { pathLengthMax } from '../limits.ts';
-
-export const domainPattern = /^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)*[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
 
 const domainAdvice = 'Use host names such as shop.example.org, without http:// and ports.';
 
@@ -24,7 +23,7 @@ export function readDomains(value: FieldValue, service: OpenService): Advice {
   return undefined;
 }
 
-function adviceForDomain(domain: string): string {
+export function adviceForDomain(domain: string): string {
   if (domain.includes('*')) return 'Wildcards are not supported. List each host name.';
   if (domain.includes('_')) return 'A host name cannot have an underscore. Use a dash.';
   if (/(?![a-z])\p{L}/u.test(domain)) return 'Write it in Punycode, which begins with xn--.';

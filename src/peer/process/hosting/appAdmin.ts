@@ -11,6 +11,7 @@ import {
   countOf,
   entryOf,
   freeBytesOn,
+  generatedSecretsOf,
   type Host,
   isRollingOut,
   isStepIn,
@@ -58,6 +59,8 @@ export interface Changed {
   readonly instances?: Count;
   /** The secrets that were just set and reach no service and no job. */
   readonly unused?: readonly string[];
+  /** The generated secrets of a removed application stay, until it is removed again. */
+  readonly hasKeptSecrets?: true;
 }
 
 export type AppChange = 'start' | 'stop' | 'restart';
@@ -176,7 +179,8 @@ export class AppAdmin {
       const nowMs = Date.now();
       const phase = target.wasLive || target.prepare === '' ? 'replacing' : 'preparing';
       const rollout = { to: target.number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
-      return { ...app, rollout: { ...rollout, rolledBackBy }, secrets: secretsOf(target, 'application') };
+      const secrets = { ...generatedSecretsOf(app), ...secretsOf(target, 'application') };
+      return { ...app, rollout: { ...rollout, rolledBackBy }, secrets };
     });
     this.#changed();
     return done.ok ? success({ release: done.value!.rollout!.to }) : done;
@@ -262,14 +266,18 @@ export class AppAdmin {
     const done = await this.#store.change(name, (app) => {
       if (app === undefined) throw new Error(unknown(name));
       files = app.releases.map((release) => release.files);
-      return undefined;
+
+      const secrets = generatedSecretsOf(app);
+      const mustKeep =
+        app.releases.some(({ remembered }) => remembered?.followsHints) && Object.keys(secrets).length > 0;
+      return mustKeep ? { ...newApp(name), secrets } : undefined;
     });
 
     this.#changed();
     if (!done.ok) return done;
 
     void this.#store.removeFiles(files);
-    return success({});
+    return success(done.value === undefined ? {} : { hasKeptSecrets: true });
   }
 
   /** A command with the files and settings of the release that serves, or of a first one that fails. */

@@ -2,21 +2,23 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LoopReport } from '../../../autopilot/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
+import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
   dataNameOf,
   type Host,
   type JobStatus,
+  newApp,
   noPlacements,
   type PlacedApp,
   type RunnerReport,
   unusedText,
 } from '../../../hosting/index.ts';
-import type { AppReport } from '../../../httpApi/index.ts';
+import type { AppReport, AppSetup } from '../../../httpApi/index.ts';
 import type { Log } from '../../../world/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
 import type { HostedData } from '../data/hostedData.ts';
 import type { Owners } from '../disk/storedPaths.ts';
+import { reachesLevel } from '../featureLevel.ts';
 import { deployKeyRetryMs, orphanSweepMs, reportMsMax } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
 import { recordClientOf, unreachable } from '../records/recordStore.ts';
@@ -25,10 +27,12 @@ import { withTimeLimit } from '../timeLimit.ts';
 import { AppAdmin, type CommandRequest, type Deployment } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
 import type { AppRuntime } from './appRuntime.ts';
+import { setupOf } from './appSetup.ts';
 import { AppStore } from './appStore.ts';
 import { CertificateController } from './certificates/certificateController.ts';
 import { CertificateRecords } from './certificates/certificateRecords.ts';
 import { DomainAdmin } from './domainAdmin.ts';
+import { GeneratedSecrets } from './generatedSecrets.ts';
 import type { HostRunner } from './hostRunner.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
 import { completePlan } from './planCompletion.ts';
@@ -39,6 +43,7 @@ import { type Client, printLine } from './runnerProcess.ts';
 export class HostedApps {
   readonly admin: AppAdmin;
   readonly domains: DomainAdmin;
+  readonly generated: GeneratedSecrets;
   readonly certificates: CertificateRecords;
   /** Missing if this peer runs no applications. */
   readonly runner: HostRunner | undefined;
@@ -61,6 +66,7 @@ export class HostedApps {
     const onChange = (): void => root.send(root.apps.reconcile);
     this.admin = new AppAdmin(this.#store, seal, onChange);
     this.domains = new DomainAdmin(this.#store, onChange);
+    this.generated = new GeneratedSecrets(this.#store, seal);
     this.certificates = new CertificateRecords(root.records, seal);
     if (runner === undefined) return;
 
@@ -109,6 +115,14 @@ export class HostedApps {
     return success(appReports({ apps, placements, hosts, figures, data: data.value }));
   }
 
+  async setupOf(name: string, baseDomain: string | undefined): Promise<Result<AppSetup, string>> {
+    const apps = await this.#store.apps();
+    if (apps === undefined) return failure(unreachable);
+
+    const setup = setupOf(apps.find((app) => app.name === name) ?? newApp(name), baseDomain);
+    return success((await reachesLevel(this.#root, levelFor.deploySetup)) ? setup : { secrets: setup.secrets });
+  }
+
   /** Returns what is known of the owners of files; nothing while the store is unreachable. */
   async owners(): Promise<Owners> {
     const found = await withTimeLimit(Promise.all([this.#store.apps(), this.#data.admin.list()]), reportMsMax);
@@ -137,6 +151,14 @@ export class HostedApps {
   ): Promise<Result<number, string>> {
     const unused = await this.admin.check(name, sent.plan);
     if (!unused.ok) return unused;
+
+    const generated = await this.generated.fill(name, sent.plan);
+    if (!generated.ok) return generated;
+    if (generated.value.length > 0)
+      await printLine(
+        client,
+        `Generated ${generated.value.join(', ')}. To see them: selfman secrets generated ${name}`,
+      );
 
     const parts = { root: this.#root, runtime: this.#runtime, store: this.#store, data: this.#data.admin };
     const plan = await completePlan({ ...parts, app: name, deployment: sent, mayLeaveData, client });

@@ -10,7 +10,7 @@ import { isAdmin, requesterOf } from '../http/httpAccess.ts';
 import { lines } from '../http/lineStream.ts';
 import { reportOrEvents } from '../http/polledEvents.ts';
 import { uploadFormIn } from '../http/uploadForm.ts';
-import { inputBytesMax, secretsBytesMax } from '../limits.ts';
+import { inputBytesMax, policyMsMax, secretsBytesMax } from '../limits.ts';
 import { jsonOr, type Operation, operation, reply } from './operation.ts';
 import { flag, optional, required, textOrEmpty } from './parameters.ts';
 
@@ -41,6 +41,17 @@ export const appOperations: readonly Operation[] = [
         return found.ok ? success(await health.withConditions(found.value)) : found;
       };
       return reportOrEvents('Cannot list the applications', list, watch);
+    },
+  }),
+  operation({
+    route: 'GET /apps/:name/setup',
+    role: 'read',
+    summary: 'JSON: what `deploy` needs to know to plan the next release (type `AppSetup`)',
+    async run({ apps, policy }, _, context) {
+      const found = await policy.read(policyMsMax);
+      const setup = found.ok ? await apps.setupOf(nameOf(context), found.value?.values.baseDomain) : found;
+
+      return jsonOr('Cannot read the application', setup, 503);
     },
   }),
   operation({
@@ -108,6 +119,13 @@ export const appOperations: readonly Operation[] = [
     bodyBytesMax: secretsBytesMax,
     summary: 'Sets secrets from JSON with names and values. null removes one',
     run: async ({ apps }, _, context) => replyTo(setSecrets(apps.admin, nameOf(context), await context.req.text())),
+  }),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/generated',
+    summary: 'JSON: the values of its generated secrets by their names. It changes nothing, and is in the audit trail',
+    run: async ({ apps }, _, context) =>
+      jsonOr('Cannot read the values', await apps.generated.reveal(nameOf(context)), 400),
   }),
   operation({
     ...codeChange,

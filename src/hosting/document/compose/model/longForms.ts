@@ -29,6 +29,7 @@ function longFormOf(setting: Setting): Setting {
     case 'args':
     case 'depends_on':
     case 'environment':
+    case 'labels':
     case 'networks':
       return asGroup(setting, /=(.*)/s);
     case 'extra_hosts':

@@ -30,6 +30,10 @@ export interface Setting {
 /** Stands before and after the name of an application's secret in a text. Only the peers know its value. */
 export const secretMark = '\0';
 
+export function markedSecret(name: string): string {
+  return secretMark + name + secretMark;
+}
+
 export function isNull({ text, items, entries }: Setting): boolean {
   return (text ?? items ?? entries) === undefined;
 }

@@ -1,12 +1,14 @@
 import { expand } from '../../../index.ts';
 import { textLengthMax } from '../../limits.ts';
 import type { Findings } from './findings.ts';
-import { type Place, type Setting, secretMark } from './setting.ts';
+import { markedSecret, type Place, type Setting } from './setting.ts';
 
 export interface VariablesHost {
   readonly findings: Findings;
   /** The names of the application's secrets. */
   readonly secrets: readonly string[];
+  /** Returns the value that Selfman gives a variable that has no other. */
+  supply(name: string): string | undefined;
   /** Collects the variables without a value, each with the first place that has no default for it. */
   readonly unset: Map<string, Place | undefined>;
 }
@@ -31,8 +33,8 @@ export class Variables {
 
   /** `neededAt`: the place for a warning if it has no value. */
   get(name: string, neededAt?: Place): string | undefined {
-    const { secrets, unset } = this.#host;
-    const value = this.local(name) ?? (secrets.includes(name) ? secretMark + name + secretMark : undefined);
+    const { secrets, supply, unset } = this.#host;
+    const value = this.local(name) ?? (secrets.includes(name) ? markedSecret(name) : supply(name));
     if (value === undefined) unset.set(name, unset.get(name) ?? neededAt);
 
     return value;

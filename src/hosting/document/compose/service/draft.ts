@@ -1,3 +1,4 @@
+import type { Remembered } from '../../../../httpApi/index.ts';
 import type { Container, StoredService } from '../../../service/index.ts';
 import type { Open } from '../../fieldRow.ts';
 import type { Findings } from '../model/findings.ts';
@@ -12,6 +13,7 @@ export interface Surroundings {
   readonly project: ProjectFolder;
   readonly findings: Findings;
   readonly variables: Variables;
+  readonly remembered: Remembered;
 }
 
 /** A service while it is read. */

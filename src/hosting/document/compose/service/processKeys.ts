@@ -19,7 +19,7 @@ export const processKeys: Readonly<Record<string, ReadKey>> = {
 };
 
 /** With these variables, Coolify's templates mark the service and the port for requests. */
-export const httpHintPattern = /^SERVICE_(?:FQDN|URL)_.+?(?:_(\d+))?$/;
+export const httpHintPattern = /^SERVICE_(?<form>FQDN|URL)_(?<site>.+?)(?:_(?<port>\d+))?$/;
 
 /** A variable without a value takes it from the shell. Returns undefined if it stays unset. */
 export function withValue(variable: Setting, { variables }: Draft): Setting | undefined {

@@ -28,9 +28,9 @@ const readers = {
 };
 
 const serviceKeys: Keys = {
-  honoured: `${Object.keys(readers).join(' ')} image build depends_on links volumes_from profiles extends`,
+  honoured: `${Object.keys(readers).join(' ')} image build depends_on links volumes_from labels profiles extends`,
   ignored: `annotations attach blkio_config cpu_count cpu_percent cpu_shares develop domainname exclude_from_hc label_file
-    labels logging mem_swappiness memswap_limit oom_kill_disable oom_score_adj pull_policy pull_refresh_after`,
+    logging mem_swappiness memswap_limit oom_kill_disable oom_score_adj pull_policy pull_refresh_after`,
   refused: {
     'it would give control of the host': 'privileged use_api_socket',
     'a container gets no devices of its host': 'devices device_cgroup_rules gpus',

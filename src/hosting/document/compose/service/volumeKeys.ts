@@ -1,3 +1,5 @@
+import { posix } from 'node:path';
+import { quoted } from '../../../../autopilot/document/index.ts';
 import { anonymousVolumeOf } from '../../../index.ts';
 import type { Mount } from '../../../service/index.ts';
 import { mountSchema } from '../../containers/containerSchema.ts';
@@ -7,6 +9,7 @@ import { checkKeys, type Keys } from '../model/keys.ts';
 import { locationOf } from '../model/localFiles.ts';
 import { at, membersOf, type Setting } from '../model/setting.ts';
 import { bytesOf, checked, flagOf, itemsOf, modeOf, textOf } from '../model/values.ts';
+import { volumeNameOf } from '../names.ts';
 import type { Draft, ReadKey } from './draft.ts';
 import { targetOf, type VolumeEntry, volumeEntryOf } from './volumeEntry.ts';
 
@@ -15,6 +18,11 @@ const declarationKeys: Keys = {
   ignored: 'labels',
   refused: { 'the peers keep and copy volumes themselves': 'driver driver_opts' },
 };
+
+const systemPathPattern =
+  /^\/((etc|usr|var)\/?)?$|^\/(dev|proc|sys|run|boot|lib|s?bin|usr\/(lib|s?bin|share)|var\/(run|lib\/docker)|etc\/(ssl|pki|hosts|passwd|group|machine-id|os-release))(\/|$)/;
+const filePattern =
+  /[^/]\.(conf|cnf|cfg|ini|json|ya?ml|toml|xml|env|pem|crt|key|sock|db3?|sqlite3?|sh|py|js|php|txt|log|sql)$|\/(\.env|Caddyfile)$/;
 
 export const volumeKeys: Readonly<Record<string, ReadKey>> = {
   volumes: readVolumes,
@@ -66,7 +74,8 @@ function addVolume({ setting, source, target, isReadOnly, skipsImage }: VolumeEn
   addMount(draft, checked(setting, mountSchema, mount, 'Use the name of a volume, or a path that begins with ./'));
 }
 
-function addBind({ setting, source: path, target, isReadOnly }: VolumeEntry, draft: Draft): void {
+function addBind(entry: VolumeEntry, draft: Draft): void {
+  const { setting, source: path, target, isReadOnly } = entry;
   const content = at(setting, 'content') ?? inlineContentOf(path, draft);
   if (content !== undefined) return addText(draft, target, content, content.text?.startsWith('#!') ? 0o755 : 0o644);
 
@@ -75,11 +84,31 @@ function addBind({ setting, source: path, target, isReadOnly }: VolumeEntry, dra
   if (/(docker|podman|containerd)\.sock$/.test(path))
     refuse(setting, 'The Docker socket is not supported: it would give control of the host. Remove it.');
 
+  const isOfHost = /^[/~]/.test(path) && (path.startsWith('~') || draft.project.locate(path) === undefined);
+  if (isOfHost && mayHoldData(path, target)) return addHostPath(entry, draft);
+
   const source = { ...setting, text: path };
   if (locationOf(source, draft.project).kind === 'missing' && !flagOf(at(setting, 'bind', 'create_host_path'), true))
     refuse(setting, `There is no ${path}. Create it, or fix the path.`);
 
   draft.binds.push({ source, target, isReadOnly });
+}
+
+/** An empty folder cannot stand in for a file, or for a part of the running system. */
+function mayHoldData(path: string, target: string): boolean {
+  return !systemPathPattern.test(posix.normalize(path)) && ![path, target].some((one) => filePattern.test(one));
+}
+
+function addHostPath({ setting, source, target, isReadOnly }: VolumeEntry, draft: Draft): void {
+  if (!draft.remembered.hasPathsAsVolumes)
+    refuse(
+      setting,
+      `${quoted(source)} is a path of the host, outside of the project. Add --paths-as-volumes to make it an empty volume, or use a path within the project.`,
+    );
+
+  const name = volumeNameOf('host', posix.normalize(source).replaceAll(/^\/|\/$/g, ''));
+  addMount(draft, { kind: 'volume', name, target, isReadOnly, skipsImage: true });
+  draft.findings.note(setting, `${source} is the volume ${name}, which begins empty. selfman files put fills it`);
 }
 
 /** In Coolify's templates one service has the `content` of a file, and others may mount it too. */
