@@ -61,6 +61,8 @@ export interface Rollout {
   readonly reason: string;
   /** The requester, if it is a rollback. */
   readonly rolledBackBy?: string;
+  /** The live release that the system has taken back by this rollout. */
+  readonly undone?: { readonly release: number; readonly reason: string };
   /** In the phase `failing`: its prepare command has not succeeded. */
   readonly isUnprepared?: boolean;
 }

@@ -12,6 +12,7 @@ import {
   massSilenceMsMax,
   onceStopMs,
   peersKnownMs,
+  releaseWatchMs,
   restartsMax,
   scaleMs,
   silentMsMax,
@@ -19,6 +20,7 @@ import {
 import type { PlacedApp } from './order.ts';
 import { type AppSnapshot, place } from './placement.ts';
 import type { Diagnoses } from './quarantine/diagnoses.ts';
+import { undoRegression } from './rollout/regression.ts';
 import { advance, type SlowPasses } from './rollout/rollout.ts';
 import { type BacklogChoice, BacklogScaler } from './scaling/backlog.ts';
 import { type Choice, Scaler } from './scaling/scaler.ts';
@@ -156,7 +158,8 @@ export class AppController {
   #decide(before: PlacedApp, input: ReconcileInput, isScaleDue: boolean): Change {
     const { nowMs, hosts } = input;
     const seen = this.#snapshotOf({ ...before, app: within(input.allowed, before.app) }, input);
-    const moved = advance(seen, this.#traffic, this.#slow);
+    const mayUndo = input.mayPlace && !isRollingOut(seen.app) && !this.#hasLostPeer(input);
+    const moved = mayUndo ? undoRegression(seen) : advance(seen, this.#traffic, this.#slow);
     const choices = new Map<string, Choice | BacklogChoice>();
     const app = isScaleDue && input.mayScale ? this.#scale(moved, input, choices) : moved;
 
@@ -174,6 +177,11 @@ export class AppController {
       this.#balancedMs = nowMs;
 
     return { before, app, placed: placeRuns({ ...seen, app, placed }), choices };
+  }
+
+  /** Then a release is not the likely cause of failures. */
+  #hasLostPeer({ nowMs }: ReconcileInput): boolean {
+    return [...this.#seenMs.values()].some((seenMs) => seenMs < nowMs && nowMs - seenMs < releaseWatchMs);
   }
 
   #snapshotOf({ app, placed }: PlacedApp, { nowMs, wallMs, hosts, diagnoses }: ReconcileInput): AppSnapshot {

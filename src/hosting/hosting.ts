@@ -316,6 +316,7 @@ class HostingPeer {
       containers,
       images = [],
       blockedPorts = [],
+      regressions = [],
     } = this.#init.runner.report;
     if (relay === '' && ingress === '') return;
 
@@ -334,6 +335,7 @@ class HostingPeer {
       ...(cannotMount && { cannotMount }),
       ...(images.length > 0 && { images }),
       ...(containers && { containers }),
+      ...(regressions.length > 0 && { regressions }),
       ...(blockedPorts.length > 0 && { blockedPorts }),
       freeBytes,
       traffic,

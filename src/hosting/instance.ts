@@ -1,4 +1,5 @@
 import type { ContainerSupport } from './containers/requirements.ts';
+import type { Regression } from './rollout/pathWatch.ts';
 
 /** An instance of a service, and the peer that is to run it. */
 export interface Placement {
@@ -149,6 +150,7 @@ export interface HostReport {
   readonly containers?: ContainerSupport;
   /** The images that it has, by `shortDigest`. */
   readonly images?: readonly string[];
+  readonly regressions?: readonly Regression[];
   /** The public ports that it cannot open. */
   readonly blockedPorts?: readonly number[];
 }

@@ -164,3 +164,19 @@ export const probeMsMax = 600_000;
 /** The pause after a diagnosis that has found no harmful peer. It doubles with each one. */
 export const diagnosisRestMs = 60_000;
 export const diagnosisRestMsMax = 86_400_000;
+
+/** For this long after a release has become live, its paths are compared with those of the release before. */
+export const releaseWatchMs = 300_000;
+/** The paths of one application that an ingress remembers, and the length of each. */
+export const watchedPathsMax = 1_000;
+export const watchedPathLengthMax = 200;
+/** A release has served a path if at most this share of its requests have failed. */
+export const servedFailureShareMax = 0.1;
+/** A path is broken after this many failures over this time, and whole again after this many successes in a row. */
+export const brokenFailuresMin = 3;
+export const brokenMsMin = 10_000;
+export const recoverySuccesses = 3;
+/** The manager waits for such successes, as after the failover of a database. */
+export const regressionConfirmMs = 15_000;
+/** A broken path is forgotten after this time without a failure. */
+export const brokenKeptMs = 86_400_000;

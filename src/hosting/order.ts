@@ -1,6 +1,6 @@
-import { type App, baseOf, entryOf, type Job, memoryOf, type Release, releaseOf } from './app.ts';
+import { type App, baseOf, entryOf, isRollingOut, type Job, memoryOf, type Release, releaseOf } from './app.ts';
 import { type WantedImage, wantedImagesOf } from './containers/imageOrder.ts';
-import { isStepIn, reasonToWait } from './containers/startOrder.ts';
+import { awaitedPortsIn, isStepIn, reasonToWait } from './containers/startOrder.ts';
 import { type DataSpec, dataNameOf, dataSpecsOf, releasesWithData } from './data/dataOrder.ts';
 import { type Owner, recipientsOf } from './domains/owners.ts';
 import { type Endpoint, endpointsOf } from './endpoints.ts';
@@ -56,6 +56,8 @@ export interface Assignment {
   readonly memoryLimitBytes?: number | undefined;
   /** Others wait until it has exited with code 0. */
   readonly isStep?: true;
+  /** Others rely on its container to listen when it is ready: at one of these ports, or without any at some port. */
+  readonly awaitedPorts?: readonly number[] | undefined;
   /** Why it must not start yet. */
   readonly reasonToWait?: string | undefined;
   readonly keep?: StoredService['keep'];
@@ -84,6 +86,8 @@ export interface Route extends RequestLimits {
   readonly release: number;
   readonly canary: number;
   readonly canaryShare: number;
+  /** Instances of two releases may answer, also behind this service. */
+  readonly isRollingOut?: true;
   /** Its only instance may be on its way from a peer that stops or is drained, so clients wait longer for it. */
   readonly isMoving?: true;
   /** Missing below `levelFor.overload`. */
@@ -121,7 +125,10 @@ export interface RunnerOrder {
 
 /** The actual state that a runner sends to its peer after each change. */
 export interface RunnerReport
-  extends Pick<HostReport, 'pinned' | 'volumes' | 'cannotMount' | 'containers' | 'images' | 'blockedPorts'> {
+  extends Pick<
+    HostReport,
+    'pinned' | 'volumes' | 'cannotMount' | 'containers' | 'images' | 'blockedPorts' | 'regressions'
+  > {
   /** Where it serves applications; empty if it cannot, for the reason in `problem`. */
   readonly ingress: string;
   readonly relay: string;
@@ -292,6 +299,7 @@ function assignmentOf(app: App, release: Release, service: StoredService, id: st
     ...containerOf(app, container, service),
     ...(keeper && { keeper }),
     ...(isStepIn(release, service) && { isStep: true }),
+    awaitedPorts: awaitedPortsIn(release, service),
     memoryBytes: memoryOf(app, service),
     check: isWorker(service, release.services) ? '' : check,
     checkRules: checkRulesOf(release, service),
@@ -381,7 +389,12 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
       })
       .filter(({ releases }) => releases.length > 0);
     const common = { app: app.name, service, path, domains, rates, bodyBytesMax, release: base, others };
-    return { ...common, canary, canaryShare: canary === 0 ? 0 : canaryShare };
+    return {
+      ...common,
+      ...(isRollingOut(app) && { isRollingOut: true }),
+      canary,
+      canaryShare: canary === 0 ? 0 : canaryShare,
+    };
   });
 }
 

@@ -21,7 +21,11 @@ export interface AppReport {
     readonly tookMs: number;
     /** Why it went back, or fails. */
     readonly reason: string;
+    /** The live release that the system has taken back by this rollout. */
+    readonly undone?: { readonly release: number; readonly reason: string };
   };
+  /** The live release has broken a path. `migration`: why the release before may no longer fit the data. */
+  readonly regression?: { readonly problem: string; readonly migration?: string | undefined };
   /** Releases to which it can go back, the newest last. */
   readonly releases: readonly { readonly number: number; readonly atMs: number; readonly wasLive: boolean }[];
   readonly services: readonly {

@@ -76,6 +76,7 @@ function scheduleReport(): void {
       blockedPorts: publicPorts.blocked,
       traffic: [...report.traffic, ...ingress.outcomes.refused],
       refusals: ingress.overload.refusals.counts,
+      regressions: ingress.releases.regressions,
       throttled,
     });
   });

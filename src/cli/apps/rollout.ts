@@ -41,6 +41,8 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
     if (rollout === undefined || rollout.to !== release) throw new Exit(1, `v${rollout?.to} was deployed meanwhile.`);
 
     const text = phases[rollout.phase]?.(app, release);
+    if (said === '' && hasNoCanary(app, rollout))
+      console.log(`v${release} has no canary. Its paths are compared with those of v${app.release} for five minutes`);
     if (text !== undefined && text !== said) console.log(text);
     said = text ?? said;
     showDelays(app, release, delays);
@@ -56,6 +58,11 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
     1,
     `v${release} is not live after ${deployMsMax / 60_000} minutes. The rollout continues, and selfman apps shows it.`,
   );
+}
+
+/** A single container must end before its successor starts. */
+function hasNoCanary({ release, services }: AppReport, { phase, to }: Rollout): boolean {
+  return phase === 'replacing' && release > 0 && to > release && services.some(({ image }) => image !== undefined);
 }
 
 async function showLive(app: AppReport, flags: PeerFlags): Promise<void> {

@@ -89,6 +89,44 @@ export const appRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'regression/APP',
+    severity: 'critical',
+    alert: { name: 'ReleaseFailing', afterMs: 30 * secondMs },
+    when: 'a new release fails on a path that the one before has served, and is not rolled back',
+    nextStep:
+      'Deploy a fix, or run `selfman rollback APP`. If the data was migrated, also run `selfman backups restore --at` with a time before the release, which loses later writes.',
+    source: 'apps',
+    *find(apps) {
+      for (const { name: app, release, deployedAtMs, regression } of running(apps).filter(
+        (one) => !isRollingOut(one),
+      )) {
+        if (regression === undefined) continue;
+
+        const stay = regression.migration === undefined ? '' : `. It stays, because ${regression.migration}`;
+        yield {
+          app,
+          cause: `With release v${release} of ${app}, from ${timeOf(deployedAtMs)}, ${regression.problem}${stay}`,
+        };
+      }
+    },
+  }),
+  row({
+    id: 'undone/APP',
+    severity: 'warning',
+    alert: { name: 'ReleaseUndone', afterMs: 5 * secondMs },
+    when: 'the system has taken the last release back after it was live',
+    nextStep: 'See `selfman logs APP`, and deploy a fix.',
+    source: 'apps',
+    *find(apps) {
+      for (const { name: app, rollout } of running(apps))
+        if (rollout?.undone !== undefined && rollout.phase !== 'back')
+          yield {
+            app,
+            cause: `Release v${rollout.undone.release} of ${app} was rolled back: ${rollout.undone.reason}`,
+          };
+    },
+  }),
+  row({
     id: 'stalled/APP.NAME',
     severity: 'warning',
     alert: { name: 'RequestsStalled', afterMs: minuteMs },

@@ -22,6 +22,19 @@ export function isStepIn({ services }: Pick<Release, 'services'>, { name }: Stor
   return conditions.some(({ service, until }) => service === name && until === 'completed');
 }
 
+/** Returns the published ports of a container; undefined if it has none, and no service waits until it is healthy. */
+export function awaitedPortsIn(
+  { services }: Release,
+  { name, publicPorts = [] }: StoredService,
+): readonly number[] | undefined {
+  const conditions = services.flatMap(({ container }) => container?.waitsFor ?? []);
+  const ports = publicPorts.flatMap(({ target }) => target ?? []);
+
+  return ports.length > 0 || conditions.some(({ service, until }) => service === name && until === 'healthy')
+    ? ports
+    : undefined;
+}
+
 function isMet({ service, until }: StartCondition, release: Release, { app, placed, hosts }: Situation): boolean {
   const awaited = release.services.find(({ name }) => name === service);
   if (awaited === undefined || !hasInstances(awaited)) return true;

@@ -8,6 +8,8 @@ export interface CheckRules {
   readonly isExplicit: boolean;
   /** The instance must pass under its domain. Otherwise a status below 500 under its own address is enough. */
   readonly isStrict: boolean;
+  /** Its release has not served yet. */
+  readonly isNew?: true;
 }
 
 /** Only a new release is checked strictly. One that has served must be able to start again. */
@@ -15,5 +17,10 @@ export function checkRulesOf({ wasLive, hasStrictChecks }: Release, service: Sto
   const isExplicit = service.isCheckExplicit === true;
   // Visitors of a service below another path never see the default path of the check.
   const isRelevant = isExplicit || service.path === service.check;
-  return { domains: service.domains, isExplicit, isStrict: hasStrictChecks === true && !wasLive && isRelevant };
+  return {
+    domains: service.domains,
+    isExplicit,
+    isStrict: hasStrictChecks === true && !wasLive && isRelevant,
+    ...(!wasLive && { isNew: true }),
+  };
 }

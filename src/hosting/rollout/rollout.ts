@@ -79,7 +79,12 @@ function end(app: App, rollout: Rollout, reason: string, wallMs: number): App {
 }
 
 function live(app: App, { number }: Release, wallMs: number): App {
-  const releases = app.releases.map((one) => (one.number === number ? { ...one, wasLive: true } : one));
+  // No later rollback may choose a release that was taken back.
+  const changed = [number, app.rollout!.undone?.release];
+  const releases = app.releases.map((one) =>
+    changed.includes(one.number) ? { ...one, wasLive: one.number === number } : one,
+  );
+
   return { ...enter(app, app.rollout!, 'live', wallMs, ''), live: number, releases };
 }
 

@@ -16,6 +16,7 @@ import { clientNameOf } from './overload/clientName.ts';
 import { type GuardedRequest, OverloadGuard } from './overload/overloadGuard.ts';
 import type { PeerLinks } from './peerLinks.ts';
 import { openPlainPort, openPort, type Timeouts } from './port.ts';
+import { ReleaseWatch } from './releaseWatch.ts';
 import type { RequestLog } from './requestLog.ts';
 import { type Ending, RequestOutcomes } from './requestOutcomes.ts';
 import { abortResponse, isOver } from './response.ts';
@@ -51,6 +52,7 @@ export class Ingress {
   readonly certificates = new Certificates();
   readonly containers = new ContainerRoutes(this.#table, this.certificates);
   readonly outcomes = new RequestOutcomes();
+  readonly releases = new ReleaseWatch();
   readonly listeners = new Listeners();
   readonly overload: OverloadGuard;
   readonly video: VideoProxy;
@@ -78,6 +80,7 @@ export class Ingress {
     this.#table.follow(routes, recipients);
     this.#links.follow(routes);
     this.outcomes.follow(routes);
+    this.releases.follow(routes);
     this.overload.follow(routes);
   }
 
@@ -197,8 +200,7 @@ export class Ingress {
         const proxied = proxiedOf(request, route, () => isOver(response));
         if (!this.overload.admit(proxied, response)) return;
 
-        if (!isRelayed && !proxied.affinity.isLongPoll)
-          response.once('close', this.outcomes.begin(route, request, response));
+        if (!isRelayed && !proxied.affinity.isLongPoll) this.#countOutcome(proxied, response);
 
         this.#pass(proxied, response).catch((error) => {
           this.onFault(error);
@@ -220,6 +222,15 @@ export class Ingress {
         });
       },
     };
+  }
+
+  #countOutcome({ route, request, client }: ProxiedRequest, response: ServerResponse): void {
+    const end = this.outcomes.begin(route, request, response);
+
+    response.once('close', () => {
+      end();
+      if (client !== undefined) this.releases.count(route, request, response);
+    });
   }
 
   async #pass(proxied: ProxiedRequest, response: ServerResponse): Promise<void> {

@@ -49,6 +49,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
   #workload: Workload | undefined;
   /** Processor time of earlier starts, and of the running processes. */
   #cpuMsBefore = 0;
+  #isHurried = false;
   #cpuMs = 0;
   #memoryBytes = 0;
   #largeMeasures = 0;
@@ -140,7 +141,11 @@ export class Program extends Instance<InstanceTask> implements Backend {
   /** Kills a stopping container before its successor starts on another peer. */
   hurry(): void {
     const { container, isOnce } = this.task;
-    if (this.isStopping && isOnce && container !== undefined) void this.#group?.end(cutOffStopMs);
+    if (!this.isStopping || !isOnce || container === undefined || this.#isHurried) return;
+
+    this.#isHurried = true;
+    this.#log.note('Its peer has lost contact with the majority, which may start it elsewhere. So it must stop here.');
+    void this.#group?.end(cutOffStopMs);
   }
 
   /** An instance that exceeds its memory is restarted after some time, or at once at the hard limit. */

@@ -12,6 +12,8 @@ export interface ProbeTarget {
   readonly rules?: CheckRules | undefined;
   /** With `tcp`, a connection counts as a success. */
   readonly protocol?: 'tcp' | undefined;
+  /** Whether 503 with `Retry-After` counts as a success. A restart would break the update that is under way. */
+  readonly allowsMaintenance?: () => boolean;
   /** For a port that is not on loopback. */
   readonly connect?: () => Promise<Socket | undefined>;
 }
@@ -143,7 +145,9 @@ async function statusOf(host: string, target: ProbeTarget, name: string | undefi
     const limits = { maxHeaderSize: responseHeaderBytesMax };
     const request = get({ host, port, path, headers, ...limits, createConnection: () => socket }, (response) => {
       response.destroy();
-      resolve(response.statusCode ?? 500);
+
+      const isInMaintenance = response.statusCode === 503 && response.headers['retry-after'] !== undefined;
+      resolve(isInMaintenance && target.allowsMaintenance?.() ? 200 : (response.statusCode ?? 500));
     });
 
     request.setTimeout(healthCheckMsMax, () => request.destroy());

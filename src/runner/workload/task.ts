@@ -34,7 +34,7 @@ export interface StorageRequest extends Pick<Assignment, 'keepList'> {
 export interface InstanceTask
   extends RunnableTask,
     Pick<Assignment, 'service' | 'path' | 'protocol' | 'isOnce' | 'isStep' | 'reasonToWait'>,
-    Pick<Assignment, 'check' | 'checkRules' | 'startMs' | 'firstStartMs'> {
+    Pick<Assignment, 'check' | 'checkRules' | 'startMs' | 'firstStartMs' | 'awaitedPorts'> {
   readonly kind: 'instance';
 }
 

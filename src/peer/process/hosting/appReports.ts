@@ -11,13 +11,16 @@ import {
   isUnprepared,
   jobStatusesOf,
   keeperOf,
+  migrationIn,
   modelOf,
   noPlacements,
   recipientsOf,
+  regressionOf,
   releaseOf,
   type ServiceFigures,
   servedBy,
   textOfAddress,
+  textOfRegression,
   wantedOf,
 } from '../../../hosting/index.ts';
 import { kindOf, publicPortsOf } from '../../../hosting/service/index.ts';
@@ -40,6 +43,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
     const { name, isStopped, live, rollout, releases, secrets } = app;
     const release = releaseOf(app, baseOf(app)) ?? releases.at(-1);
     const placed = placements.get(name) ?? noPlacements;
+    const regression = regressionOf(app, hosts);
     const statuses = jobStatusesOf(app, placed);
     const conflicts = conflictsIn(servedBy(app), name, recipients).map((one) => ({
       address: textOfAddress(one),
@@ -57,8 +61,12 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
           phase: rollout.phase,
           tookMs: tookMs(rollout),
           reason: rollout.reason,
+          ...(rollout.undone && { undone: rollout.undone }),
           ...(isUnprepared(rollout) && { isUnprepared: true }),
         },
+      }),
+      ...(regression && {
+        regression: { problem: textOfRegression(regression), migration: migrationIn(app, regression) },
       }),
       releases: releases.map(({ number, atMs, wasLive }) => ({ number, atMs, wasLive })),
       services: (release?.services ?? []).map((service) => {

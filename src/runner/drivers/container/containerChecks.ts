@@ -13,6 +13,7 @@ import {
 } from '../../workload/index.ts';
 import type { ImageConfig } from './images/manifest.ts';
 import {
+  awaitedPortMsMax,
   checkDefaults,
   firstCheckMsMin,
   httpAttemptsMax,
@@ -28,6 +29,8 @@ export interface CheckedContainer {
   readonly config: ImageConfig;
   /** Whether it gets HTTP requests at `settings.port`. */
   readonly servesRequests: boolean;
+  /** See `Assignment`. */
+  readonly awaitedPorts: readonly number[] | undefined;
   /** The file sets `start_timeout`. */
   readonly hasStartTimeout: boolean;
   /** Returns the ports on which it listens. Unless `isUrgent`, they may be some seconds old. */
@@ -49,6 +52,9 @@ interface Probe {
   readonly patienceMs: number;
 }
 
+/** RabbitMQ opens these long before its own. */
+const erlangPorts = [4369, 25_672];
+
 /** Reports each result. Resolves with the reason only if the container fails to start, or stays unhealthy. */
 export async function runContainerChecks(
   container: CheckedContainer,
@@ -57,6 +63,8 @@ export async function runContainerChecks(
 ): Promise<string> {
   const { group } = request;
   const probe = probeFor(container, request);
+  await awaitPorts(container, probe, request, onResult);
+
   const problem = await startProblem(container, probe, request, onResult);
   if (problem !== undefined) return problem;
 
@@ -75,6 +83,33 @@ export async function runContainerChecks(
 
   // The exit of its processes gives a better reason.
   return new Promise(() => undefined);
+}
+
+/**
+ * The entry points of databases first run a server that only they can reach, on which the usual checks pass. Any other
+ * container waits for at most one interval, as with Docker.
+ */
+async function awaitPorts(
+  container: CheckedContainer,
+  probe: Probe,
+  { group, rules }: CheckRequest,
+  onResult: OnCheck,
+): Promise<void> {
+  const { settings, config, awaitedPorts, readPorts } = container;
+  if (awaitedPorts === undefined || settings.port !== undefined) return;
+
+  const isAwaited = (port: number): boolean =>
+    awaitedPorts.length > 0 ? awaitedPorts.includes(port) : !erlangPorts.includes(port);
+  const [option] = settings.command?.filter((word, index) => index > 0 || word !== config.Cmd?.[0]) ?? [];
+  const isServer = awaitedPorts.length > 0 || (settings.image!.ports.length > 0 && (option?.startsWith('-') ?? true));
+
+  // Only a new release waits for long, or a server without a port would delay each failover.
+  const endMs =
+    performance.now() + (isServer && rules?.isNew ? awaitedPortMsMax : Math.min(probe.intervalMs, listenMsMax));
+  while (!(await readPorts()).some(isAwaited) && !group.hasEnded && performance.now() < endMs) {
+    onResult(false, `it does not listen${awaitedPorts.length > 0 ? ` on port ${awaitedPorts.join(' or ')}` : ''}`);
+    await pause(portPollMs);
+  }
 }
 
 async function startProblem(
@@ -156,7 +191,7 @@ function commandProbe({ settings: { check = {} }, config, expand, test }: Checke
   };
   const settingOf = (name: Exclude<keyof ContainerCheck, 'test'>): number =>
     check[name] || ofImage[name] || checkDefaults[name];
-  const words = form === 'CMD' ? rest : ['/bin/sh', '-c', ...rest];
+  const words = form === 'CMD' ? rest : [...(config.Shell?.length ? config.Shell : ['/bin/sh', '-c']), ...rest];
 
   return {
     run: () => test(words, settingOf('timeoutMs')).then((problem) => problem && `its health check fails: ${problem}`),
@@ -170,11 +205,15 @@ function commandProbe({ settings: { check = {} }, config, expand, test }: Checke
 const ownTiming = { startingMs: startupCheckMs, intervalMs: healthCheckMs, retries: failuresMax, patienceMs: 0 };
 
 function requestProbe({ settings, connect, onHttpResponse }: CheckedContainer, request: CheckRequest): Probe {
-  const probe = new HealthProbe({ ...request, port: settings.port!, connect });
+  let hasPassed = false;
+  const allowsMaintenance = (): boolean => !request.rules?.isExplicit && (hasPassed || !request.rules?.isStrict);
+  const probe = new HealthProbe({ ...request, port: settings.port!, connect, allowsMaintenance });
 
   const run = async (): Promise<string | undefined> => {
     const { status, isReady } = await probe.check();
     if (status !== noResponse) onHttpResponse();
+
+    hasPassed ||= isReady;
     if (isReady) return undefined;
 
     return status === noResponse

@@ -43,3 +43,5 @@ export const openQueriesMax = 256;
 export const nameConnectionMsMax = 10_000;
 /** How often a container with a health check of its own is asked whether it speaks HTTP. */
 export const httpAttemptsMax = 3;
+/** How long the checks of a server on which others rely wait for its port. Its first start may load a database. */
+export const awaitedPortMsMax = 120_000;

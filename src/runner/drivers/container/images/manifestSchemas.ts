@@ -18,6 +18,7 @@ export const configSchema = z.object({
       Env: words,
       Entrypoint: words,
       Cmd: words,
+      Shell: words,
       WorkingDir: text,
       StopSignal: text,
       ExposedPorts: names,

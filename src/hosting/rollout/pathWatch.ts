@@ -1,0 +1,124 @@
+import {
+  brokenFailuresMin,
+  brokenKeptMs,
+  brokenMsMin,
+  recoverySuccesses,
+  releaseWatchMs,
+  servedFailureShareMax,
+  watchedPathLengthMax,
+  watchedPathsMax,
+} from '../limits.ts';
+
+/** A path that one release has served, and that fails with its successor. */
+export interface Regression {
+  readonly app: string;
+  readonly release: number;
+  readonly previous: number;
+  /** Such as `GET /items/*`. */
+  readonly path: string;
+}
+
+interface PathCounts {
+  successes: number;
+  failures: number;
+}
+
+/** The requests for a path since it began to fail. */
+interface Outage extends PathCounts {
+  readonly firstMs: number;
+  lastMs: number;
+  successesInRow: number;
+}
+
+/** Parts with a digit are mostly ids, and may be secrets. */
+export function watchedPathOf(method: string, url: string): string {
+  const [path = ''] = url.slice(0, watchedPathLengthMax).split('?', 1);
+
+  return `${method} ${path.replaceAll(/\/(?!v\d+(?:\/|$))[^/\d]*\d[^/]*/g, '/*')}`;
+}
+
+/** Compares the responses of one application at one ingress with those of its release before. It needs no canary. */
+export class PathWatch {
+  readonly #app: string;
+  #release: number | undefined;
+  #isRollingOut = true;
+  #counts = new Map<string, PathCounts>();
+  #previous: { readonly release: number; readonly served: ReadonlySet<string>; readonly endedMs: number } | undefined;
+  readonly #outages = new Map<string, Outage>();
+
+  constructor(app: string) {
+    this.#app = app;
+  }
+
+  /** `release`: undefined during a rollout, whose responses may come from either release. */
+  follow(release: number | undefined, nowMs: number): void {
+    this.#isRollingOut = release === undefined;
+    if (release === undefined || release === this.#release) return;
+
+    const served = new Set([...this.#counts].flatMap(([path, counts]) => (wasServed(counts) ? path : [])));
+    this.#previous = this.#release === undefined ? undefined : { release: this.#release, served, endedMs: nowMs };
+    this.#release = release;
+    this.#counts = new Map();
+    this.#outages.clear();
+  }
+
+  /** `path`: from `watchedPathOf`. A refusal says nothing about the release, and scanners cause many. */
+  count(path: string, status: number, nowMs: number): void {
+    if (this.#isRollingOut || (status >= 400 && status < 500)) return;
+
+    const outcome = status >= 500 ? 'failures' : 'successes';
+    this.#countsOf(path)[outcome]++;
+
+    if (outcome === 'failures') this.#onFailure(path, nowMs);
+    else this.#onSuccess(path);
+  }
+
+  regressionAt(nowMs: number): Regression | undefined {
+    const [path] = [...this.#outages].find(([, outage]) => isBroken(outage, nowMs)) ?? [];
+
+    return path === undefined
+      ? undefined
+      : { app: this.#app, release: this.#release!, previous: this.#previous!.release, path };
+  }
+
+  #countsOf(path: string): PathCounts {
+    const known = this.#counts.get(path);
+    if (known !== undefined) return known;
+
+    if (this.#counts.size >= watchedPathsMax) {
+      const busiestFirst = [...this.#counts].sort(([, a], [, b]) => b.successes - a.successes);
+      this.#counts = new Map(busiestFirst.slice(0, watchedPathsMax / 2));
+    }
+
+    const counts = { successes: 0, failures: 0 };
+    this.#counts.set(path, counts);
+    return counts;
+  }
+
+  #onFailure(path: string, nowMs: number): void {
+    const previous = this.#previous;
+    const isWatched = previous?.served.has(path) && nowMs - previous.endedMs < releaseWatchMs;
+    if (!isWatched && !this.#outages.has(path)) return;
+
+    const outage = this.#outages.get(path) ?? { firstMs: nowMs, successes: 0, failures: 0 };
+    this.#outages.set(path, { ...outage, failures: outage.failures + 1, lastMs: nowMs, successesInRow: 0 });
+  }
+
+  #onSuccess(path: string): void {
+    const outage = this.#outages.get(path);
+    if (outage === undefined) return;
+
+    outage.successes++;
+    if (++outage.successesInRow >= recoverySuccesses) this.#outages.delete(path);
+  }
+}
+
+function wasServed({ successes, failures }: PathCounts): boolean {
+  return failures <= servedFailureShareMax * (successes + failures);
+}
+
+function isBroken({ failures, successes, firstMs, lastMs }: Outage, nowMs: number): boolean {
+  const isLasting = failures >= brokenFailuresMin && lastMs - firstMs >= brokenMsMin;
+
+  return isLasting && failures > successes && nowMs - lastMs < brokenKeptMs;
+}
