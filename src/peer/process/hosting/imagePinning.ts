@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { size } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
 import {
@@ -22,6 +23,8 @@ import { printLine } from './runnerProcess.ts';
 
 export interface Pinning extends Completion {
   readonly peers: ImageJob['peers'];
+  /** Those of the kept releases, the newest last. */
+  readonly earlier: readonly Container[];
   readonly secretOf: (name: string) => string | undefined;
 }
 
@@ -48,13 +51,14 @@ export async function preparePinning(
   const apps = await store.apps();
   if (apps === undefined) return failure(unreachable);
 
-  const { secrets = {} } = apps.find(({ name }) => name === app) ?? {};
+  const { secrets = {}, releases = [] } = apps.find(({ name }) => name === app) ?? {};
   const secretOf = (name: string): string | undefined => {
     const sealed = entryOf(secrets, name);
     return sealed && runtime.seal.canOpen(sealed) ? runtime.seal.open(sealed) : entryOf(deployment.values ?? {}, name);
   };
 
-  return success({ ...completion, peers: peers.value, secretOf });
+  const earlier = releases.flatMap(({ services }) => services.flatMap(({ container }) => container ?? []));
+  return success({ ...completion, peers: peers.value, earlier, secretOf });
 }
 
 async function pinAll(
@@ -99,7 +103,8 @@ export async function pin(
   if (!file.ok) return lacking(file.error);
 
   const request = { source: source.value, platform: service.container!.platform, file: file.value, serverCommand };
-  const job = { kind: 'image', id, app, peers, logins: secretOf(registrySecret) ?? '', ...request } as const;
+  const known = knownImageOf(service.container!, pinning);
+  const job = { kind: 'image', id, app, peers, known, logins: secretOf(registrySecret) ?? '', ...request } as const;
   const say = (line: string): Promise<void> => printLine(client, `${service.name}: ${line}`);
 
   const image = await runtime.runner!.makeImage(job, say, client.left);
@@ -107,6 +112,12 @@ export async function pin(
 
   await say(`${image.value.origin ?? image.value.digest}, ${size(image.value.bytes)}`);
   return image;
+}
+
+function knownImageOf({ source, platform }: Container, { earlier }: Pinning): ImageJob['known'] {
+  const { image } = earlier.findLast((one) => isDeepStrictEqual(one.source, source) && one.platform === platform) ?? {};
+
+  return image?.origin === undefined ? undefined : { digest: image.digest, origin: image.origin };
 }
 
 async function fileFor(

@@ -1,6 +1,9 @@
-import { shellWord } from '../../../../base/index.ts';
+import { hash } from 'node:crypto';
+import { existsSync, linkSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { attempt, shellWord } from '../../../../base/index.ts';
 import { shortDigest } from '../../../../hosting/index.ts';
-import { type PullRequest, pullImage } from '../images/imagePull.ts';
+import { type Pulled, type PullRequest, pullImage } from '../images/imagePull.ts';
 import { parseReference } from '../images/imageReference.ts';
 import { blobFolderOf } from '../images/imageStore.ts';
 import { writeLayout } from '../images/imageUnpacking.ts';
@@ -15,12 +18,15 @@ const referencePattern = /^(\w[\w.-]*(:\d+)?\/)?\w[\w./-]*(:\w[\w.-]*)?(@sha256:
 export class BaseImages {
   readonly #work: ImageWork;
   readonly #request: PullRequest;
+  readonly #cache: string;
   /** By reference and platform. */
   readonly #pulled = new Map<string, Base>();
   /** By digest. */
   readonly #names = new Map<string, string>();
 
-  constructor(work: ImageWork, request: PullRequest) {
+  /** `cache`: it keeps them for the next build, which then needs no registry. */
+  constructor(work: ImageWork, request: PullRequest, cache: string) {
+    this.#cache = cache;
     this.#work = work;
     this.#request = request;
   }
@@ -45,13 +51,33 @@ export class BaseImages {
     ]);
   }
 
+  async #pullThroughCache(reference: string, platform: string | undefined): Promise<Pulled> {
+    const { store } = this.#work;
+    const note = join(this.#cache, `pulled-${hash('sha256', `${reference} ${platform}`)}`);
+    const last: Pulled | undefined = attempt(() => JSON.parse(readFileSync(note, 'utf8')));
+    const known =
+      last &&
+      (await store.takeLinks(last.digest, this.#cache).then(
+        () => last,
+        () => undefined,
+      ));
+
+    const pulled = await pullImage(this.#work, reference, { ...this.#request, platform }, known);
+    const blobs = blobFolderOf(store.folder, pulled.digest);
+    for (const name of readdirSync(blobs))
+      if (!existsSync(join(this.#cache, name))) linkSync(join(blobs, name), join(this.#cache, name));
+
+    writeFileSync(note, JSON.stringify(pulled));
+    return pulled;
+  }
+
   async #download(reference: string, platform: string | undefined): Promise<Base> {
     if (!referencePattern.test(reference))
       throw new Error(`invalid image "${reference}". Name a stage, or an image in a registry`);
     if (this.#pulled.size >= baseImagesMax) throw new Error(`a build can use at most ${baseImagesMax} images`);
 
     this.#work.say(`pulling ${reference}`);
-    const { digest } = await pullImage(this.#work, reference, { ...this.#request, platform });
+    const { digest } = await this.#pullThroughCache(reference, platform);
     const name = this.#names.get(digest) ?? `${parseReference(reference).name}:${shortDigest(digest)}`;
     this.#names.set(digest, name);
 

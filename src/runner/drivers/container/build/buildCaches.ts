@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { existsSync, lchownSync, linkSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, lchownSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { attempt } from '../../../../base/index.ts';
@@ -11,8 +11,8 @@ import { cacheBytesMax, cacheIdleMsMax } from './limits.ts';
 export interface BuildCache {
   /** The folder that the build can write. */
   readonly storage: string;
-  /** Links to the blobs of a base image, so that the image store keeps them. */
-  keepBlobs(folder: string): void;
+  /** For the base images. The build cannot reach it. */
+  readonly bases: string;
 }
 
 /** This file is missing while a build runs. After a crash, layers may be incomplete. */
@@ -75,16 +75,11 @@ async function lend<T>(folder: string, build: (cache: BuildCache) => Promise<T>)
   await syncPath(folder);
 
   try {
-    return await build({ storage, keepBlobs: (blobs) => linkAll(blobs, folder) });
+    return await build({ storage, bases: folder });
   } finally {
     // A cache that cannot be measured has no bound.
     await seal(folder).catch(() => remove(folder));
   }
-}
-
-function linkAll(source: string, target: string): void {
-  for (const name of readdirSync(source))
-    if (!existsSync(join(target, name))) linkSync(join(source, name), join(target, name));
 }
 
 async function seal(folder: string): Promise<void> {

@@ -22,14 +22,13 @@ export async function buildImage(work: ImageWork, request: BuildRequest, cache: 
 
   const native = `linux/${containerSupport().architecture}`;
   const given = new Map(Object.entries(source.args));
-  const bases = new BaseImages(work, request);
+  const bases = new BaseImages(work, request, cache.bases);
   const dockerfile = await translate(source.dockerfile, source.target, {
     given,
     predefined: platformArguments(native, platform ?? native),
     pull: (reference, wanted) => bases.pull(reference, wanted),
     hashOf: (path) => hashInContext(context, path),
   });
-  for (const folder of bases.blobFolders) cache.keepBlobs(folder);
 
   const image = await runBuildah(work, { dockerfile, context, given, platform, bases, storage: cache.storage });
   return work.store.takeDirectory(image);

@@ -7,7 +7,7 @@ import type { Machine } from '../../../machine/index.ts';
 import type { ImageTrial } from '../../../postgres/index.ts';
 import type { BuildCaches } from '../build/buildCaches.ts';
 import { buildImage } from '../build/imageBuild.ts';
-import { importArchive, type PullRequest, pullImage } from './imagePull.ts';
+import { importArchive, type Pulled, type PullRequest, pullImage } from './imagePull.ts';
 import type { Images } from './images.ts';
 import type { ImageWork } from './imageWork.ts';
 
@@ -19,6 +19,8 @@ export interface ImageJob extends PullRequest {
   readonly source: ImageSource;
   /** The path of the uploaded archive, or for a build that of the packed release. The job may take the file. */
   readonly file: string | undefined;
+  /** The image that the last release has for the same reference. */
+  readonly known?: Pulled | undefined;
   /** The image gets a trial as a managed database, with this command. Empty: with its own. */
   readonly serverCommand?: readonly string[] | undefined;
   /** The peers that can run containers, the preferred ones first. */
@@ -52,7 +54,7 @@ export class ImageJobs {
       const image = await store.withScratch(async (scratch) => {
         const made = await make(
           { machine: this.#machine, store, scratch, signal: abort.signal, say },
-          job,
+          { ...job, known: await this.#storedOf(job) },
           buildCaches,
         );
         this.#images.onArrival(made.digest);
@@ -73,6 +75,17 @@ export class ImageJobs {
 
   cancel(id: string): void {
     this.#running.get(id)?.abort(new Error('the client has left'));
+  }
+
+  /** Returns the known image, if this peer has it or gets it from another one. */
+  #storedOf({ known }: ImageJob): Promise<Pulled | undefined> | undefined {
+    return (
+      known &&
+      this.#images.fetch(known.digest).then(
+        () => known,
+        () => undefined,
+      )
+    );
   }
 
   /** One peer that fails does not stop a deployment. It fetches the image later, and the status shows that. */
@@ -110,7 +123,7 @@ async function make(
   switch (source.kind) {
     case 'registry':
       work.say(`pulling ${source.reference}`);
-      return pullImage(work, source.reference, job);
+      return pullImage(work, source.reference, job, job.known);
     case 'archive':
       work.say(`reading ${source.path}`);
       renameSync(file!, join(work.scratch, 'archive'));

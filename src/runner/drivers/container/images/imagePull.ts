@@ -16,17 +16,25 @@ export interface PullRequest {
   readonly logins: string;
 }
 
+/** The digest of an image here, and the one in its registry. */
+export interface Pulled {
+  readonly digest: string;
+  readonly origin: string;
+}
+
 /** `umoci` reads no other compression. */
 const gzipOption = '--dest-compress-format=gzip';
 
-/** Downloads the layers that this machine lacks. Returns the digest here, and the one in the registry. */
-export async function pullImage(
-  work: ImageWork,
-  text: string,
-  request: PullRequest,
-): Promise<{ readonly digest: string; readonly origin: string }> {
+/** The registry is down or over its limit. Any other error, such as a wrong password, needs a person. */
+const outagePattern =
+  /dial tcp|connection re|no such host|timeout|EOF|too ?many ?requests|has stopped sending|status[^"]*\b(429|5\d\d)\b/i;
+
+/** Downloads the layers that this machine lacks. `known`: the last result for this reference, which the store has. */
+export async function pullImage(work: ImageWork, text: string, request: PullRequest, known?: Pulled): Promise<Pulled> {
   const { store, scratch } = work;
   const reference = parseReference(text);
+  if (known !== undefined && reference.version === `@${known.origin}`) return known;
+
   const access = accessOptions(work, reference, request);
   const skopeo = (...words: string[]): Promise<Buffer> =>
     runSkopeo(work, [...platformOptions(request.platform), ...words]).catch(({ message }: Error) => {
@@ -35,7 +43,14 @@ export async function pullImage(
   const inspect = (...words: string[]) => skopeo('inspect', '--raw', ...access.map((one) => `--${one}`), ...words);
 
   // The tag may move between the steps, so they use its digest.
-  const origin = digestOf(await inspect(`docker://${reference.name}${reference.version}`));
+  const origin = await inspect(`docker://${reference.name}${reference.version}`).then(digestOf, (error: Error) => {
+    if (known === undefined || !outagePattern.test(error.message)) throw error;
+
+    work.say(`warning: ${text} stays as it was last pulled, because its registry does not answer: ${error.message}`);
+    return known.origin;
+  });
+  if (origin === known?.origin) return known;
+
   const source = `docker://${reference.name}@${origin}`;
   const config = await inspect('--config', source);
 
@@ -100,7 +115,7 @@ function accessOptions({ scratch }: ImageWork, reference: ImageReference, { logi
 }
 
 function adviceFor(message: string, { registry }: ImageReference, { app }: PullRequest): string {
-  if (/unauthorized|denied|authentication required|username\/password/i.test(message))
+  if (/too ?many ?requests|unauthorized|denied|authentication required|username\/password/i.test(message))
     return `. If it needs a password: echo 'USER:PASSWORD@${registry}' | selfman secrets set ${app} ${registrySecret}`;
   if (/x509|HTTP response to HTTPS client/.test(message))
     return `. Put its certificate into /etc/containers/certs.d/${registry}/ca.crt, or mark it as insecure in /etc/containers/registries.conf`;

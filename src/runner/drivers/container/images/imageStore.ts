@@ -147,6 +147,19 @@ export class ImageStore {
     return this.assemble(await readDocument(join(folder, hexOf(config.digest))), layers);
   }
 
+  /** Stores an image again from a folder with links to its blobs. */
+  async takeLinks(digest: string, folder: string): Promise<void> {
+    if (this.has(digest)) return;
+
+    const take = (blob: string) =>
+      existsSync(this.pathOfBlob(blob)) || link(join(folder, hexOf(blob)), this.pathOfBlob(blob));
+    await checkBlobFolder(folder, digest);
+    await take(digest);
+
+    for (const blob of await this.#blobsOf(digest)) await take(blob);
+    await this.complete(digest);
+  }
+
   /** Makes an image of a configuration and stored layers. Returns its digest. */
   async assemble(config: Buffer, layers: readonly Descriptor[]): Promise<string> {
     await parseConfig(config);

@@ -72,7 +72,7 @@ export class Images {
     const { store } = this;
     const rootfs = this.#rootfsOf(digest);
     const work = { machine: this.#init.machine, store, signal: new AbortController().signal, say: () => undefined };
-    await this.#fetch(digest, sources);
+    await this.fetch(digest, sources);
 
     try {
       if (!existsSync(rootfs)) await store.withScratch((scratch) => unpackImage({ ...work, scratch }, digest, rootfs));
@@ -85,7 +85,8 @@ export class Images {
     }
   }
 
-  async #fetch(digest: string, sources: readonly RemoteRunner[]): Promise<void> {
+  /** Gets the packed image, unless this machine has it. */
+  async fetch(digest: string, sources: readonly RemoteRunner[] = []): Promise<void> {
     if (this.store.has(digest)) return;
 
     const holders = this.#wanted?.find((one) => one.digest === digest)?.holders ?? [];
@@ -131,7 +132,7 @@ export class Images {
       if (duty === 'keep' || !isDue) continue;
 
       const mustUnpack = duty === 'unpack' && !existsSync(this.#rootfsOf(digest));
-      await (mustUnpack ? this.open(digest) : this.#fetch(digest, [])).catch((error: Error) => {
+      await (mustUnpack ? this.open(digest) : this.fetch(digest)).catch((error: Error) => {
         if (!this.#failedMs.has(digest)) this.#init.onFault(error);
         this.#failedMs.set(digest, performance.now());
       });
