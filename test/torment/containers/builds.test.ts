@@ -86,6 +86,25 @@ test('an ordinary Dockerfile works, and only changed steps run again', options, 
   await eventually(async () => expect(existsSync(cache)).toBe(false));
 });
 
+test('mounts leave the image as it was, also with cached steps, and a wildcard needs no match', options, async () => {
+  const dockerfile = `FROM busybox AS wheels
+RUN mkdir /out && echo made > /out/x
+FROM busybox
+WORKDIR /app
+COPY .npmrc* ./
+COPY Docker* .env* ./
+RUN mkdir /d && echo kept > /d/x
+USER app
+RUN --mount=type=cache,target=/d --mount=type=secret,id=x,env=X test ! -e /d/x && test $(id -un) = app
+USER root
+RUN --mount=from=wheels,source=/out,target=/m --mount=source=input,target=input cat /m/x input > /made && ! touch input`;
+
+  for (const input of ['one', 'two']) {
+    await build('mounts', dockerfile, { input });
+    expect(await shellOf(bed.first, 'mounts', 'echo $(ls /app; cat /d/x /made)')).toBe(`Dockerfile kept made ${input}`);
+  }
+});
+
 test('apt-get, useradd and su work, with the shell of the base image', options, async () => {
   const control = 'Package: greeting\nVersion: 1\nArchitecture: all\nMaintainer: a@example.org\nDescription: test\n';
   const dockerfile = `FROM debian

@@ -46,11 +46,11 @@ export function containerSupport(): ContainerSupport {
   return support;
 }
 
-/** Runs a short command with the rights of the peer. Rejects with its error output. */
-export function runTool(tool: Tool, words: readonly string[], input = ''): Promise<void> {
+/** Runs a short command with the rights of the peer, and returns its output. Rejects with its error output. */
+export function runTool(tool: Tool, words: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = execFile(pathOf(tool), words, { timeout: toolMsMax }, (error, _output, errors) =>
-      error === null ? resolve() : reject(new Error(`${tool} has failed: ${errors.trim() || error.message}`)),
+    const child = execFile(pathOf(tool), words, { timeout: toolMsMax }, (error, output, errors) =>
+      error === null ? resolve(output) : reject(new Error(`${tool} has failed: ${errors.trim() || error.message}`)),
     );
     child.stdin?.on('error', () => undefined).end(input);
   });

@@ -83,6 +83,6 @@ export class BaseImages {
 
     const { config } = await this.#work.store.configOf(digest);
     const environment = new Map((config.Env ?? []).map(splitPair).map(([key, value = '']) => [key, value]));
-    return { name, environment, folder: config.WorkingDir ?? '/' };
+    return { name, environment, folder: config.WorkingDir ?? '/', user: config.User || undefined };
   }
 }

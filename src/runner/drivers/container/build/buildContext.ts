@@ -1,9 +1,10 @@
 import { createHash, type Hash } from 'node:crypto';
-import { chmodSync, createReadStream, realpathSync, renameSync } from 'node:fs';
+import { chmodSync, createReadStream, readdirSync, realpathSync, renameSync } from 'node:fs';
 import { lstat, readdir, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { attempt } from '../../../../base/index.ts';
 import { type ImageWork, jailHomeOf, startInJail, supervise } from '../images/imageWork.ts';
+import { wildcardPattern } from './expansion.ts';
 
 /** Takes a packed release, and returns the folder of the context in it. Every user of the image can read its files. */
 export async function unpackContext(work: ImageWork, archive: string, path: string): Promise<string> {
@@ -32,6 +33,25 @@ export async function hashInContext(context: string, path: string): Promise<stri
   await addTree(hash, resolveWithin(context, path) ?? realpathSync(context));
 
   return hash.digest('hex');
+}
+
+/** Whether a source of `COPY` with wildcards names any file. */
+export function hasMatchInContext(context: string, pattern: string): boolean {
+  let paths = ['.'];
+
+  for (const part of join('/', pattern).split('/').filter(Boolean)) {
+    const wanted = wildcardPattern(part);
+    paths = paths.flatMap((path) =>
+      namesIn(context, path).flatMap((name) => (wanted.test(name) ? join(path, name) : [])),
+    );
+  }
+
+  return paths.length > 0;
+}
+
+function namesIn(context: string, path: string): readonly string[] {
+  const folder = resolveWithin(context, path);
+  return folder === undefined ? [] : (attempt(() => readdirSync(folder)) ?? []);
 }
 
 function resolveWithin(folder: string, path: string): string | undefined {

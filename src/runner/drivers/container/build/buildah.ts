@@ -89,7 +89,7 @@ function scriptOf({ scratch }: ImageWork, request: BuildahRequest, argumentNames
       policyOption,
     ],
     `--security-opt=seccomp=${scratch}/seccomp.json`,
-    `--build-context=${documentsContext}=${scratch}/documents`,
+    ...(request.dockerfile.files.size === 0 ? [] : [`--build-context=${documentsContext}=${scratch}/documents`]),
     ...[`--file=${scratch}/Dockerfile`, '--iidfile=/tmp/id'],
     ...(request.platform === undefined ? [] : [`--platform=${request.platform}`]),
     // The values come from variables, because every user can read a command line.
@@ -100,6 +100,8 @@ function scriptOf({ scratch }: ImageWork, request: BuildahRequest, argumentNames
     `export TMPDIR=${cache}/tmp XDG_RUNTIME_DIR=/tmp/run CONTAINERS_CONF="$PWD/containers.conf"`,
     // It must choose the folders and mount options of a user without rights on the host.
     'export _CONTAINERS_USERNS_CONFIGURED=done _CONTAINERS_ROOTLESS_UID=1',
+    // Versions 1.39.1 to 1.39.3 lose their root folder after a pivot within the jail.
+    'export BUILDAH_NOPIVOT=1',
     'mkdir -p -m 700 /tmp/run "$TMPDIR" home/lower home/upper home/work',
     ...ownMounts,
     // Kernels before 5.11, and some file systems, allow no overlay in a user namespace.

@@ -22,6 +22,32 @@ export function quoteWord(text: string): string {
   return `"${text.replaceAll(/["$\\]/g, '\\$&')}"`;
 }
 
+/** Returns the expression for a pattern with `*`, `?` and `[…]`. */
+export function wildcardPattern(pattern: string): RegExp {
+  const source = pattern.replaceAll(/\[\^?[\w.-]+\]|\*+|\W/g, (part) => {
+    if (part.startsWith('*')) return '.*';
+    if (part === '?') return '.';
+
+    return part.length > 1 ? part : `\\${part}`;
+  });
+
+  return new RegExp(`^${source}$`, 's');
+}
+
+/** `#` removes the shortest prefix that matches, and `%` the shortest suffix. Doubled, they remove the longest one. */
+function trim(value: string, operator: string, pattern: RegExp): string {
+  const lengths = Array.from({ length: value.length + 1 }, (_, index) => index);
+  if (operator.length > 1) lengths.reverse();
+
+  if (operator.startsWith('#')) return value.slice(lengths.find((length) => pattern.test(value.slice(0, length))));
+
+  const ends = lengths.map((length) => value.length - length);
+  return value.slice(
+    0,
+    ends.find((end) => pattern.test(value.slice(end))),
+  );
+}
+
 function expand(text: string, pattern: RegExp, variables: Variables): string {
   let length = 0;
 
@@ -40,10 +66,12 @@ function expandPart(part: string, variables: Variables): string {
   if (part.startsWith('"')) return expand(part.slice(1, -1), inQuotes, variables);
   if (!part.startsWith('${')) return variables.get(part.slice(1)) ?? '';
 
-  const [, name, colon, operator, word = ''] = /^\$\{(\w+)(?:(:?)([-+?])(.*))?\}$/s.exec(part) ?? [];
+  const [, name, colon, operator = '', word = ''] = /^\$\{(\w+)(?:(:?)([-+?]|##?|%%?)(.*))?\}$/s.exec(part) ?? [];
   if (name === undefined) return part;
 
   const value = variables.get(name);
+  if (/[#%]/.test(operator)) return trim(value ?? '', operator, wildcardPattern(expandWord(word, variables)));
+
   const isSet = value !== undefined && !(colon === ':' && value === '');
   if (operator === '+') return isSet ? expandWord(word, variables) : '';
   if (operator === '?' && !isSet) throw new Error(`the build argument ${name} is missing. ${word}`.trim());

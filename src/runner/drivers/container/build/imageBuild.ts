@@ -5,8 +5,9 @@ import { containerSupport } from '../tools.ts';
 import { BaseImages } from './baseImages.ts';
 import { platformArguments } from './buildArguments.ts';
 import { runBuildah } from './buildah.ts';
+import { readBuildahTraits } from './buildahVersion.ts';
 import type { BuildCache } from './buildCaches.ts';
-import { hashInContext, unpackContext } from './buildContext.ts';
+import { hashInContext, hasMatchInContext, unpackContext } from './buildContext.ts';
 import { translate } from './translation.ts';
 
 export interface BuildRequest extends PullRequest {
@@ -25,6 +26,8 @@ export async function buildImage(work: ImageWork, request: BuildRequest, cache: 
   const bases = new BaseImages(work, request, cache.bases);
   const dockerfile = await translate(source.dockerfile, source.target, {
     given,
+    buildah: await readBuildahTraits(),
+    hasMatch: (pattern) => hasMatchInContext(context, pattern),
     predefined: platformArguments(native, platform ?? native),
     pull: (reference, wanted) => bases.pull(reference, wanted),
     hashOf: (path) => hashInContext(context, path),

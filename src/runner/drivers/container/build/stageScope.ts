@@ -8,6 +8,7 @@ export interface Base {
   readonly name: string;
   readonly environment: Variables;
   readonly folder: string;
+  readonly user?: string | undefined;
   /** The arguments that a stage has declared. */
   readonly declared?: Variables;
 }
@@ -18,12 +19,14 @@ export class StageScope implements Base {
   readonly environment: Map<string, string>;
   readonly declared: Map<string, string>;
   folder: string;
+  user: string | undefined;
 
   constructor(name: string, base: Base) {
     this.name = name;
     this.environment = new Map(base.environment);
     this.declared = new Map(base.declared);
     this.folder = base.folder;
+    this.user = base.user;
   }
 
   get variables(): Variables {
@@ -39,13 +42,17 @@ export class StageScope implements Base {
     return name;
   }
 
-  follow({ keyword, rest }: Instruction): void {
+  /** Returns the names of the variables that the step sets. */
+  follow({ keyword, rest }: Instruction): readonly string[] {
     const { variables } = this;
     if (keyword === 'WORKDIR') this.folder = posix.resolve('/', this.folder, expandWord(rest, variables));
-    if (keyword !== 'ENV') return;
+    if (keyword === 'USER') this.user = expandWord(rest, variables);
+    if (keyword !== 'ENV') return [];
 
     const words = wordsOf(rest);
     const pairs = words[0]?.includes('=') ? words : [rest.replace(/\s+/, '=')];
     for (const [name, value = ''] of pairs.map(splitPair)) this.environment.set(name, expandWord(value, variables));
+
+    return pairs.map((pair) => splitPair(pair)[0]);
   }
 }

@@ -8,11 +8,13 @@ import { translate } from './translation.ts';
 
 const awkward = fc.string({ unit: fc.constantFrom(...'ab0c "\'\\$`{}#%<\t', '<<', 'ü') });
 
-async function translated(dockerfile: string, { target = '', given = {}, hash = '' } = {}) {
+async function translated(dockerfile: string, { target = '', given = {}, hash = '', hasMounts = true } = {}) {
   const pulled: string[] = [];
   const { text, files } = await translate(dockerfile, target, {
     given: new Map<string, string>(Object.entries(given)),
     predefined: platformArguments('linux/amd64', 'linux/arm/v7'),
+    buildah: { version: '1.23', hasMounts, deletesTargets: false },
+    hasMatch: (pattern) => pattern === 'a*',
     hashOf: async () => hash,
     pull: async (name, platform = '') => {
       pulled.push(`${name} ${platform}`.trim());
@@ -43,11 +45,16 @@ test.each([
   ['\ufeff# escape=`\r\nFROM a\r\nRUN a `\r\nb', 'RUN a b'],
   ['FROM a\nRUN echo "<<A" $((1 <<2)) <<<b', 'RUN echo "<<A" $((1 <<2)) <<<b'],
   ['FROM a\nARG U=7\nCOPY --link --chown=$U a b', 'COPY --chown=7 a b'],
+  ['FROM a\nCOPY ["a*", "b*", "c/"]\nCOPY .env* ./', 'COPY ["a*","c/"]'],
+  [
+    `FROM a\nARG V=1.2.3\nENV A=\${V%.*} B=\${V%%.*} C=\${V#*.} D=\${V##*.} E=\${V#v}`,
+    'ENV A="1.2" B="1" C="2.3" D="3" E="1.2.3"',
+  ],
   ['FROM a\nVOLUME /b\nRUN c', 'VOLUME /b'],
   ['ARG A=1\nFROM a AS b\nARG A\nFROM b', 'ARG A="1"'],
   [
     'FROM a\nWORKDIR $BASE\nRUN --mount=src=a,dst=b c',
-    'RUN --mount=type=bind,source=a,target=/srv/base/b,nosuid,nodev c',
+    'RUN --mount=type=bind,source=a,target=/srv/base/b,ro,nosuid,nodev c',
   ],
 ])('%j ends with %j', async (dockerfile, line) => {
   expect((await translated(dockerfile)).lines.at(-1)).toBe(line);
@@ -61,6 +68,10 @@ test.each([
   [`FROM a\n${'ENV BASE=$BASE$BASE\n'.repeat(30)}`, 'a value has more than'],
 ])('%j is refused', async (dockerfile, message) => {
   await expect(translated(dockerfile)).rejects.toThrow(message);
+});
+
+test('a mount names the version of buildah that it needs', async () => {
+  await expect(translated('FROM a\nRUN --mount=target=/a b', { hasMounts: false })).rejects.toThrow('buildah 1.28');
 });
 
 test('a copied here-document gets variables unless its name is quoted', async () => {

@@ -2,9 +2,12 @@ import { posix } from 'node:path';
 import { shortDigest } from '../../../../hosting/index.ts';
 import { digestOf } from '../images/imageStore.ts';
 import { canPassAsVariable } from './buildArguments.ts';
+import type { BuildahTraits } from './buildahVersion.ts';
+import { withoutEmptySources } from './copySources.ts';
 import { expandWord, quoteWord, type Variables } from './expansion.ts';
 import { HereDocuments } from './hereDocuments.ts';
 import { type Instruction, parseDockerfile, splitPair, wordsOf } from './instructions.ts';
+import { MountLinks } from './mountLinks.ts';
 import { type Base, StageScope } from './stageScope.ts';
 
 export interface TranslationHost {
@@ -12,7 +15,10 @@ export interface TranslationHost {
   readonly given: Variables;
   /** From `platformArguments`. */
   readonly predefined: Variables;
+  readonly buildah: BuildahTraits;
   pull(reference: string, platform: string | undefined): Promise<Base>;
+  /** Whether a pattern names any file of the context. */
+  hasMatch(pattern: string): boolean;
   /** Returns a text that changes with the files at a path of the context. */
   hashOf(path: string): Promise<string>;
 }
@@ -29,9 +35,18 @@ interface Stage {
   readonly steps: Instruction[];
 }
 
+/** What the flags of one step need. */
+interface StepNeeds {
+  /** What the step depends on, although `buildah` does not compare it with its cache. */
+  readonly inputs: string[];
+  readonly links: MountLinks;
+}
+
 const scratch: Base = { name: 'scratch', environment: new Map(), folder: '/' };
 /** `buildah` refuses these, and they do not change the files of an image. */
 const droppedFlags = ['--link', '--network', '--start-interval'];
+/** `buildah` 1.33 and older cannot read such variables. */
+const trimPattern = /\$\{\w+[#%]/;
 const mountAliases = new Map(
   Object.entries({ src: 'source', dst: 'target', destination: 'target', readwrite: 'rw', readonly: 'ro' }),
 );
@@ -120,6 +135,15 @@ class Translation {
     return stage === undefined ? this.#pull(step, name, undefined) : this.#add(stage);
   }
 
+  /** Version 1.28 mounts a stage without its last step if that was cached. So a harmless one follows in a further stage. */
+  #mountable(source: Base): string {
+    if (!(source instanceof StageScope)) return source.name;
+
+    const name = `${source.name}-mounted-${this.lines.length}`;
+    this.lines.push(`FROM ${source.name} AS ${name}`, 'LABEL mounted=true');
+    return name;
+  }
+
   #pull(step: Instruction, reference: string, platform: string | undefined): Promise<Base> {
     return this.#host.pull(reference, platform).catch(({ message }: Error) => {
       throw errorAt(step, message);
@@ -132,14 +156,24 @@ class Translation {
       return names.map((name) => this.#argumentLine(name, scope));
     }
 
-    scope.follow(step);
+    const assigned = scope.follow(step);
+    if (assigned.length > 0 && trimPattern.test(step.rest))
+      return [`ENV ${assigned.map((name) => `${name}=${quoteWord(scope.environment.get(name)!)}`).join(' ')}`];
 
     const flags: string[] = [];
-    const inputs: string[] = [];
-    for (const flag of step.flags) flags.push(...(await this.#flagsFor(flag, step, scope, inputs)));
+    const needs: StepNeeds = { inputs: [], links: new MountLinks() };
+    for (const flag of step.flags) flags.push(...(await this.#flagsFor(flag, step, scope, needs)));
 
-    const steps = this.documents.rewrite({ ...step, flags }, scope.variables);
-    return [...cacheKeyLines(inputs), ...steps.map((one) => [one.keyword, ...one.flags, one.rest].join(' '))];
+    const lines = this.documents
+      .rewrite({ ...step, flags }, scope.variables)
+      .flatMap((one) => withoutEmptySources(one, scope.variables, this.#host.hasMatch))
+      .map((one) => [one.keyword, ...one.flags, one.rest].join(' '));
+
+    const { version, hasMounts } = this.#host.buildah;
+    if (!hasMounts && (this.documents.files.size > 0 || flags.some((flag) => flag.startsWith('--mount'))))
+      throw errorAt(step, `it needs buildah 1.28 or later, and this peer has ${version}`);
+
+    return needs.links.around([...cacheKeyLines(needs.inputs), ...lines], scope.user);
   }
 
   /** `buildah` prints the line, so given values stay out of it where they can. */
@@ -151,21 +185,26 @@ class Translation {
     return `ARG ${name}=${quoteWord(value)}`;
   }
 
-  /** Adds to `inputs` what the step depends on, although `buildah` does not compare it with its cache. */
-  async #flagsFor(flag: string, step: Instruction, scope: StageScope, inputs: string[]): Promise<readonly string[]> {
+  async #flagsFor(flag: string, step: Instruction, scope: StageScope, needs: StepNeeds): Promise<readonly string[]> {
     const [name, word = ''] = splitPair(flag);
     const value = expandWord(word, new Map([...this.#global.variables, ...scope.variables]));
 
     if (droppedFlags.includes(name)) return [];
     if (name === '--from') return [`--from=${(await this.#sourceOf(step, value)).name}`];
-    if (name === '--mount') return [`--mount=${await this.#mountFor(value, step, scope, inputs)}`];
+    if (name === '--mount' && isOptionalSecret(value)) return [];
+    if (name === '--mount') return [`--mount=${await this.#mountFor(value, step, scope, needs)}`];
     if (name !== '--chown' && name !== '--chmod') return [flag];
 
-    inputs.push(name, value);
+    needs.inputs.push(name, value);
     return [`${name}=${value}`];
   }
 
-  async #mountFor(text: string, step: Instruction, { folder }: StageScope, inputs: string[]): Promise<string> {
+  async #mountFor(
+    text: string,
+    step: Instruction,
+    { folder }: StageScope,
+    { inputs, links }: StepNeeds,
+  ): Promise<string> {
     const options = new Map<string, string | undefined>([['type', 'bind']]);
     for (const [name, value] of text.split(',').map(splitPair)) options.set(mountAliases.get(name) ?? name, value);
 
@@ -173,11 +212,15 @@ class Translation {
     options.delete('sharing');
 
     const target = options.get('target');
-    if (target) options.set('target', posix.resolve('/', folder, target));
+    const path = target && posix.resolve('/', folder, target);
+    if (path) options.set('target', this.#host.buildah.deletesTargets ? links.add(path) : path);
+
+    // With any other flag, older versions forget that this is the default.
+    if (options.get('type') === 'bind' && !options.has('rw') && !options.has('ro')) options.set('ro', undefined);
 
     const from = options.get('from');
     if (from) {
-      options.set('from', (await this.#sourceOf(step, from)).name);
+      options.set('from', this.#mountable(await this.#sourceOf(step, from)));
       inputs.push(...this.lines, ...this.#host.given.values());
     }
 
@@ -188,6 +231,12 @@ class Translation {
     // The jail has these flags, and no mount within it can drop them.
     return ['bind', 'cache'].includes(options.get('type') ?? '') ? `${mount},nosuid,nodev` : mount;
   }
+}
+
+/** A build has no secrets, and older versions refuse some options of their mounts. */
+function isOptionalSecret(mount: string): boolean {
+  const options = mount.split(',');
+  return options.includes('type=secret') && !options.some((option) => /^required(=true)?$/.test(option));
 }
 
 function stageCalled(name: string, stages: readonly Stage[]): Stage | undefined {

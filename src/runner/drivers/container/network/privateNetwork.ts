@@ -26,11 +26,11 @@ const kernelSettings = {
 };
 
 /** Runs commands of `ip` in a network namespace. */
-export function configure({ path }: Pick<Namespace, 'path'>, commands: readonly string[]): Promise<void> {
+export async function configure({ path }: Pick<Namespace, 'path'>, commands: readonly string[]): Promise<void> {
   const settings = Object.entries(kernelSettings).map(([name, value]) => `echo '${value}' > /proc/sys/net/${name}`);
   const script = [...settings, 'exec "$0" -batch -'].join(' && ');
 
-  return runTool('nsenter', [`--net=${path}`, '/bin/sh', '-c', script, pathOf('ip')], commands.join('\n'));
+  await runTool('nsenter', [`--net=${path}`, '/bin/sh', '-c', script, pathOf('ip')], commands.join('\n'));
 }
 
 /** Returns the text of `/etc/resolv.conf` for a private network. The default needs no switch. */
