@@ -11,6 +11,6 @@ export { overlayProtocol } from './messages.ts';
 export { nameOfPeer, processOf, seatName } from './peerNames.ts';
 export { PeersWithoutData, withoutDataHint } from './peersWithoutData.ts';
 export { isPresent } from './peerTable.ts';
-export { featureLevel, isAboutVersions, levelHint, PeerVersions } from './peerVersions.ts';
+export { featureLevel, hasOlderPeer, isAboutVersions, levelHint, PeerVersions } from './peerVersions.ts';
 export { belongingIn } from './persistedPeers.ts';
 export { peersFrom } from './ringOrder.ts';

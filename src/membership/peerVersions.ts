@@ -1,6 +1,7 @@
 import { encode, type Infer, type Key, parse, record, text, u32, varint } from '../base/index.ts';
 import type { Fact, PeerId, PeerInfo } from './membership.ts';
 import { PeerFacts } from './peerFacts.ts';
+import { isPresent } from './peerTable.ts';
 
 /**
  * The feature level that this program supports. A level is what all peers of a system can do together. New messages and
@@ -35,6 +36,13 @@ export function levelHint(level: number): Fact {
 /** Whether a fact belongs to this module. */
 export function isAboutVersions({ topic }: Fact): boolean {
   return topic === levelTopic || topic.startsWith(versionTopicPrefix);
+}
+
+/** A peer that has announced no version may be a new one whose announcement is still on its way. */
+export function hasOlderPeer(needed: number, peers: readonly PeerInfo[], versions: Pick<PeerVersions, 'of'>): boolean {
+  return peers.some(
+    (peer) => isPresent(peer.status) && versions.of(peer).level > 0 && versions.of(peer).level < needed,
+  );
 }
 
 export class PeerVersions {

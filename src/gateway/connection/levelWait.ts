@@ -1,4 +1,4 @@
-import { isPresent, type PeerInfo, type PeerVersions } from '../../membership/index.ts';
+import { hasOlderPeer, type PeerInfo, type PeerVersions } from '../../membership/index.ts';
 import { levelPollMs, timeoutMs } from '../limits.ts';
 
 interface LevelWaitHost {
@@ -13,14 +13,7 @@ interface LevelWaitHost {
  */
 export function waitForLevel(level: number, host: LevelWaitHost, done: () => void, leftMs = timeoutMs): void {
   host.after(levelPollMs, () => {
-    if (host.versions.level >= level || leftMs <= levelPollMs || hasOlderPeer(level, host)) done();
+    if (host.versions.level >= level || leftMs <= levelPollMs || hasOlderPeer(level, host.peers, host.versions)) done();
     else waitForLevel(level, host, done, leftMs - levelPollMs);
   });
-}
-
-/** A peer that has announced no version may be a new one whose announcement is still on its way. */
-function hasOlderPeer(needed: number, { versions, peers }: LevelWaitHost): boolean {
-  return peers.some(
-    (peer) => isPresent(peer.status) && versions.of(peer).level > 0 && versions.of(peer).level < needed,
-  );
 }
