@@ -75,6 +75,10 @@ function addDeployCommand(program: Command, add: Add): void {
     )
     .option('--forget-domains', 'forget the names of earlier deployments')
     .option('--paths-as-volumes', 'make empty volumes of the absolute data paths in a Compose file; is remembered')
+    .option(
+      '--drop-privileges',
+      'run containers without the rights on the host that their file asks for; is remembered',
+    )
     .option('--leave-data', 'go on although a renamed service gets an empty database or folder')
     .action(async (folder, options) => (await import('./apps/deploy.ts')).deploy(folder, options));
 }

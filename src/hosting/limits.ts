@@ -1,6 +1,6 @@
 /** Applications, and services and jobs of one. */
 export const appsMax = 200;
-export const partsMax = 50;
+export const partsMax = 100;
 /** Maximum number of domains of a service. */
 export const domainsMax = 250;
 /** The addresses that were transferred to an application, and that it does not serve yet. */

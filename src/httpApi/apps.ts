@@ -118,6 +118,8 @@ export interface Remembered {
   readonly baseDomain?: string | undefined;
   /** Paths of the host in its Compose file are volumes. */
   readonly hasPathsAsVolumes?: true | undefined;
+  /** Its containers run without the rights on the host that its Compose file asks for. */
+  readonly dropsPrivileges?: true | undefined;
   /** The labels of proxies and the variables of Coolify count. Missing if it began before version 0.6.0. */
   readonly followsHints?: true | undefined;
 }

@@ -11,6 +11,8 @@ export const pathLengthMax = 256;
 export const valueLengthMax = 32_768;
 /** Maximum number of secrets of a service or a job. */
 export const secretsMax = 1_000;
+/** The values of a release from local files. Each service that gets one counts. */
+export const localValuesMax = 4_000;
 /** Maximum nesting of groups that merge others. */
 export const mergeDepthMax = 20;
 /** Keys of a backlog, the length of each, and the largest `per_instance`. */

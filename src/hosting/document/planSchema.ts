@@ -4,7 +4,7 @@ import type { StoredService } from '../service/index.ts';
 import { hostNameSchema, portSchema } from './containers/containerSchema.ts';
 import type { FieldTable, OpenService } from './fieldRow.ts';
 import { appFields, jobFields, nameSchema, serviceFields, variableSchema } from './fields.ts';
-import { secretsMax, textLengthMax } from './limits.ts';
+import { localValuesMax, textLengthMax } from './limits.ts';
 
 /** Returns the schemas of all fields that the settings of a table stand for, in the order of its rows. */
 function shapeOf<Target>(table: FieldTable<Target>): z.ZodRawShape {
@@ -27,6 +27,7 @@ const remembered = z.object({
     .optional(),
   baseDomain: hostNameSchema.optional(),
   hasPathsAsVolumes: flag,
+  dropsPrivileges: flag,
   followsHints: flag,
 });
 
@@ -61,7 +62,7 @@ export const valuesSchema = z
       .max(textLengthMax)
       .refine((text) => !text.includes('\0')),
   )
-  .refine((values) => Object.keys(values).length <= secretsMax);
+  .refine((values) => Object.keys(values).length <= localValuesMax);
 
 /** The plan that a client sends with the files of a release. */
 export const planSchema = objectOf<AppPlan>({

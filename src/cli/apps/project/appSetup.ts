@@ -9,6 +9,7 @@ export interface SetupFlags {
   readonly domain?: readonly string[];
   readonly forgetDomains?: boolean;
   readonly pathsAsVolumes?: boolean;
+  readonly dropPrivileges?: boolean;
 }
 
 export const setupOfNewApp: AppSetup = { secrets: [], remembered: { followsHints: true } };
@@ -37,12 +38,21 @@ function pathOf(name: string): string {
 }
 
 /** Applies the options that change what is remembered. */
-export function withOptions(setup: AppSetup, { domain, forgetDomains, pathsAsVolumes }: SetupFlags): AppSetup {
-  if (setup.remembered === undefined && (domain || pathsAsVolumes))
-    throw new Exit(1, 'Nothing was deployed: --domain and --paths-as-volumes need the current version on all peers.');
+export function withOptions(
+  setup: AppSetup,
+  { domain, forgetDomains, pathsAsVolumes, dropPrivileges }: SetupFlags,
+): AppSetup {
+  if (setup.remembered === undefined && (domain || pathsAsVolumes || dropPrivileges))
+    throw new Exit(
+      1,
+      'Nothing was deployed: options that are remembered, such as --domain, need the current version on all peers.',
+    );
 
   const forgotten = forgetDomains && { domains: undefined, baseDomain: undefined };
-  const added = pathsAsVolumes && { hasPathsAsVolumes: pathsAsVolumes };
+  const added = {
+    ...(pathsAsVolumes && { hasPathsAsVolumes: pathsAsVolumes }),
+    ...(dropPrivileges && { dropsPrivileges: dropPrivileges }),
+  };
   return { ...setup, remembered: setup.remembered && { ...setup.remembered, ...forgotten, ...added } };
 }
 

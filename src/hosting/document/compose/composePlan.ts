@@ -2,7 +2,7 @@ import { failure, type Result, success } from '../../../base/index.ts';
 import { partsMax, shapeOfVariable } from '../../index.ts';
 import type { StoredService } from '../../service/index.ts';
 import type { AppFile } from '../appFile.ts';
-import { mountsMax, planBytesMax, secretsMax } from '../limits.ts';
+import { localValuesMax, mountsMax, planBytesMax } from '../limits.ts';
 import { mountBinds } from './binds.ts';
 import { type ComposeModel, type ComposeRequest, loadModel } from './composeModel.ts';
 import { Dependencies, hasNoReplicas } from './dependencies.ts';
@@ -117,10 +117,10 @@ function planOf(
 
   const services = findings.each(drafts, (draft) => serviceOf(draft, drafts));
   const values = drafts.flatMap(({ templates }) => [...templates.values]);
-  if (values.length > secretsMax || Buffer.byteLength(JSON.stringify([services, values])) > planBytesMax)
+  if (values.length > localValuesMax || Buffer.byteLength(JSON.stringify([services, values])) > planBytesMax)
     refuse(
       model,
-      `The services have more than ${secretsMax} local values, or ${planBytesMax / 1024} KB of settings. Move large texts into mounted files.`,
+      `The services have more than ${localValuesMax} local values, or ${planBytesMax / 1024} KB of settings. Move large texts into mounted files.`,
     );
 
   return {

@@ -43,7 +43,7 @@ export function checkKeys(group: Setting | undefined, keys: Keys, findings: Find
   }
 }
 
-function isDefault({ key, text, items, entries }: Setting): boolean {
+export function isDefault({ key, text, items, entries }: Setting): boolean {
   if (text === undefined) return !items?.length && !entries?.size;
   return text === '' || text === 'false' || (entryOf(defaults, key)?.test(text) ?? false);
 }

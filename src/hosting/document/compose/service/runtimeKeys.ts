@@ -1,10 +1,10 @@
 import { stopMsMost } from '../../../index.ts';
 import { defaultCapabilities } from '../../../service/index.ts';
 import { containerSchema } from '../../containers/containerSchema.ts';
-import { refuse } from '../model/findings.ts';
 import { at, type Setting } from '../model/setting.ts';
 import { checked, entriesOf, flagOf, invalid, itemsOf, millisecondsOf, textOf } from '../model/values.ts';
 import type { Draft, ReadKey } from './draft.ts';
+import { dropOrRefuse } from './privileges.ts';
 
 /** The keys for the user, the rights and the life cycle of a container. */
 export const runtimeKeys: Readonly<Record<string, ReadKey>> = {
@@ -85,23 +85,26 @@ function dropCapabilities(list: Setting, { container }: Draft): void {
   container.capabilities = dropped.includes('ALL') ? [] : defaultCapabilities.filter((one) => !dropped.includes(one));
 }
 
-function addCapabilities(list: Setting, { container }: Draft): void {
+function addCapabilities(list: Setting, draft: Draft): void {
   const added = itemsOf(list).map(capabilityOf);
   const beyond = added.filter((one) => !defaultCapabilities.includes(one));
   if (beyond.length > 0)
-    refuse(
+    dropOrRefuse(
       list,
-      `cap_add is not supported for ${beyond.join(', ')}: a container has at most Docker's default capabilities. Remove it.`,
+      draft,
+      `cap_add is not supported for ${beyond.join(', ')}: a container has at most Docker's default capabilities`,
     );
 
-  container.capabilities &&= [...new Set([...container.capabilities, ...added])];
+  const { container } = draft;
+  container.capabilities &&= [...new Set([...container.capabilities, ...added.filter((one) => !beyond.includes(one))])];
 }
 
-function readSecurityOption(option: Setting, { container, findings }: Draft): void {
+function readSecurityOption(option: Setting, draft: Draft): void {
+  const { container, findings } = draft;
   const text = textOf(option);
 
   if (/^no-new-privileges([:=]true)?$/.test(text)) container.hasNoNewPrivileges = true;
   else if (/^(no-new-privileges[:=]false|label[:=]disable)$/.test(text))
     findings.note(option, `${text} is the default`);
-  else refuse(option, `security_opt is not supported for ${text}: all containers have the same profile. Remove it.`);
+  else dropOrRefuse(option, draft, `security_opt is not supported for ${text}: all containers have the same profile`);
 }

@@ -10,6 +10,7 @@ import { readImageSource } from './imageKeys.ts';
 import { addAlias, checkNetwork, networkKeys, readInternal } from './networkKeys.ts';
 import { readOwnKeys } from './ownKeys.ts';
 import { portKeys } from './portKeys.ts';
+import { privilegeKeys } from './privileges.ts';
 import { processKeys } from './processKeys.ts';
 import { readKeys, resourceKeys } from './resourceKeys.ts';
 import { runtimeKeys } from './runtimeKeys.ts';
@@ -19,6 +20,7 @@ import { volumeKeys } from './volumeKeys.ts';
 const readers = {
   ...processKeys,
   ...runtimeKeys,
+  ...privilegeKeys,
   ...resourceKeys,
   ...portKeys,
   ...volumeKeys,
@@ -32,11 +34,10 @@ const serviceKeys: Keys = {
   ignored: `annotations attach blkio_config cpu_count cpu_percent cpu_shares develop domainname exclude_from_hc label_file
     logging mem_swappiness memswap_limit oom_kill_disable oom_score_adj pull_policy pull_refresh_after`,
   refused: {
-    'it would give control of the host': 'privileged use_api_socket',
-    'a container gets no devices of its host': 'devices device_cgroup_rules gpus',
-    'each container has its own namespaces': 'network_mode pid ipc uts userns_mode cgroup cgroup_parent',
+    'it would give control of the host': 'use_api_socket',
+    'each container has its own namespaces': 'uts userns_mode cgroup cgroup_parent',
     'all containers have the same runtime and kernel settings':
-      'runtime isolation sysctls storage_opt credential_spec volume_driver',
+      'runtime isolation storage_opt credential_spec volume_driver',
     'the peers set up the network and its names': 'dns dns_opt dns_search mac_address external_links',
     'only cpus limits the processor time': 'cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpuset',
     'a container runs only its command and its health check': 'pre_start post_start pre_stop',

@@ -11,6 +11,7 @@ import { at, membersOf, type Setting } from '../model/setting.ts';
 import { bytesOf, checked, flagOf, itemsOf, modeOf, textOf } from '../model/values.ts';
 import { volumeNameOf } from '../names.ts';
 import type { Draft, ReadKey } from './draft.ts';
+import { dropOrRefuse } from './privileges.ts';
 import { targetOf, type VolumeEntry, volumeEntryOf } from './volumeEntry.ts';
 
 const declarationKeys: Keys = {
@@ -86,6 +87,8 @@ function addBind(entry: VolumeEntry, draft: Draft): void {
 
   const isOfHost = /^[/~]/.test(path) && (path.startsWith('~') || draft.project.locate(path) === undefined);
   if (isOfHost && mayHoldData(path, target)) return addHostPath(entry, draft);
+  if (isOfHost && systemPathPattern.test(posix.normalize(path)))
+    return dropOrRefuse(setting, draft, `${quoted(path)} is a path of the host, outside of the project`);
 
   const source = { ...setting, text: path };
   if (locationOf(source, draft.project).kind === 'missing' && !flagOf(at(setting, 'bind', 'create_host_path'), true))
