@@ -207,13 +207,15 @@ export class DataTier {
   /** Returns the URL of a database. It waits for a new one and for new extensions, so that a migration finds them. */
   async urlOf(app: string, service: string, extensions: readonly string[] = []): Promise<string> {
     const name = dataNameOf(app, service);
+    let hasSeenAttempt = false;
 
     for (const endMs = performance.now() + newDatabaseMsMax; performance.now() < endMs; await pause(readyPollMs)) {
       const { record, failure } = this.#order?.databases.find((one) => one.record.name === name && one.spec) ?? {};
       if (record && isReadyWith(record, extensions)) return this.#gateOf(name).url(record.owner);
 
-      // An init script would fail in the same way each time.
-      if (record?.hasImage && failure) throw new Error(`the database ${service} cannot be created: ${failure}`);
+      // An init script would fail in the same way each time. An earlier failure may be that of the release before.
+      hasSeenAttempt ||= failure === undefined;
+      if (record?.hasImage && failure && hasSeenAttempt) throw new Error(`the database ${service} cannot be created: ${failure}`);
     }
 
     throw new Error(`the database ${service} is not ready. selfman apps and selfman logs ${name} show why`);
