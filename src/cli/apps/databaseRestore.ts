@@ -128,6 +128,10 @@ async function writeDirectory(
 
     const path = shellWord(directory);
     console.log(`${directory} has ${name} as of ${new Date(copy.atMs).toISOString()}.`);
+    if (copy.hasImage)
+      console.log(
+        'Its application could write any file in it. Use a container of its image, and name its libraries in shared_preload_libraries.',
+      );
     console.log(`Open it with PostgreSQL ${copy.major}, as its owner, which must not be root:`);
     console.log(`  pg_ctl -D ${path} -l ${path}/log start`);
     console.log(`  until pg_isready -q -h ${path}; do sleep 1; done`);

@@ -46,9 +46,16 @@ export function removeCopies(stores: string, ids: readonly string[], withLeftove
       void remove(join(stores, name));
 }
 
-/** Creates a file that the user `uid` can read, in place of any other. It never writes through a link. */
-export async function replaceFile(path: string, text: string, uid: number | undefined): Promise<void> {
-  const draft = draftOf(path);
+/**
+ * Creates a file that the user `uid` can read, in place of any other. It never writes through a link.
+ * `draft`: a path that no running program of that user can change.
+ */
+export async function replaceFile(
+  path: string,
+  text: string,
+  uid: number | undefined,
+  draft = draftOf(path),
+): Promise<void> {
   await remove(draft);
 
   const handle = await open(draft, 'wx', 0o640);

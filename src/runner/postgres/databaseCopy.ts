@@ -214,6 +214,7 @@ export class DatabaseCopy {
     const ending = phase.run?.server.ending;
     if (ending !== undefined) {
       if (!isPrimary && (this.#failures + 1) % standbyExitsMax === 0) this.#copyReason = 'the standby keeps failing';
+      await this.#upkeep?.onEnd(phase.run!.server);
       throw new Error(`the server ended with ${ending}`);
     }
 

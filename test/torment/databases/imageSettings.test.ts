@@ -74,6 +74,16 @@ test('a wrong setting and another major version are refused, and a changed init 
   expect(await startTime()).toBe(before);
 });
 
+test('a value of ALTER SYSTEM with which no server starts can be taken back', async () => {
+  const before = await startTime();
+  await sql("alter system set shared_preload_libraries = 'a,b'");
+  await selfman('apps restart shop');
+
+  await eventually(async () => expect(await startTime()).not.toBe(before));
+  expect(await sql('show shared_preload_libraries')).toBe('pg_stat_statements');
+  await sql('alter system set shared_preload_libraries = pg_stat_statements');
+});
+
 test('PG-15: the indexes of texts are rebuilt after another library has sorted them', async () => {
   const files = async () =>
     (await sql("select pg_relation_filenode('items_pkey'), pg_relation_filenode('items_name_key')")).split('|');
@@ -102,6 +112,22 @@ test('a backup is restored into a database with another login', async () => {
   expect(await sql("select name, current_setting('shared_preload_libraries') from items", login)).toBe(
     'one|pg_stat_statements',
   );
+});
+
+test('the steps of the manual copy the data into a second database', async () => {
+  const image = 'image: "pgvector/pgvector:pg17"';
+  await deploy({
+    'compose.yaml': `${compose}  next: { ${image}, environment: [POSTGRES_USER=shop, POSTGRES_PASSWORD=top] }
+  copy: { ${image}, entrypoint: ["true"], environment: [PGUSER=shop, PGPASSWORD=top] }`,
+  });
+  const run = (line: string) => selfman(`run shop.copy -- '${line}' < /dev/null`);
+
+  await selfman('apps stop shop');
+  await run('pg_dumpall -h db --exclude-database=_selfman -f /tmp/all && psql -q -h next -f /tmp/all postgres');
+  expect(await run('PGPASSWORD=other psql -At -h next -c "select name from items" orders clerk')).toBe('one\n');
+
+  await selfman('apps start shop');
+  await expectSoon('select name from items', 'one');
 });
 
 test('PG-13: the superuser reaches no file of its peer, and no other database by a link', async () => {

@@ -28,7 +28,7 @@ export const enforcedSettings: Settings = {
 
 /** These depend on the role of a server. */
 const roleSettingPattern =
-  /^(synchronous_standby_names|primary_conninfo|default_transaction_read_only|wal_keep_size|max_slot_wal_keep_size|restore_command|recovery_target\w*)$/;
+  /^(synchronous_standby_names|primary_conninfo|default_transaction_read_only|wal_keep_size|max_slot_wal_keep_size|(restore|archive_cleanup|recovery_end)_command|recovery_target\w*)$/;
 
 /** Whether only Selfman may make a setting. */
 export function isReserved(name: string): boolean {

@@ -79,8 +79,8 @@ async function tryIn(
   const collations = (output.match(/\b(glibc|icu) [\d.]{1,20}/g) ?? []).slice(0, 2).join(', ');
   if (!(major >= postgresMajorMin)) return unfitImage(`it is older than version ${postgresMajorMin}`);
 
-  // The trial has no mounts.
-  const { config_file: _mounted, ...own } = withoutReserved(settings);
+  // The entry point may write that file only with the variables of its service.
+  const { config_file: _missing, ...own } = withoutReserved(settings);
   const problem = await startProblem(folders, image, own, signal);
   if (problem === undefined) return { postgres: { major, collations }, overridden: overriddenIn(settings) };
 

@@ -3,10 +3,19 @@ import type { PostgresHome } from '../postgresHome.ts';
 import type { PostgresServer } from '../postgresServer.ts';
 import type { Settings } from '../settings.ts';
 import { ImageHome } from './imageHome.ts';
-import { publishSystemSettings, takeSystemSettings } from './systemSettings.ts';
+import {
+  keepStartSettings,
+  publishSystemSettings,
+  restoreStartSettings,
+  takeSystemSettings,
+} from './systemSettings.ts';
 
 /** With this message a standby ends, or stops its replay. */
 const lowSettingPattern = /\b(max_\w+) = \d+ is a lower setting than on the \w+ server\D+(\d+)/;
+
+/** `ALTER SYSTEM` accepts values with which no server starts. */
+const badSettingPattern =
+  /could not access file|could not load library|shared memory|invalid value for|contains errors/;
 
 /** Keeps the server of a copy in step with its service, and with the settings that the application makes itself. */
 export class ImageUpkeep {
@@ -15,6 +24,9 @@ export class ImageUpkeep {
   #restartReason: string | undefined;
   #comparedMs = Number.NEGATIVE_INFINITY;
   #hasReloaded = false;
+  /** The last server that has answered. */
+  #started: PostgresServer | undefined;
+  #hasEarlierSettings = false;
 
   /** Returns why the server must restart now; undefined if it need not. */
   takeRestartReason(home: PostgresHome): string | undefined {
@@ -35,13 +47,22 @@ export class ImageUpkeep {
     this.#restartReason = `the log of the primary needs ${name} = ${value}`;
   }
 
+  /** Without a running server, no one could take a bad setting back. */
+  async onEnd(server: PostgresServer): Promise<void> {
+    if (server === this.#started || !badSettingPattern.test(server.ending!)) return;
+
+    server.home.log('The next start leaves out the last changes of ALTER SYSTEM. Correct them, and restart.\n');
+    this.#hasEarlierSettings = true;
+    await restoreStartSettings(server);
+  }
+
   async lead(server: PostgresServer): Promise<void> {
-    if (this.#isDue()) await publishSystemSettings(server);
+    if ((await this.#hasStarted(server)) && this.#isDue()) await publishSystemSettings(server);
   }
 
   /** A standby restarts for a new setting at once, because the primary may have done so before it failed. */
   async follow(server: PostgresServer): Promise<void> {
-    if (!this.#isDue()) return;
+    if (!(await this.#hasStarted(server)) || !this.#isDue()) return;
 
     const pending = this.#hasReloaded ? await server.query('select from pg_settings where pending_restart') : [];
     if (pending?.length) this.#restartReason = 'ALTER SYSTEM has changed a setting that needs it';
@@ -53,7 +74,19 @@ export class ImageUpkeep {
   async takeOver(server: PostgresServer): Promise<boolean> {
     this.#comparedMs = Number.NEGATIVE_INFINITY;
 
-    return (await takeSystemSettings(server)) !== undefined;
+    return (await this.#hasStarted(server)) && (await takeSystemSettings(server)) !== undefined;
+  }
+
+  async #hasStarted(server: PostgresServer): Promise<boolean> {
+    if (server === this.#started) return true;
+    if (!(await keepStartSettings(server))) return false;
+
+    // A reload takes the changes that need no restart.
+    if (this.#hasEarlierSettings && (await takeSystemSettings(server)) === undefined) return false;
+
+    this.#hasEarlierSettings = false;
+    this.#started = server;
+    return true;
   }
 
   #isDue(): boolean {

@@ -1,4 +1,5 @@
 /** `ALTER SYSTEM` changes a file of one server. A note takes its text to the other copies and to backups. */
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { replaceFile } from '../../data/index.ts';
 import { systemSettingsBytesMax } from '../limits.ts';
@@ -7,6 +8,7 @@ import { isReserved } from './imageSettings.ts';
 import { noteQuery, writeNoteQuery } from './notes.ts';
 
 const fileName = 'postgresql.auto.conf';
+const startedName = 'started.conf';
 const textsQuery = `select coalesce(pg_read_file('${fileName}', 0, ${systemSettingsBytesMax}, true), '') as file,
   (${noteQuery('settings')}) as note`;
 const reload = 'select pg_reload_conf()';
@@ -29,9 +31,27 @@ export async function takeSystemSettings(server: PostgresServer): Promise<'chang
   if (texts === undefined) return undefined;
   if (texts.note === null || texts.note === texts.file) return 'unchanged';
 
-  await replaceFile(join(server.directory, fileName), texts.note, server.home.uid);
+  await writeSettings(server, texts.note);
   await server.query(reload);
   return 'changed';
+}
+
+/** Keeps the settings with which a server has started. Returns false if it does not answer yet. */
+export async function keepStartSettings(server: PostgresServer): Promise<boolean> {
+  const texts = await readTexts(server);
+  if (texts !== undefined) await replaceFile(join(server.home.folder.base, startedName), texts.file, undefined);
+
+  return texts !== undefined;
+}
+
+/** For a server that has ended: puts the settings of its last good start back. */
+export async function restoreStartSettings(server: PostgresServer): Promise<void> {
+  await writeSettings(server, await readFile(join(server.home.folder.base, startedName), 'utf8').catch(() => ''));
+}
+
+/** PG-13: the superuser could exchange a draft within its directory for a link. */
+function writeSettings({ directory, home }: PostgresServer, text: string): Promise<void> {
+  return replaceFile(join(directory, fileName), text, home.uid, join(home.folder.base, fileName));
 }
 
 /** PG-16: it first removes the settings that only Selfman may make. */

@@ -13,6 +13,7 @@ import { recoverySettings, settingsUpToMark } from './recovery.ts';
 /** A data directory that replays its log up to `atMs` at its first start. `role` also names its database. */
 export interface LocalCopy {
   readonly major: number;
+  readonly hasImage: boolean;
   readonly atMs: number;
   readonly role: string;
 }
@@ -52,7 +53,7 @@ export async function writeLocalCopy(
     await writeFile(join(draft, 'postgresql.conf'), textOfSettings(settings));
 
     await publish(draft, directory);
-    return { major, atMs, role: hasImage ? superuser : roleOf(source.name) };
+    return { major, atMs, hasImage, role: hasImage ? superuser : roleOf(source.name) };
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }

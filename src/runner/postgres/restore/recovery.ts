@@ -15,6 +15,9 @@ import type { BackupSource } from './backupSources.ts';
 /** A hot standby would need as many connections as the primary ever had. The messages have their times in `timezone`. */
 const replaySettings = { autovacuum: 'off', hot_standby: 'off', timezone: 'UTC' } as const;
 
+/** An application may have allowed these by `ALTER SYSTEM`, whose settings return only after the replay. */
+const superuserSettings = { max_prepared_transactions: 1_000 } as const;
+
 /** A trial restore is thrown away, and must not take the memory of the live database a second time. */
 const trialSettings = { fsync: 'off', shared_buffers: '16MB', maintenance_work_mem: '16MB' } as const;
 
@@ -122,7 +125,9 @@ async function checkPrograms(
 ): Promise<void> {
   if (hasImage !== Boolean(record.hasImage))
     throw new Error(
-      `its backup is from a database ${hasImage ? 'with' : 'without'} an image, unlike this one. Restore it --to a directory, and copy it with pg_dump`,
+      hasImage
+        ? 'its backup is from a database with an image. Restore it into a service with that image'
+        : 'its backup is from a database without an image. Restore it into a new service with x-selfman: { store: host }',
     );
   if (hasImage) return;
 
@@ -147,8 +152,17 @@ function checkEnd({ backup: { toMs }, target }: RecoveryRequest, endMs: number):
 }
 
 /** Returns a server that accepts writes, or one that has exited because its log ends before the target. */
-async function replayLog({ isTrial, signal }: RecoveryRequest, { home, directory }: Recovered, settings: Settings) {
-  const server = new PostgresServer(home, directory, { ...settings, ...replaySettings, ...(isTrial && trialSettings) });
+async function replayLog(
+  { order, isTrial, signal }: RecoveryRequest,
+  { home, directory }: Recovered,
+  settings: Settings,
+) {
+  const server = new PostgresServer(home, directory, {
+    ...settings,
+    ...replaySettings,
+    ...(order.record.hasImage && superuserSettings),
+    ...(isTrial && trialSettings),
+  });
   let output = '';
   let lastCommitMs: number | undefined;
   let hasEndedEarly = false;

@@ -17,14 +17,16 @@ export function markCandidate(draft: Draft, drafts: readonly Draft[]): void {
   const { service, container, definition, findings } = draft;
   const option = at(definition, 'x-selfman', 'store');
   const isRedis = redisPattern.test(imageNameOf(container.source));
-  if (!flagOf(option, isRedis || seemsToBePostgres(draft))) return;
+  const isOfHost = option?.text === 'host';
+  if (!isOfHost && !flagOf(option, isRedis || seemsToBePostgres(draft))) return;
 
   const others = drafts.filter((one) => one !== draft);
   const replacement = replacementOf(draft, others, option !== undefined);
   if (replacement.ok) service.replacement = replacement.value;
 
-  const imageProblem = isRedis ? undefined : (reasonToStay(draft, others) ?? serverImageProblem(draft));
-  if (!isRedis && imageProblem === undefined) service.mayBeDatabase = true;
+  const needsNoImage = isRedis || isOfHost;
+  const imageProblem = needsNoImage ? undefined : (reasonToStay(draft, others) ?? serverImageProblem(draft, others));
+  if (!needsNoImage && imageProblem === undefined) service.mayBeDatabase = true;
   if (replacement.ok || service.mayBeDatabase) return;
 
   const reason = imageProblem ?? replacement.error;

@@ -6,6 +6,10 @@ import type { Draft } from '../service/draft.ts';
 const serverNames = /^(postgres(ql)?|postgis|pgvector|pgvecto-rs|vchord-postgres|timescaledb)$/;
 /** Its purpose is to change the major version of its files. */
 const upgraderName = 'pgautoupgrade';
+/** The indexes of their extensions do not reach a standby. */
+const unreplicatedNames = /^(paradedb|pgvecto-rs)$/;
+/** They may know only the hashes of passwords, and the gate needs the passwords. */
+const poolerNames = /^(pgbouncer|pgcat|pgpool|odyssey|supavisor)$/;
 const usualDataPattern = /^\/var\/lib\/postgresql(\/data|\/\d+(\/docker)?)?$/;
 
 /** The values of variables with which a server would differ from a managed one. */
@@ -21,10 +25,15 @@ export function seemsToBePostgres({ container, environment }: Draft): boolean {
 }
 
 /** Returns why the settings of a service rule out a database that is managed in its image; undefined if they do not. */
-export function serverImageProblem(draft: Draft): string | undefined {
+export function serverImageProblem(draft: Draft, others: readonly Draft[]): string | undefined {
   const { container, environment } = draft;
   if (taggedMajorOf(draft) < postgresMajorMin) return `it is older than version ${postgresMajorMin}`;
   if (container.waitsFor !== undefined) return 'it depends on other services';
+  if (unreplicatedNames.test(imageNameOf(container.source))) return 'its indexes do not reach a standby';
+
+  const pooler = others.find((one) => poolerNames.test(imageNameOf(one.container.source)));
+  if (pooler !== undefined && environment.get('POSTGRES_HOST_AUTH_METHOD')?.text !== 'trust')
+    return `${pooler.service.name} may log in with the hash of a password`;
 
   for (const [name, pattern] of Object.entries(unmanageableValues))
     if (pattern.test(environment.get(name)?.text ?? '')) return `it sets ${name}`;
@@ -41,7 +50,7 @@ function taggedMajorOf({ container: { source } }: Draft): number {
   return Number(/\b(?:postgres|postgis):(\d+)/.exec(source.kind === 'registry' ? source.reference : '')?.[1]);
 }
 
-/** Only the data directory has copies, and nothing else may lie in it. */
+/** Only the data directory has copies, and nothing else may lie in it. The trial would not see a mounted configuration. */
 function isManageable(mount: Mount, dataFolder = '/var/lib/postgresql/data'): boolean {
   const { kind, target } = mount;
   if (isInitMount(mount)) return true;
@@ -49,7 +58,7 @@ function isManageable(mount: Mount, dataFolder = '/var/lib/postgresql/data'): bo
   const holdsData = usualDataPattern.test(target) || `${dataFolder}/`.startsWith(`${target}/`);
   if (kind === 'volume') return holdsData && mount.deployed === undefined;
 
-  return !holdsData && !target.startsWith(`${dataFolder}/`) && !target.endsWith('/pg_hba.conf');
+  return !holdsData && !target.startsWith(`${dataFolder}/`) && !/\.conf$|^\/etc\/postgresql\b/.test(target);
 }
 
 /** A secret is unknown here, and stands for itself. */

@@ -113,6 +113,11 @@ export class ServerContainer implements ServerImage {
     bundle.addText('/etc/resolv.conf', resolverSettings());
     for (const { source, target, isReadOnly = false } of folders) bundle.addFixedFolder(source, target, isReadOnly);
 
+    // Some programs look their user up, and the file may have given only a number.
+    const { uid, gid } = this.#owner;
+    const hasOwnUsers = settings.mounts.some(({ target }) => target === '/etc/passwd');
+    if (kind === 'tool' && !hasOwnUsers) bundle.addText('/etc/passwd', `${defaultOwner}:x:${uid}:${gid}::/:/bin/sh\n`);
+
     const mounts = settings.mounts.filter((mount) => isNeededBy(kind, mount));
     const home = machine.makeHome({ app, isolation: 'container' }, folder);
     const release = mounts.some((mount) => mount.kind === 'deployed') ? await openRelease!() : home;
