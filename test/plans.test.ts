@@ -67,7 +67,7 @@ function withSortedKeys(_key: string, value: unknown): unknown {
 /** Returns one line for each item of each field, so that a difference is easy to find. */
 function sectionOf(title: string, fields: object): string {
   const lines = Object.entries(fields).flatMap(([name, items]) =>
-    [items].flat().map((item) => `${name} ${JSON.stringify(item).replaceAll(/"(\w+)":/g, '$1:')}\n`),
+    [items ?? []].flat().map((item) => `${name} ${JSON.stringify(item).replaceAll(/"(\w+)":/g, '$1:')}\n`),
   );
   return `# ${title}\n${lines.join('')}`;
 }

@@ -102,6 +102,16 @@ const cases: [string, string, Fault][] = [
       },
     },
   ],
+  [
+    'regression/shop',
+    'fails. It stays, because',
+    { app: { deployedAtMs: nowMs, regression: { problem: 'GET / fails', migration: 'x' } } },
+  ],
+  [
+    'undone/shop',
+    'v3 of shop was rolled back: x',
+    { app: { rollout: { to: 2, phase: 'live', undone: { release: 3, reason: 'x' } } } },
+  ],
   ['stalled/shop.web', '3 requests', { interval: requests({ ended: 0, stalled: 3 }) }],
   ['saturated/shop.web', 'refused 40 requests', { interval: requests({ ended: 0, shed: 40 }) }],
   ['check/shop.web', 'but it answers 404', { instance: { checkWarning: 'it answers 404' } }],
@@ -113,16 +123,6 @@ const cases: [string, string, Fault][] = [
   ],
   ['rollback/shop', 'Release v2 of shop was rolled back to v1: it exited.', { app: rollout('back') }],
   ['rollback/shop', 'does not start', { app: { release: 0, ...rollout('failing') } }],
-  [
-    'regression/shop',
-    'fails. It stays, because',
-    { app: { deployedAtMs: nowMs, regression: { problem: 'GET / fails', migration: 'x' } } },
-  ],
-  [
-    'undone/shop',
-    'v3 of shop was rolled back: x',
-    { app: { rollout: { to: 2, phase: 'live', undone: { release: 3, reason: 'x' } } } },
-  ],
   ['rollout/shop', 'after 60 minutes', { app: rollout('first', 3_600_000) }],
   ['job/shop.tick', 'failed: exit 1', { app: { runs: [{ id: 'tick@1', state: 'failed', problem: 'exit 1' }] } }],
   ['job/shop.tick', '2 runs left out', { app: { jobs: [{ name: 'tick', stuck: { sinceMs: nowMs, skipped: 2 } }] } }],

@@ -34,6 +34,9 @@ export function endpointsOf(app: App, self: string, hosts: readonly Host[]): rea
   const all = [app.live, coming ?? release, release].flatMap((number) => releaseOf(app, number)?.services ?? []);
   if (all.map(endpointKindOf).every((kind) => kind !== 'container' && kind !== 'tcp')) return [];
 
+  // The published ports of an application from before version 0.6.0 pass their connections on unread.
+  const readsHttp = releaseOf(app, release)?.remembered?.followsHints;
+
   return [...new Map(all.map((service) => [service.name, service])).values()].map((service) => ({
     app: app.name,
     service: service.name,
@@ -51,7 +54,7 @@ export function endpointsOf(app: App, self: string, hosts: readonly Host[]): rea
           state,
           ports,
           udpPorts,
-          speaksHttp,
+          speaksHttp: readsHttp && speaksHttp,
           ...(peer !== self && { runner: { peer, relay } }),
         })),
     ),

@@ -176,6 +176,8 @@ export const servedFailureShareMax = 0.1;
 export const brokenFailuresMin = 3;
 export const brokenMsMin = 10_000;
 export const recoverySuccesses = 3;
+/** With 502 a proxy may only be waiting for the start of its backend. */
+export const badGatewayMsMin = 120_000;
 /** The manager waits for such successes, as after the failover of a database. */
 export const regressionConfirmMs = 15_000;
 /** A broken path is forgotten after this time without a failure. */

@@ -158,7 +158,12 @@ test('the template sets nothing, and is valid when every line is used', () => {
   };
   const receivers = ['Webhook', 'Slack', 'Discord', 'Ntfy', 'Manager', 'Heartbeat'];
   const urls = Object.fromEntries(receivers.map((name) => [`alert${name}`, 'https://example.org/a']));
-  expect(effectiveSettings(used, {}).settings).toEqual({ ...defaultSettings, backup, ...urls });
+  expect(effectiveSettings(used, {}).settings).toEqual({
+    ...defaultSettings,
+    backup,
+    baseDomain: 'apps.example.org',
+    ...urls,
+  });
 });
 
 test('the difference of two policies names each value as a document writes it', () => {

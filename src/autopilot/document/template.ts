@@ -7,6 +7,7 @@ import { webAddress } from './notation.ts';
 /** A valid value of each setting: its default, if it has one. */
 const examples = flatten({
   ...defaultSettings,
+  baseDomain: 'apps.example.org',
   backup: {
     folder: '/srv/backups',
     repository: 'https://KEY:SECRET@s3.example.org/BUCKET',

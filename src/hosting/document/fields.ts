@@ -418,6 +418,6 @@ export const composeFields: Readonly<Record<string, FieldHelp>> = {
   store: {
     example: 'false',
     default: 'chosen by the image and its settings',
-    help: '`false` runs an image of PostgreSQL or Redis as a container. `true` demands a managed store, also for a tag without a version.',
+    help: '`false` runs an image of PostgreSQL or Redis as a container. `true` demands a managed store, also for a tag without a version. `host` demands the PostgreSQL of the peers instead of the image.',
   },
 };

@@ -88,6 +88,9 @@ export function giveDomains(
   const all = [...earlier.filter((one) => !isReplaced(one)), ...added];
   if (all.length === 0) return success(undefined);
 
+  // The next deployment takes the first one for the main service.
+  all.sort((a, b) => Number(b.service === usual) - Number(a.service === usual));
+
   for (const name of new Set(all.map(({ service }) => service))) {
     const problem = giveTo(
       name,

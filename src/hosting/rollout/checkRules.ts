@@ -8,7 +8,7 @@ export interface CheckRules {
   readonly isExplicit: boolean;
   /** The instance must pass under its domain. Otherwise a status below 500 under its own address is enough. */
   readonly isStrict: boolean;
-  /** Its release has not served yet. */
+  /** For a container: its release has not served yet. */
   readonly isNew?: true;
 }
 
@@ -21,6 +21,6 @@ export function checkRulesOf({ wasLive, hasStrictChecks }: Release, service: Sto
     domains: service.domains,
     isExplicit,
     isStrict: hasStrictChecks === true && !wasLive && isRelevant,
-    ...(!wasLive && { isNew: true }),
+    ...(!wasLive && service.container && { isNew: true }),
   };
 }

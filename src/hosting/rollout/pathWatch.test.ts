@@ -7,7 +7,8 @@ test.each([
   ['a path that broke', [200], failing, 0, true],
   ['a path that failed before', [200, 500], failing, 0, false],
   ['a new path', [404], failing, 0, false],
-  ['a short outage', [200], [...failing, 500, 200, 200, 200], 0, false],
+  ['a short outage', [200], [...failing, 500, 200], 0, false],
+  ['a backend that starts slowly', [200], [502, 502, 502, 502], 0, false],
   ['rare failures', [200], [500, 200, 200, 500, 200, 200, 500], 0, false],
   ['failures after five minutes', [200], failing, 300_000, false],
 ])('%s', (_, before, after, startMs, isFound) => {

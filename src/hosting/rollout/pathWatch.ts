@@ -1,4 +1,5 @@
 import {
+  badGatewayMsMin,
   brokenFailuresMin,
   brokenKeptMs,
   brokenMsMin,
@@ -27,6 +28,7 @@ interface PathCounts {
 interface Outage extends PathCounts {
   readonly firstMs: number;
   lastMs: number;
+  lastStatus: number;
   successesInRow: number;
 }
 
@@ -69,7 +71,7 @@ export class PathWatch {
     const outcome = status >= 500 ? 'failures' : 'successes';
     this.#countsOf(path)[outcome]++;
 
-    if (outcome === 'failures') this.#onFailure(path, nowMs);
+    if (outcome === 'failures') this.#onFailure(path, status, nowMs);
     else this.#onSuccess(path);
   }
 
@@ -95,13 +97,13 @@ export class PathWatch {
     return counts;
   }
 
-  #onFailure(path: string, nowMs: number): void {
+  #onFailure(path: string, lastStatus: number, nowMs: number): void {
     const previous = this.#previous;
     const isWatched = previous?.served.has(path) && nowMs - previous.endedMs < releaseWatchMs;
     if (!isWatched && !this.#outages.has(path)) return;
 
     const outage = this.#outages.get(path) ?? { firstMs: nowMs, successes: 0, failures: 0 };
-    this.#outages.set(path, { ...outage, failures: outage.failures + 1, lastMs: nowMs, successesInRow: 0 });
+    this.#outages.set(path, { ...outage, failures: outage.failures + 1, lastMs: nowMs, lastStatus, successesInRow: 0 });
   }
 
   #onSuccess(path: string): void {
@@ -117,8 +119,12 @@ function wasServed({ successes, failures }: PathCounts): boolean {
   return failures <= servedFailureShareMax * (successes + failures);
 }
 
-function isBroken({ failures, successes, firstMs, lastMs }: Outage, nowMs: number): boolean {
-  const isLasting = failures >= brokenFailuresMin && lastMs - firstMs >= brokenMsMin;
+function isBroken(
+  { failures, successes, successesInRow, firstMs, lastMs, lastStatus }: Outage,
+  nowMs: number,
+): boolean {
+  const isLasting =
+    failures >= brokenFailuresMin && lastMs - firstMs >= (lastStatus === 502 ? badGatewayMsMin : brokenMsMin);
 
-  return isLasting && failures > successes && nowMs - lastMs < brokenKeptMs;
+  return isLasting && successesInRow === 0 && failures > successes && nowMs - lastMs < brokenKeptMs;
 }

@@ -3,7 +3,7 @@ import { isStepIn } from '../containers/startOrder.ts';
 import type { Host } from '../instance.ts';
 import { regressionConfirmMs, releaseWatchMs } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
-import { hasInstances, isPublic, kindOf, type StoredService } from '../service/index.ts';
+import { type Container, hasInstances, isPublic, kindOf, type StoredService } from '../service/index.ts';
 import type { Regression } from './pathWatch.ts';
 
 /** Returns a path that some ingress has seen break with the live release. */
@@ -27,11 +27,18 @@ export function migrationIn(app: App, { release, previous }: Regression): string
 
   const codeOf = ({ files, services }: Release, { name }: StoredService): string | undefined => {
     const service = services.find((one) => one.name === name);
-    return service && (kindOf(service) === 'process' ? files : service.container?.image?.digest);
+    return service && (kindOf(service) === 'process' ? files : service.container && codeIn(service.container));
   };
 
   const changed = next.services.find((one) => codeOf(next, one) !== codeOf(old, one) && touchesData(one, next));
   return changed && `the new version of ${changed.name} may have migrated data`;
+}
+
+/** Mounted files may be its source. */
+function codeIn({ image, entrypoint, command, mounts }: Container): string {
+  const hashes = mounts.flatMap((mount) => ('deployed' in mount ? (mount.deployed?.hash ?? []) : []));
+
+  return JSON.stringify([image?.digest, entrypoint, command, hashes]);
 }
 
 /** A container reaches all others without naming them. The volume of a public one, such as a proxy, is its own. */

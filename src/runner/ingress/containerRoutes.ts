@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { type Endpoint, hasRequestLimits, type Route } from '../../hosting/index.ts';
+import { dataNameOf, type Endpoint, hasRequestLimits, type Route } from '../../hosting/index.ts';
 import type { TcpTarget } from '../links/index.ts';
 import type { Certificates } from './certificates.ts';
 import { headersMsMax } from './limits.ts';
@@ -14,6 +14,8 @@ export class ContainerRoutes {
   readonly #table: RouteTable;
   readonly #certificates: Certificates;
   #withOwnTls: readonly Endpoint[] = [];
+  /** Those of them whose last ready instance did not listen at that port. */
+  #closed = new Set<string>();
   #byPublishedPort = new Map<number | undefined, Endpoint>();
 
   constructor(table: RouteTable, certificates: Certificates) {
@@ -23,11 +25,20 @@ export class ContainerRoutes {
 
   follow(endpoints: readonly Endpoint[]): void {
     this.#withOwnTls = endpoints.filter(({ tlsPort }) => tlsPort !== undefined);
+    this.#closed = new Set(this.#withOwnTls.flatMap((endpoint) => this.#nameIfClosed(endpoint) ?? []));
     this.#byPublishedPort = new Map();
 
     for (const endpoint of endpoints.filter(({ httpPort }) => httpPort !== undefined))
       for (const { published, target, protocol } of endpoint.publicPorts)
         if (target === endpoint.httpPort && protocol === undefined) this.#byPublishedPort.set(published, endpoint);
+  }
+
+  #nameIfClosed({ app, service, instances, tlsPort }: Endpoint): string | undefined {
+    const name = dataNameOf(app, service);
+    const ready = instances.find(({ state }) => state === 'ready');
+    const isClosed = ready === undefined ? this.#closed.has(name) : !ready.ports?.includes(tlsPort!);
+
+    return isClosed ? name : undefined;
   }
 
   /** Returns the route of a connection to a published port. */
@@ -51,9 +62,7 @@ export class ContainerRoutes {
     const endpoint = this.#withOwnTls.find(({ app, service }) => app === route?.app && service === route.service);
     if (endpoint === undefined) return undefined;
 
-    const isClosed = endpoint.instances.some(
-      ({ state, ports }) => state === 'ready' && !ports?.includes(endpoint.tlsPort!),
-    );
+    const isClosed = this.#closed.has(dataNameOf(endpoint.app, endpoint.service));
     return isClosed && this.#certificates.contextFor(host) !== undefined ? undefined : endpoint;
   }
 

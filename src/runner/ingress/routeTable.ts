@@ -25,10 +25,15 @@ export class RouteTable {
       recipients === undefined || domains.length === 0 || domains.includes(name);
     const routes = this.#routesByApp.get(app) ?? [];
     const first = routes.find((route) => route.path !== '' && isMeant(route) && isBelow(path, route.path));
-    if (first?.domains.length !== 0) return first;
+    if (first === undefined || first.domains.includes(name)) return first;
 
-    // A service without domains gets only the requests that no other one names.
-    return routes.find((route) => route.path === first.path && route.domains.includes(name)) ?? first;
+    // A service without domains gets exactly the requests that no other one names.
+    const rivals = routes.filter((route) => route.path === first.path);
+    return (
+      rivals.find(({ domains }) => domains.includes(name)) ??
+      rivals.find(({ domains }) => domains.length === 0) ??
+      first
+    );
   }
 
   of(app: string, service: string): Route | undefined {

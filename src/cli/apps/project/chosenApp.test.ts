@@ -113,7 +113,7 @@ test('a setting without effect gives a warning, which is no part of the plan', a
 });
 
 test('a plan of any format must pass the schema of the peers', async () => {
-  write({ Procfile: Array.from({ length: 51 }, (_, index) => `w${index}: work\n`).join('') });
+  write({ Procfile: Array.from({ length: 101 }, (_, index) => `w${index}: work\n`).join('') });
 
-  await expect(read()).rejects.toThrow(/^Procfile: Invalid services\..*50/);
+  await expect(read()).rejects.toThrow(/^Procfile: Invalid services\..*100/);
 });

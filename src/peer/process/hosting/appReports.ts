@@ -36,6 +36,12 @@ export interface Known {
   readonly data?: readonly DataReport[];
 }
 
+function regressionIn(app: App, hosts: readonly Host[]): Pick<AppReport, 'regression'> | undefined {
+  const found = regressionOf(app, hosts);
+
+  return found && { regression: { problem: textOfRegression(found), migration: migrationIn(app, found) } };
+}
+
 export function appReports({ apps, placements, hosts, figures, data = [] }: Known): readonly AppReport[] {
   const recipients = recipientsOf(apps);
 
@@ -43,7 +49,6 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
     const { name, isStopped, live, rollout, releases, secrets } = app;
     const release = releaseOf(app, baseOf(app)) ?? releases.at(-1);
     const placed = placements.get(name) ?? noPlacements;
-    const regression = regressionOf(app, hosts);
     const statuses = jobStatusesOf(app, placed);
     const conflicts = conflictsIn(servedBy(app), name, recipients).map((one) => ({
       address: textOfAddress(one),
@@ -65,9 +70,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
           ...(isUnprepared(rollout) && { isUnprepared: true }),
         },
       }),
-      ...(regression && {
-        regression: { problem: textOfRegression(regression), migration: migrationIn(app, regression) },
-      }),
+      ...regressionIn(app, hosts),
       releases: releases.map(({ number, atMs, wasLive }) => ({ number, atMs, wasLive })),
       services: (release?.services ?? []).map((service) => {
         const own = data.find(

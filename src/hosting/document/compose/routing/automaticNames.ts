@@ -56,7 +56,7 @@ function isFurtherSite(draft: Draft): boolean {
 
 function reasonToHide(draft: Draft): string | undefined {
   const { guard } = proxyLabelsOf(draft) ?? {};
-  if (guard !== undefined) return `Selfman does not apply its label ${guard}`;
+  if (guard !== undefined) return `Selfman does not apply ${guard}`;
 
   const port = draft.container.port ?? httpPortOf(draft);
   const mappings = draft.ports.filter(({ target }) => target === port);

@@ -27,9 +27,10 @@ export function tlsPortOf(draft: Draft): number | undefined {
   const { service, container, remembered } = draft;
   const needsTls = remembered.followsHints && (isProxyImage(container.source) || openPortOf(draft) === undefined);
 
-  return service.publicPorts?.find(
-    ({ published, target }) => published === httpsPort || (needsTls && target === httpsPort),
-  )?.target;
+  const plainPort = service.publicPorts?.find(({ published }) => published === 80)?.target;
+  const others = service.publicPorts?.filter(({ target }) => target !== plainPort);
+
+  return others?.find(({ published, target }) => published === httpsPort || (needsTls && target === httpsPort))?.target;
 }
 
 /** Returns undefined if only the image can tell. */

@@ -32,6 +32,7 @@ function rankOf(draft: Draft, drafts: readonly Draft[]): number {
 
   const signs = [
     !isToolImage(container.source),
+    followedLabelsOf(draft)?.guard === undefined || !drafts.some(isMeantForVisitors),
     isNew && tlsPortOf(draft) !== undefined,
     isNew && path === '/',
     hasHint(draft),

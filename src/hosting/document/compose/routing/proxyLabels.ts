@@ -34,7 +34,8 @@ export function proxyLabelsOf({ definition, environment }: Draft): ProxyLabels |
   const hosts = wordsIn([...argumentsOf('Host'), ...valuesOf(/^caddy(_\d+)?$/), ...variable('VIRTUAL_HOST')]);
   const paths = new Set(wordsIn([...argumentsOf('PathPrefix'), ...variable('VIRTUAL_PATH')]));
   const ports = [...valuesOf(/\.loadbalancer\.server\.port$|^caddy.*reverse_proxy$/), ...variable('VIRTUAL_PORT')];
-  const guard = [...labels].find(([name, value]) => isGuard(name, value, labels))?.[0];
+  const isForLan = variable('NETWORK_ACCESS').includes('internal');
+  const guard = isForLan ? 'NETWORK_ACCESS' : [...labels].find(([name, value]) => isGuard(name, value, labels))?.[0];
   if (hosts.length + rules.length === 0 && guard === undefined) return undefined;
 
   const domains = hosts
@@ -67,7 +68,8 @@ function wordsIn(lists: readonly string[]): readonly string[] {
 
 /** Only what is known to be harmless counts as that. A middleware from elsewhere may well be a login. */
 function isGuard(name: string, value: string, labels: Labels): boolean {
-  if (name.startsWith('caddy')) return !harmlessDirectives.test(name);
+  if (name.startsWith('caddy'))
+    return !harmlessDirectives.test(name) || (name.includes('reverse_proxy') && /^\s*[/@]/.test(value));
   if (/^(traefik|swag|tinyauth|pangolin).*(auth|whitelist|allowlist|tls\.options)\b/.test(name)) return true;
 
   switch (/^traefik\.http\.routers\.[^.]+\.(\w+)$/.exec(name)?.[1]) {

@@ -8,6 +8,7 @@ import type { Draft } from '../service/draft.ts';
 import { giveAutomaticNames } from './automaticNames.ts';
 import { httpPortOf, httpsPort, tlsPortOf } from './httpPort.ts';
 import { isMeantForVisitors, rankedServices } from './httpService.ts';
+import { proxyLabelsOf } from './proxyLabels.ts';
 
 /** Decides which services get HTTP requests, under which names and at which ports. Returns what holds for later releases. */
 export function routeRequests(
@@ -26,7 +27,10 @@ export function routeRequests(
   const baseDomain = giveAutomaticNames(drafts, main, request);
 
   for (const draft of drafts.filter(({ service }) => service.path !== '')) {
-    if (request.setup.remembered !== undefined) passTlsOn(draft, domains.value ?? []);
+    const given = domains.value?.filter(({ service }) => service === draft.service.name) ?? [];
+    if (given.length > 0) warnOfGuard(draft);
+    if (given.length > 0 || draft.remembered.followsHints) passTlsOn(draft, given);
+
     draft.container.port ??= httpPortOf(draft) ?? draft.container.tlsPort;
   }
 
@@ -80,6 +84,14 @@ function chooseService(
   return chosen;
 }
 
+function warnOfGuard(draft: Draft): void {
+  const { service, definition, findings } = draft;
+  const { guard } = proxyLabelsOf(draft) ?? {};
+
+  if (guard !== undefined)
+    findings.note(definition, `warning: ${service.name} is open to everyone, because Selfman does not apply ${guard}`);
+}
+
 /** Behind the TLS of the ingress, a proxy with certificates of its own would redirect each request to itself. */
 function passTlsOn(draft: Draft, given: readonly GivenDomain[]): void {
   const { service, container, definition, findings } = draft;
@@ -89,7 +101,7 @@ function passTlsOn(draft: Draft, given: readonly GivenDomain[]): void {
   // HTTP/3 cannot be shared by name.
   container.udpPorts &&= container.udpPorts.filter(({ published }) => published !== httpsPort);
 
-  const hasPlainPort = given.some((one) => one.service === service.name && (one.port ?? tlsPort) !== tlsPort);
+  const hasPlainPort = given.some(({ port = tlsPort }) => port !== tlsPort);
   if (hasPlainPort) {
     service.publicPorts = service.publicPorts?.filter(({ published }) => published !== httpsPort);
     return;
@@ -100,5 +112,8 @@ function passTlsOn(draft: Draft, given: readonly GivenDomain[]): void {
     service.domains.length === 0
       ? `Give it the names that it serves: --domain ${service.name}=NAME`
       : `For those of Selfman, name its plain port: --domain ${service.name}=${service.domains[0]}:PORT`;
-  findings.note(definition, `${service.name} gets HTTPS unread, and needs certificates of its own. ${advice}`);
+  findings.note(
+    definition,
+    `${service.name} gets all HTTPS for its names unread, and needs certificates of its own. ${advice}`,
+  );
 }

@@ -50,6 +50,7 @@ test.each([
     `FROM a\nARG V=1.2.3\nENV A=\${V%.*} B=\${V%%.*} C=\${V#*.} D=\${V##*.} E=\${V#v}`,
     'ENV A="1.2" B="1" C="2.3" D="3" E="1.2.3"',
   ],
+  ['FROM a\nCOPY [[]id].js ./', 'COPY [[]id].js ./'],
   ['FROM a\nVOLUME /b\nRUN c', 'VOLUME /b'],
   ['ARG A=1\nFROM a AS b\nARG A\nFROM b', 'ARG A="1"'],
   [

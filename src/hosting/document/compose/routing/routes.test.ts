@@ -1,0 +1,93 @@
+import { expect, test } from 'vitest';
+import { success } from '../../../../base/index.ts';
+import { parseDomainOption } from '../../givenDomains.ts';
+import { readCompose } from '../composePlan.ts';
+
+const ofNewApp = { secrets: [], remembered: { followsHints: true } };
+const withBase = { ...ofNewApp, baseDomain: 'example.org' };
+const rule = 'traefik.http.routers.a.rule: "Host(`own.example.org`)"';
+
+function planOf(services: string, options: string[] = [], setup = ofNewApp) {
+  const project = {
+    locate: (path) => (path.startsWith('/') ? undefined : { path, kind: path === 'compose.yaml' ? 'file' : 'missing' }),
+    read: () => success(`services: { ${services} }`),
+    hide() {},
+  };
+  const domains = options.map((text) => parseDomainOption(text).value);
+
+  const { plan } = readCompose({
+    project,
+    files: [],
+    envFiles: [],
+    profiles: [],
+    shell: new Map(),
+    folderName: 'shop',
+    setup,
+    domains,
+  });
+  if (!plan.ok) throw new Error(plan.error[0].text);
+
+  return plan.value.file;
+}
+
+function routesOf(...input) {
+  const served = planOf(...input).services.filter(({ path }) => path !== '');
+
+  return served.map(
+    ({ name, domains, path, container }) => `${domains}${path} ${name}:${container.tlsPort ?? container.port}`,
+  );
+}
+
+test.each([
+  ['a: { image: a, ports: ["127.0.0.1:3000:3000"] }', 'example.org', 'example.org/ a:3000'],
+  ['worker: { image: a, expose: [80] }, b: { image: a, expose: [80] }', 'example.org', 'example.org/ b:80'],
+  ['a: { image: a, ports: [80] }, my_b: { image: b }', 'my_b=example.org:81', 'example.org/ my-b:81'],
+  ['a: { image: caddy, ports: ["80:80", "443:443"] }', 'example.org', 'example.org/ a:443'],
+  ['a: { image: caddy, ports: ["80:80", "443:443"] }', 'example.org:80', 'example.org/ a:80'],
+])('%s with --domain %s serves %s, also in its next release', (services, option, route) => {
+  const { remembered } = planOf(services, [option]);
+
+  expect(routesOf(services, [option])).toEqual([route]);
+  expect(routesOf(services, [], { secrets: [], remembered })).toEqual([route]);
+});
+
+test.each([
+  ['ports: ["3000:3000"]', ['shop.example.org/ a:3000']],
+  [`expose: [81], labels: { ${rule} }`, ['own.example.org/ a:81']],
+  ['ports: ["127.0.0.1:3000:3000"]', []],
+  [`labels: { ${rule}, traefik.http.routers.a.middlewares: login@file }`, []],
+  ['labels: { caddy: example.org, caddy.basicauth.me: x }', []],
+])('with a domain in the policy, %s serves %j', (keys, routes) => {
+  expect(routesOf(`a: { image: a, ${keys} }`, [], withBase)).toEqual(routes);
+});
+
+test('an application of an earlier version follows no label', () => {
+  expect(routesOf(`a: { image: a, ports: [80], labels: { ${rule} } }`, [], { secrets: [], remembered: {} })).toEqual([
+    '/ a:80',
+  ]);
+});
+
+test('the same options give the same routes again, and a service with a login is not the main one', () => {
+  const services = `a: { image: a, expose: [81], labels: { ${rule}, traefik.http.routers.a.middlewares: login } }, b: { image: b, ports: [80] }`;
+  const options = ['a=admin.example.org', 'example.org'];
+  const { remembered } = planOf(services, options);
+
+  expect(routesOf(services, options, { secrets: [], remembered })).toEqual([
+    'admin.example.org/ a:81',
+    'example.org/ b:80',
+  ]);
+});
+
+test('a domain for an unknown service is refused', () => {
+  expect(() => planOf('a: { image: a }', ['b=example.org'])).toThrow('the services for HTTP are a');
+});
+
+test('options do without the host, but never without the Docker socket or the network of another container', () => {
+  const setup = { secrets: [], remembered: { hasPathsAsVolumes: true, dropsPrivileges: true } };
+  const read = (keys) => planOf(`a: { image: a, ${keys} }`, [], setup).services[0].container;
+
+  expect(read('privileged: true, cap_drop: [ALL], cap_add: [SYS_ADMIN, CHOWN]').capabilities).toEqual(['CHOWN']);
+  expect(read('volumes: ["/srv/a:/a", "/run/dbus:/b"]').mounts).toMatchObject([{ kind: 'volume', name: 'host.srv.a' }]);
+  expect(() => read('volumes: ["/var/run/docker.sock:/a"]')).toThrow('Docker socket');
+  expect(() => read('network_mode: "service:vpn"')).toThrow('not supported');
+});
