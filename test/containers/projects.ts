@@ -15,11 +15,11 @@ export function writeFiles(folder: string, files: Files): void {
 }
 
 /** Deploys a folder with exactly these files, and returns the output. */
-export function deployFiles(machine: Machine, app: string, files: Files): Promise<string> {
+export function deployFiles(machine: Machine, app: string, files: Files, options = ''): Promise<string> {
   rmSync(join(machine.home, app), { recursive: true, force: true });
   writeFiles(join(machine.home, app), files);
 
-  return machine.selfman(`deploy ./${app}`, commandMsMax);
+  return machine.selfman(`deploy ./${app} ${options}`, commandMsMax);
 }
 
 /** Runs a line in a new container of a service, and returns its output. */

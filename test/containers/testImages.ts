@@ -10,7 +10,10 @@ const buildMsMax = 1_800_000;
 
 /** The Debian packages in the first layer of each image. The other layers come from its folder in `images`. */
 const packages = {
+  adminer: ['php-cli', 'php-pgsql', 'adminer'],
   busybox: [],
+  caddy: ['caddy'],
+  dokuwiki: ['php-fpm', 'dokuwiki'],
   debian: ['apt'],
   clients: ['postgresql-client', 'redis-tools'],
   gitea: ['git', 'openssh-server', 'gosu'],
@@ -20,9 +23,13 @@ const packages = {
   ],
   mariadb: ['mariadb-server', 'gosu'],
   mosquitto: ['mosquitto', 'mosquitto-clients'],
+  nginx: ['nginx'],
   pgvector: ['locales', 'gosu'],
   postgres: ['postgresql', 'gosu'],
+  powerdns: ['pdns-server', 'pdns-backend-sqlite3', 'sqlite3'],
+  prometheus: ['prometheus'],
   python: ['python3-django', 'python3-celery', 'python3-redis', 'gunicorn'],
+  radicale: ['radicale'],
   wordpress: ['apache2', 'libapache2-mod-php', 'wordpress', 'wordpress-theme-twentytwentythree'],
 } as const;
 

@@ -30,6 +30,7 @@ export class Machine extends Terminal {
   clock: WallClock | undefined;
   /** Further variables for the next start of the peer. */
   variables: Readonly<Record<string, string>> = {};
+  ingressPorts: readonly number[] = [80];
   #peer: ChildProcess | undefined;
 
   constructor(site: Site, folder: string) {
@@ -64,9 +65,11 @@ export class Machine extends Terminal {
     await this.run(line);
   }
 
-  /** Starts the peer with an ingress at port 80, and waits until it is ready. */
+  /** Starts the peer with an ingress, and waits until it is ready. */
   startPeer(line = 'selfman start --data ./a'): Promise<void> {
-    return this.runPeer(`${line} --ingress '${isIPv6(this.address) ? '[::]:80' : '0.0.0.0:80'}'`);
+    const addresses = this.ingressPorts.map((port) => `${isIPv6(this.address) ? '[::]' : '0.0.0.0'}:${port}`);
+
+    return this.runPeer(`${line} --ingress '${addresses.join()}'`);
   }
 
   /** The same with exactly this line. */

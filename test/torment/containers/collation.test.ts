@@ -6,7 +6,7 @@ import { eventually } from '../../testBed/dataChecks.ts';
 
 const compose = `services:
   app: { image: clients, command: sleep infinity, stop_grace_period: 0s }
-  db: { image: "postgres:15", environment: { POSTGRES_PASSWORD: pw } }`;
+  db: { image: "postgres:15", environment: { POSTGRES_PASSWORD: pw }, x-selfman: { store: host } }`;
 
 test('a replaced image sorts by language, and is indexed again under another version of ICU', {
   timeout: testMsMax,

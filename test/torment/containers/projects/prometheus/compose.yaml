@@ -1,0 +1,5 @@
+services:
+  prometheus:
+    image: prometheus
+    ports: ["9090:9090"]
+    volumes: ["./prometheus.yml:/etc/prometheus/prometheus.yml:ro"]
