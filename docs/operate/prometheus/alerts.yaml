@@ -266,6 +266,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: all connections of a database are in use."
           description: selfman status has the cause. Make the pools of its clients smaller. selfman apps restart {{ $labels.app }} closes their connections.
+      - alert: SelfmanDatabaseAtRisk
+        expr: max by (job, subject, app) (selfman_condition{kind="database-risk"} or (ALERTS{alertname="SelfmanDatabaseAtRisk", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 20s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a role or a database commits without its standby, there is a tablespace, or an index cannot be rebuilt."
+          description: selfman status has the cause. Remove the cause with SQL. For an index, then run selfman apps restart {{ $labels.app }}.
       - alert: SelfmanDataCopiesMissing
         expr: max by (job, subject, app) (selfman_condition{kind="data-copies"} or (ALERTS{alertname="SelfmanDataCopiesMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 300s
@@ -338,6 +346,22 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: at some peer, more than 5 % of the requests keep failing, or 20 % get no response."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}.
+      - alert: SelfmanReleaseFailing
+        expr: max by (job, subject, app) (selfman_condition{kind="regression"} or (ALERTS{alertname="SelfmanReleaseFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: a new release fails on a path that the one before has served, and is not rolled back."
+          description: selfman status has the cause. Deploy a fix, or run selfman rollback {{ $labels.app }}. If the data was migrated, also run selfman backups restore --at with a time before the release, which loses later writes.
+      - alert: SelfmanReleaseUndone
+        expr: max by (job, subject, app) (selfman_condition{kind="undone"} or (ALERTS{alertname="SelfmanReleaseUndone", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 5s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the system has taken the last release back after it was live."
+          description: selfman status has the cause. See selfman logs {{ $labels.app }}, and deploy a fix.
       - alert: SelfmanRequestsStalled
         expr: max by (job, subject, app) (selfman_condition{kind="stalled"} or (ALERTS{alertname="SelfmanRequestsStalled", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 60s
@@ -368,7 +392,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: a machine cannot open a public TCP port of a service."
+          summary: "{{ $labels.subject }}: a machine cannot open a public port of a service."
           description: selfman status has the cause. Stop the program that has this port, or publish another one. Ports below 1024 need root.
       - alert: SelfmanDomainConflict
         expr: max by (job, subject, app) (selfman_condition{kind="domain"} or (ALERTS{alertname="SelfmanDomainConflict", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
