@@ -18,3 +18,8 @@ export function visit({ clients, host }: Machine, url: string, ...words: string[
 
   return clients.run(`curl ${options} ${[...words, url].map(shellWord).join(' ')}`);
 }
+
+/** Returns the words with which curl sends a form. */
+export function form(fields: Record<string, string>): readonly string[] {
+  return ['--data', String(new URLSearchParams(fields))];
+}

@@ -12,7 +12,7 @@ const buildMsMax = 1_800_000;
 const packages = {
   adminer: ['php-cli', 'php-pgsql', 'adminer'],
   busybox: [],
-  caddy: ['caddy'],
+  caddy: ['passwd', 'caddy'],
   dokuwiki: ['php-fpm', 'dokuwiki'],
   debian: ['apt'],
   clients: ['postgresql-client', 'redis-tools'],
@@ -29,7 +29,7 @@ const packages = {
   powerdns: ['pdns-server', 'pdns-backend-sqlite3', 'sqlite3'],
   prometheus: ['prometheus'],
   python: ['python3-django', 'python3-celery', 'python3-redis', 'gunicorn'],
-  radicale: ['radicale'],
+  radicale: ['adduser', 'radicale'],
   wordpress: ['apache2', 'libapache2-mod-php', 'wordpress', 'wordpress-theme-twentytwentythree'],
 } as const;
 

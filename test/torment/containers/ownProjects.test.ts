@@ -2,8 +2,9 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { sqlByAdminer } from '../../containers/adminer.ts';
 import { recoverFromTotalLoss, setUpBackups, startWithImages } from '../../containers/containerBed.ts';
-import { certify, visit } from '../../containers/https.ts';
+import { certify, form, visit } from '../../containers/https.ts';
 import { runIn, writeFiles } from '../../containers/projects.ts';
 import type { Registry } from '../../containers/registry.ts';
 import { pause } from '../../e2e/processes.ts';
@@ -27,8 +28,6 @@ const jobs: Job[] = [];
 let bed: TestBed;
 let registry: Registry;
 
-const form = (fields) => ['--data', String(new URLSearchParams(fields))];
-
 async function deploy(app: string): Promise<void> {
   cpSync(join(import.meta.dirname, 'projects', app), join(bed.first.home, app), { recursive: true });
   console.log(await bed.first.selfman(`deploy ./${app} --domain ${app}.example.org`, 2 * commandMsMax));
@@ -38,7 +37,10 @@ async function deploy(app: string): Promise<void> {
 
 async function add(job: Job): Promise<void> {
   await eventually(() => job.write(bed.first, 'first'));
-  for (const machine of bed.machines) expect(await job.read(machine, 'first')).toContain('first');
+
+  // The other peers read a new certificate within 5 s.
+  for (const machine of bed.machines)
+    expect(await eventually(() => job.read(machine, 'first'), 20_000)).toContain('first');
 
   jobs.push(job);
 }
@@ -79,20 +81,8 @@ test('Radicale keeps calendars behind its own Caddy, which has its own certifica
 test('Adminer searches vectors in PostgreSQL 17, as a role of the init script', async () => {
   await deploy('adminer');
 
-  const sql = async (machine, query) => {
-    const post = (path, fields) =>
-      visit(machine, `https://adminer.example.org/${path}`, '-L', '-b', 'jar', '-c', 'jar', ...form(fields));
-    const login = { driver: 'pgsql', server: 'db', username: 'clerk', password: 'example', db: 'postgres' };
-
-    await post('', {});
-    const page = await post(
-      '',
-      Object.entries(login).map(([name, value]) => [`auth[${name}]`, value]),
-    );
-    const token = /name=.token. value=.([\d:]+)/.exec(page)?.[1];
-
-    return post('?pgsql=db&username=clerk&db=postgres&ns=public&sql=', { query, token });
-  };
+  const sql = (machine, query) =>
+    sqlByAdminer(query, (path, ...words) => visit(machine, `https://adminer.example.org/${path}`, ...words));
 
   await add({
     write: async (machine, word) =>

@@ -1,7 +1,7 @@
 FROM scratch
 ADD debian.tar /
 ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-RUN mkdir -p /var/lib/radicale && chown radicale: /var/lib/radicale && rm /etc/radicale/config
+RUN mkdir -p /var/lib/radicale && chown -R radicale: /var/lib/radicale && rm /etc/radicale/config
 USER radicale
 VOLUME /var/lib/radicale
 EXPOSE 5232
