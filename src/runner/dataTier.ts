@@ -215,7 +215,8 @@ export class DataTier {
 
       // An init script would fail in the same way each time. An earlier failure may be that of the release before.
       hasSeenAttempt ||= failure === undefined;
-      if (record?.hasImage && failure && hasSeenAttempt) throw new Error(`the database ${service} cannot be created: ${failure}`);
+      if (record?.hasImage && failure && hasSeenAttempt)
+        throw new Error(`the database ${service} cannot be created: ${failure}`);
     }
 
     throw new Error(`the database ${service} is not ready. selfman apps and selfman logs ${name} show why`);

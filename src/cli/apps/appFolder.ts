@@ -42,6 +42,8 @@ export interface AppFolder {
 
 /** An application in any format, ready to be sent. */
 export interface DeployedApp extends Pick<AppFolder, 'name' | 'file' | 'source' | 'files'> {
+  /** The domains of the options and of the policy are in its plan. */
+  readonly hasNames?: true;
   /** The start of all its paths. */
   readonly folder: string;
   /** The secrets of this release alone. */

@@ -12,7 +12,7 @@ import { writeAppFile } from './initialFile.ts';
 import { packedRelease, releaseLine } from './packedFiles.ts';
 import { PatientReader } from './patientReader.ts';
 import { readSetup } from './project/appSetup.ts';
-import { chosenAppIn } from './project/chosenApp.ts';
+import { chosenAppIn, withNames } from './project/chosenApp.ts';
 import { type CheckFlags, checkDeployment } from './project/deployCheck.ts';
 import { followRollout } from './rollout.ts';
 
@@ -31,10 +31,8 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (flags.check) return checkDeployment(folder, flags);
   if (flags.json) throw new Exit(2, '--json needs --check. Nothing was deployed.');
 
-  const app = await chosenAppIn(folder, flags, {
-    shell: process.env,
-    setupOf: (name) => readSetup(name, flags),
-  });
+  const host = { shell: process.env, setupOf: (name: string) => readSetup(name, flags) };
+  const app = await chosenAppIn(folder, flags, host);
   const { name, file } = app;
   if (file.services.some(({ backlog }) => backlog !== undefined))
     await checkLevel('backlog', levelFor.backlog, 'version 0.4.0', flags);
@@ -56,9 +54,10 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   // The package manager prints nothing until it is done, which takes minutes if its registry is unreachable.
   if (file.build !== '') console.log('installing the packages, and building');
 
+  const named = await withNames(app, flags, host);
   for (const path of archivesOf(file)) await uploadArchive(name, app.folder, path, flags);
 
-  const form = await formOf(app, files);
+  const form = await formOf(named, files);
   const done = await followLines(`/apps/${name}${flags.leaveData ? '?leave-data' : ''}`, 'PUT', flags, form);
   if (done.kind !== 'release')
     throw new Exit(1, `Nothing was deployed: ${done.kind === 'error' ? done.error : done.code}.`);

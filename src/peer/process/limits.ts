@@ -33,6 +33,8 @@ export const mergeMsMax = 30_000;
 export const arrangeMsMax = 15_000;
 /** Timeout for reading the policy: for a request, and after the start, to see whether it overrides options. */
 export const policyMsMax = 2_000;
+/** A deployment waits this long for the policy, which outlasts a change of leader. */
+export const appSetupMsMax = 10_000;
 export const policyCheckMsMax = 5_000;
 /** Timeout for pinning a snapshot of a cell, and the maximum number of rows in one page of a backup. */
 export const pinMsMax = 15_000;

@@ -56,24 +56,24 @@ async function readChosenFormat(folder: string, flags: FormatFlags, host: Compos
   if (!statSync(folder).isDirectory()) throw new Exit(2, `${folder} is no folder. Name a Compose file with --file.`);
 
   if (flags.compose || flags.file || flags.profile || flags.envFile) return composeAppIn(folder, flags, host);
-  if (flags.dockerfile) return withNames(dockerfileAppIn(folder, flags.name), flags, host);
+  if (flags.dockerfile) return dockerfileAppIn(folder, flags.name);
 
   const composeFile = composeFileNames.find((name) => existsSync(join(folder, name)));
   const hasDockerfile = existsSync(join(folder, 'Dockerfile'));
   if (composeFile && !hasOwnPlan(folder)) return composeAppIn(folder, flags, host);
-  if (hasDockerfile && !hasOwnPlan(folder)) return withNames(dockerfileAppIn(folder, flags.name), flags, host);
+  if (hasDockerfile && !hasOwnPlan(folder)) return dockerfileAppIn(folder, flags.name);
 
   const app = ownAppIn(folder, flags.name);
   const unused = [
     ...(composeFile ? [`${composeFile} is not used. To deploy it instead, add --compose`] : []),
     ...(hasDockerfile && !hasBuild(app) ? ['Dockerfile is not used. To deploy it instead, add --dockerfile'] : []),
   ];
-  return withNames({ ...app, notes: [...app.notes, ...unused] }, flags, host);
+  return { ...app, notes: [...app.notes, ...unused] };
 }
 
-/** Adds the domains that are not in its file. The problems of the file come first, and need no peer. */
-async function withNames(app: DeployedApp, flags: FormatFlags, host: ComposeHost): Promise<DeployedApp> {
-  checkAsPeer(app);
+/** Adds the domains that are not in its file. It asks a peer, so it follows all checks that need none. */
+export async function withNames(app: DeployedApp, flags: FormatFlags, host: ComposeHost): Promise<DeployedApp> {
+  if (app.hasNames) return app;
 
   const options = domainOptionsIn(flags);
   const setup = withOptions(await host.setupOf(app.name), flags);

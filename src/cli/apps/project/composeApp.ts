@@ -37,6 +37,7 @@ export async function composeAppIn(folder: string, flags: ComposeFlags, host: Co
   if (project.files.length === 0) project.add(project.locate(sources[0]!)!.path, true);
 
   return {
+    hasNames: true,
     folder: root,
     name,
     file,

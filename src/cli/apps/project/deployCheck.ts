@@ -4,7 +4,7 @@ import type { PeerFlags } from '../../httpClient.ts';
 import type { DeployedApp } from '../appFolder.ts';
 import { packedRelease, releaseLine } from '../packedFiles.ts';
 import { guessSetup } from './appSetup.ts';
-import { chosenAppIn, type FormatFlags } from './chosenApp.ts';
+import { chosenAppIn, type FormatFlags, withNames } from './chosenApp.ts';
 import { InvalidFiles } from './invalidFiles.ts';
 import { outlookOf } from './outlook.ts';
 import { planLines } from './planLines.ts';
@@ -18,7 +18,8 @@ const volumeNeeds = 'Volumes survive a machine if the peers can mount them. depl
 /** Says what a deployment would run. It changes nothing, and needs no running system. */
 export async function checkDeployment(folder: string, flags: CheckFlags): Promise<void> {
   try {
-    const app = await chosenAppIn(folder, flags, { shell: process.env, setupOf: (name) => guessSetup(name, flags) });
+    const host = { shell: process.env, setupOf: (name: string) => guessSetup(name, flags) };
+    const app = await chosenAppIn(folder, flags, host).then((chosen) => withNames(chosen, flags, host));
     const packed = await packedRelease(app);
 
     console.log(flags.json ? jsonOf(app) : textOf(app, packed));

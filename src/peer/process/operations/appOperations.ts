@@ -10,7 +10,8 @@ import { isAdmin, requesterOf } from '../http/httpAccess.ts';
 import { lines } from '../http/lineStream.ts';
 import { reportOrEvents } from '../http/polledEvents.ts';
 import { uploadFormIn } from '../http/uploadForm.ts';
-import { inputBytesMax, policyMsMax, secretsBytesMax } from '../limits.ts';
+import { appSetupMsMax, inputBytesMax, secretsBytesMax } from '../limits.ts';
+import { unreachable } from '../records/recordStore.ts';
 import { jsonOr, type Operation, operation, reply } from './operation.ts';
 import { flag, optional, required, textOrEmpty } from './parameters.ts';
 
@@ -48,10 +49,12 @@ export const appOperations: readonly Operation[] = [
     role: 'read',
     summary: 'JSON: what `deploy` needs to know to plan the next release (type `AppSetup`)',
     async run({ apps, policy }, _, context) {
-      const found = await policy.read(policyMsMax);
-      const setup = found.ok ? await apps.setupOf(nameOf(context), found.value?.values.baseDomain) : found;
+      const found = await policy.read(appSetupMsMax);
+      const setup = found.ok
+        ? await apps.setupOf(nameOf(context), found.value?.values.baseDomain)
+        : failure(unreachable);
 
-      return jsonOr('Cannot read the application', setup, 503);
+      return jsonOr('Cannot read the application', setup, 400);
     },
   }),
   operation({
