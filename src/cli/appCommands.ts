@@ -104,7 +104,8 @@ function addAppsCommand(program: Command, add: Add): void {
   addPromoteCommand(apps, add);
   add(apps, 'convert', 'make a copied folder a replicated volume; its service stops meanwhile')
     .argument('<app.service>', 'the folder, such as shop.web')
-    .action(async (name, options) => (await import('./apps/appData.ts')).convert(name, options));
+    .option('--managed', 'make a container of PostgreSQL a managed database instead; its application stops meanwhile')
+    .action(async (name, options) => (await import('./apps/conversion.ts')).convert(name, options));
   add(apps, 'delete-data', 'delete a database or a folder that is unused, on all peers')
     .argument('<app.service>', 'the database or the folder, such as shop.db')
     .argument('[service]', 'the service, if the first argument names only the application')

@@ -24,6 +24,7 @@ export {
   wantedOf,
 } from './app.ts';
 export { freeBytesOn, roomFor } from './capacity.ts';
+export { convertedRecord, type DatabaseConversion, withConvertedDatabase } from './containers/databaseConversion.ts';
 export {
   generatedNamesIn,
   generatedSecretsOf,
@@ -81,6 +82,7 @@ export {
   hasNamedStandby,
   hasOpened,
   idOfRecord,
+  idOfSet,
   isDataSet,
   isOnlyCopy,
   isReadyWith,
@@ -156,7 +158,15 @@ export {
   stopMsMost,
 } from './limits.ts';
 export type { PlacedApp } from './order.ts';
-export { type Assignment, type Route, type Runner, type RunnerOrder, type RunnerReport, runOf } from './order.ts';
+export {
+  type Assignment,
+  type Route,
+  type Runner,
+  type RunnerOrder,
+  type RunnerReport,
+  runOf,
+  serversOf,
+} from './order.ts';
 export { ConnectionShares } from './overload/connectionShares.ts';
 export { FairShares } from './overload/fairShares.ts';
 export { stuckRequestsMin } from './overload/limits.ts';

@@ -207,8 +207,8 @@ export function orderFor(
   return { assignments, standby, data, servers, failingData, routes, recipients, endpoints, images };
 }
 
-/** A restart of the application changes their ids, which restarts them too. */
-function serversOf(app: App): readonly Assignment[] {
+/** Returns the containers of its databases. A restart of the application changes their ids, which restarts them too. */
+export function serversOf(app: App): readonly Assignment[] {
   const servers = new Map<string, Assignment>();
 
   for (const release of releasesWithData(app))

@@ -51,6 +51,8 @@ export interface DataReport {
   readonly isCrowded?: true;
   /** The programs of a database come from the image of its service. */
   readonly hasImage?: true;
+  /** A database began as a copy of the volume of its service. */
+  readonly isConverted?: true;
   /** Something in a database that puts its data at risk. */
   readonly risk?: string;
   /** A database has not accepted clients yet. */

@@ -50,7 +50,7 @@ export class DataTier {
   readonly #onReport: DataTierInit['onReport'];
   readonly #images: DataTierInit['images'];
   readonly #installations = new Installations();
-  readonly #databaseBackups = new DatabaseBackups((name) => this.#partsOf(name));
+  readonly #databaseBackups = new DatabaseBackups((name) => this.partsOf(name));
   readonly #claims: FolderClaims;
   /** By name. A gate keeps its port while its database exists or its application runs here. */
   readonly #gates = new Map<string, Gate>();
@@ -154,7 +154,7 @@ export class DataTier {
     this.#databaseBackups.follow(order);
     for (const one of databases) {
       const { id, name, primary } = one.record;
-      const parts = this.#partsOf(name);
+      const parts = this.partsOf(name);
       if (own.includes(id) && !this.#stopping.has(id)) {
         const copy = this.#databases.get(id) ?? new DatabaseCopy(parts, one, order);
         this.#databases.set(id, copy);
@@ -168,7 +168,7 @@ export class DataTier {
     }
   }
 
-  #partsOf(name: string): DatabaseParts {
+  partsOf(name: string): DatabaseParts {
     const gate = this.#gateOf(name);
     return {
       context: this.#context,

@@ -1,7 +1,8 @@
 /** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
-export { blobFolderOf, checkBlobFolder, containerSupport, type ImageJob, type MadeImage } from './drivers/index.ts';
+export { blobFolderOf, checkBlobFolder, containerSupport, type ImageJob } from './drivers/index.ts';
 export type { HostCertificate } from './ingress/index.ts';
+export type { Job, JobOutcome } from './jobs.ts';
 export {
   ChildSockets,
   hasToken,
@@ -36,13 +37,13 @@ export type {
   CommandOrder,
   CommandReport,
   DataMessage,
-  ImageReport,
+  JobReport,
   Output,
   RunnerMessage,
   RunnerSettings,
   StateReport,
   TaskOrder,
 } from './messages.ts';
-export { writeLocalCopy } from './postgres/index.ts';
+export { type ImageTrial, writeLocalCopy } from './postgres/index.ts';
 export { buildCommand, pack, unpack } from './release/index.ts';
 export type { ClientTask, CommandTask, PlacedTask } from './workload/index.ts';

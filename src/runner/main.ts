@@ -4,9 +4,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { shortDigest, type Throttling } from '../hosting/index.ts';
 import { authenticator, keepTickShape } from '../network/index.ts';
 import { DataTier } from './dataTier.ts';
-import { Containers, containerSupport, type ImageJob, ImageJobs, Images, ServerContainers } from './drivers/index.ts';
+import { Containers, containerSupport, ImageJobs, Images, ServerContainers } from './drivers/index.ts';
 import { drainMsMax, Ingress, PeerLinks, RequestLog, TrustedProxies } from './ingress/index.ts';
 import { Workloads } from './instance/workloads.ts';
+import { type Job, Jobs } from './jobs.ts';
 import { cacheReserveBytes, cleanUpMs, faultLogMs, heartbeatMs, patientDrainMsMax } from './limits.ts';
 import {
   OlderPeerPort,
@@ -17,7 +18,7 @@ import {
   TcpRouter,
 } from './links/index.ts';
 import { closeInheritedFiles, imagesName, Machine, orphanMsMax, spaceOf, storesName } from './machine/index.ts';
-import type { ImageReport, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
+import type { JobReport, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
 import { ServicePorts } from './servicePorts.ts';
 import { TaskList } from './taskList.ts';
 import { type PlacedTask, servesRequests, type WorkloadTask } from './workload/index.ts';
@@ -128,7 +129,6 @@ const images: Images = new Images({
   repository: () => data.order?.repository,
   onFault: ({ message }) => send({ kind: 'fault', text: message }),
 });
-const imageJobs = new ImageJobs(machine, images, (...trial) => servers.tryImage(...trial));
 const containers = new Containers({
   machine,
   folder: join(settings.folder, 'containers'),
@@ -144,6 +144,14 @@ const servers: ServerContainers = new ServerContainers({
   runc: containers.runc,
   openImage: (digest) => images.open(digest),
   openRelease: (task) => workloads.releases.folderOf(task),
+});
+const jobs = new Jobs({
+  folder,
+  workloads,
+  servers,
+  images: new ImageJobs(machine, images),
+  partsOf: (database) => data.partsOf(database),
+  self: () => data.order?.self ?? '',
 });
 /** The log of an application is removed after a day without requests. */
 const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
@@ -211,9 +219,9 @@ function followVideo({ video }: TaskOrder): void {
   );
 }
 
-function makeImage(job: ImageJob): void {
-  const tell = (news: ImageReport['news']): void => send({ kind: 'image', id: job.id, news });
-  void imageJobs.run(job, data.order?.self ?? '', tell).then(tell);
+function runJob(job: Job): void {
+  const tell = (news: JobReport['news']): void => send({ kind: 'job', id: job.id, news });
+  void jobs.run(job, tell).then(tell);
 }
 
 function follow(order: PeerMessage, socket: Socket | undefined): void {
@@ -242,8 +250,8 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     return;
   }
 
-  if (order.kind === 'image') return makeImage(order);
-  if (order.kind === 'left') imageJobs.cancel(order.id);
+  if (order.kind === 'image' || order.kind === 'trial' || order.kind === 'conversion') return runJob(order);
+  if (order.kind === 'left') jobs.cancel(order.id);
   if (order.kind !== 'command') return tasks.onClientEvent(order);
 
   const { id } = order.task;

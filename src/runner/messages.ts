@@ -1,4 +1,3 @@
-import type { Result } from '../base/index.ts';
 import type {
   DataOrder,
   Endpoint,
@@ -10,8 +9,8 @@ import type {
   WantedImage,
 } from '../hosting/index.ts';
 import type { HandoverMessage } from '../network/index.ts';
-import type { ImageJob, MadeImage } from './drivers/index.ts';
 import type { HostCertificate } from './ingress/index.ts';
+import type { Job, JobOutcome } from './jobs.ts';
 import type { PathOrder, SocketNote, StreamRequest, TrustedPeers, VideoRoute } from './links/index.ts';
 import type { ClientTask, PackedRelease, PlacedTask } from './workload/index.ts';
 
@@ -77,7 +76,7 @@ export interface DataReport {
 export type PeerMessage =
   | TaskOrder
   | CommandOrder
-  | ImageJob
+  | Job
   | ClientEvent
   | CommandInput
   | DataMessage
@@ -104,11 +103,11 @@ export interface CommandReport {
   readonly code?: number;
 }
 
-/** A line of progress of an `ImageJob`, or its outcome. */
-export interface ImageReport {
-  readonly kind: 'image';
+/** A line of progress of a `Job`, or its outcome. */
+export interface JobReport {
+  readonly kind: 'job';
   readonly id: string;
-  readonly news: string | Result<MadeImage, string>;
+  readonly news: string | JobOutcome;
 }
 
 export interface StateReport extends RunnerReport {
@@ -119,7 +118,7 @@ export interface StateReport extends RunnerReport {
 export type RunnerMessage =
   | ({ readonly kind: 'report' } & StateReport)
   | CommandReport
-  | ImageReport
+  | JobReport
   | DataReport
   | StreamRequest
   | { readonly kind: 'heartbeat'; readonly requests: readonly RequestCounts[] }

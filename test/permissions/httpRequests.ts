@@ -96,6 +96,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'POST /app-data/:name/:service/restore': ['operate', 'all', 'at=2026-12-22T13:00Z', 400],
   'POST /app-data/:name/:service/restore-folder': ['operate', 'all', 'at=never', 400],
   'POST /app-data/:name/:service/convert': ['operate', 'all', '', 400],
+  'POST /app-data/:name/:service/convert-database': ['operate', 'all', '', 200],
   'DELETE /app-data/:name/:service': ['operate', 'all', '', 400],
   'GET /audit': ['admin', 'none', '', 200],
   'GET /authority': ['admin', 'none', '', 200],

@@ -110,4 +110,7 @@ test('the data and the repository of commit 36fe1ad8 outlast an upgrade and a to
   await first.run(`sh -c 'cd ${bed.folder} && rm -r repository && mv released-repository repository'`);
   await recoverFromTotalLoss(bed);
   await expectData(first, [1], frames);
+
+  await first.selfman('apps convert bank.db --managed', commandMsMax);
+  await expectData(first, [1], frames);
 });

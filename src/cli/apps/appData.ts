@@ -78,22 +78,6 @@ export async function promote(
   throw new Exit(1, `${peer} does not serve as the primary after ${leadMsMax / 1_000} s. selfman apps shows why.`);
 }
 
-/** Converts a copied folder to a volume, and waits for the result. `name`: `APP.SERVICE`. */
-export async function convert(name: string, flags: PeerFlags): Promise<void> {
-  const { app, service } = parseServiceName(name);
-  await change(app, service, '/convert', flags);
-  console.log(`${name} stops while its files are copied and verified.`);
-
-  const reader = new PatientReader(flags, 'The conversion');
-  for (; ; await pause(deployPollMs)) {
-    const { isConverting, isVolume, conversionProblem } = await reportOf(app, service, 'folder', reader);
-    if (isConverting) continue;
-    if (!isVolume) throw new Exit(1, `The conversion has failed: ${conversionProblem}. ${name} goes on as before.`);
-
-    return console.log(`${name} is a replicated volume. Its former files stay for a day in stores/replaced.`);
-  }
-}
-
 /** Sends a request that changes a database or a folder. `rest` follows its path. */
 export async function change(
   app: string,

@@ -58,7 +58,8 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   for (const path of archivesOf(file)) await uploadArchive(name, app.folder, path, flags);
 
   const form = await formOf(named, files);
-  const done = await followLines(`/apps/${name}${flags.leaveData ? '?leave-data' : ''}`, 'PUT', flags, form);
+  const path = `/apps/${name}${flags.leaveData ? '?leave-data' : ''}`;
+  const done = await followLines(path, 'PUT', flags, form, { afterBreak: 'run the same command again' });
   if (done.kind !== 'release')
     throw new Exit(1, `Nothing was deployed: ${done.kind === 'error' ? done.error : done.code}.`);
   await followRollout(name, done.release, flags);

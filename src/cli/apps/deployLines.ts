@@ -13,16 +13,21 @@ export interface Form {
   readonly type: string;
 }
 
-/**
- * Sends a request that may take minutes, and prints the output in its response. Returns the last line. `begun` is
- * called with the ID of a command that accepts input, and the URL of its peer.
- */
+interface FollowOptions {
+  /** Called with the ID of a command that accepts input, and the URL of its peer. */
+  readonly begun?: (id: string, url: string) => void;
+  readonly output?: Writable;
+  /** The advice if the response breaks off. */
+  readonly afterBreak: string;
+}
+
+/** Sends a request that may take minutes, and prints the output in its response. Returns the last line. */
 export async function followLines(
   path: string,
   method: 'PUT' | 'POST',
   flags: PeerFlags,
-  form?: Form,
-  { begun, output = process.stdout }: { begun?: (id: string, url: string) => void; output?: Writable } = {},
+  form: Form | undefined,
+  { begun, output = process.stdout, afterBreak }: FollowOptions,
 ): Promise<Extract<DeployLine, { readonly kind: 'release' | 'exit' | 'error' }>> {
   const { response, url } = await firstResponse(path, method, flags, form);
   if (!response.ok) throw new Exit(response.status === 400 ? 2 : 1, await refusalIn(response));
@@ -35,8 +40,7 @@ export async function followLines(
     else if (line.kind !== 'stream') return line;
   }
 
-  const advice = method === 'PUT' ? 'run the same command again' : 'the command may have run in part';
-  throw new Exit(1, `The peer stopped before it was done: ${advice}.`);
+  throw new Exit(1, `The peer stopped before it was done: ${afterBreak}.`);
 }
 
 function write(stream: Writable, bytes: Buffer): Promise<unknown> {

@@ -32,7 +32,8 @@ export async function runRemotely(
     const begun = (id: string, url: string): void =>
       void passInput(input, `${url}/apps/${app}/input?${new URLSearchParams({ id, ...at })}`, deployKeyIn(flags.data));
 
-    const ended = await followLines(`/apps/${app}/run?${query}`, 'POST', flags, undefined, { begun, output });
+    const options = { begun, output, afterBreak: 'the command may have run in part' };
+    const ended = await followLines(`/apps/${app}/run?${query}`, 'POST', flags, undefined, options);
     if (ended.kind === 'error') throw new Exit(1, `The command did not run: ${ended.error}.`);
     if (ended.kind === 'exit' && ended.code !== 0) throw new Exit(ended.code, '');
   } finally {
@@ -41,7 +42,12 @@ export async function runRemotely(
   }
 }
 
-async function holderOf(app: string, service: string | undefined, flags: PeerFlags): Promise<string | undefined> {
+/** Returns the peer with the folder of a service, or else one with its container. */
+export async function holderOf(
+  app: string,
+  service: string | undefined,
+  flags: PeerFlags,
+): Promise<string | undefined> {
   const { services = [], instances = [] } =
     (await fetchJson<readonly AppReport[]>('/apps', flags)).find(({ name }) => name === app) ?? {};
   const chosen = service ?? services.find(({ isDefaultForRuns }) => isDefaultForRuns)?.name;

@@ -173,7 +173,8 @@ async function restoreStreams({ plan, saved, isTakeover, peer }: Recovery): Prom
     const isStopped = stream.isStopped || (!isTakeover && stream.source.kind !== 'file');
     const form = { type: 'application/json', body: Buffer.from(JSON.stringify({ ...stream, isStopped })) };
 
-    const end = await followLines(`/backups/recovery/stream?snapshot=${snapshot}`, 'PUT', peer, form);
+    const path = `/backups/recovery/stream?snapshot=${snapshot}`;
+    const end = await followLines(path, 'PUT', peer, form, { afterBreak: 'run the same command again' });
     if (end.kind === 'error') throw new Exit(1, `The stream ${stream.name} was not restored: ${end.error}.`);
     console.log(`The stream ${stream.name} is restored.`);
   }

@@ -13,6 +13,7 @@ const fresh: StoreSituation = {
   folders: [],
   databases: new Map(),
   imageDatabases: [],
+  convertedDatabases: [],
   majors: [15],
   mayLeaveData: false,
 };
@@ -29,6 +30,12 @@ test.each<[string, StoredService, Partial<StoreSituation>, boolean | 'refused']>
   ['a database whose service is no candidate now', plain, { databases }, 'refused'],
   ['the same with --leave-data', plain, { databases, mayLeaveData: true }, false],
   ['the deployment after that', postgres, { databases, live: [plain], folders: ['db'] }, false],
+  [
+    'a removed application after a conversion',
+    plain,
+    { databases, folders: ['db'], convertedDatabases: ['db'] },
+    'refused',
+  ],
   ['keys whose service is no candidate now', plain, { live: replaced(redis) }, 'refused'],
 ])('%s', (_, service, situation, expected) => {
   const choice = chooseStore(service, { ...fresh, ...situation });

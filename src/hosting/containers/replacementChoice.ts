@@ -10,8 +10,9 @@ export interface StoreSituation {
   /** The keepers whose folders exist, and the major versions of the databases by their services. */
   readonly folders: readonly string[];
   readonly databases: ReadonlyMap<string, number>;
-  /** Those of the databases whose programs come from images. */
+  /** The services whose databases run from images, and those among them whose volumes were converted. */
   readonly imageDatabases: readonly string[];
+  readonly convertedDatabases: readonly string[];
   /** The versions of PostgreSQL in which a new database can run. */
   readonly majors: readonly number[];
   readonly mayLeaveData: boolean;
@@ -28,9 +29,7 @@ export function chooseStore(service: StoredService, situation: StoreSituation): 
   const { name, replacement } = service;
   const managed = managedEngineOf(service, situation);
   if (managed !== undefined && managed !== replacement?.engine && !situation.mayLeaveData)
-    return failure(
-      `${name} has its data in the managed ${managed}, and would now be a container that begins empty. Undo the change to that service, or deploy with --leave-data`,
-    );
+    return failure(leftStoreText(name, managed, situation));
   if (replacement === undefined) return success({ isReplaced: false });
 
   const { engine, version } = replacement;
@@ -56,6 +55,14 @@ export function chooseStore(service: StoredService, situation: StoreSituation): 
   });
 }
 
+function leftStoreText(name: string, engine: string, { convertedDatabases }: StoreSituation): string {
+  const outcome = convertedDatabases.includes(name)
+    ? 'without the commits since its conversion. Remove store: false or undo another change to that service'
+    : 'that begins empty. Undo the change to that service';
+
+  return `${name} has its data in the managed ${engine}, and would now be a container ${outcome}, or deploy with --leave-data`;
+}
+
 const optOut = 'To run the image instead: x-selfman: { store: false }';
 
 /** Returns why the services must not follow the live ones: a replaced Redis seems to be renamed. */
@@ -79,6 +86,7 @@ export function renamedStoreProblem(
 export function managedEngineOf(service: StoredService, situation: StoreSituation): string | undefined {
   const before = situation.live.find(({ name }) => name === service.name);
   if (before !== undefined) return storeKindOf(before);
+  if (situation.convertedDatabases.includes(service.name)) return 'postgres';
   if (hasFolder(service, situation)) return undefined;
 
   return situation.databases.has(service.name) ? 'postgres' : undefined;

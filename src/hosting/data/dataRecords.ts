@@ -61,6 +61,8 @@ export interface Database extends SynchronousSet {
   readonly architecture: string;
   /** Its programs come from the image of its service, and its application has a superuser. */
   readonly hasImage?: true;
+  /** It began as a copy of the volume of its service. That volume is outdated, if it still exists. */
+  readonly isConverted?: true;
   /** Missing: the role and its database have the name of the application. */
   readonly owner?: DatabaseOwner | undefined;
   /** The peer that writes the backups; empty: none. */
@@ -305,9 +307,13 @@ export function servedKindOf({ kind }: Pick<AnySet, 'kind'>): 'database' | 'fold
 /** Returns the id of a record within its family. */
 export function idOfRecord(record: DataRecord): string {
   if (record.kind === 'survey') return record.kind;
-  if (isDataSet(record)) return `${servedKindOf(record)}/${record.name}`;
+  if (isDataSet(record)) return idOfSet(servedKindOf(record), record.name);
 
   return `${record.kind}/${record.kind === 'peer' ? record.peer : record.id}`;
+}
+
+export function idOfSet(kind: 'database' | 'folder', name: string): string {
+  return `${kind}/${name}`;
 }
 
 /** The stored value of `sync`, `next`, `preferred` and `archiver` while no peer has that role. */

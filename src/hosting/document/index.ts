@@ -6,6 +6,7 @@ export { composeFileNames } from './compose/composeModel.ts';
 export { readCompose } from './compose/composePlan.ts';
 export type { ComposeProblem } from './compose/model/findings.ts';
 export type { Location, ProjectFolder } from './compose/projectFolder.ts';
+export { deployedServerProblem } from './compose/stores/candidates.ts';
 export { planOfDockerfile } from './containers/dockerfilePlan.ts';
 export { DockerIgnore } from './containers/dockerIgnore.ts';
 export { newService } from './defaults.ts';

@@ -220,3 +220,5 @@ export const backdatedMsMax = 2 * 3_600_000;
 /** How often the manager looks for archives without a release, and how many of their parts it lists at once. */
 export const orphanSweepMs = 3_600_000;
 export const orphanPageRows = 1_000;
+/** The time in which a container must end for its conversion, beyond its own grace period. */
+export const conversionStopMsMax = 120_000;

@@ -1,11 +1,11 @@
 /** The ways to run a task: as a process, as a container, or as a static site. */
 
 export { Containers } from './container/containers.ts';
-export { type ImageJob, ImageJobs, type MadeImage } from './container/images/imageJobs.ts';
+export { type ImageJob, ImageJobs } from './container/images/imageJobs.ts';
 export { blobFolderOf, checkBlobFolder } from './container/images/imageStore.ts';
 export { Images } from './container/images/images.ts';
 export { cutOffStopMs } from './container/limits.ts';
-export { ServerContainers } from './container/servers/serverContainers.ts';
+export { ServerContainers, type TrialJob } from './container/servers/serverContainers.ts';
 export { containerSupport } from './container/tools.ts';
 export { processDriver } from './process/processWorkload.ts';
 export { viewOfRelease } from './process/releaseView.ts';

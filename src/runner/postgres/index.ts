@@ -5,6 +5,7 @@ export { DatabaseCopy } from './databaseCopy.ts';
 export { retireCopy } from './dataDirectories.ts';
 export { Gate } from './gate/gate.ts';
 export { frontPostgres, frontRedis } from './gate/storeFronts.ts';
+export { convertDirectory } from './image/conversion.ts';
 export { type ImageTrial, tryImage, unfitImage } from './image/imageTrial.ts';
 export type { ImageRun, ServerImage, ServerImages } from './image/serverImage.ts';
 export { Installations } from './installations.ts';

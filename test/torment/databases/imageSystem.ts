@@ -36,8 +36,8 @@ export const project: Files = {
 };
 
 /** Starts peers that find no PostgreSQL on their machines. */
-export function startWithoutPostgres(bed: TestBed): Promise<Registry> {
-  for (const machine of bed.machines) machine.variables = { SELFMAN_POSTGRES_PATH: '/nowhere' };
+export function startWithoutPostgres(bed: TestBed, variables = {}): Promise<Registry> {
+  for (const machine of bed.machines) machine.variables = { SELFMAN_POSTGRES_PATH: '/nowhere', ...variables };
 
   return startWithImages(bed, { busybox: 'busybox', 'pgvector/pgvector:pg17': 'pgvector' }, [port, port + 1]);
 }

@@ -247,7 +247,10 @@ export class DataAdmin {
     if (snapshot === undefined) return failure(unreachable);
 
     const named = snapshot.sets.filter((set) => set.name === name);
-    const found = named.find((set) => isUsed(set, snapshot.specs) === prefersUsed) ?? named[0];
+    const candidates = named.filter((set) => isUsed(set, snapshot.specs) === prefersUsed);
+
+    // A deletion takes the outdated volume before the database that was converted from it.
+    const found = candidates.find((set) => set.kind !== 'database' || !set.isConverted) ?? candidates[0] ?? named[0];
     const unknown = failure(`there is no database or folder ${name}. selfman apps data lists them`);
     if (found === undefined) return unknown;
 

@@ -129,6 +129,7 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
     ...(own?.isFull && { isReadOnly: true }),
     ...(own?.isCrowded && { isCrowded: true }),
     ...(database.hasImage && { hasImage: true }),
+    ...(database.isConverted && { isConverted: true }),
     ...(own?.risk && { risk: own.risk }),
     ...(backupProblem && { backupProblem }),
     ...(backup?.atMs && { backupAtMs: backup.atMs }),

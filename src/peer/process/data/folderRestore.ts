@@ -8,6 +8,7 @@ import {
   type Folder,
   type FolderBackupQuery,
   hasRoomForCopy,
+  idOfSet,
   type KeptFiles,
   obstacleTo,
   wantsVolume,
@@ -57,7 +58,7 @@ export async function beginFolderRestore(
   if (!chosen.ok) return chosen;
 
   const means = { allowsVolumes: await host.allowsVolumes(), lineage: host.newId() };
-  const record = systemRecords.data.at(`folder/${name}`);
+  const record = systemRecords.data.at(idOfSet('folder', name));
   const done = await host.root.records.transact(async (tx) => {
     const present = (await tx.get(record)) as KeptFiles | undefined;
     const target = targetOf(present ?? emptyFolder(name, host.newId()), chosen.value, { ...data, ...means });

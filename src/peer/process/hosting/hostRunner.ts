@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { failure, formatAddress, splitAddress } from '../../../base/index.ts';
 import {
   type Assignment,
+  type Database,
   type InstanceReport,
   type Runner,
   type RunnerOrder,
@@ -14,6 +15,8 @@ import {
   ChildSockets,
   type DataMessage,
   imagesName,
+  type Job,
+  type JobOutcome,
   type PlacedTask,
   type RunnerSettings,
   remove,
@@ -33,7 +36,7 @@ import { InstanceLogs } from './instanceLogs.ts';
 import { ReleaseArchives } from './releaseArchives.ts';
 import { buildName } from './releaseBuild.ts';
 import type { RunnerHeartbeats } from './runnerHeartbeats.ts';
-import { type Client, RunnerProcess } from './runnerProcess.ts';
+import { type Client, printLine, RunnerProcess } from './runnerProcess.ts';
 import { foreignSecret, type SecretSeal } from './secretSeal.ts';
 import { commandTaskOf, type LocalValues, taskOf } from './tasks.ts';
 
@@ -305,19 +308,40 @@ export class HostRunner implements Runner {
     if (this.#lacksPassword(assignment)) throw new Error('this peer is still starting: try again');
     if (!(await this.#awaitClearance())) throw new Error(unclearedText);
 
+    return this.#withFiles(assignment, (local) => this.#running().run(commandTaskOf(assignment, local), client));
+  }
+
+  /** `say` gets the progress. */
+  async runJob<T extends Job>(job: T, say: (line: string) => void, left: AbortSignal): Promise<JobOutcome<T['kind']>> {
+    return (await this.#awaitClearance()) ? this.#running().runJob(job, say, left) : failure(unclearedText);
+  }
+
+  /** Runs a `ConversionJob`. Both assignments are of one release. */
+  convertDatabase(source: Assignment, server: Assignment, record: Database, client: Client): Promise<JobOutcome> {
+    const convert = (local: LocalValues): Promise<JobOutcome> => {
+      const tasks = {
+        source: commandTaskOf(source, local),
+        server: taskOf(server, this.#localValuesOf(server, local.archive)),
+      };
+      const job = { kind: 'conversion', id: source.id, record, ...tasks } as const;
+
+      return this.runJob(job, (line) => printLine(client, line), client.left);
+    };
+
+    return this.#withFiles(source, convert).catch(({ message }: Error) => failure(message));
+  }
+
+  /** Keeps the files of a release on this machine while `use` runs. Throws if they cannot be fetched. */
+  async #withFiles<T>(assignment: Assignment, use: (local: LocalValues) => Promise<T>): Promise<T> {
     this.#commands.add(assignment);
     try {
       if (this.#archives.find(assignment.files) === undefined) await this.#fetch(assignment.files);
       const archive = this.#archives.find(assignment.files);
       if (archive === undefined) throw new Error('the files of the release cannot be read now');
-      return await this.#running().run(commandTaskOf(assignment, this.#localValuesOf(assignment, archive)), client);
+      return await use(this.#localValuesOf(assignment, archive));
     } finally {
       this.#commands.delete(assignment);
     }
-  }
-
-  async makeImage(...request: Parameters<RunnerProcess['makeImage']>): ReturnType<RunnerProcess['makeImage']> {
-    return (await this.#awaitClearance()) ? this.#running().makeImage(...request) : failure(unclearedText);
   }
 
   /** The images that this peer backs up. */

@@ -31,6 +31,7 @@ import { setupOf } from './appSetup.ts';
 import { AppStore } from './appStore.ts';
 import { CertificateController } from './certificates/certificateController.ts';
 import { CertificateRecords } from './certificates/certificateRecords.ts';
+import { DatabaseConversions } from './databaseConversions.ts';
 import { DomainAdmin } from './domainAdmin.ts';
 import { GeneratedSecrets } from './generatedSecrets.ts';
 import type { HostRunner } from './hostRunner.ts';
@@ -47,6 +48,7 @@ export class HostedApps {
   readonly certificates: CertificateRecords;
   /** Missing if this peer runs no applications. */
   readonly runner: HostRunner | undefined;
+  readonly conversions: DatabaseConversions | undefined;
   readonly #runtime: AppRuntime;
   readonly #root: Root;
   readonly #store: AppStore;
@@ -70,6 +72,7 @@ export class HostedApps {
     this.certificates = new CertificateRecords(root.records, seal);
     if (runner === undefined) return;
 
+    this.conversions = new DatabaseConversions({ root, runner, seal, admin: this.admin, changed: onChange });
     runner.open(this.#store, log);
     void this.#learnKey();
 

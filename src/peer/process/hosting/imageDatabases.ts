@@ -1,13 +1,15 @@
 import { failure, levelFor, type Result, success } from '../../../base/index.ts';
-import { dataPlaceOf, expand, type StoreSituation, withImageDatabase } from '../../../hosting/index.ts';
+import { dataPlaceOf, type PinnedImage, type StoreSituation, withImageDatabase } from '../../../hosting/index.ts';
 import { kindOf, type StoredService } from '../../../hosting/service/index.ts';
-import type { MadeImage } from '../../../runner/index.ts';
+import type { ImageTrial } from '../../../runner/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { pin, preparePinning } from './imagePinning.ts';
 import type { Completion } from './planCompletion.ts';
 import { printLine } from './runnerProcess.ts';
+import { tryServer } from './serverTrial.ts';
 
 type Services = Result<readonly StoredService[], string>;
+type TriedImage = PinnedImage & ImageTrial;
 
 /** Turns the containers whose images pass a trial into managed databases, and prints each decision. */
 export async function withImageDatabases(
@@ -36,8 +38,13 @@ async function decide(
   const say = (line: string) => printLine(completion.client, line);
   const place = dataPlaceOf(service, situation);
   if (!mayBeDatabase) return success(place === 'image database' ? asContainer(services, name) : services);
-  if (place === 'elsewhere' || !(await reachesLevel(completion.root, levelFor.imageDatabases)))
+  if (!(await reachesLevel(completion.root, levelFor.imageDatabases))) return success(services);
+  if (place === 'elsewhere') {
+    if (situation.live.some((one) => one.name === name && kindOf(one) === 'container'))
+      await say(`${name} can become a managed database: selfman apps convert ${completion.app}.${name} --managed`);
+
     return success(services);
+  }
 
   const made = await tryImage(service, completion);
   if (!made.ok) {
@@ -67,19 +74,21 @@ async function decide(
   return success(withImageDatabase(services, name, image));
 }
 
-async function tryImage(service: StoredService, completion: Completion): Promise<Result<MadeImage, string>> {
+async function tryImage(service: StoredService, completion: Completion): Promise<Result<TriedImage, string>> {
   const container = service.container!;
   const pinning = await preparePinning([container], completion);
   if (!pinning.ok) return pinning;
 
-  const command: string[] = [];
-  for (const template of container.command ?? []) {
-    const word = expand(template, pinning.value.secretOf);
-    if (!word.ok) return word;
-    command.push(word.value);
-  }
+  const pinned = await pin(service, pinning.value);
+  if (!pinned.ok) return pinned;
 
-  return pin(service, pinning.value, command);
+  const { app, runtime, client, secretOf } = pinning.value;
+  await printLine(client, `${service.name}: trying its server`);
+  const trial = await tryServer(runtime.runner!, { app, container, pinned: pinned.value, secretOf }, client.left);
+
+  return trial.ok
+    ? success({ ...pinned.value, ...trial.value })
+    : failure(`${service.name} has no image: ${trial.error}`);
 }
 
 /** Earlier versions deployed such a service without a registry. */
@@ -88,7 +97,7 @@ function needsNoImage({ replacement }: StoredService, { majors }: StoreSituation
 }
 
 /** `chooseStore` then refuses it if it would leave a database behind. */
-function asContainer(services: readonly StoredService[], name: string, image?: MadeImage): readonly StoredService[] {
+function asContainer(services: readonly StoredService[], name: string, image?: PinnedImage): readonly StoredService[] {
   return services.map((one) =>
     one.name === name ? { ...one, replacement: undefined, container: { ...one.container!, image } } : one,
   );

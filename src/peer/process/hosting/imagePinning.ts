@@ -16,7 +16,7 @@ import {
   registrySecret,
 } from '../../../hosting/index.ts';
 import type { StoredService } from '../../../hosting/service/index.ts';
-import { containerSupport, type ImageJob, type MadeImage } from '../../../runner/index.ts';
+import { containerSupport, type ImageJob } from '../../../runner/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Completion } from './planCompletion.ts';
 import { printLine } from './runnerProcess.ts';
@@ -86,12 +86,7 @@ async function pinAll(
   return success(pinned);
 }
 
-/** `serverCommand`: see `ImageJob`. */
-export async function pin(
-  service: StoredService,
-  pinning: Pinning,
-  serverCommand?: readonly string[],
-): Promise<Result<MadeImage, string>> {
+export async function pin(service: StoredService, pinning: Pinning): Promise<Result<PinnedImage, string>> {
   const { app, peers, runtime, client, secretOf } = pinning;
   const lacking = (reason: string) => failure(`${service.name} has no image: ${reason.replace(/\.$/, '')}`);
 
@@ -102,12 +97,12 @@ export async function pin(
   const file = await fileFor(source.value, id, pinning);
   if (!file.ok) return lacking(file.error);
 
-  const request = { source: source.value, platform: service.container!.platform, file: file.value, serverCommand };
+  const request = { source: source.value, platform: service.container!.platform, file: file.value };
   const known = knownImageOf(service.container!, pinning);
   const job = { kind: 'image', id, app, peers, known, logins: secretOf(registrySecret) ?? '', ...request } as const;
   const say = (line: string): Promise<void> => printLine(client, `${service.name}: ${line}`);
 
-  const image = await runtime.runner!.makeImage(job, say, client.left);
+  const image = await runtime.runner!.runJob(job, say, client.left);
   if (!image.ok) return lacking(image.error);
 
   await say(`${image.value.origin ?? image.value.digest}, ${size(image.value.bytes)}`);

@@ -1,15 +1,15 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { failure, type Result } from '../../../base/index.ts';
+import { failure } from '../../../base/index.ts';
 import type { InstanceReport, MachineData } from '../../../hosting/index.ts';
 import type {
   ClientEvent,
   ClientTask,
   CommandReport,
   DataMessage,
-  ImageJob,
-  ImageReport,
-  MadeImage,
+  Job,
+  JobOutcome,
+  JobReport,
   Output,
   PlacedTask,
   RunnerMessage,
@@ -53,7 +53,7 @@ export class RunnerProcess {
   readonly #changed: () => void;
   readonly #warn: (problem: string) => void;
   readonly #commands = new Map<string, (report: CommandReport) => void>();
-  readonly #imageJobs = new Map<string, (news: ImageReport['news']) => void>();
+  readonly #jobs = new Map<string, (news: JobReport['news']) => void>();
   /** Callbacks for when a command has read its input, by the ID of the command. */
   readonly #readers = new Map<string, () => void>();
   /** Runs that ended with the process before: they must not begin again. */
@@ -123,7 +123,7 @@ export class RunnerProcess {
   }
 
   /** `say` gets the progress. */
-  makeImage(job: ImageJob, say: (line: string) => void, left: AbortSignal): Promise<Result<MadeImage, string>> {
+  runJob<T extends Job>(job: T, say: (line: string) => void, left: AbortSignal): Promise<JobOutcome<T['kind']>> {
     if (left.aborted) return Promise.resolve(failure('the client has left'));
     if (!this.#process.connected) return Promise.resolve(failure('the runner of this peer starts again: try again'));
 
@@ -131,12 +131,12 @@ export class RunnerProcess {
     left.addEventListener('abort', cancel);
 
     return new Promise((resolve) => {
-      this.#imageJobs.set(job.id, (news) => {
+      this.#jobs.set(job.id, (news) => {
         if (typeof news === 'string') return say(news);
 
-        this.#imageJobs.delete(job.id);
+        this.#jobs.delete(job.id);
         left.removeEventListener('abort', cancel);
-        resolve(news);
+        resolve(news as JobOutcome<T['kind']>);
       });
       this.#process.send(job);
     });
@@ -166,7 +166,7 @@ export class RunnerProcess {
     const child = fork(program, words, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] });
     child.on('message', (message: RunnerMessage) => {
       if (message.kind === 'command') return this.#commands.get(message.id)?.(message);
-      if (message.kind === 'image') return this.#imageJobs.get(message.id)?.(message.news);
+      if (message.kind === 'job') return this.#jobs.get(message.id)?.(message.news);
       if (message.kind === 'connect' || message.kind === 'use') return this.#sockets.onRequest(message);
       if (message.kind === 'heartbeat') return this.heartbeats.add(message.requests);
       if (message.kind === 'fault') return this.onFault(message.text);
@@ -188,7 +188,7 @@ export class RunnerProcess {
   #ended(how: string): void {
     const output = { bytes: Buffer.from('The runner ended.\n').toString('base64'), isError: true };
     for (const [id, told] of this.#commands) told({ kind: 'command', id, output, code: 1 });
-    for (const tell of this.#imageJobs.values()) tell(failure('the runner of this peer has ended'));
+    for (const tell of this.#jobs.values()) tell(failure('the runner of this peer has ended'));
     if (this.#isOver) return;
 
     // A runner that keeps failing at its start is reported once.

@@ -60,6 +60,7 @@ async function situationOf(
     folders: own.flatMap(({ kind, service }) => (kind === 'folder' ? service : [])),
     databases: new Map(own.filter(({ kind }) => kind === 'database').map(({ service, major }) => [service, major!])),
     imageDatabases: own.flatMap(({ hasImage, service }) => (hasImage ? service : [])),
+    convertedDatabases: own.flatMap(({ isConverted, service }) => (isConverted ? service : [])),
     majors: hosts.flatMap(({ majors, freeBytes }) => (freeBytes > roomBytesMin ? majors : [])),
     mayLeaveData,
   };

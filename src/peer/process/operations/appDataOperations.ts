@@ -1,6 +1,8 @@
 import type { Context } from 'hono';
 import { failure, type Result } from '../../../base/index.ts';
 import { type AnySet, dataNameOf, servedKindOf } from '../../../hosting/index.ts';
+import type { Output } from '../../../runner/index.ts';
+import { lines } from '../http/lineStream.ts';
 import { jsonOr, type Operation, operation } from './operation.ts';
 import { flag, optional, required } from './parameters.ts';
 
@@ -46,6 +48,23 @@ export const appDataOperations: readonly Operation[] = [
     route: 'POST /app-data/:name/:service/convert',
     summary: 'Begins to convert a copied folder to a replicated volume',
     run: async ({ data }, _, context) => replyTo(await data.admin.convert(nameOf(context))),
+  }),
+  operation({
+    ...change,
+    route: 'POST /app-data/:name/:service/convert-database',
+    isForwardable: true,
+    summary:
+      'Converts a container of PostgreSQL whose folder this peer holds to a managed database. The response has lines of JSON (type `DeployLine`)',
+    run: ({ apps }, _, context) =>
+      lines(context, async (say, left) => {
+        const { name, service } = context.req.param();
+        const print = (output: Output): Promise<void> => say({ kind: 'output', ...output });
+
+        const done =
+          (await apps.conversions?.convert(name!, service!, { print, left })) ??
+          failure('this peer runs no applications');
+        await say(done.ok ? { kind: 'exit', code: 0 } : { kind: 'error', error: done.error });
+      }),
   }),
   operation({
     ...change,

@@ -1,12 +1,13 @@
 import { failure, type Result } from '../../../../base/index.ts';
-import type { Mount, Replacement } from '../../../service/index.ts';
+import { expand } from '../../../index.ts';
+import { kindOf, type Mount, type Replacement, type StoredService } from '../../../service/index.ts';
 import { imageNameOf } from '../../containers/wellKnown.ts';
 import { at } from '../model/setting.ts';
 import { flagOf } from '../model/values.ts';
 import type { Draft } from '../service/draft.ts';
 import { postgresReplacement } from './postgresImage.ts';
 import { redisReplacement } from './redisImage.ts';
-import { seemsToBePostgres, serverImageProblem } from './serverImage.ts';
+import { type Candidate, seemsToBePostgres, serverImageProblem } from './serverImage.ts';
 
 const redisPattern = /^(redis(-stack(-server)?|mod)?|valkey)$/;
 const officialPattern =
@@ -32,6 +33,34 @@ export function markCandidate(draft: Draft, drafts: readonly Draft[]): void {
   const reason = imageProblem ?? replacement.error;
   if (option === undefined) findings.note(definition, `${service.name} stays a container, because ${reason}`);
   else findings.report(option, `${service.name} cannot be a managed store, because ${reason}. Remove store.`);
+}
+
+/**
+ * Returns why a deployed container cannot become a managed database; undefined if its settings allow that. `services`
+ * and `secrets`: those of its release.
+ */
+export function deployedServerProblem(
+  service: StoredService,
+  services: readonly StoredService[],
+  secrets: ReadonlyMap<string, string>,
+): string | undefined {
+  if (!service.container?.hasOnlyOwnVariables) return 'it is not from a Compose file. Use store: postgres and pg_dump';
+
+  const candidate = candidateOf(service, secrets);
+  if (!seemsToBePostgres(candidate)) return 'it is no PostgreSQL';
+
+  const containers = services.filter((one) => one.name !== service.name && kindOf(one) === 'container');
+  const others = containers.map((one) => candidateOf(one, secrets));
+  return reasonToStay(candidate, others) ?? serverImageProblem(candidate, others);
+}
+
+function candidateOf(service: StoredService, values: ReadonlyMap<string, string>): Candidate {
+  const variables = Object.entries(service.environment).map(([name, template]) => {
+    const text = expand(template, (secret) => values.get(secret));
+    return [name, { text: text.ok ? text.value : template }] as const;
+  });
+
+  return { service, container: service.container!, environment: new Map(variables), templates: { values } };
 }
 
 /** Returns a store that needs no image. `isRequested`: the file accepts the version that Selfman has. */
@@ -61,7 +90,7 @@ function versionProblem(name: string, version: number | undefined): string | und
   return isNewer ? `version ${version} has modules or commands that the managed store lacks. ${advice}` : undefined;
 }
 
-function reasonToStay({ service, container }: Draft, others: readonly Draft[]): string | undefined {
+function reasonToStay({ service, container }: Candidate, others: readonly Candidate[]): string | undefined {
   if (container.entrypoint !== undefined) return 'it has an entry point of its own';
   if (service.instances.max > 1) return 'it has replicas';
   if (service.publicPorts !== undefined || service.path !== '') return 'it is reached from outside';

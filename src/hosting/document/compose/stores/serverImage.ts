@@ -1,7 +1,20 @@
 import { expand, postgresMajorMin } from '../../../index.ts';
-import { isInitMount, type Mount, settingsInCommand } from '../../../service/index.ts';
+import {
+  type Container,
+  isInitMount,
+  type Mount,
+  type StoredService,
+  settingsInCommand,
+} from '../../../service/index.ts';
 import { imageNameOf } from '../../containers/wellKnown.ts';
-import type { Draft } from '../service/draft.ts';
+
+/** The settings of a service that decide whether it can be managed. A `Draft` has them. */
+export interface Candidate {
+  readonly service: StoredService;
+  readonly container: Container;
+  readonly environment: ReadonlyMap<string, { readonly text?: string | undefined }>;
+  readonly templates: { readonly values: ReadonlyMap<string, string> };
+}
 
 const serverNames = /^(postgres(ql)?|postgis|pgvector|pgvecto-rs|vchord-postgres|timescaledb)$/;
 /** Its purpose is to change the major version of its files. */
@@ -16,7 +29,7 @@ const usualDataPattern = /^\/var\/lib\/postgresql(\/data|\/\d+(\/docker)?)?$/;
 const unmanageableValues = { POSTGRES_INITDB_WALDIR: /./, POSTGRES_INITDB_ARGS: /--wal|-X/, PGPORT: /^(?!5432$)./ };
 
 /** A derived image is known by the variables and the volume of the official one. */
-export function seemsToBePostgres({ container, environment }: Draft): boolean {
+export function seemsToBePostgres({ container, environment }: Candidate): boolean {
   const name = imageNameOf(container.source);
   const hasVariables = [...environment.keys()].some((key) => key.startsWith('POSTGRES_'));
   const hasVolume = container.mounts.some(({ target }) => usualDataPattern.test(target));
@@ -25,9 +38,9 @@ export function seemsToBePostgres({ container, environment }: Draft): boolean {
 }
 
 /** Returns why the settings of a service rule out a database that is managed in its image; undefined if they do not. */
-export function serverImageProblem(draft: Draft, others: readonly Draft[]): string | undefined {
-  const { container, environment } = draft;
-  if (taggedMajorOf(draft) < postgresMajorMin) return `it is older than version ${postgresMajorMin}`;
+export function serverImageProblem(candidate: Candidate, others: readonly Candidate[]): string | undefined {
+  const { container, environment } = candidate;
+  if (taggedMajorOf(candidate) < postgresMajorMin) return `it is older than version ${postgresMajorMin}`;
   if (container.waitsFor !== undefined) return 'it depends on other services';
   if (unreplicatedNames.test(imageNameOf(container.source))) return 'its indexes do not reach a standby';
 
@@ -41,12 +54,12 @@ export function serverImageProblem(draft: Draft, others: readonly Draft[]): stri
   const foreign = container.mounts.find((mount) => !isManageable(mount, environment.get('PGDATA')?.text));
   if (foreign !== undefined) return `it mounts ${foreign.target}`;
 
-  const settings = settingsInCommand(commandOf(draft));
+  const settings = settingsInCommand(commandOf(candidate));
   return settings.ok ? undefined : settings.error;
 }
 
 /** Not a number if the tag names none. The peer asks the image itself. */
-function taggedMajorOf({ container: { source } }: Draft): number {
+function taggedMajorOf({ container: { source } }: Candidate): number {
   return Number(/\b(?:postgres|postgis):(\d+)/.exec(source.kind === 'registry' ? source.reference : '')?.[1]);
 }
 
@@ -62,7 +75,7 @@ function isManageable(mount: Mount, dataFolder = '/var/lib/postgresql/data'): bo
 }
 
 /** A secret is unknown here, and stands for itself. */
-function commandOf({ container: { command = [] }, templates }: Draft): readonly string[] {
+function commandOf({ container: { command = [] }, templates }: Candidate): readonly string[] {
   return command.map((template) => {
     const word = expand(template, (name) => templates.values.get(name) ?? name);
     return word.ok ? word.value : template;

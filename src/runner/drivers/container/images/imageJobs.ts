@@ -1,10 +1,8 @@
 import { chmodSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { failure, type Result, success } from '../../../../base/index.ts';
 import { copiesWanted, type ImageSource, type PinnedImage } from '../../../../hosting/index.ts';
 import type { RemoteRunner } from '../../../links/index.ts';
 import type { Machine } from '../../../machine/index.ts';
-import type { ImageTrial } from '../../../postgres/index.ts';
 import type { BuildCaches } from '../build/buildCaches.ts';
 import { buildImage } from '../build/imageBuild.ts';
 import { importArchive, type Pulled, type PullRequest, pullImage } from './imagePull.ts';
@@ -21,60 +19,36 @@ export interface ImageJob extends PullRequest {
   readonly file: string | undefined;
   /** The image that the last release has for the same reference. */
   readonly known?: Pulled | undefined;
-  /** The image gets a trial as a managed database, with this command. Empty: with its own. */
-  readonly serverCommand?: readonly string[] | undefined;
   /** The peers that can run containers, the preferred ones first. */
   readonly peers: readonly (RemoteRunner & { readonly architecture: string })[];
 }
-
-export type MadeImage = PinnedImage & ImageTrial;
-
-type TryImage = (job: ImageJob, image: PinnedImage, signal: AbortSignal) => Promise<ImageTrial>;
 
 /** Gets the images of deployments, and passes them on before any release depends on them. */
 export class ImageJobs {
   readonly #machine: Machine;
   readonly #images: Images;
-  readonly #tryImage: TryImage;
-  readonly #running = new Map<string, AbortController>();
 
-  constructor(machine: Machine, images: Images, tryImage: TryImage) {
+  constructor(machine: Machine, images: Images) {
     this.#machine = machine;
     this.#images = images;
-    this.#tryImage = tryImage;
   }
 
   /** `self`: the name of this peer. */
-  async run(job: ImageJob, self: string, say: ImageWork['say']): Promise<Result<MadeImage, string>> {
+  async run(job: ImageJob, self: string, say: ImageWork['say'], signal: AbortSignal): Promise<PinnedImage> {
     const { store, buildCaches } = this.#images;
-    const abort = new AbortController();
-    this.#running.set(job.id, abort);
 
-    try {
-      const image = await store.withScratch(async (scratch) => {
-        const made = await make(
-          { machine: this.#machine, store, scratch, signal: abort.signal, say },
-          { ...job, known: await this.#storedOf(job) },
-          buildCaches,
-        );
-        this.#images.onArrival(made.digest);
-        return { ...(await store.describe(made.digest)), ...made };
-      });
+    const image = await store.withScratch(async (scratch) => {
+      const made = await make(
+        { machine: this.#machine, store, scratch, signal, say },
+        { ...job, known: await this.#storedOf(job) },
+        buildCaches,
+      );
+      this.#images.onArrival(made.digest);
+      return { ...(await store.describe(made.digest)), ...made };
+    });
 
-      await this.#distribute(image, job, self, say);
-      if (job.serverCommand === undefined) return success(image);
-
-      say('trying its server');
-      return success({ ...image, ...(await this.#tryImage(job, image, abort.signal)) });
-    } catch (error) {
-      return failure((error as Error).message);
-    } finally {
-      this.#running.delete(job.id);
-    }
-  }
-
-  cancel(id: string): void {
-    this.#running.get(id)?.abort(new Error('the client has left'));
+    await this.#distribute(image, job, self, say);
+    return image;
   }
 
   /** Returns the known image, if this peer has it or gets it from another one. */

@@ -1,12 +1,11 @@
 import { hash } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { attempt } from '../../../../base/index.ts';
-import { dataNameOf, isInitMount, type PinnedImage } from '../../../../hosting/index.ts';
+import { assert, attempt } from '../../../../base/index.ts';
+import { dataNameOf, type ImageSource, isInitMount, type PinnedImage } from '../../../../hosting/index.ts';
 import { dataRetryMsMax, serverPollMs } from '../../../data/index.ts';
 import { type ImageTrial, type ServerImage, type ServerImages, tryImage, unfitImage } from '../../../postgres/index.ts';
 import { type ContainerTask, type InstanceTask, isContainerTask, type PlacedTask } from '../../../workload/index.ts';
 import { containerVariables } from '../containerProcess.ts';
-import type { ImageJob } from '../images/imageJobs.ts';
 import type { UnpackedImage } from '../images/imageUnpacking.ts';
 import { serverTaskMsMax } from '../limits.ts';
 import { ServerContainer, type ServerHost } from './serverContainer.ts';
@@ -14,6 +13,17 @@ import { ServerContainer, type ServerHost } from './serverContainer.ts';
 export interface ServerContainersInit extends Omit<ServerHost, 'running'> {
   openImage(digest: string): Promise<UnpackedImage>;
   openRelease(task: ContainerTask): Promise<string>;
+}
+
+/** The request to find out whether an image can run a managed database. */
+export interface TrialJob {
+  readonly kind: 'trial';
+  readonly id: string;
+  readonly app: string;
+  readonly source: ImageSource;
+  readonly pinned: PinnedImage;
+  /** Empty: the command of the image. */
+  readonly serverCommand: readonly string[];
 }
 
 type ServerTask = InstanceTask & ContainerTask;
@@ -74,12 +84,14 @@ export class ServerContainers implements ServerImages {
     return server.image === 'open';
   }
 
-  /** Finds out whether a new image can run a managed database with the command of its job. */
-  async tryImage(
-    { app, source, serverCommand }: ImageJob,
-    pinned: PinnedImage,
-    signal: AbortSignal,
-  ): Promise<ImageTrial> {
+  /** Opens the container of a database that no release has yet. */
+  openTask(task: PlacedTask): Promise<ServerImage> {
+    assert(task.kind === 'instance' && isContainerTask(task), 'a server is an instance with a container');
+
+    return this.#open({ key: keyOf(task), task, image: 'unused' });
+  }
+
+  async tryImage({ app, source, pinned, serverCommand }: TrialJob, signal: AbortSignal): Promise<ImageTrial> {
     const image = await this.#host.openImage(pinned.digest);
     const settings = { source, image: pinned, mounts: [] };
     const variables = { environment: {}, expand: (text: string) => text };
@@ -87,7 +99,7 @@ export class ServerContainers implements ServerImages {
     const definition = { key: pinned.digest, app, service: 'trial', settings, variables };
     const server = attempt(() => new ServerContainer(this.#host, definition, image));
 
-    return server ? tryImage(this.#host, server, serverCommand!, signal) : unfitImage('its image has no user postgres');
+    return server ? tryImage(this.#host, server, serverCommand, signal) : unfitImage('its image has no user postgres');
   }
 
   async #open(server: Server): Promise<ServerImage> {

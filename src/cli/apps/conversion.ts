@@ -1,0 +1,62 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { type AppReport, atParameter } from '../../httpApi/index.ts';
+import { Exit } from '../exit.ts';
+import type { PeerFlags } from '../httpClient.ts';
+import { deployPollMs, leadMsMax } from '../limits.ts';
+import { change, reportOf } from './appData.ts';
+import { followLines } from './deployLines.ts';
+import { PatientReader } from './patientReader.ts';
+import { holderOf } from './remoteCommand.ts';
+import { parseServiceName } from './serviceName.ts';
+
+/** Converts the folder of a service, and waits for the result. `name`: `APP.SERVICE`. */
+export function convert(
+  name: string,
+  { managed, ...flags }: PeerFlags & { readonly managed?: boolean },
+): Promise<void> {
+  return managed ? convertToDatabase(name, flags) : convertToVolume(name, flags);
+}
+
+async function convertToVolume(name: string, flags: PeerFlags): Promise<void> {
+  const { app, service } = parseServiceName(name);
+  await change(app, service, '/convert', flags);
+  console.log(`${name} stops while its files are copied and verified.`);
+
+  const reader = new PatientReader(flags, 'The conversion');
+  for (; ; await pause(deployPollMs)) {
+    const { isConverting, isVolume, conversionProblem } = await reportOf(app, service, 'folder', reader);
+    if (isConverting) continue;
+    if (!isVolume) throw new Exit(1, `The conversion has failed: ${conversionProblem}. ${name} goes on as before.`);
+
+    return console.log(`${name} is a replicated volume. Its former files stay for a day in stores/replaced.`);
+  }
+}
+
+async function convertToDatabase(name: string, flags: PeerFlags): Promise<void> {
+  const { app, service } = parseServiceName(name);
+  const holder = await holderOf(app, service, flags);
+  const query = new URLSearchParams(holder === undefined ? {} : { [atParameter]: holder });
+  const path = `/app-data/${encodeURIComponent(app)}/${encodeURIComponent(service)}/convert-database?${query}`;
+
+  const afterBreak = `no data is lost, but ${app} may be stopped. Run this again, and then: selfman apps start ${app}`;
+  const ended = await followLines(path, 'POST', flags, undefined, { afterBreak });
+  if (ended.kind === 'error') throw new Exit(1, `${name} was not converted: ${ended.error}.`);
+
+  const reader = new PatientReader(flags, 'The start of the database');
+  await waitUntilOpen(app, service, reader);
+  console.log(`${name} is a managed database. selfman status --wait returns when it has its standbys.`);
+  console.log('Its former volume stays, unused. selfman apps delete-data deletes it.');
+
+  const apps = await reader.read<readonly AppReport[]>('/apps');
+  if (apps.find((one) => one.name === app)?.isStopped) console.log(`${app} is stopped: selfman apps start ${app}`);
+}
+
+async function waitUntilOpen(app: string, service: string, reader: PatientReader): Promise<void> {
+  for (const endMs = performance.now() + leadMsMax; ; await pause(deployPollMs)) {
+    const { state, problem } = await reportOf(app, service, 'database', reader);
+    if (state === 'ok' || state === 'exposed') return;
+
+    if (performance.now() > endMs)
+      throw new Exit(1, `${app}.${service} is converted, but does not serve yet: ${problem}.`);
+  }
+}

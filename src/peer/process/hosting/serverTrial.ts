@@ -1,0 +1,28 @@
+import { randomUUID } from 'node:crypto';
+import type { Result } from '../../../base/index.ts';
+import { type Container, expand, type LookUp, type PinnedImage } from '../../../hosting/index.ts';
+import type { ImageTrial } from '../../../runner/index.ts';
+import type { HostRunner } from './hostRunner.ts';
+
+export interface TrialRequest {
+  readonly app: string;
+  readonly container: Container;
+  readonly pinned: PinnedImage;
+  readonly secretOf: LookUp;
+}
+
+/** Finds out whether an image can run a managed database with the command of a container. */
+export async function tryServer(
+  runner: HostRunner,
+  { app, container: { source, command = [] }, pinned, secretOf }: TrialRequest,
+  left: AbortSignal,
+): Promise<Result<ImageTrial, string>> {
+  const serverCommand: string[] = [];
+  for (const template of command) {
+    const word = expand(template, secretOf);
+    if (!word.ok) return word;
+    serverCommand.push(word.value);
+  }
+
+  return runner.runJob({ kind: 'trial', id: randomUUID(), app, source, pinned, serverCommand }, () => undefined, left);
+}
