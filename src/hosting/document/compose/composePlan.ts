@@ -1,5 +1,5 @@
 import { failure, type Result, success } from '../../../base/index.ts';
-import { partsMax, shapeOfVariable } from '../../index.ts';
+import { partsMax } from '../../index.ts';
 import type { StoredService } from '../../service/index.ts';
 import type { AppFile } from '../appFile.ts';
 import { localValuesMax, mountsMax, planBytesMax } from '../limits.ts';
@@ -8,16 +8,15 @@ import { type ComposeModel, type ComposeRequest, loadModel } from './composeMode
 import { Dependencies, hasNoReplicas } from './dependencies.ts';
 import { type ComposeProblem, Findings, refuse } from './model/findings.ts';
 import { checkKeys } from './model/keys.ts';
-import { at, markedSecret, membersOf, type Place, type Setting } from './model/setting.ts';
+import { at, membersOf, type Place, type Setting } from './model/setting.ts';
 import { itemsOf, textOf } from './model/values.ts';
 import { normalisedName } from './names.ts';
 import { publishPorts } from './publicPorts.ts';
 import { routeRequests } from './routing/routes.ts';
-import { siteAddressOf } from './routing/siteVariables.ts';
 import type { Draft } from './service/draft.ts';
-import { httpHintPattern } from './service/processKeys.ts';
 import { readService } from './service/serviceReader.ts';
 import { markCandidate } from './stores/candidates.ts';
+import { type EarlierReading, SuppliedVariables } from './suppliedVariables.ts';
 
 export interface ComposePlan {
   readonly file: AppFile;
@@ -40,27 +39,18 @@ const topKeys = { honoured: 'name include services volumes networks secrets conf
 
 /** Turns a Compose project into a plan, or finds all of its problems. */
 export function readCompose(request: ComposeRequest): ComposeOutcome {
-  const first = readWith(request, []);
+  const first = readWith(request);
 
-  // The addresses of sites are variables of the file, and follow from its services.
-  return first.hasUnnamedSites ? readWith(request, first.drafts).outcome : first.outcome;
+  return first.supplied.needsSecondReading ? readWith(request, first).outcome : first.outcome;
 }
 
-/** `earlier`: the services from the first reading. */
-function readWith(request: ComposeRequest, earlier: readonly Draft[]) {
+function readWith(request: ComposeRequest, earlier?: EarlierReading) {
   const { secrets, remembered } = request.setup;
   const findings = new Findings();
   const unset = new Map<string, Place | undefined>();
-  const unnamedSites = new Set<string>();
-
-  const supply = (variable: string): string | undefined => {
-    if (!remembered?.followsHints) return undefined;
-    if (!httpHintPattern.test(variable)) return shapeOfVariable(variable) && markedSecret(variable);
-
-    const address = siteAddressOf(variable, earlier);
-    if (address === undefined) unnamedSites.add(variable);
-    return address ?? (variable.startsWith('SERVICE_URL') ? 'http://localhost' : 'localhost');
-  };
+  const supplied = new SuppliedVariables(earlier);
+  const supply = (variable: string, hasDefault: boolean): string | undefined =>
+    remembered?.followsHints && supplied.valueFor(variable, hasDefault);
 
   const loaded = findings.attempt(() => loadModel(request, { findings, unset, secrets, supply }));
   const name = request.givenName ?? normalisedName(loaded?.name ?? request.folderName, 'app');
@@ -68,6 +58,7 @@ function readWith(request: ComposeRequest, earlier: readonly Draft[]) {
   const plan = drafts?.length ? findings.attempt(() => planOf(loaded!, drafts, name, request, findings)) : undefined;
 
   const warnings = [...unset].flatMap(([variable, place]) => (place ? unsetWarning(variable, place, name) : []));
+  const { unnamedSites } = supplied;
   if (unnamedSites.size > 0)
     warnings.push(`warning: without --domain, these variables name localhost: ${[...unnamedSites].join(', ')}`);
 
@@ -78,7 +69,7 @@ function readWith(request: ComposeRequest, earlier: readonly Draft[]) {
     warnings,
     plan: problems.length === 0 ? success(plan!) : failure(problems),
   };
-  return { outcome, drafts: drafts ?? [], hasUnnamedSites: unnamedSites.size > 0 };
+  return { outcome, drafts: drafts ?? [], supplied };
 }
 
 function unsetWarning(variable: string, { file, line }: Place, app: string): string {

@@ -1,7 +1,7 @@
 import { nameOfPort, type PublicPort, publicPortsOf } from '../../service/index.ts';
 import { isDatabaseImage, isDatabasePort, isDebuggerPort } from '../containers/wellKnown.ts';
 import { publicPortsMax } from '../limits.ts';
-import { at } from './model/setting.ts';
+import { at, type Setting } from './model/setting.ts';
 import type { Draft, PortMapping } from './service/draft.ts';
 
 /** Publishes the `ports` of the services that list none under `x-selfman`. */
@@ -11,6 +11,8 @@ export function publishPorts(drafts: readonly Draft[]): void {
   for (const draft of drafts) {
     const { service, definition, findings } = draft;
     const setting = at(definition, 'x-selfman', 'tcp') ?? at(definition, 'ports') ?? definition;
+    hideUdpPorts(draft, setting);
+
     const all = service.publicPorts ?? draft.ports.flatMap((mapping) => publicPortOf(mapping, draft) ?? []);
     const ports = [...new Map(all.map((port) => [`${port.published}:${port.target}`, port])).values()];
 
@@ -23,6 +25,18 @@ export function publishPorts(drafts: readonly Draft[]): void {
 
     if (ports.length > publicPortsMax) findings.report(setting, `Too many ports. Publish at most ${publicPortsMax}.`);
   }
+}
+
+function hideUdpPorts({ service, container, findings }: Draft, setting: Setting): void {
+  const publishesNone = service.publicPorts?.length === 0;
+
+  container.udpPorts &&= container.udpPorts.map(({ target, published }) => {
+    const isOfDatabase = isDatabaseImage(container.source) || isDatabasePort(target);
+    if (isOfDatabase && published !== undefined)
+      findings.note(setting, `port ${published}/udp is not published, because it leads to a database`);
+
+    return { target, published: isOfDatabase || publishesNone ? undefined : published };
+  });
 }
 
 function publicPortOf(mapping: PortMapping, draft: Draft): PublicPort | undefined {

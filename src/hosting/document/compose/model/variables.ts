@@ -7,8 +7,8 @@ export interface VariablesHost {
   readonly findings: Findings;
   /** The names of the application's secrets. */
   readonly secrets: readonly string[];
-  /** Returns the value that Selfman gives a variable that has no other. */
-  supply(name: string): string | undefined;
+  /** Returns the value that Selfman gives a variable that has no other. `hasDefault`: this reference has one. */
+  supply(name: string, hasDefault: boolean): string | undefined;
   /** Collects the variables without a value, each with the first place that has no default for it. */
   readonly unset: Map<string, Place | undefined>;
 }
@@ -32,9 +32,9 @@ export class Variables {
   }
 
   /** `neededAt`: the place for a warning if it has no value. */
-  get(name: string, neededAt?: Place): string | undefined {
+  get(name: string, neededAt?: Place, hasDefault = false): string | undefined {
     const { secrets, supply, unset } = this.#host;
-    const value = this.local(name) ?? (secrets.includes(name) ? markedSecret(name) : supply(name));
+    const value = this.local(name) ?? (secrets.includes(name) ? markedSecret(name) : supply(name, hasDefault));
     if (value === undefined) unset.set(name, unset.get(name) ?? neededAt);
 
     return value;
@@ -44,7 +44,7 @@ export class Variables {
     let isPrivate = false;
     let length = 0;
     const result = expand(written, (name, isOptional) => {
-      const value = this.get(name, isOptional ? undefined : place);
+      const value = this.get(name, isOptional ? undefined : place, isOptional);
       isPrivate ||= Boolean(this.local(name));
       length += value?.length ?? 0;
       return length > textLengthMax ? '' : value;

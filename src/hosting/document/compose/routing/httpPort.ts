@@ -44,8 +44,11 @@ export function httpPortOf(draft: Draft): number | undefined {
     container.check?.test?.join(' ') ?? '',
   );
 
+  const sites = sitesOf(draft);
+  const routed = draft.remembered.followsHints ? sites.filter(({ site }) => site === sites[0]!.site) : sites;
+
   return (
-    among(sitesOf(draft).map(({ port }) => port)) ??
+    among(routed.map(({ port }) => port)) ??
     followedLabelsOf(draft)?.port ??
     openPortOf(draft) ??
     among([...ports.map(({ target }) => String(target)), ...exposed]) ??

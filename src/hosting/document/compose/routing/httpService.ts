@@ -14,7 +14,7 @@ export function rankedServices(drafts: readonly Draft[]): readonly Draft[] {
 
 /** Whether its file gives it an address, by a variable or by the labels for a proxy. */
 export function hasHint(draft: Draft): boolean {
-  return sitesOf(draft).length > 0 || followedLabelsOf(draft) !== undefined;
+  return sitesOf(draft).length > 0 || followedLabelsOf(draft)?.isLocal === false;
 }
 
 /** Whether its file means it to get requests from anyone. */

@@ -1,13 +1,19 @@
 import { expect, test } from 'vitest';
 import { success } from '../../../../base/index.ts';
+import { expand } from '../../../index.ts';
+import { publicPortsOf } from '../../../service/index.ts';
 import { parseDomainOption } from '../../givenDomains.ts';
 import { readCompose } from '../composePlan.ts';
 
 const ofNewApp = { secrets: [], remembered: { followsHints: true } };
 const withBase = { ...ofNewApp, baseDomain: 'example.org' };
 const rule = 'traefik.http.routers.a.rule: "Host(`own.example.org`)"';
+const ruleWithPath = (host) => `traefik.http.routers.b.rule: "Host(\`${host}.example.org\`) && PathPrefix(\`/hook\`)"`;
+const portLabel = (protocol, name, port) => `traefik.${protocol}.services.${name}.loadbalancer.server.port: ${port}`;
 
-function planOf(services: string, options: string[] = [], setup = ofNewApp) {
+const planOf = (...input) => read(...input).file;
+
+function read(services: string, options: string[] = [], setup = ofNewApp) {
   const project = {
     locate: (path) => (path.startsWith('/') ? undefined : { path, kind: path === 'compose.yaml' ? 'file' : 'missing' }),
     read: () => success(`services: { ${services} }`),
@@ -27,7 +33,7 @@ function planOf(services: string, options: string[] = [], setup = ofNewApp) {
   });
   if (!plan.ok) throw new Error(plan.error[0].text);
 
-  return plan.value.file;
+  return plan.value;
 }
 
 function routesOf(...input) {
@@ -57,8 +63,48 @@ test.each([
   ['ports: ["127.0.0.1:3000:3000"]', []],
   [`labels: { ${rule}, traefik.http.routers.a.middlewares: login@file }`, []],
   ['labels: { caddy: example.org, caddy.basicauth.me: x }', []],
+  ['labels: { caddy: example.org, caddy.tls.client_auth.mode: require }', []],
+  ['expose: [81], labels: { caddy: "localhost:8081" }', []],
+  ['expose: [81], labels: { caddy: example.org/pub* }', []],
+  [`expose: [81], labels: { ${rule.replace('own.example.org', 'db.localhost')} }`, []],
+  [`ports: [81], labels: { ${rule.replace('own.example.org', 'db.localhost')} }`, ['shop.example.org/ a:81']],
+  [`expose: [81], labels: { ${rule}, traefik.enable: "False" }`, []],
+  [`expose: [81], labels: { ${rule}, ${ruleWithPath('hooks')} }`, []],
+  [`expose: [81], labels: { ${rule}, ${ruleWithPath('own')} }`, ['own.example.org/ a:81']],
+  [`labels: { ${rule}, ${portLabel('http', 'a', 9001)}, ${portLabel('http', 'b', 9000)} }`, []],
+  [`labels: { ${rule}, ${portLabel('tcp', 'a', 22)}, ${portLabel('http', 'b', 81)} }`, ['own.example.org/ a:81']],
+  ['ports: ["127.0.0.1:81:81"], environment: { SERVICE_URL_USERS: "http://users" }', []],
+  ['expose: [81], environment: [SERVICE_URL_A, SERVICE_URL_METRICS_2112]', ['shop.example.org/ a:81']],
 ])('with a domain in the policy, %s serves %j', (keys, routes) => {
   expect(routesOf(`a: { image: a, ${keys} }`, [], withBase)).toEqual(routes);
+});
+
+test.each([
+  [
+    'SERVICE_URL_API_80=/api',
+    '$SERVICE_URL_API $SERVICE_FQDN_API',
+    'https://shop.example.org/api shop.example.org/api',
+  ],
+  ['SERVICE_URL_API', `\${SERVICE_URL_API:-http://api}`, 'https://shop.example.org'],
+  ['OTHER=', `\${SERVICE_URL_AUTH:-http://auth} \${SERVICE_USER_ID:-1000}`, 'http://auth 1000'],
+  ['OTHER=$SERVICE_USER_DB', `\${SERVICE_USER_DB:-me}`, 'generated'],
+  ['OTHER=', `\${SERVICE_PASSWORD_DB:-known}`, 'generated'],
+])('beside %s, %s becomes %s', (other, text, expected) => {
+  const { file, values } = read(
+    `a: { image: a, ports: [80], environment: ["SEEN=${text}", "${other}"] }`,
+    [],
+    withBase,
+  );
+
+  expect(expand(file.services[0].environment.SEEN, (name) => values[name] ?? 'generated').value).toBe(expected);
+});
+
+test.each([
+  ['image: a', 1],
+  ['image: a, x-selfman: { tcp: [] }', 0],
+  ['image: memcached', 0],
+])('with %s, %i UDP ports are published', (keys, count) => {
+  expect(publicPortsOf(planOf(`a: { ${keys}, ports: ["53:53/udp"] }`).services[0])).toHaveLength(count);
 });
 
 test('an application of an earlier version follows no label', () => {
@@ -84,10 +130,12 @@ test('a domain for an unknown service is refused', () => {
 
 test('options do without the host, but never without the Docker socket or the network of another container', () => {
   const setup = { secrets: [], remembered: { hasPathsAsVolumes: true, dropsPrivileges: true } };
-  const read = (keys) => planOf(`a: { image: a, ${keys} }`, [], setup).services[0].container;
+  const containerOf = (keys) => planOf(`a: { image: a, ${keys} }`, [], setup).services[0].container;
 
-  expect(read('privileged: true, cap_drop: [ALL], cap_add: [SYS_ADMIN, CHOWN]').capabilities).toEqual(['CHOWN']);
-  expect(read('volumes: ["/srv/a:/a", "/run/dbus:/b"]').mounts).toMatchObject([{ kind: 'volume', name: 'host.srv.a' }]);
-  expect(() => read('volumes: ["/var/run/docker.sock:/a"]')).toThrow('Docker socket');
-  expect(() => read('network_mode: "service:vpn"')).toThrow('not supported');
+  expect(containerOf('privileged: true, cap_drop: [ALL], cap_add: [SYS_ADMIN, CHOWN]').capabilities).toEqual(['CHOWN']);
+  expect(containerOf('volumes: ["/srv/a:/a", "/run/dbus:/b"]').mounts).toMatchObject([
+    { kind: 'volume', name: 'host.srv.a' },
+  ]);
+  expect(() => containerOf('volumes: ["/var/run/docker.sock:/a"]')).toThrow('Docker socket');
+  expect(() => containerOf('network_mode: "service:vpn"')).toThrow('not supported');
 });

@@ -9,6 +9,7 @@ import { giveAutomaticNames } from './automaticNames.ts';
 import { httpPortOf, httpsPort, tlsPortOf } from './httpPort.ts';
 import { isMeantForVisitors, rankedServices } from './httpService.ts';
 import { proxyLabelsOf } from './proxyLabels.ts';
+import { sitesOf } from './siteVariables.ts';
 
 /** Decides which services get HTTP requests, under which names and at which ports. Returns what holds for later releases. */
 export function routeRequests(
@@ -32,6 +33,7 @@ export function routeRequests(
     if (given.length > 0 || draft.remembered.followsHints) passTlsOn(draft, given);
 
     draft.container.port ??= httpPortOf(draft) ?? draft.container.tlsPort;
+    noteOtherPorts(draft);
   }
 
   for (const { service, definition } of drafts) {
@@ -82,6 +84,17 @@ function chooseService(
 
   chosen.service.path = '/';
   return chosen;
+}
+
+function noteOtherPorts(draft: Draft): void {
+  const { service, container, definition, findings, remembered } = draft;
+  const others = sitesOf(draft).filter(({ port }) => port !== undefined && Number(port) !== container.port);
+
+  for (const { site, port } of remembered.followsHints ? others : [])
+    findings.note(
+      definition,
+      `the site ${site} at port ${port} gets no requests, because ${service.name} can have them at only one port`,
+    );
 }
 
 function warnOfGuard(draft: Draft): void {

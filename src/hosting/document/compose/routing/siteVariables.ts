@@ -1,7 +1,7 @@
 /** Coolify's `SERVICE_URL_SITE` and `SERVICE_FQDN_SITE`, which may end in a port. */
 import { at, membersOf } from '../model/setting.ts';
 import type { Draft } from '../service/draft.ts';
-import { httpHintPattern } from '../service/processKeys.ts';
+import { httpHintPattern, sitePathPattern } from '../service/processKeys.ts';
 
 export interface SiteHint {
   readonly site: string;
@@ -10,12 +10,20 @@ export interface SiteHint {
   readonly path: string;
 }
 
-/** Returns the sites that a service declares in its variables. */
-export function sitesOf({ definition }: Draft): readonly SiteHint[] {
-  return membersOf(at(definition, 'environment')).flatMap(({ key, text = '' }) => {
-    const { site, port } = httpHintPattern.exec(key)?.groups ?? {};
+/** An item of a list is written with its name. */
+const referencePattern = /^(\w+=)?\$\{?SERVICE_(URL|FQDN)_\w+\}?$/;
 
-    return site === undefined ? [] : { site, port, path: /^\/[\w./-]*$/.test(text) ? text : '/' };
+/** Returns the sites that a service declares in its variables. */
+export function sitesOf({ definition, remembered }: Draft): readonly SiteHint[] {
+  return membersOf(at(definition, 'environment')).flatMap(({ key, text = '', written = text }) => {
+    const { site, port } = httpHintPattern.exec(key)?.groups ?? {};
+    const isPath = sitePathPattern.test(text);
+
+    // Other projects use such names for the addresses of internal services.
+    const hasOwnValue = text !== '' && !isPath && !referencePattern.test(written);
+    if (site === undefined || (hasOwnValue && remembered.followsHints)) return [];
+
+    return { site, port, path: isPath ? text : '/' };
   });
 }
 
@@ -27,5 +35,11 @@ export function siteAddressOf(variable: string, drafts: readonly Draft[]): strin
 
   const owners = [declaring, named, drafts].find(({ length }) => length > 0) ?? [];
   const [domain] = owners.flatMap(({ service }) => service.domains);
-  return domain && form === 'URL' ? `https://${domain}` : domain;
+  if (domain === undefined) return undefined;
+
+  // Several services may share a site. Then it stands for the part that they have in common.
+  const paths = new Set(drafts.flatMap(sitesOf).flatMap((one) => (one.site === site ? one.path : [])));
+  const [path = '/'] = paths.size === 1 ? paths : [];
+
+  return `${form === 'URL' ? 'https://' : ''}${domain}${path === '/' ? '' : path}`;
 }

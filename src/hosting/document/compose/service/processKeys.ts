@@ -21,11 +21,16 @@ export const processKeys: Readonly<Record<string, ReadKey>> = {
 /** With these variables, Coolify's templates mark the service and the port for requests. */
 export const httpHintPattern = /^SERVICE_(?<form>FQDN|URL)_(?<site>.+?)(?:_(?<port>\d+))?$/;
 
-/** A variable without a value takes it from the shell. Returns undefined if it stays unset. */
-export function withValue(variable: Setting, { variables }: Draft): Setting | undefined {
-  if (!isNull(variable)) return variable;
+/** The value of such a variable may be the path of its site. */
+export const sitePathPattern = /^\/[\w./-]*$/;
 
-  const text = variables.get(variable.key, httpHintPattern.test(variable.key) ? undefined : variable.place);
+/** A variable without a value takes it from the shell. Returns undefined if it stays unset. */
+export function withValue(variable: Setting, { variables, remembered }: Draft): Setting | undefined {
+  const isSite = httpHintPattern.test(variable.key);
+  const needsAddress = isSite && remembered.followsHints && sitePathPattern.test(variable.text ?? '');
+  if (!isNull(variable) && !needsAddress) return variable;
+
+  const text = variables.get(variable.key, isSite ? undefined : variable.place);
   return text === undefined ? undefined : { ...variable, text, isPrivate: true };
 }
 
