@@ -182,7 +182,7 @@ export { asTemplate, expand, type LookUp, referencesIn, releaseValuePrefix } fro
 export type { CheckRules } from './rollout/checkRules.ts';
 export { checkLeftData } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
-export { PathWatch, type Regression, watchedPathOf } from './rollout/pathWatch.ts';
+export { PathWatch, type Regression } from './rollout/pathWatch.ts';
 export { migrationIn, regressionOf, textOfRegression } from './rollout/regression.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
 export { unplaceableWithout } from './scaling/spareRoom.ts';

@@ -167,7 +167,7 @@ export const diagnosisRestMsMax = 86_400_000;
 
 /** For this long after a release has become live, its paths are compared with those of the release before. */
 export const releaseWatchMs = 300_000;
-/** The paths of one application that an ingress remembers, and the length of each. */
+/** The paths of one service that an ingress remembers, and the length of each. */
 export const watchedPathsMax = 1_000;
 export const watchedPathLengthMax = 200;
 /** A release has served a path if at most this share of its requests have failed. */

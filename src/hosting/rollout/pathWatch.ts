@@ -19,13 +19,24 @@ export interface Regression {
   readonly path: string;
 }
 
-interface PathCounts {
+interface Counts {
   successes: number;
   failures: number;
 }
 
+interface PathCounts extends Counts {
+  /** The last URL that has succeeded. */
+  servedUrl?: string;
+}
+
+/** One URL for each path that a release has served. */
+type ServedUrls = ReadonlyMap<string, string | undefined>;
+
 /** The requests for a path since it began to fail. */
-interface Outage extends PathCounts {
+interface Outage extends Counts {
+  readonly firstUrl: string;
+  /** Several URLs have failed, or one that the release before has served. One new URL might have failed there too. */
+  isOfRelease: boolean;
   readonly firstMs: number;
   lastMs: number;
   lastStatus: number;
@@ -33,19 +44,19 @@ interface Outage extends PathCounts {
 }
 
 /** Parts with a digit are mostly ids, and may be secrets. */
-export function watchedPathOf(method: string, url: string): string {
-  const [path = ''] = url.slice(0, watchedPathLengthMax).split('?', 1);
+function watchedPathOf(method: string, url: string): string {
+  const [path = ''] = url.split('?', 1);
 
   return `${method} ${path.replaceAll(/\/(?!v\d+(?:\/|$))[^/\d]*\d[^/]*/g, '/*')}`;
 }
 
-/** Compares the responses of one application at one ingress with those of its release before. It needs no canary. */
+/** Compares the responses of one service at one ingress with those of its release before. It needs no canary. */
 export class PathWatch {
   readonly #app: string;
   #release: number | undefined;
   #isRollingOut = true;
   #counts = new Map<string, PathCounts>();
-  #previous: { readonly release: number; readonly served: ReadonlySet<string>; readonly endedMs: number } | undefined;
+  #previous: { readonly release: number; readonly served: ServedUrls; readonly endedMs: number } | undefined;
   readonly #outages = new Map<string, Outage>();
 
   constructor(app: string) {
@@ -57,22 +68,30 @@ export class PathWatch {
     this.#isRollingOut = release === undefined;
     if (release === undefined || release === this.#release) return;
 
-    const served = new Set([...this.#counts].flatMap(([path, counts]) => (wasServed(counts) ? path : [])));
+    const good = [...this.#counts].filter(([, counts]) => wasServed(counts));
+    const served = new Map(good.map(([path, { servedUrl }]) => [path, servedUrl]));
     this.#previous = this.#release === undefined ? undefined : { release: this.#release, served, endedMs: nowMs };
     this.#release = release;
     this.#counts = new Map();
     this.#outages.clear();
   }
 
-  /** `path`: from `watchedPathOf`. A refusal says nothing about the release, and scanners cause many. */
-  count(path: string, status: number, nowMs: number): void {
+  /** A refusal says nothing about the release, and scanners cause many. */
+  count(method: string, wholeUrl: string, status: number, nowMs: number): void {
     if (this.#isRollingOut || (status >= 400 && status < 500)) return;
 
-    const outcome = status >= 500 ? 'failures' : 'successes';
-    this.#countsOf(path)[outcome]++;
+    const url = wholeUrl.slice(0, watchedPathLengthMax);
+    const path = watchedPathOf(method, url);
+    const counts = this.#countsOf(path);
 
-    if (outcome === 'failures') this.#onFailure(path, status, nowMs);
-    else this.#onSuccess(path);
+    if (status >= 500) {
+      counts.failures++;
+      this.#onFailure(path, url, status, nowMs);
+    } else {
+      counts.successes++;
+      counts.servedUrl = url;
+      this.#onSuccess(path);
+    }
   }
 
   regressionAt(nowMs: number): Regression | undefined {
@@ -97,13 +116,17 @@ export class PathWatch {
     return counts;
   }
 
-  #onFailure(path: string, lastStatus: number, nowMs: number): void {
+  #onFailure(path: string, url: string, lastStatus: number, nowMs: number): void {
     const previous = this.#previous;
     const isWatched = previous?.served.has(path) && nowMs - previous.endedMs < releaseWatchMs;
     if (!isWatched && !this.#outages.has(path)) return;
 
-    const outage = this.#outages.get(path) ?? { firstMs: nowMs, successes: 0, failures: 0 };
-    this.#outages.set(path, { ...outage, failures: outage.failures + 1, lastMs: nowMs, lastStatus, successesInRow: 0 });
+    const first = { firstMs: nowMs, firstUrl: url, isOfRelease: false, successes: 0, failures: 0 };
+    const outage = this.#outages.get(path) ?? first;
+    const isOfRelease = outage.isOfRelease || url !== outage.firstUrl || url === previous?.served.get(path);
+
+    const last = { lastMs: nowMs, lastStatus, successesInRow: 0 };
+    this.#outages.set(path, { ...outage, ...last, isOfRelease, failures: outage.failures + 1 });
   }
 
   #onSuccess(path: string): void {
@@ -120,11 +143,11 @@ function wasServed({ successes, failures }: PathCounts): boolean {
 }
 
 function isBroken(
-  { failures, successes, successesInRow, firstMs, lastMs, lastStatus }: Outage,
+  { isOfRelease, failures, successes, successesInRow, firstMs, lastMs, lastStatus }: Outage,
   nowMs: number,
 ): boolean {
   const isLasting =
     failures >= brokenFailuresMin && lastMs - firstMs >= (lastStatus === 502 ? badGatewayMsMin : brokenMsMin);
 
-  return isLasting && successesInRow === 0 && failures > successes && nowMs - lastMs < brokenKeptMs;
+  return isOfRelease && isLasting && successesInRow === 0 && failures > successes && nowMs - lastMs < brokenKeptMs;
 }

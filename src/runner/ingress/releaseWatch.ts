@@ -1,8 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { PathWatch, type Regression, type Route, watchedPathOf } from '../../hosting/index.ts';
+import { dataNameOf, PathWatch, type Regression, type Route } from '../../hosting/index.ts';
 
 /** Finds the paths that new releases have broken, in the responses to the clients of this ingress. */
 export class ReleaseWatch {
+  /** By `APP.SERVICE`, because services may have the same paths. */
   #watches = new Map<string, PathWatch>();
 
   get regressions(): readonly Regression[] {
@@ -10,15 +11,25 @@ export class ReleaseWatch {
   }
 
   follow(routes: readonly Route[]): void {
-    this.#watches = new Map(routes.map(({ app }) => [app, this.#watches.get(app) ?? new PathWatch(app)]));
+    const before = this.#watches;
+    this.#watches = new Map();
 
-    for (const { app, release, isRollingOut } of routes)
-      this.#watches.get(app)!.follow(isRollingOut ? undefined : release, performance.now());
+    for (const { app, service, release, isRollingOut } of routes) {
+      const name = dataNameOf(app, service);
+      const watch = before.get(name) ?? new PathWatch(app);
+
+      watch.follow(isRollingOut ? undefined : release, performance.now());
+      this.#watches.set(name, watch);
+    }
   }
 
   /** Called when a response has ended. 503 means overload, maintenance or a missing instance, and no defect of a path. */
-  count({ app }: Route, { method = '', url = '' }: IncomingMessage, { headersSent, statusCode }: ServerResponse): void {
+  count(
+    { app, service }: Route,
+    { method = '', url = '' }: IncomingMessage,
+    { headersSent, statusCode }: ServerResponse,
+  ): void {
     if (headersSent && statusCode !== 503)
-      this.#watches.get(app)?.count(watchedPathOf(method, url), statusCode, performance.now());
+      this.#watches.get(dataNameOf(app, service))?.count(method, url, statusCode, performance.now());
   }
 }
