@@ -48,7 +48,7 @@ const needed = [
   { file: '/usr/bin/gunicorn', debian: 'gunicorn' },
 ];
 
-/** With `--torment`: the job queues, the languages, the firewall of the chaos runs, and a backup folder that can hang. */
+/** With `--torment`: the job queues, the languages, the firewall of the chaos runs, a backup folder that can hang, and the buildah of Debian 13. */
 const neededForTorments = [
   'ruby-sidekiq',
   'python3-celery',
@@ -66,6 +66,7 @@ const neededForTorments = [
   'libmaven-resources-plugin-java',
   'iptables',
   'bindfs',
+  'patchelf',
 ];
 if (process.argv.includes('--torment'))
   needed.push(...neededForTorments.map((debian) => ({ file: `/var/lib/dpkg/info/${debian}[.:]*list`, debian })));

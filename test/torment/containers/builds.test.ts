@@ -1,8 +1,9 @@
-import { existsSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { containerRoot } from '../../../src/runner/machine/isolation/containerUsers.ts';
 import { processWith, readProcFile } from '../../../src/runner/machine/processTable.ts';
+import { buildahOf } from '../../containers/buildahVersions.ts';
 import { runnerOf, startWithImages } from '../../containers/containerBed.ts';
 import { deployFiles, type Files, runIn, shellOf, writeFiles } from '../../containers/projects.ts';
 import type { Registry } from '../../containers/registry.ts';
@@ -23,6 +24,18 @@ const downloads = () =>
   readFileSync(`${bed.clients.home}/registry-${registry.address}/log`, 'utf8').match(
     /"GET \S+\/blobs\/\S+ \S+ 200 \d{6}/g,
   )!.length;
+
+async function useBuildahOf(origin: keyof typeof buildahOf): Promise<void> {
+  await bed.first.run(`ln -sf ${await buildahOf[origin]()} bin/buildah`);
+}
+
+/** Their caches go with them. */
+async function removeApps(): Promise<void> {
+  for (const { name } of JSON.parse(await bed.first.selfman('apps --json')))
+    await bed.first.selfman(`apps remove ${name}`);
+
+  await eventually(async () => expect(readdirSync(join(bed.first.home, 'a/apps/images/builds'))).toEqual([]));
+}
 
 beforeAll(async () => {
   bed = new TestBed({ machines: 1 });
@@ -54,100 +67,120 @@ HEALTHCHECK CMD touch /tmp/checked
 FROM missing
 `;
 
-test('an ordinary Dockerfile works, and only changed steps run again', options, async () => {
-  const deploy = (input: string, word: string) =>
-    deployFiles(bed.first, 'shop', {
-      'compose.yaml': `services:\n  web:\n    build: { context: web, target: wanted, args: { WORD: ${word} } }\n    ports: ["80:80"]\n`,
-      'web/Dockerfile': ordinary,
-      'web/.dockerignore': 'Dockerfile\n**/*.log\n',
-      'web/left.log': '',
-      'web/input': input,
-    });
-  const shell = (line: string) => shellOf(bed.first, 'shop', `echo $(${line})`);
+describe.each(['Debian 13', 'conda-forge', 'Debian 12'] as const)('with the buildah of %s', (origin) => {
+  beforeAll(() => useBuildahOf(origin), testMsMax);
+  afterAll(() => removeApps(), testMsMax);
 
-  const first = await deploy('one ', 'given');
-  expect(await shell('cat /made /from-image /document')).toBe('linux given one x seed "yes" $5');
-  expect(await shell('stat -c %u:%g:%a /made /document')).toBe('999:8:640 0:0:644');
-  expect(await shell('ls /context; ls /seeded; ls /tmp')).toBe('input checked');
+  test('an ordinary Dockerfile works, and only changed steps run again', options, async () => {
+    const deploy = (input: string, word: string) =>
+      deployFiles(bed.first, 'shop', {
+        'compose.yaml': `services:\n  web:\n    build: { context: web, target: wanted, args: { WORD: ${word} } }\n    ports: ["80:80"]\n`,
+        'web/Dockerfile': ordinary,
+        'web/.dockerignore': 'Dockerfile\n**/*.log\n',
+        'web/left.log': '',
+        'web/input': input,
+      });
+    const shell = (line: string) => shellOf(bed.first, 'shop', `echo $(${line})`);
 
-  const downloaded = downloads();
-  expect(digestIn(await deploy('one ', 'given'))).toBe(digestIn(first));
+    const first = await deploy('one ', 'given');
+    expect(await shell('cat /made /from-image /document')).toBe('linux given one x seed "yes" $5');
+    expect(await shell('stat -c %u:%g:%a /made /document')).toBe('999:8:640 0:0:644');
+    expect(await shell('ls /context; ls /seeded; ls /tmp')).toBe('input checked');
 
-  await deploy('two ', 'given');
-  expect(await shell('cat /made /mounted')).toBe('linux given two xx linux given two xx');
+    const downloaded = downloads();
+    expect(digestIn(await deploy('one ', 'given'))).toBe(digestIn(first));
 
-  await deploy('two ', 'other');
-  expect(await shell('cat /made /mounted')).toBe('linux other two xxx linux other two xxx');
-  expect(downloads()).toBe(downloaded);
+    await deploy('two ', 'given');
+    expect(await shell('cat /made /mounted')).toBe('linux given two xx linux given two xx');
 
-  const cache = join(bed.first.home, 'a/apps/images/builds/shop');
-  expect(existsSync(cache)).toBe(true);
-  await bed.first.selfman('apps remove shop');
-  await eventually(async () => expect(existsSync(cache)).toBe(false));
-});
+    await deploy('two ', 'other');
+    expect(await shell('cat /made /mounted')).toBe('linux other two xxx linux other two xxx');
+    expect(downloads()).toBe(downloaded);
 
-test('mounts leave the image as it was, also with cached steps, and a wildcard needs no match', options, async () => {
-  const dockerfile = `FROM busybox AS wheels
+    const cache = join(bed.first.home, 'a/apps/images/builds/shop');
+    expect(existsSync(cache)).toBe(true);
+    await bed.first.selfman('apps remove shop');
+    await eventually(async () => expect(existsSync(cache)).toBe(false));
+  });
+
+  test('mounts leave the image as it was, also with cached steps, and a wildcard needs no match', options, async () => {
+    const dockerfile = `FROM busybox AS wheels
 RUN mkdir /out && echo made > /out/x
 FROM busybox
 WORKDIR /app
 COPY .npmrc* ./
 COPY Docker* .env* ./
-RUN mkdir /d && echo kept > /d/x
+ARG NAME=v-d
+WORKDIR /\${NAME#v-}
+ENV TEXT="\${NAME/v-d/kept}"
+RUN echo $TEXT > x
+WORKDIR /app
 USER app
 RUN --mount=type=cache,target=/d --mount=type=secret,id=x,env=X test ! -e /d/x && test $(id -un) = app
 USER root
 RUN --mount=from=wheels,source=/out,target=/m --mount=source=input,target=input cat /m/x input > /made && ! touch input`;
 
-  for (const input of ['one', 'two']) {
-    await build('mounts', dockerfile, { input });
-    expect(await shellOf(bed.first, 'mounts', 'echo $(ls /app; cat /d/x /made)')).toBe(`Dockerfile kept made ${input}`);
-  }
-});
+    for (const input of ['one', 'two']) {
+      await build('mounts', dockerfile, { input });
+      expect(await shellOf(bed.first, 'mounts', 'echo $(ls /app; cat /d/x /made)')).toBe(
+        `Dockerfile kept made ${input}`,
+      );
+    }
+  });
 
-test('apt-get, useradd and su work, with the shell of the base image', options, async () => {
-  const control = 'Package: greeting\nVersion: 1\nArchitecture: all\nMaintainer: a@example.org\nDescription: test\n';
-  const dockerfile = `FROM debian
+  test('apt-get, useradd and su work, with the shell of the base image', options, async () => {
+    const control = 'Package: greeting\nVersion: 1\nArchitecture: all\nMaintainer: a@example.org\nDescription: test\n';
+    const dockerfile = `FROM debian
 COPY package /package
 RUN [[ -d /package ]] && dpkg-deb --build /package /greeting.deb && apt-get install -y /greeting.deb
 RUN useradd -m worker && su worker -c 'greet > ~/said'
 CMD ["sleep", "1000"]`;
 
-  await deployFiles(bed.first, 'packages', {
-    'compose.yaml': 'services:\n  web: { build: . }\n',
-    Dockerfile: dockerfile,
-    'package/DEBIAN/control': control,
-    'package/usr/bin/greet': '#!/bin/sh\nid -un\n',
+    await deployFiles(bed.first, 'packages', {
+      'compose.yaml': 'services:\n  web: { build: . }\n',
+      Dockerfile: dockerfile,
+      'package/DEBIAN/control': control,
+      'package/usr/bin/greet': '#!/bin/sh\nid -un\n',
+    });
+    expect(await runIn(bed.first, 'packages', 'web', 'cat /home/worker/said')).toBe('worker');
   });
-  expect(await runIn(bed.first, 'packages', 'web', 'cat /home/worker/said')).toBe('worker');
-});
 
-test('a build reaches the outside, but no file and no port of its peer', options, async () => {
-  const { home, address } = bed.first;
-  writeFiles(home, { 'a/mark': 'of-the-host' });
+  test('a build reaches the outside, but no file and no port of its peer', options, async () => {
+    const { home, address } = bed.first;
+    writeFiles(home, { 'a/mark': 'of-the-host' });
 
-  const closed = [`127.0.0.1 80`, `172.29.0.2 80`, `${address} 7401`].map((to) => `! timeout 3 nc ${to} -e true`);
-  await build(
-    'closed',
-    `FROM busybox
+    const closed = [`127.0.0.1 80`, `172.29.0.2 80`, `${address} 7401`].map((to) => `! timeout 3 nc ${to} -e true`);
+    await build(
+      'closed',
+      `FROM busybox
 ADD http://${registry.address}/v2/ /added
 RUN wget -O- http://${registry.address}/v2/ && ! cat /host${home}/a/mark && ${closed.join(' && ')}`,
-  );
+    );
 
-  await expect(build('closed', 'FROM busybox\nADD http://127.0.0.1/ /x')).rejects.toThrow('connection refused');
-  await expect(build('closed', `FROM oci-archive:${home}/a/mark`)).rejects.toThrow('invalid image');
+    await expect(build('closed', 'FROM busybox\nADD http://127.0.0.1/ /x')).rejects.toThrow('connection refused');
+    await expect(build('closed', `FROM oci-archive:${home}/a/mark`)).rejects.toThrow('invalid image');
 
-  symlinkSync(join(home, 'a/mark'), join(home, 'closed/link'));
-  const mounts = ['link', `${'../'.repeat(20)}${home}/a/mark`].map(
-    (path) => `RUN --mount=source=${path},target=/x cat /x`,
-  );
-  // The copier of buildah exits when it cannot read the file. Its parent may notice that before it reads the reason.
-  const unreadable = /no such file|reading ".*\/link": .*broken pipe/i;
+    symlinkSync(join(home, 'a/mark'), join(home, 'closed/link'));
+    const mounts = ['link', `${'../'.repeat(20)}${home}/a/mark`].map(
+      (path) => `RUN --mount=source=${path},target=/x cat /x`,
+    );
+    // The copier of buildah exits when it cannot read the file. Its parent may notice that before it reads the reason.
+    const unreadable = /no such file|reading ".*\/link": .*broken pipe/i;
 
-  for (const step of ['COPY link /x\nRUN cat /x', ...mounts]) {
-    writeFiles(home, { 'closed/Dockerfile': `FROM busybox\n${step}` });
-    await expect(bed.first.selfman('deploy ./closed')).rejects.toThrow(unreadable);
-  }
+    for (const step of ['COPY link /x\nRUN cat /x', ...mounts]) {
+      writeFiles(home, { 'closed/Dockerfile': `FROM busybox\n${step}` });
+      await expect(bed.first.selfman('deploy ./closed')).rejects.toThrow(unreadable);
+    }
+  });
+});
+
+test('buildah 1.24 builds a plain Dockerfile, and names the version that a mount needs', options, async () => {
+  await useBuildahOf('conda-forge, 1.24');
+  onTestFinished(() => useBuildahOf('Debian 12'));
+
+  await build('old', 'FROM busybox\nCOPY input /\nRUN cp /input /made', { input: 'one' });
+  expect(await shellOf(bed.first, 'old', 'cat /made')).toBe('one');
+  await expect(build('old', 'FROM busybox\nRUN --mount=target=/m true')).rejects.toThrow('needs buildah 1.28 or later');
 });
 
 test.each(['client', 'peer', 'runner'] as const)(

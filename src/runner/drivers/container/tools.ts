@@ -1,4 +1,6 @@
 import { execFile } from 'node:child_process';
+import { realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ContainerSupport } from '../../../hosting/index.ts';
 import { findProgram } from '../../machine/index.ts';
 import { supportMs, toolMsMax } from './limits.ts';
@@ -31,6 +33,13 @@ export function pathOf(tool: Tool): string {
   if (path === undefined) throw new Error(`${tool} is missing. Run: apt install ${packages[tool]}`);
 
   return path;
+}
+
+/** Returns the file of a program, and the folder that a jail must show with it. One of conda-forge has its libraries beside its folder. */
+export function filesOf(tool: Tool): readonly [program: string, libraries: string] {
+  const path = realpathSync(pathOf(tool));
+
+  return [path, join(path, '../../lib')];
 }
 
 export function containerSupport(): ContainerSupport {

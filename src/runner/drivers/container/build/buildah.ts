@@ -5,7 +5,7 @@ import { containerRoot } from '../../../machine/index.ts';
 import { type ImageWork, jailHomeOf, startInJail, supervise } from '../images/imageWork.ts';
 import { PrivateNetwork, resolverSettings } from '../network/privateNetwork.ts';
 import { systemCallFilter } from '../systemCalls.ts';
-import { pathOf } from '../tools.ts';
+import { filesOf } from '../tools.ts';
 import type { BaseImages } from './baseImages.ts';
 import { canPassAsVariable, proxyVariables } from './buildArguments.ts';
 import { BuildOutput } from './buildOutput.ts';
@@ -50,7 +50,7 @@ export async function runBuildah(work: ImageWork, request: BuildahRequest): Prom
   const output = new BuildOutput(work.say);
   const places = {
     network: network.path,
-    readOnly: [pathOf('buildah'), ...request.bases.blobFolders],
+    readOnly: [...filesOf('buildah'), ...request.bases.blobFolders],
     mounts: [
       { source: request.storage, target: cache },
       { source: jailHomeOf(work), target: '/var/tmp' },
@@ -77,7 +77,7 @@ export async function runBuildah(work: ImageWork, request: BuildahRequest): Prom
 
 function scriptOf({ scratch }: ImageWork, request: BuildahRequest, argumentNames: readonly string[]): string {
   const storage = `--root=${cache}/layers --runroot=/tmp/run --storage-driver="$1"`;
-  const buildah = `${shellWord(pathOf('buildah'))} --log-level=error ${storage}`;
+  const buildah = `${shellWord(filesOf('buildah')[0])} --log-level=error ${storage}`;
   const options = [
     ...[
       '--layers',

@@ -1,6 +1,6 @@
 import { runTool } from '../tools.ts';
 
-/** What the installed `buildah` can do. */
+/** The abilities and defects of the installed `buildah`. */
 export interface BuildahTraits {
   /** Such as `1.28`. */
   readonly version: string;

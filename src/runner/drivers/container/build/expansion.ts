@@ -17,6 +17,11 @@ export function expandDocument(text: string, variables: Variables): string {
   return expand(text, inDocument, variables);
 }
 
+/** Replaces the references that cut or change a value, which `buildah` 1.33 and older cannot read. */
+export function replacePatterns(text: string, replace: (reference: string) => string): string {
+  return text.replaceAll(inDocument, (part) => (/^\$\{\w+[#%/]/.test(part) ? replace(part) : part));
+}
+
 /** Returns a word that expands to the text. */
 export function quoteWord(text: string): string {
   return `"${text.replaceAll(/["$\\]/g, '\\$&')}"`;
@@ -24,14 +29,24 @@ export function quoteWord(text: string): string {
 
 /** Returns the expression for a pattern with `*`, `?` and `[…]`. */
 export function wildcardPattern(pattern: string): RegExp {
-  const source = pattern.replaceAll(/\[\^?[\w.-]+\]|\*+|\W/g, (part) => {
+  return new RegExp(`^${wildcardSource(pattern)}$`, 's');
+}
+
+function wildcardSource(pattern: string): string {
+  return pattern.replaceAll(/\[\^?[\w.-]+\]|\*+|\W/g, (part) => {
     if (part.startsWith('*')) return '.*';
     if (part === '?') return '.';
 
     return part.length > 1 ? part : `\\${part}`;
   });
+}
 
-  return new RegExp(`^${source}$`, 's');
+/** `/` replaces the first match in a value, and `//` each one. `word`: the pattern, a slash, and its replacement. */
+function substitute(value: string, operator: string, word: string, variables: Variables): string {
+  const [, pattern = '', replacement = ''] = /^((?:\\.|[^/])*)(?:\/(.*))?$/s.exec(word)!;
+  const source = wildcardSource(expandWord(pattern, variables));
+
+  return value.replace(new RegExp(source, operator === '//' ? 'gs' : 's'), () => expandWord(replacement, variables));
 }
 
 /** `#` removes the shortest prefix that matches, and `%` the shortest suffix. Doubled, they remove the longest one. */
@@ -66,11 +81,13 @@ function expandPart(part: string, variables: Variables): string {
   if (part.startsWith('"')) return expand(part.slice(1, -1), inQuotes, variables);
   if (!part.startsWith('${')) return variables.get(part.slice(1)) ?? '';
 
-  const [, name, colon, operator = '', word = ''] = /^\$\{(\w+)(?:(:?)([-+?]|##?|%%?)(.*))?\}$/s.exec(part) ?? [];
+  const [, name, colon, operator = '', word = ''] = /^\$\{(\w+)(?:(:?)([-+?]|##?|%%?|\/\/?)(.*))?\}$/s.exec(part) ?? [];
   if (name === undefined) return part;
 
   const value = variables.get(name);
   if (/[#%]/.test(operator)) return trim(value ?? '', operator, wildcardPattern(expandWord(word, variables)));
+
+  if (operator.startsWith('/')) return substitute(value ?? '', operator, word, variables);
 
   const isSet = value !== undefined && !(colon === ':' && value === '');
   if (operator === '+') return isSet ? expandWord(word, variables) : '';

@@ -42,17 +42,14 @@ export class StageScope implements Base {
     return name;
   }
 
-  /** Returns the names of the variables that the step sets. */
-  follow({ keyword, rest }: Instruction): readonly string[] {
+  follow({ keyword, rest }: Instruction): void {
     const { variables } = this;
     if (keyword === 'WORKDIR') this.folder = posix.resolve('/', this.folder, expandWord(rest, variables));
     if (keyword === 'USER') this.user = expandWord(rest, variables);
-    if (keyword !== 'ENV') return [];
+    if (keyword !== 'ENV') return;
 
     const words = wordsOf(rest);
     const pairs = words[0]?.includes('=') ? words : [rest.replace(/\s+/, '=')];
     for (const [name, value = ''] of pairs.map(splitPair)) this.environment.set(name, expandWord(value, variables));
-
-    return pairs.map((pair) => splitPair(pair)[0]);
   }
 }

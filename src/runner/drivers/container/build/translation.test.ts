@@ -46,10 +46,6 @@ test.each([
   ['FROM a\nRUN echo "<<A" $((1 <<2)) <<<b', 'RUN echo "<<A" $((1 <<2)) <<<b'],
   ['FROM a\nARG U=7\nCOPY --link --chown=$U a b', 'COPY --chown=7 a b'],
   ['FROM a\nCOPY ["a*", "b*", "c/"]\nCOPY .env* ./', 'COPY ["a*","c/"]'],
-  [
-    `FROM a\nARG V=1.2.3\nENV A=\${V%.*} B=\${V%%.*} C=\${V#*.} D=\${V##*.} E=\${V#v}`,
-    'ENV A="1.2" B="1" C="2.3" D="3" E="1.2.3"',
-  ],
   ['FROM a\nCOPY [[]id].js ./', 'COPY [[]id].js ./'],
   ['FROM a\nVOLUME /b\nRUN c', 'VOLUME /b'],
   ['ARG A=1\nFROM a AS b\nARG A\nFROM b', 'ARG A="1"'],
@@ -69,6 +65,24 @@ test.each([
   [`FROM a\n${'ENV BASE=$BASE$BASE\n'.repeat(30)}`, 'a value has more than'],
 ])('%j is refused', async (dockerfile, message) => {
   await expect(translated(dockerfile)).rejects.toThrow(message);
+});
+
+test.each([
+  ['%.*', '1.2'],
+  ['%%.*', '1'],
+  ['#*.', '2.3'],
+  ['##*.', '3'],
+  ['#v', '1.2.3'],
+  ['/./-', '1-2.3'],
+  ['//./$BASE', '1base2base3'],
+  ['/.*', '1'],
+])('the pattern %s reaches buildah as its value', async (pattern, value) => {
+  for (const step of ['ENV A=', 'WORKDIR /', 'COPY a ']) {
+    const [argument, line] = (await translated(`FROM a\nARG V=1.2.3\n${step}\${V${pattern}}`)).lines.slice(-2);
+    const [, name, given] = /^ARG (\w+)="(.*)"$/.exec(argument);
+
+    expect([given, line]).toEqual([value, `${step}\${${name}}`]);
+  }
 });
 
 test('a mount names the version of buildah that it needs', async () => {

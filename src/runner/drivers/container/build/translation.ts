@@ -8,6 +8,7 @@ import { expandWord, quoteWord, type Variables } from './expansion.ts';
 import { HereDocuments } from './hereDocuments.ts';
 import { type Instruction, parseDockerfile, splitPair, wordsOf } from './instructions.ts';
 import { MountLinks } from './mountLinks.ts';
+import { PatternArguments } from './patternArguments.ts';
 import { type Base, StageScope } from './stageScope.ts';
 
 export interface TranslationHost {
@@ -35,9 +36,9 @@ interface Stage {
   readonly steps: Instruction[];
 }
 
-/** What the flags of one step need. */
+/** The needs of the flags of one step. */
 interface StepNeeds {
-  /** What the step depends on, although `buildah` does not compare it with its cache. */
+  /** The inputs of the step that `buildah` does not compare with its cache. */
   readonly inputs: string[];
   readonly links: MountLinks;
 }
@@ -45,8 +46,8 @@ interface StepNeeds {
 const scratch: Base = { name: 'scratch', environment: new Map(), folder: '/' };
 /** `buildah` refuses these, and they do not change the files of an image. */
 const droppedFlags = ['--link', '--network', '--start-interval'];
-/** `buildah` 1.33 and older cannot read such variables. */
-const trimPattern = /\$\{\w+[#%]/;
+/** The builder replaces the variables in these steps, and not a shell. */
+const expandedKeywords = ['ADD', 'COPY', 'ENV', 'EXPOSE', 'LABEL', 'STOPSIGNAL', 'USER', 'VOLUME', 'WORKDIR'];
 const mountAliases = new Map(
   Object.entries({ src: 'source', dst: 'target', destination: 'target', readwrite: 'rw', readonly: 'ro' }),
 );
@@ -156,9 +157,8 @@ class Translation {
       return names.map((name) => this.#argumentLine(name, scope));
     }
 
-    const assigned = scope.follow(step);
-    if (assigned.length > 0 && trimPattern.test(step.rest))
-      return [`ENV ${assigned.map((name) => `${name}=${quoteWord(scope.environment.get(name)!)}`).join(' ')}`];
+    const patterns = new PatternArguments(scope.variables);
+    scope.follow(step);
 
     const flags: string[] = [];
     const needs: StepNeeds = { inputs: [], links: new MountLinks() };
@@ -167,13 +167,14 @@ class Translation {
     const lines = this.documents
       .rewrite({ ...step, flags }, scope.variables)
       .flatMap((one) => withoutEmptySources(one, scope.variables, this.#host.hasMatch))
+      .map((one) => (expandedKeywords.includes(one.keyword) ? { ...one, rest: patterns.rewrite(one.rest) } : one))
       .map((one) => [one.keyword, ...one.flags, one.rest].join(' '));
 
     const { version, hasMounts } = this.#host.buildah;
     if (!hasMounts && (this.documents.files.size > 0 || flags.some((flag) => flag.startsWith('--mount'))))
       throw errorAt(step, `it needs buildah 1.28 or later, and this peer has ${version}`);
 
-    return needs.links.around([...cacheKeyLines(needs.inputs), ...lines], scope.user);
+    return needs.links.around([...cacheKeyLines(needs.inputs), ...patterns.lines, ...lines], scope.user);
   }
 
   /** `buildah` prints the line, so given values stay out of it where they can. */
