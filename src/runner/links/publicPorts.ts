@@ -6,6 +6,7 @@ import { type Endpoint, nameOfPort, type PublicPort } from '../../hosting/index.
 import { publicPortRetryMs, tcpConnectionsMax } from './limits.ts';
 import { listen, tcpOptions } from './listening.ts';
 import type { TcpRouter } from './tcp/tcpRouter.ts';
+import { replyAddressesOf } from './udp/replyAddresses.ts';
 import { serveFlows } from './udp/udpFlows.ts';
 
 interface Listener {
@@ -22,9 +23,10 @@ export class PublicPorts {
   readonly #onChange: () => void;
   readonly #listeners = new Map<string, readonly Listener[]>();
   readonly #blocked = new Set<string>();
+  #udpHosts: readonly string[] = [];
   #wanted = new Map<string, { readonly endpoint: Endpoint; readonly port: PublicPort }>();
 
-  /** `hosts`: those of the ingress. */
+  /** `hosts`: the hosts of the ingress. */
   constructor(router: TcpRouter, hosts: readonly string[], onChange: () => void) {
     this.#router = router;
     this.#hosts = [...new Set(hosts)];
@@ -32,7 +34,7 @@ export class PublicPorts {
     setInterval(() => this.#openMissing(), publicPortRetryMs).unref();
   }
 
-  /** Those that could not be opened. They are tried again. */
+  /** The ports that could not be opened. They are tried again. */
   get blocked(): readonly number[] {
     return [...this.#blocked].flatMap((name) => this.#wanted.get(name)?.port.published ?? []);
   }
@@ -46,15 +48,29 @@ export class PublicPorts {
   }
 
   #openMissing(): void {
+    this.#followAddresses();
+
     for (const [name, { port }] of this.#wanted) if (!this.#listeners.has(name)) void this.#open(name, port);
   }
 
+  /** A machine may get or lose an address at any time. */
+  #followAddresses(): void {
+    const names = [...this.#wanted].flatMap(([name, { port }]) => (port.protocol === 'udp' ? name : []));
+    if (names.length === 0) return;
+
+    const hosts = [...new Set(this.#hosts.flatMap(replyAddressesOf))];
+    if (hosts.join() === this.#udpHosts.join()) return;
+
+    this.#udpHosts = hosts;
+    for (const name of names) this.#close(name);
+  }
+
   async #open(name: string, { published, protocol }: PublicPort): Promise<void> {
-    const listeners = this.#hosts.map((host) =>
+    const accept = (client: Socket) => this.intercept(client) || this.#pass(client, name);
+    const listeners =
       protocol === 'udp'
-        ? listenForUdp(host, published, (flow) => this.#pass(flow, name))
-        : listenForTcp(host, published, (client) => this.intercept(client) || this.#pass(client, name)),
-    );
+        ? this.#udpHosts.map((host) => listenForUdp(host, published, (flow) => this.#pass(flow, name)))
+        : this.#hosts.map((host) => listenForTcp(host, published, accept));
     this.#listeners.set(name, listeners);
 
     const results = await Promise.allSettled(listeners.map(({ opened }) => opened));
