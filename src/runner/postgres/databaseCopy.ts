@@ -43,6 +43,7 @@ import {
   removeExpired,
   retireOthers,
 } from './dataDirectories.ts';
+import { crowdedServer } from './gate/crowdedServer.ts';
 import { ImageUpkeep } from './image/imageUpkeep.ts';
 import { orderAgeMsMax, standbyExitsMax, standbyReplyMsMax } from './limits.ts';
 import { limitLogOfStandby } from './logRetention.ts';
@@ -150,6 +151,10 @@ export class DatabaseCopy {
     // PG-6: standbys connect before clients, because their confirmation opens the database.
     const acceptsClients = phase.control.state.isOpen && !record.isMoving && !this.#isCutOff(phase.control);
     if (purpose === 'client' && !acceptsClients) return undefined;
+
+    // The pool of a superuser would also take the reserved connections, without which this copy cannot lead.
+    if (purpose === 'client' && record.hasImage && this.#clientCount >= phase.control.sessionsMax)
+      return crowdedServer();
 
     return this.#openLink(phase.run, purpose);
   }
@@ -398,8 +403,11 @@ export class DatabaseCopy {
   get #isDrained(): boolean {
     if (this.#movingSinceMs === undefined) return false;
 
-    const hasClients = [...this.#links.values()].includes('client');
-    return !hasClients || performance.now() - this.#movingSinceMs > drainSessionsMs;
+    return this.#clientCount === 0 || performance.now() - this.#movingSinceMs > drainSessionsMs;
+  }
+
+  get #clientCount(): number {
+    return [...this.#links.values()].filter((purpose) => purpose === 'client').length;
   }
 
   #checkRoom(): void {

@@ -31,7 +31,8 @@ interface Status {
   readonly names: string;
   readonly position: number;
   readonly timeline: number;
-  readonly isCrowded: boolean;
+  readonly sessions: number;
+  readonly sessionsMax: number;
   /** The newest first. */
   readonly senders: readonly Sender[];
 }
@@ -39,8 +40,8 @@ interface Status {
 const statusQuery = `select current_setting('synchronous_standby_names') as names,
   (pg_current_wal_flush_lsn() - '0/0')::float8 as position,
   ('x' || substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8))::bit(32)::int as timeline,
-  (select sum(pg_stat_get_db_numbackends(oid)) from pg_database) >=
-    current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int as "isCrowded",
+  (select sum(pg_stat_get_db_numbackends(oid)) from pg_database)::int as sessions,
+  current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int as "sessionsMax",
   (select coalesce(json_agg(json_build_object('pid', pid, 'name', application_name, 'state', state,
     'priority', sync_priority, 'flushed', flush_lsn - '0/0', 'repliedAt', reply_time) order by backend_start desc), '[]')
     from pg_stat_replication) as senders`;
@@ -80,6 +81,8 @@ export class PrimaryControl {
     isFull: false,
     figures: { bytes: 0, lag: {} },
   };
+  /** The connections that PostgreSQL would give to roles other than superusers. */
+  sessionsMax = Number.POSITIVE_INFINITY;
   /** When the named standby last replied. */
   syncSeenMs = Number.NEGATIVE_INFINITY;
 
@@ -113,6 +116,7 @@ export class PrimaryControl {
 
     const [status] = (await this.#server.query<Status>(statusQuery)) ?? [];
     if (status === undefined) return;
+    this.sessionsMax = status.sessionsMax;
 
     // PG-6: recovery makes commits visible that no standby has. A client must not read what a failover could undo.
     const isConfirmed = await this.#confirm(order, status);
@@ -127,7 +131,7 @@ export class PrimaryControl {
       isOpen,
       isFull,
       risk: this.#collations.problem ?? this.#risk,
-      ...(status.isCrowded && { isCrowded: true }),
+      ...(status.sessions >= status.sessionsMax && { isCrowded: true }),
     };
 
     if (this.state.isOpen) this.installer.follow(order);

@@ -42,7 +42,9 @@ test('a pinned container becomes a database with failover, and no release finds 
 
   console.log(await other.selfman(convert, commandMsMax));
   expect(await contentAt(other)).toBe(before);
-  expect(await sql(other, 'show shared_preload_libraries; show fsync; show data_checksums')).toBe('pg_stat_statements\non\non');
+  expect(await sql(other, 'show shared_preload_libraries; show fsync; show data_checksums')).toBe(
+    'pg_stat_statements\non\non',
+  );
   expect(await sql(other, 'select current_database()', 'user=shop password=top dbname=second')).toBe('second');
   await expect(other.selfman(convert)).rejects.toThrow('a managed database already');
 

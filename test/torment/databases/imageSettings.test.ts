@@ -7,7 +7,7 @@ import { testMsMax } from '../../testBed/bedForTest.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
 import { commandMsMax } from '../../testBed/terminal.ts';
 import { TestBed } from '../../testBed/testBed.ts';
-import { compose, owner, port, project, sqlAt, startWithoutPostgres } from './imageSystem.ts';
+import { compose, owner, port, project, psqlLine, sqlAt, startWithoutPostgres } from './imageSystem.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
 
@@ -62,6 +62,19 @@ test('PG-16: the application has its settings, except those that would weaken it
   await sql('alter role clerk reset all');
 });
 
+test('the pool of a superuser leaves connections for the system', async () => {
+  const before = await startTime();
+  const sessions = Array.from({ length: 60 }, () => bed.clients.spawn(psqlLine(bed.first)));
+
+  await eventually(() => expect(sql('select')).rejects.toThrow('too many clients'));
+  await eventually(async () => expect(sessions.filter(({ exitCode }) => exitCode === null)).toHaveLength(57));
+  await setUpBackups(bed);
+  await selfman('backups now');
+
+  for (const session of sessions) session.stdin.end();
+  expect(await eventually(startTime)).toBe(before);
+});
+
 test('a wrong setting and another major version are refused, and a changed init script restarts nothing', async () => {
   const before = await startTime();
   await registry.push(await testImage('postgres'), 'postgres:15');
@@ -104,7 +117,6 @@ test('a backup is restored into a database with another login', async () => {
     .replace('orders', 'trial');
   await deploy({ 'compose.yaml': other, '.env': 'PASSWORD=own' }, 'staging');
   await sql("insert into items values (1, 'one')");
-  await setUpBackups(bed);
   await selfman('backups now');
 
   await selfman('backups restore --database shop.db --as staging.db');
