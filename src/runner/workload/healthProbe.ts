@@ -1,4 +1,4 @@
-import { get } from 'node:http';
+import { get, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { CheckRules } from '../../hosting/index.ts';
 import { responseHeaderBytesMax } from '../links/index.ts';
@@ -14,6 +14,8 @@ export interface ProbeTarget {
   readonly protocol?: 'tcp' | undefined;
   /** Whether 503 with `Retry-After` counts as a success. A restart would break the update that is under way. */
   readonly allowsMaintenance?: () => boolean;
+  /** Whether a redirect to the URL of the check counts as `loopDetected`. */
+  readonly refusesLoop?: boolean;
   /** For a port that is not on loopback. */
   readonly connect?: () => Promise<Socket | undefined>;
 }
@@ -24,6 +26,7 @@ export interface ProbeResult {
 }
 
 export const noResponse = 0;
+export const loopDetected = 508;
 
 /** A program that works sends these to a client without a login, or with too many requests. */
 const guardStatuses = [401, 429];
@@ -146,6 +149,9 @@ async function statusOf(host: string, target: ProbeTarget, name: string | undefi
     const request = get({ host, port, path, headers, ...limits, createConnection: () => socket }, (response) => {
       response.destroy();
 
+      if (target.refusesLoop && name !== undefined && leadsBackTo(`https://${name}${path}`, response))
+        return resolve(loopDetected);
+
       const isInMaintenance = response.statusCode === 503 && response.headers['retry-after'] !== undefined;
       resolve(isInMaintenance && target.allowsMaintenance?.() ? 200 : (response.statusCode ?? 500));
     });
@@ -153,4 +159,13 @@ async function statusOf(host: string, target: ProbeTarget, name: string | undefi
     request.setTimeout(healthCheckMsMax, () => request.destroy());
     request.on('error', () => resolve(noResponse));
   });
+}
+
+/** A redirect that sets a cookie may end at its second visit. */
+function leadsBackTo(url: string, { statusCode = 0, headers }: IncomingMessage): boolean {
+  const { location } = headers;
+  if (statusCode < 300 || statusCode > 399 || location === undefined || headers['set-cookie'] !== undefined)
+    return false;
+
+  return URL.canParse(location, url) && new URL(location, url).href === new URL(url).href;
 }

@@ -11,7 +11,7 @@ export {
   variablesOf,
 } from './environment.ts';
 export { type CheckRequest, type OnCheck, runHealthChecks } from './healthCheck.ts';
-export { HealthProbe, noResponse } from './healthProbe.ts';
+export { HealthProbe, loopDetected, noResponse } from './healthProbe.ts';
 export { failuresMax, healthCheckMs, startupCheckMs, workerMs } from './limits.ts';
 export type { ExecuteOptions, Storage, StorageClaim, VolumeUser } from './storage.ts';
 export {

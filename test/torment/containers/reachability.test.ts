@@ -3,11 +3,15 @@ import { startWithImages } from '../../containers/containerBed.ts';
 import { certify, visit } from '../../containers/https.ts';
 import { deployFiles, reportOf, runIn, shellOf, writeFiles } from '../../containers/projects.ts';
 import type { Registry } from '../../containers/registry.ts';
+import { pause } from '../../e2e/processes.ts';
 import { testMsMax } from '../../testBed/bedForTest.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
+import { admitPort } from '../../testBed/firewall.ts';
 import { TestBed } from '../../testBed/testBed.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
+
+const echo = '$$s = IO::Socket::INET->new(LocalPort => 53, Proto => udp); $$s->send(uc) while $$s->recv($$_, 99)';
 
 let bed: TestBed;
 let registry: Registry;
@@ -26,7 +30,6 @@ beforeAll(async () => {
 afterAll(() => bed.remove());
 
 test('services find each other by DNS and exchange datagrams, and an internal one has no way out', async () => {
-  const echo = '$$s = IO::Socket::INET->new(LocalPort => 53, Proto => udp); $$s->send(uc) while $$s->recv($$_, 99)';
   await deploy(
     'net',
     `web: { image: busybox, ports: ["80"], networks: [default, inner] }
@@ -129,6 +132,58 @@ test('a dependant waits until a healthy service listens', async () => {
   );
 
   expect(await shellOf(bed.first, 'ordered', 'cat /tmp/seen')).toBe('hello');
+});
+
+test('a published UDP port answers from the address that was asked, also from a new one', async () => {
+  const floating = bed.first.address.replace(/\d+$/, '200');
+  admitPort(bed.first.namespace, 5300, 'udp');
+  await deploy(
+    'echo',
+    `echo: { image: debian, command: [perl, -MIO::Socket, -e, "${echo}"], init: true, ports: ["5300:53/udp"] }`,
+  );
+  await bed.first.run(`ip address add ${floating}/32 dev eth0`);
+
+  for (const address of [bed.first.address, floating]) {
+    const ask = `bash -ec 'exec 3<> /dev/udp/${address}/5300; echo tide >&3; timeout 3 head -n 1 <&3'`;
+    await eventually(async () => expect(await bed.clients.run(ask)).toBe('TIDE\n'), 30_000);
+  }
+});
+
+test('a release that redirects its domain to itself fails, and one that redirects elsewhere does not', async () => {
+  const release = (location: string) =>
+    deployFiles(bed.first, 'loop', {
+      'compose.yaml': `services:
+  web: { build: ., ports: ["80"], x-selfman: { domains: [loop.example.org], check: /cgi-bin/page, start_timeout: 10s } }`,
+      Dockerfile: 'FROM busybox\nCOPY page /www/cgi-bin/',
+      page: `#!/bin/sh\nprintf 'Status: 308 X\\r\\nLocation: ${location}\\r\\n\\r\\n'`,
+    });
+
+  await release('/login');
+  await expect(release('https://loop.example.org/cgi-bin/page')).rejects.toThrow('redirects /cgi-bin/page to itself');
+});
+
+test('a health check runs in the shell of its image', async () => {
+  const check = 'healthcheck: { test: "[[ -d / ]]" }, x-selfman: { start_timeout: 20s }';
+
+  expect(await deploy('bash', `worker: { image: debian, command: [sleep, 1h], init: true, ${check} }`)).toContain(
+    'is live',
+  );
+});
+
+test('a container in maintenance keeps getting its requests', async () => {
+  const page = `#!/bin/sh\n[ ! -e /tmp/maintenance ] || printf 'Status: 503 X\\r\\nRetry-After: 120\\r\\n'\nprintf 'A: b\\r\\n\\r\\n'`;
+  await deployFiles(bed.first, 'updating', {
+    'compose.yaml': 'services:\n  web: { build: ., ports: ["80"] }',
+    Dockerfile: 'FROM busybox\nRUN rm /www/index.html\nCOPY page /www/cgi-bin/index.cgi',
+    page,
+  });
+
+  await shellOf(bed.first, 'updating', 'touch /tmp/maintenance');
+  await expect(bed.first.request('updating', '/')).rejects.toThrow('503');
+  await pause(15_000);
+
+  expect((await reportOf(bed.first, 'updating')).instances).toMatchObject([{ state: 'ready', restarts: 0 }]);
+  expect(await shellOf(bed.first, 'updating', 'ls /tmp')).toBe('maintenance');
 });
 
 test('with the registry switched off, a changed variable is deployed', async () => {

@@ -6,6 +6,7 @@ import {
   failuresMax,
   HealthProbe,
   healthCheckMs,
+  loopDetected,
   noResponse,
   type OnCheck,
   startupCheckMs,
@@ -207,7 +208,11 @@ const ownTiming = { startingMs: startupCheckMs, intervalMs: healthCheckMs, retri
 function requestProbe({ settings, connect, onHttpResponse }: CheckedContainer, request: CheckRequest): Probe {
   let hasPassed = false;
   const allowsMaintenance = (): boolean => !request.rules?.isExplicit && (hasPassed || !request.rules?.isStrict);
-  const probe = new HealthProbe({ ...request, port: settings.port!, connect, allowsMaintenance });
+
+  // A service with a port for TLS rightly sends its visitors there.
+  const { isStrict = false, domains = [] } = request.rules ?? {};
+  const refusesLoop = isStrict && domains.length > 0 && settings.tlsPort === undefined;
+  const probe = new HealthProbe({ ...request, port: settings.port!, connect, allowsMaintenance, refusesLoop });
 
   const run = async (): Promise<string | undefined> => {
     const { status, isReady } = await probe.check();
@@ -215,6 +220,8 @@ function requestProbe({ settings, connect, onHttpResponse }: CheckedContainer, r
 
     hasPassed ||= isReady;
     if (isReady) return undefined;
+    if (status === loopDetected)
+      return `it redirects ${request.path} to itself. Selfman ends TLS, so let it serve plain HTTP or trust X-Forwarded-Proto`;
 
     return status === noResponse
       ? `it listens on port ${settings.port}, but does not answer HTTP requests for ${request.path}`
