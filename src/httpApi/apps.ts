@@ -124,7 +124,7 @@ export interface Remembered {
   readonly followsHints?: true | undefined;
 }
 
-/** What a client needs to know to plan the next release of an application, which need not exist. */
+/** The facts from which a client plans the next release of an application, which need not exist. */
 export interface AppSetup {
   /** The names of its secrets. */
   readonly secrets: readonly string[];

@@ -14,7 +14,7 @@ export class ContainerRoutes {
   readonly #table: RouteTable;
   readonly #certificates: Certificates;
   #withOwnTls: readonly Endpoint[] = [];
-  /** Those of them whose last ready instance did not listen at that port. */
+  /** The services with their own TLS whose last ready instance did not listen at that port. */
   #closed = new Set<string>();
   #byPublishedPort = new Map<number | undefined, Endpoint>();
 

@@ -1,7 +1,7 @@
 import { textOfAddress } from '../../../hosting/index.ts';
 import { kindOf, nameOfPort, publicPortsOf, routeOf, type StoredService } from '../../../hosting/service/index.ts';
 
-/** What the loss of its machine does to a service. */
+/** The effect of the loss of its machine on a service. */
 export const lossTexts = {
   database: 'a standby takes over, with all commits',
   store: 'the other peers go on, with all writes',

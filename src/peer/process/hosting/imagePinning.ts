@@ -23,7 +23,7 @@ import { printLine } from './runnerProcess.ts';
 
 export interface Pinning extends Completion {
   readonly peers: ImageJob['peers'];
-  /** Those of the kept releases, the newest last. */
+  /** The containers of the kept releases, the newest last. */
   readonly earlier: readonly Container[];
   readonly secretOf: (name: string) => string | undefined;
 }

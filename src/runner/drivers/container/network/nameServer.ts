@@ -8,7 +8,7 @@ import { nameConnectionMsMax, openQueriesMax, upstreamQueryMsMax } from '../limi
 import { nameServerPort } from './addresses.ts';
 import { localAnswerTo, queryIn, reply } from './nameAnswers.ts';
 
-/** What one container may look up. */
+/** The names that one container may look up. */
 export interface NameScope {
   readonly names: ReadonlyMap<string, string>;
   /** Otherwise a query could carry data out. */
