@@ -159,6 +159,15 @@ export class Promotion {
     return attempt(() => readFileSync(this.#path, 'utf8')) === `${lineage} ${term}`;
   }
 
+  /**
+   * For the copy with which a lineage begins, before it has its name. No other primary has had its timeline, and a start
+   * as a standby would empty its unlogged tables.
+   */
+  static async noteOrigin(folder: StoreFolder, uid: number | undefined, record: Database): Promise<void> {
+    await folder.prepare(uid);
+    await new Promotion(folder.base).note(record);
+  }
+
   note({ lineage, term }: { readonly lineage: string; readonly term: number }): Promise<void> {
     return replaceFile(this.#path, `${lineage} ${term}`, undefined);
   }

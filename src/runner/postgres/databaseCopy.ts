@@ -318,6 +318,7 @@ export class DatabaseCopy {
       await copyDirectory(home, { lineage, bytes, hasFollowed: this.#followedTerm === record.term }, signal);
     } else if (origin === 'new') {
       this.#log('Creating the database, because it is new.');
+      if (record.hasImage) await Promotion.noteOrigin(home.folder, home.uid, record);
       await createDirectory(home, signal);
     } else if (origin !== '' && hasDirectory(home.folder.own, origin)) {
       this.#log('Continuing from this copy, because an operator gave up the last commits.');
@@ -374,6 +375,7 @@ export class DatabaseCopy {
 
     // The note follows the promotion. After a crash between the two, the copy is promoted again, which loses nothing.
     await this.#promotion.note(record);
+    this.#upkeep?.logRaisedLimits(run.server);
     this.#enter({ kind: 'primary', run, term, control: new PrimaryControl(run.server, blockAllCommits) });
     return noPause;
   }

@@ -35,6 +35,7 @@ test('a failing init script fails the deployment, and the next one begins with a
   expect(output).toContain('db runs as managed PostgreSQL 17 from its image');
   expect(output).toContain('ignores their values: fsync');
   expect(await sql("select count(*) from pg_database where datname in ('orders', 'second')")).toBe('2');
+  expect(await sql('select word from cache')).toBe('kept');
 });
 
 test('PG-14: each role needs its own password, and that of the system has none', async () => {

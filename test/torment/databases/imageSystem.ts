@@ -29,6 +29,7 @@ export const project: Files = {
   '.env': 'PASSWORD=top',
   'init/1.sql': `create extension vector;
     create table items (id int primary key, name text unique, place vector(2) default '[1,2]');
+    create unlogged table cache as select 'kept' as word;
     create role clerk login password 'other';
     grant all on items to clerk;
     alter system set shared_preload_libraries = pg_stat_statements;`,

@@ -6,6 +6,7 @@ import { type Database, settingsInCommand } from '../../../hosting/index.ts';
 import { StoreFolder, serverPollMs } from '../../data/index.ts';
 import { remove } from '../../machine/index.ts';
 import { checkRoom } from '../chains/unpacking.ts';
+import { Promotion } from '../dataDirectories.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import { PostgresServer } from '../postgresServer.ts';
 import { withScratchFolder } from '../scratchFolder.ts';
@@ -72,7 +73,7 @@ export function convertDirectory(request: ConversionRequest): Promise<void> {
       // An attempt that was interrupted may have left files under this id.
       const folder = new StoreFolder(parts.context.stores, record);
       await remove(folder.base);
-      await folder.prepare(home.uid);
+      await Promotion.noteOrigin(folder, home.uid, record);
       await publish(directory, join(folder.own, record.lineage));
     },
     record.name,

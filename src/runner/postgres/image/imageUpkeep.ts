@@ -77,6 +77,12 @@ export class ImageUpkeep {
     return (await this.#hasStarted(server)) && (await takeSystemSettings(server)) !== undefined;
   }
 
+  /** For a promoted server. Higher limits do no harm, and a restart would be a second outage. */
+  logRaisedLimits({ home }: PostgresServer): void {
+    for (const [name, value] of Object.entries(this.standbySettings))
+      home.log(`It keeps ${name} = ${value}, which it needed as a standby, until selfman apps restart.\n`);
+  }
+
   async #hasStarted(server: PostgresServer): Promise<boolean> {
     if (server === this.#started) return true;
     if (!(await keepStartSettings(server))) return false;
