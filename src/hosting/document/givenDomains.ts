@@ -4,6 +4,7 @@ import { failure, type Result, success } from '../../base/index.ts';
 import type { AppSetup, GivenDomain, Remembered } from '../../httpApi/index.ts';
 import { hasInstances, type StoredService } from '../service/index.ts';
 import { normalisedName } from './compose/names.ts';
+import { isPostgresImage } from './containers/wellKnown.ts';
 import type { Open } from './fieldRow.ts';
 import { pathLengthMax } from './limits.ts';
 import { adviceForDomain, routesOf } from './readers/routeFields.ts';
@@ -26,6 +27,7 @@ type Services = readonly Open<StoredService>[];
 export function parseDomainOption(text: string): Result<DomainOption, string> {
   const [, service, domain = '', digits] = /^(?:([^=]+)=)?(.*?)(?::(\d+))?$/s.exec(text.toLowerCase())!;
   const port = digits === undefined ? undefined : parsePort(digits);
+  if (domain.includes('/')) return failure('Write only the host name, without https:// or a path.');
   if (domain.length > pathLengthMax || !domainPattern.test(domain)) return failure(adviceForDomain(domain));
   if (digits !== undefined && port === undefined) return failure('After the colon, name a port of the container.');
 
@@ -108,7 +110,7 @@ export function giveDomains(
 }
 
 function giveTo(name: string, services: Services, given: readonly GivenDomain[]): string | undefined {
-  const able = services.filter((one) => hasInstances(one) && one.protocol === undefined);
+  const able = services.filter((one) => hasInstances(one) && one.protocol === undefined && !isPostgres(one));
   const service = able.find((one) => one.name === name);
   if (service === undefined)
     return `${given[0]!.domain} is for ${name}, but the services for HTTP are ${able.map((one) => one.name).join(', ')}. Use --domain SERVICE=${given[0]!.domain}, or --forget-domains`;
@@ -127,4 +129,9 @@ function giveTo(name: string, services: Services, given: readonly GivenDomain[])
 
   service.path ||= '/';
   return undefined;
+}
+
+/** It speaks no HTTP, and a domain would keep it from becoming a managed database. */
+function isPostgres({ container }: StoredService): boolean {
+  return container !== undefined && isPostgresImage(container.source);
 }

@@ -2,6 +2,7 @@ import type { ImageSource } from '../../service/index.ts';
 
 const databaseImages =
   /^(postgres(ql)?|postgis|pgvector|pgvecto-rs|timescaledb(-ha)?|pgbouncer|mysql(-server)?|mariadb|percona(-server)?|mongo(db)?|redis(-stack(-server)?|mod)?|valkey|keydb|dragonfly|memcached|cassandra|scylla|couchdb|clickhouse(-server)?|elasticsearch|opensearch|influxdb|neo4j|cockroach|etcd|zookeeper|azure-sql-edge)$/;
+const postgresImages = /^(postgres(ql)?|postgis|pgvector|pgvecto-rs|vchord-postgres|timescaledb)$/;
 const toolImages =
   /adminer|phpmyadmin|pgadmin|pgweb|mongo-express|redis-?(commander|insight)|mail(hog|pit|dev|catcher)|flower|rabbitmq|minio|prometheus|exporter/;
 
@@ -25,6 +26,10 @@ export function imageNameOf(source: ImageSource): string {
 
 export function isDatabaseImage(source: ImageSource): boolean {
   return databaseImages.test(imageNameOf(source));
+}
+
+export function isPostgresImage(source: ImageSource): boolean {
+  return postgresImages.test(imageNameOf(source));
 }
 
 /** Whether the pages of an image usually accompany another application. */

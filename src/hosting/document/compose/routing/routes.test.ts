@@ -124,8 +124,10 @@ test('the same options give the same routes again, and a service with a login is
   ]);
 });
 
-test('a domain for an unknown service is refused', () => {
-  expect(() => planOf('a: { image: a }', ['b=example.org'])).toThrow('the services for HTTP are a');
+test.each(['b', 'db'])('a domain for %s, which has no HTTP, is refused', (name) => {
+  const plan = () => planOf('a: { image: a }, db: { image: postgres }', [`${name}=example.org`]);
+
+  expect(plan).toThrow('the services for HTTP are a.');
 });
 
 test('options do without the host, but never without the Docker socket or the network of another container', () => {

@@ -6,7 +6,7 @@ import {
   type StoredService,
   settingsInCommand,
 } from '../../../service/index.ts';
-import { imageNameOf } from '../../containers/wellKnown.ts';
+import { imageNameOf, isPostgresImage } from '../../containers/wellKnown.ts';
 
 /** The settings of a service that decide whether it can be managed. A `Draft` has them. */
 export interface Candidate {
@@ -16,7 +16,6 @@ export interface Candidate {
   readonly templates: { readonly values: ReadonlyMap<string, string> };
 }
 
-const serverNames = /^(postgres(ql)?|postgis|pgvector|pgvecto-rs|vchord-postgres|timescaledb)$/;
 /** Its purpose is to change the major version of its files. */
 const upgraderName = 'pgautoupgrade';
 /** The indexes of their extensions do not reach a standby. */
@@ -34,7 +33,7 @@ export function seemsToBePostgres({ container, environment }: Candidate): boolea
   const hasVariables = [...environment.keys()].some((key) => key.startsWith('POSTGRES_'));
   const hasVolume = container.mounts.some(({ target }) => usualDataPattern.test(target));
 
-  return serverNames.test(name) || (hasVariables && hasVolume && name !== upgraderName);
+  return isPostgresImage(container.source) || (hasVariables && hasVolume && name !== upgraderName);
 }
 
 /** Returns why the settings of a service rule out a database that is managed in its image; undefined if they do not. */
