@@ -51,7 +51,9 @@ function printListing(listing: Listing, system: string, { json }: ListFlags, rep
   ]);
 
   const rounds = roundTimes(snapshots, system);
-  for (const atMs of rounds) rows.push(['all parts', '', '', timesOf({ fromMs: atMs, toMs: atMs })]);
+  const unsaved = report?.parts.filter(({ savedMs }) => savedMs === undefined).map(nameOf) ?? [];
+  const gap = unsaved.length === 0 ? '' : ` (without ${unsaved.join(', ')})`;
+  for (const atMs of rounds) rows.push(['all parts', '', '', timesOf({ fromMs: atMs, toMs: atMs }) + gap]);
 
   if (json) printJson({ ...report, system, snapshots, rounds });
   else if (rows.length === 0) console.log('The repository has no backup yet.');
