@@ -47,8 +47,8 @@ test('only a folder may lose writes, on the faulty machine and at the stated tim
     { ...span(9), workload: 'web', name: 'last', machine: 'a' },
     { ...span(9), workload: 'web', name: 'elsewhere', machine: 'b' },
   );
-  const lost = (isInFolder: boolean) =>
-    lostWrites(history, { name: 'web', isInFolder }, new Set(['stored'])).map(({ name }) => name);
+  const lost = (isUnsynced: boolean) =>
+    lostWrites(history, { name: 'web', isUnsynced }, new Set(['stored'])).map(({ name }) => name);
 
   expect(lost(true)).toEqual(['early', 'elsewhere']);
   expect(lost(false)).toEqual(['early', 'last', 'elsewhere']);
@@ -146,5 +146,5 @@ test('a loss that may begin at any time still has its length', () => {
   for (const atMs of [30_000, 41_000, 43_000])
     history.writes.push({ workload: 'uploads', name: `at ${atMs}`, machine: 'a', startMs: atMs, endMs: atMs });
 
-  expect(lostWrites(history, { name: 'uploads', isInFolder: true }, new Set())).toMatchObject([{ name: 'at 43000' }]);
+  expect(lostWrites(history, { name: 'uploads', isUnsynced: true }, new Set())).toMatchObject([{ name: 'at 43000' }]);
 });

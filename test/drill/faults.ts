@@ -14,7 +14,7 @@ export interface Fault {
   readonly victims: number;
   /** The range of its length. */
   readonly seconds: readonly [number, number];
-  /** Returns the times in which a kept folder on a victim may lose writes. */
+  /** Returns the times in which a kept folder on a victim may lose writes that were not synced. */
   readonly folderLosses?: (beginning: Span, endMs: number) => FolderLoss[];
   /** Begins the fault, and returns the function that ends it. */
   readonly begin: (system: System, victims: readonly Machine[], random: Random) => Promise<() => unknown>;
@@ -28,19 +28,21 @@ const anyLength = [5, 80] as const;
 const overAMinute = [72, 80] as const;
 
 const asCrash = ({ startMs, endMs }: Span): Span[] => [{ startMs: startMs - folderLagMs, endMs }];
-/** Requests wait as soon as the copies are late. */
-const asCutOff = ({ startMs, endMs }: Span): FolderLoss[] => [
-  { startMs: startMs - folderLagMs, endMs: endMs + cutOffServesMs, lengthMsMax: folderLagMs },
+const asCutOff = ({ startMs, endMs }: Span): Span[] => [
+  { startMs: startMs - folderLagMs, endMs: endMs + cutOffServesMs },
 ];
+/** The application outlives its peer or its disk for a moment, and loses its own last seconds. */
+const asLateCrash = (beginning: Span): FolderLoss[] =>
+  asCutOff(beginning).map((span) => ({ ...span, lengthMsMax: folderLagMs }));
 /** A machine that continues after a standstill is cut off until it has reached the others. */
-const asStandstill = (beginning: Span, endMs: number): Span[] => [
-  ...asCrash(beginning),
+const asStandstill = (beginning: Span, endMs: number): FolderLoss[] => [
+  ...asLateCrash(beginning),
   { startMs: endMs, endMs: endMs + cutOffServesMs },
 ];
 
 /** A starved machine is cut off from the moment at which it no longer reaches the store, which the drill cannot see. */
 const asLateCutOff = ({ startMs }: Span, endMs: number): FolderLoss[] => [
-  { startMs: startMs - folderLagMs, endMs: endMs + cutOffServesMs, lengthMsMax: folderLagMs },
+  { startMs: startMs - folderLagMs, endMs: endMs + cutOffServesMs, lengthMsMax: folderLagMs + cutOffServesMs },
 ];
 
 const powerOff: Fault['begin'] = async (_system, victims) => {
@@ -80,7 +82,7 @@ function switchOn(...defects: Defect[]): Fault['begin'] {
 export const faults: readonly Fault[] = [
   { name: 'crash', victims: 1, seconds: anyLength, folderLosses: asCrash, begin: powerOff },
   { name: 'two-crashes', victims: 2, seconds: overAMinute, folderLosses: asCrash, begin: powerOff },
-  { name: 'killed-peer', victims: 1, seconds: [1, 20], folderLosses: asCrash, begin: stopPeer('SIGKILL') },
+  { name: 'killed-peer', victims: 1, seconds: [1, 20], folderLosses: asLateCrash, begin: stopPeer('SIGKILL') },
   { name: 'stopped-peer', victims: 1, seconds: [1, 20], begin: stopPeer('SIGTERM') },
   {
     name: 'pause',

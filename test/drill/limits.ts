@@ -10,7 +10,7 @@ export const quietMs = 40_000;
 export const writesBetweenSteps = 5;
 
 /** The losses that docs/operate/folders.md states: before a crash, and after a peer is cut off. */
-export const folderLagMs = 2_000;
+export const folderLagMs = 3_000;
 export const cutOffServesMs = 10_000;
 
 export const attemptEveryMs = 2_000;

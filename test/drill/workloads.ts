@@ -15,7 +15,7 @@ export interface WriteWorkload extends Workload {
   readonly app?: string;
   readonly path: string;
   /** Its writes go to a folder without a sync, so a fault may take the last ones. */
-  readonly isInFolder?: boolean;
+  readonly isUnsynced?: boolean;
   /** Returns the names that have arrived. By default a GET of `path` lists them. */
   readonly stored?: (system: System) => Iterable<string>;
 }
@@ -34,8 +34,8 @@ const ofFolder = [...ofService('files'), ...ofData('files')];
 
 export const writeWorkloads: readonly WriteWorkload[] = [
   { name: 'postgres', path: '/orders', namedBy: [...ofService('web'), ...ofData('db')] },
-  { name: 'sqlite', path: '/files/notes', isInFolder: true, namedBy: ofFolder },
-  { name: 'uploads', path: '/files/uploads', isInFolder: true, namedBy: ofFolder },
+  { name: 'sqlite', path: '/files/notes', namedBy: ofFolder },
+  { name: 'uploads', path: '/files/uploads', isUnsynced: true, namedBy: ofFolder },
   { name: 'queue', path: '/tasks', namedBy: ofService('web'), stored: ({ outside }) => outside.deliveredTasks },
   {
     name: 'container',

@@ -4,11 +4,11 @@ import type { WriteWorkload } from '../workloads.ts';
 /** Check 1. Returns the acknowledged writes that are not stored, except for the losses that the manual states. */
 export function lostWrites(
   { writes, folderLosses }: History,
-  workload: Pick<WriteWorkload, 'name' | 'isInFolder'>,
+  workload: Pick<WriteWorkload, 'name' | 'isUnsynced'>,
   stored: ReadonlySet<string>,
 ): Write[] {
   const missing = writes.filter((write) => write.workload === workload.name && !stored.has(write.name));
-  if (!workload.isInFolder) return missing;
+  if (!workload.isUnsynced) return missing;
 
   const allowed = folderLosses.flatMap(({ lengthMsMax = Number.POSITIVE_INFINITY, ...loss }) => {
     const mayBeHit = ({ machine }: Write) => machine === undefined || loss.machines.includes(machine);
