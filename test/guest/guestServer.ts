@@ -22,7 +22,7 @@ export class GuestServer extends Guest {
     await this.start();
     await this.run(`
       ln -s /mnt/global/bin/selfman /usr/local/bin/
-      selfman start --name a --listen ${guestAddress}:7401 --ingress 0.0.0.0:80 --new > peer.log 2>&1 &
+      selfman start --name a --listen ${guestAddress}:7401 --ingress 0.0.0.0:80,0.0.0.0:443 --new > peer.log 2>&1 &
       until grep -qs 'is ready' peer.log; do kill -0 $!; sleep 1; done
       kill $!; wait
       sync
@@ -46,7 +46,9 @@ export class GuestServer extends Guest {
 
   /** `source`: for `skopeo`. `name`: as in a Compose file. */
   async pushImage(source: string, name: string): Promise<void> {
-    await this.host.run(`skopeo copy --dest-tls-verify=false ${source} docker://${registry}/library/${name}`);
+    const path = name.includes('/') ? name : `library/${name}`;
+
+    await this.host.run(`skopeo copy --dest-tls-verify=false ${source} docker://${registry}/${path}`);
   }
 
   /** Sends a request to an application, with a body as a POST. Throws unless it succeeds. */
