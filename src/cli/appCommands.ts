@@ -102,8 +102,8 @@ function addAppsCommand(program: Command, add: Add): void {
     .option('--json', 'print them as JSON')
     .action(async (options) => (await import('./apps/appData.ts')).listData(options));
   addPromoteCommand(apps, add);
-  add(apps, 'convert', 'make a copied folder a replicated volume; its service stops meanwhile')
-    .argument('<app.service>', 'the folder, such as shop.web')
+  add(apps, 'convert', 'make a copied folder a replicated volume, or PostgreSQL a managed database')
+    .argument('<app.service>', 'the service, such as shop.web; it stops meanwhile')
     .option('--managed', 'make a container of PostgreSQL a managed database instead; its application stops meanwhile')
     .action(async (name, options) => (await import('./apps/conversion.ts')).convert(name, options));
   add(apps, 'delete-data', 'delete a database or a folder that is unused, on all peers')

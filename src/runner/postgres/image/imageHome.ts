@@ -15,6 +15,9 @@ import { accessRulesFor, enforcedSettings, serverWordsFor, withoutReserved } fro
 import type { ImageRun, ServerImage } from './serverImage.ts';
 import { connectWithoutLink } from './socketFile.ts';
 
+/** The entry point runs a script that is not executable in its own shell. */
+const exitInScript = 'its entry point ended early. If an init script calls exit, make that script executable';
+
 /** A database that runs the programs of its image. PG-13: they can change only one data directory and their socket. */
 export class ImageHome extends PostgresHome {
   readonly image: ServerImage;
@@ -107,7 +110,10 @@ export class ImageHome extends PostgresHome {
 
     try {
       const ports = await portsOfServer(group, signal);
-      if (ports.length === 0) throw new Error(`its entry point ended with ${tail.explain((await group.ended).text)}`);
+      if (ports.length === 0) {
+        const { code, text } = await group.ended;
+        throw new Error(code === 0 ? exitInScript : `its entry point ended with ${tail.explain(text)}`);
+      }
 
       await group.end(shutdownMsMax);
     } finally {

@@ -13,6 +13,9 @@ export interface VariablesHost {
   readonly unset: Map<string, Place | undefined>;
 }
 
+/** Some templates for Coolify name a service with a dash this way. */
+const dashedSitePattern = /\$\{SERVICE_(URL|FQDN)_\w{1,64}-[A-Z][A-Z\d_-]{0,64}\}/;
+
 /** The values for interpolation. An earlier source wins, and the secrets of the application come last. */
 export class Variables {
   readonly #sources: readonly ReadonlyMap<string, string>[];
@@ -51,6 +54,9 @@ export class Variables {
     });
 
     const { findings } = this.#host;
+    const [dashed] = dashedSitePattern.exec(written) ?? [];
+    if (dashed) findings.note({ place }, `warning: in ${dashed}, the dash begins a default value. Use an underscore`);
+
     if (length > textLengthMax) findings.report({ place }, `The variables have more than ${textLengthMax} characters.`);
     if (!result.ok) findings.report({ place }, `Cannot replace the variables: ${result.error.replace(/\.$/, '')}.`);
     return { text: result.ok ? result.value : '', isPrivate };

@@ -21,7 +21,7 @@ function read(services: string, options: string[] = [], setup = ofNewApp) {
   };
   const domains = options.map((text) => parseDomainOption(text).value);
 
-  const { plan } = readCompose({
+  const { plan, notes } = readCompose({
     project,
     files: [],
     envFiles: [],
@@ -33,7 +33,7 @@ function read(services: string, options: string[] = [], setup = ofNewApp) {
   });
   if (!plan.ok) throw new Error(plan.error[0].text);
 
-  return plan.value;
+  return { ...plan.value, notes };
 }
 
 function routesOf(...input) {
@@ -105,6 +105,12 @@ test.each([
   ['image: memcached', 0],
 ])('with %s, %i UDP ports are published', (keys, count) => {
   expect(publicPortsOf(planOf(`a: { ${keys}, ports: ["53:53/udp"] }`).services[0])).toHaveLength(count);
+});
+
+test('a dash in the variable of a site gets a warning', () => {
+  const { notes } = read(`a: { image: a, environment: ["SEEN=\${SERVICE_FQDN_MY-WEB_80}"] }`);
+
+  expect(notes).toContainEqual(expect.stringContaining('the dash begins a default value'));
 });
 
 test('an application of an earlier version follows no label', () => {
