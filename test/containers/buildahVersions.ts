@@ -1,3 +1,4 @@
+import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '../e2e/processes.ts';
 import { root } from '../testBed/checkout.ts';
@@ -25,7 +26,7 @@ async function ofDebian13(): Promise<string> {
   });
 
   const program = join(folder, 'usr/bin/buildah');
-  const libraries = join(folder, 'usr/lib/x86_64-linux-gnu');
+  const libraries = realpathSync(join(folder, 'usr/lib/x86_64-linux-gnu'));
   const links = [
     '--set-interpreter',
     join(libraries, 'ld-linux-x86-64.so.2'),

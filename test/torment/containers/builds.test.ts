@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { containerRoot } from '../../../src/runner/machine/isolation/containerUsers.ts';
@@ -27,14 +27,7 @@ const downloads = () =>
 
 async function useBuildahOf(origin: keyof typeof buildahOf): Promise<void> {
   await bed.first.run(`ln -sf ${await buildahOf[origin]()} bin/buildah`);
-}
-
-/** Their caches go with them. */
-async function removeApps(): Promise<void> {
-  for (const { name } of JSON.parse(await bed.first.selfman('apps --json')))
-    await bed.first.selfman(`apps remove ${name}`);
-
-  await eventually(async () => expect(readdirSync(join(bed.first.home, 'a/apps/images/builds'))).toEqual([]));
+  await bed.first.run('rm -rf a/apps/images/builds/*');
 }
 
 beforeAll(async () => {
@@ -69,7 +62,6 @@ FROM missing
 
 describe.each(['Debian 13', 'conda-forge', 'Debian 12'] as const)('with the buildah of %s', (origin) => {
   beforeAll(() => useBuildahOf(origin), testMsMax);
-  afterAll(() => removeApps(), testMsMax);
 
   test('an ordinary Dockerfile works, and only changed steps run again', options, async () => {
     const deploy = (input: string, word: string) =>
@@ -88,13 +80,18 @@ describe.each(['Debian 13', 'conda-forge', 'Debian 12'] as const)('with the buil
     expect(await shell('ls /context; ls /seeded; ls /tmp')).toBe('input checked');
 
     const downloaded = downloads();
-    expect(digestIn(await deploy('one ', 'given'))).toBe(digestIn(first));
+    const again = await deploy('one ', 'given');
+    expect(again).toContain('Using cache');
+
+    // Newer versions repeat a step with a bind mount, although its files have not changed.
+    const repeats = origin === 'Debian 12' ? '' : 'x?';
+    if (repeats === '') expect(digestIn(again)).toBe(digestIn(first));
 
     await deploy('two ', 'given');
-    expect(await shell('cat /made /mounted')).toBe('linux given two xx linux given two xx');
+    expect(await shell('cat /made /mounted')).toMatch(new RegExp(`^(linux given two xx${repeats}) \\1$`));
 
     await deploy('two ', 'other');
-    expect(await shell('cat /made /mounted')).toBe('linux other two xxx linux other two xxx');
+    expect(await shell('cat /made /mounted')).toMatch(new RegExp(`^(linux other two xxx${repeats}) \\1$`));
     expect(downloads()).toBe(downloaded);
 
     const cache = join(bed.first.home, 'a/apps/images/builds/shop');
@@ -174,13 +171,11 @@ RUN wget -O- http://${registry.address}/v2/ && ! cat /host${home}/a/mark && ${cl
   });
 });
 
-test('buildah 1.24 builds a plain Dockerfile, and names the version that a mount needs', options, async () => {
+test('buildah 1.24 is refused with the version that builds need', options, async () => {
   await useBuildahOf('conda-forge, 1.24');
   onTestFinished(() => useBuildahOf('Debian 12'));
 
-  await build('old', 'FROM busybox\nCOPY input /\nRUN cp /input /made', { input: 'one' });
-  expect(await shellOf(bed.first, 'old', 'cat /made')).toBe('one');
-  await expect(build('old', 'FROM busybox\nRUN --mount=target=/m true')).rejects.toThrow('needs buildah 1.28 or later');
+  await expect(build('old', 'FROM busybox\nRUN true')).rejects.toThrow('needs buildah 1.28 or later');
 });
 
 test.each(['client', 'peer', 'runner'] as const)(

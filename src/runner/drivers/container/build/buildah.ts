@@ -1,4 +1,4 @@
-import { chmodSync, lchownSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, lchownSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { shellWord } from '../../../../base/index.ts';
 import { containerRoot } from '../../../machine/index.ts';
@@ -55,7 +55,10 @@ export async function runBuildah(work: ImageWork, request: BuildahRequest): Prom
       { source: request.storage, target: cache },
       { source: jailHomeOf(work), target: '/var/tmp' },
       { source: join(work.scratch, 'empty'), target: '/sys' },
-      ...['resolv.conf', 'hosts'].map((name) => ({ source: join(work.scratch, name), target: `/etc/${name}` })),
+      ...['resolv.conf', 'hosts', 'passwd'].map((name) => ({
+        source: join(work.scratch, name),
+        target: `/etc/${name}`,
+      })),
     ],
     env: { ...proxyVariables(), ...passed },
   };
@@ -119,14 +122,28 @@ function writeInputs(scratch: string, { text, files }: Translated, script: strin
     'build.sh': script,
     'resolv.conf': resolverSettings(),
     hosts: '127.0.0.1 localhost\n',
-    'containers.conf': '[containers]\ndefault_ulimits = []\n',
+    // For each `RUN`, newer versions create a folder in the home of `_CONTAINERS_ROOTLESS_UID`.
+    passwd: 'root:x:0:0::/tmp:/bin/sh\nbuilder:x:1:1::/tmp:/bin/sh\n',
+    'containers.conf': settingsIn(scratch),
     'policy.json': JSON.stringify({ default: [{ type: 'insecureAcceptAnything' }] }),
     'seccomp.json': JSON.stringify(systemCallFilter),
   };
 
   for (const name of ['empty', 'documents']) makeReadableFolder(join(scratch, name));
+  symlinkSync('/bin/false', join(scratch, 'netavark'));
   for (const [name, content] of Object.entries(inputs)) writeReadable(join(scratch, name), content);
   for (const [path, content] of files) writeReadable(join(scratch, 'documents', path), content);
+}
+
+/** Newer versions refuse to start without the program of a network backend, although these builds never run it. */
+function settingsIn(scratch: string): string {
+  return `[containers]
+default_ulimits = []
+[network]
+network_backend = "netavark"
+[engine]
+helper_binaries_dir = [${JSON.stringify(scratch)}]
+`;
 }
 
 function writeReadable(path: string, text: string): void {

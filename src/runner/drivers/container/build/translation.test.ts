@@ -8,12 +8,12 @@ import { translate } from './translation.ts';
 
 const awkward = fc.string({ unit: fc.constantFrom(...'ab0c "\'\\$`{}#%<\t', '<<', 'ü') });
 
-async function translated(dockerfile: string, { target = '', given = {}, hash = '', hasMounts = true } = {}) {
+async function translated(dockerfile: string, { target = '', given = {}, hash = '' } = {}) {
   const pulled: string[] = [];
   const { text, files } = await translate(dockerfile, target, {
     given: new Map<string, string>(Object.entries(given)),
     predefined: platformArguments('linux/amd64', 'linux/arm/v7'),
-    buildah: { version: '1.23', hasMounts, deletesTargets: false },
+    buildah: { deletesTargets: false },
     hasMatch: (pattern) => pattern === 'a*',
     hashOf: async () => hash,
     pull: async (name, platform = '') => {
@@ -83,10 +83,6 @@ test.each([
 
     expect([given, line]).toEqual([value, `${step}\${${name}}`]);
   }
-});
-
-test('a mount names the version of buildah that it needs', async () => {
-  await expect(translated('FROM a\nRUN --mount=target=/a b', { hasMounts: false })).rejects.toThrow('buildah 1.28');
 });
 
 test('a copied here-document gets variables unless its name is quoted', async () => {

@@ -170,10 +170,6 @@ class Translation {
       .map((one) => (expandedKeywords.includes(one.keyword) ? { ...one, rest: patterns.rewrite(one.rest) } : one))
       .map((one) => [one.keyword, ...one.flags, one.rest].join(' '));
 
-    const { version, hasMounts } = this.#host.buildah;
-    if (!hasMounts && (this.documents.files.size > 0 || flags.some((flag) => flag.startsWith('--mount'))))
-      throw errorAt(step, `it needs buildah 1.28 or later, and this peer has ${version}`);
-
     return needs.links.around([...cacheKeyLines(needs.inputs), ...patterns.lines, ...lines], scope.user);
   }
 
