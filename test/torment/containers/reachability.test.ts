@@ -134,7 +134,7 @@ test('a dependant waits until a healthy service listens', async () => {
   expect(await shellOf(bed.first, 'ordered', 'cat /tmp/seen')).toBe('hello');
 });
 
-test('a published UDP port answers from the address that was asked, also from a new one', async () => {
+test('a published UDP port replies from the address of the request, also from a new one', async () => {
   const floating = bed.first.address.replace(/\d+$/, '200');
   admitPort(bed.first.namespace, 5300, 'udp');
   await deploy(
