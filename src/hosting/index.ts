@@ -24,7 +24,12 @@ export {
   wantedOf,
 } from './app.ts';
 export { freeBytesOn, roomFor } from './capacity.ts';
-export { convertedRecord, type DatabaseConversion, withConvertedDatabase } from './containers/databaseConversion.ts';
+export {
+  convertedRecord,
+  convertedSince,
+  type DatabaseConversion,
+  withConvertedDatabase,
+} from './containers/databaseConversion.ts';
 export {
   generatedNamesIn,
   generatedSecretsOf,

@@ -101,7 +101,7 @@ export class DataTier {
 
     const sets = [...order.databases, ...order.folders, ...order.volumes].map(({ record }) => record);
     const own = sets.filter(({ copies }) => copies.includes(order.self)).map(({ id }) => id);
-    const surplus = [...order.deleted, ...sets.map(({ id }) => id).filter((id) => !own.includes(id))];
+    const surplus = [...order.deleted, ...sets.map(({ id }) => id)].filter((id) => !own.includes(id));
 
     // A converted folder keeps its id.
     for (const [kind, copies] of Object.entries({

@@ -38,14 +38,14 @@ async function convertToDatabase(name: string, flags: PeerFlags): Promise<void> 
   const query = new URLSearchParams(holder === undefined ? {} : { [atParameter]: holder });
   const path = `/app-data/${encodeURIComponent(app)}/${encodeURIComponent(service)}/convert-database?${query}`;
 
-  const afterBreak = `no data is lost, but ${app} may be stopped. Run this again, and then: selfman apps start ${app}`;
+  const afterBreak = `no data is lost, but ${app} may be stopped. Unless selfman apps data shows the database, run this again. Then: selfman apps start ${app}`;
   const ended = await followLines(path, 'POST', flags, undefined, { afterBreak });
   if (ended.kind === 'error') throw new Exit(1, `${name} was not converted: ${ended.error}.`);
 
   const reader = new PatientReader(flags, 'The start of the database');
   await waitUntilOpen(app, service, reader);
   console.log(`${name} is a managed database. selfman status --wait returns when it has its standbys.`);
-  console.log('Its former volume stays, unused. selfman apps delete-data deletes it.');
+  console.log('Its former volume stays, with any files outside the data directory. selfman apps data lists it.');
 
   const apps = await reader.read<readonly AppReport[]>('/apps');
   if (apps.find((one) => one.name === app)?.isStopped) console.log(`${app} is stopped: selfman apps start ${app}`);

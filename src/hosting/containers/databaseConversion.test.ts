@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { newApp } from '../app.ts';
 import { dataSpecsOf } from '../data/dataOrder.ts';
-import { withConvertedDatabase } from './databaseConversion.ts';
+import { convertedSince, withConvertedDatabase } from './databaseConversion.ts';
 
 const mounts = [{ kind: 'volume', name: 'data', target: '/var/lib/postgresql/data' }];
 const web = { name: 'web', kind: 'program', uses: [], container: { mounts: [] } };
@@ -32,4 +32,15 @@ test('a failed rollout goes with its release', () => {
   const app = appWith([[db], [withEntryPoint]], 1, { to: 2, phase: 'back', reason: 'it exits' });
 
   expect(withConvertedDatabase(app, conversion).rollout).toEqual({ to: 1, phase: 'live', reason: '' });
+});
+
+test('PG-17: a plan from before a conversion is recognised', () => {
+  const before = appWith([[web, db]], 1, { to: 1, phase: 'live' });
+  const after = withConvertedDatabase(before, conversion);
+
+  expect([convertedSince(before, before), convertedSince(before, after), convertedSince(after, after)]).toEqual([
+    undefined,
+    'db',
+    undefined,
+  ]);
 });

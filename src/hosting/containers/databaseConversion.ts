@@ -23,6 +23,14 @@ export function withConvertedDatabase(app: App, conversion: DatabaseConversion):
   return { ...app, releases, rollout: { ...app.rollout, to: app.live, phase: 'live', reason: '' } };
 }
 
+/** Returns a service that was converted between two states of its application. Older plans lead to its former files. */
+export function convertedSince(before: App, after: App): string | undefined {
+  const containers = releaseOf(before, before.live)?.services.filter((one) => kindOf(one) === 'container') ?? [];
+  const databases = releaseOf(after, after.live)?.services.filter((one) => kindOf(one) === 'postgres') ?? [];
+
+  return containers.find(({ name }) => databases.some((one) => one.name === name))?.name;
+}
+
 /** Returns undefined if the release cannot run without the former files. */
 function convertedRelease(release: Release, { service, image, isManageable }: DatabaseConversion): Release | undefined {
   const { name } = service;

@@ -116,3 +116,19 @@ test('a conversion that is refused or killed at any step loses nothing', async (
   for (const machine of bed.machines)
     await eventually(async () => expect((await machine.run('ls -A a/stores')).match(/.*shop\.db.*/g)).toHaveLength(2));
 });
+
+test('a database that is converted again does not get the id of the deleted one', async () => {
+  const { first } = await startWithContainer();
+  const before = await contentAt(first);
+  await first.selfman(convert, commandMsMax);
+
+  await first.selfman('apps remove shop');
+  await deployFiles(first, 'shop', asContainer(), '--leave-data');
+  expect(await first.selfman('apps delete-data shop.db')).toContain('The database shop.db is deleted');
+
+  await first.selfman(convert, commandMsMax);
+  await first.selfman('apps delete-data shop.db');
+  await first.selfman('apps restart shop');
+  await first.selfman('status --wait', commandMsMax);
+  expect(await contentAt(first)).toBe(before);
+});

@@ -8,6 +8,7 @@ import {
   addressesIn,
   addressProblem,
   type Count,
+  convertedSince,
   countOf,
   entryOf,
   freeBytesOn,
@@ -49,6 +50,8 @@ export interface Deployment {
   readonly packed: Uint8Array;
   /** Secrets of this release alone. Their names begin with `releaseValuePrefix`. */
   readonly values?: Readonly<Record<string, string>>;
+  /** The application when the plan was completed. */
+  readonly before?: App | undefined;
 }
 
 /** The outcome of a change. */
@@ -86,7 +89,7 @@ export class AppAdmin {
   }
 
   /** Stores the files before the release, so that its instances find them. Returns its number. */
-  async deploy(name: string, { plan, packed, values = {} }: Deployment): Promise<Result<number, string>> {
+  async deploy(name: string, { plan, packed, values = {}, before }: Deployment): Promise<Result<number, string>> {
     if (packed.length > releaseBytesMax)
       return failure(`the files are larger than ${releaseBytesMax / 1_048_576} MB when they are packed`);
 
@@ -97,15 +100,14 @@ export class AppAdmin {
 
     const sealed = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, this.#seal.seal(value)]));
     const saved = await this.#store.saveFiles(files, packed);
-    const released = saved.ok
-      ? await this.#release(name, addressesIn(plan).length > 0, (app) => ({
-          ...plan,
-          files,
-          bytes: packed.length,
-          secrets: { ...app.secrets, ...sealed },
-          hasStrictChecks: true,
-        }))
-      : saved;
+    const contentFor = (app: App): ReleaseContent => {
+      const converted = before && convertedSince(before, app);
+      if (converted !== undefined) throw new Error(`${converted} became a managed database meanwhile. Deploy again`);
+
+      return { ...plan, files, bytes: packed.length, secrets: { ...app.secrets, ...sealed }, hasStrictChecks: true };
+    };
+
+    const released = saved.ok ? await this.#release(name, addressesIn(plan).length > 0, contentFor) : saved;
     if (!released.ok) void this.#store.removeFiles([files]);
     return released;
   }
@@ -243,11 +245,11 @@ export class AppAdmin {
     const last = releaseOf(app, isRollingOut(app) ? app.rollout!.to : app.live);
     if (last === undefined) return success({});
 
-    const { number: _number, atMs: _at, wasLive: _was, ...same } = last;
-    const released = await this.#release(name, false, ({ secrets }) => ({
-      ...same,
-      secrets: { ...secrets, ...secretsOf(last, 'release') },
-    }));
+    const released = await this.#release(name, false, (current) => {
+      // A conversion may have changed the release since.
+      const { number: _number, atMs: _at, wasLive: _was, ...same } = releaseOf(current, last.number) ?? last;
+      return { ...same, secrets: { ...current.secrets, ...secretsOf(last, 'release') } };
+    });
     const unused = unusedSecrets(last, Object.keys(values)).filter((secret) => values[secret] !== undefined);
     return released.ok ? success({ release: released.value, ...(unused.length > 0 && { unused }) }) : released;
   }

@@ -51,6 +51,8 @@ interface Source {
   readonly service: StoredService;
   readonly folder: KeptFiles;
   readonly placed: AppPlacements | undefined;
+  /** The id that the database would get. */
+  readonly id: string;
 }
 
 const { apps, data, placements } = systemRecords;
@@ -65,8 +67,12 @@ export class DatabaseConversions {
     this.#host = host;
   }
 
+  isConverting(app: string): boolean {
+    return this.#running.has(app);
+  }
+
   async convert(app: string, service: string, client: Client): Promise<Result<unknown, string>> {
-    if (this.#running.has(app)) return failure(`a conversion of ${app} is in progress`);
+    if (this.isConverting(app)) return failure(`a conversion of ${app} is in progress`);
 
     this.#running.add(app);
     return this.#convert(app, service, client).finally(() => this.#running.delete(app));
@@ -106,7 +112,7 @@ export class DatabaseConversions {
     if (architecture === undefined) return failure('the runner of this peer does not answer: try again');
 
     const name = dataNameOf(app.name, service.name);
-    const ids = { id: idFor(source.value), lineage: newDataId() };
+    const ids = { id: source.value.id, lineage: newDataId() };
     const record = convertedRecord(folder, { name, ...ids, major: image.postgres!.major, architecture });
 
     const conversion: DatabaseConversion = {
@@ -133,13 +139,15 @@ export class DatabaseConversions {
       return source.ok && this.#isInUse(source.value) ? undefined : source;
     }, service.stopMs + conversionStopMsMax);
 
-    return found ?? failure(`its container does not stop. selfman apps ${app.name} shows why`);
+    return found ?? failure(`its container does not stop, or a command still runs. selfman apps ${app.name} shows why`);
   }
 
   #isInUse({ app, service, placed }: Source): boolean {
-    const local = this.#host.runner.report.instances.filter((one) => one.app === app.name);
+    const { runner } = this.#host;
+    const local = runner.report.instances.filter((one) => one.app === app.name);
+    if (!app.isStopped || runner.hasCommandOf(app.name)) return true;
 
-    return !app.isStopped || [...local, ...(placed?.instances ?? [])].some((one) => one.service === service.name);
+    return [...local, ...(placed?.instances ?? [])].some((one) => one.service === service.name);
   }
 
   /** PG-17: one transaction adds the database and changes the releases, unless the volume may have changed. */
@@ -148,7 +156,7 @@ export class DatabaseConversions {
 
     const done = await this.#host.root.records.transact(async (tx) => {
       const source = await readSource(tx, name, before.service.name);
-      if (source.ok && !this.#isInUse(source.value) && idFor(source.value) === record.id) {
+      if (source.ok && !this.#isInUse(source.value) && source.value.id === record.id) {
         tx.put(data.at(idOfRecord(record)), record);
         tx.put(apps.at(name), { ...withConvertedDatabase(source.value.app, conversion), isStopped });
         return success(undefined);
@@ -231,15 +239,18 @@ async function readSource(tx: RecordTransaction, name: string, serviceName: stri
   if (folder === undefined) return failure('it has no folder yet');
   if (isRestoring(folder)) return failure('its folder is being restored');
 
-  return success({ app, release, service, folder, placed });
+  const id = await unusedIdFor(tx, [folder.id, folder.term, folder.restore?.id, app.live, placed?.next]);
+  return success({ app, release, service, folder, placed, id });
 }
 
 /**
  * Returns the id of the new database. It changes with each start of the container, and each move or restore of its
  * folder. A repetition after a crash has the same one, and so replaces the files of the interrupted attempt.
  */
-function idFor({ app, folder, placed }: Source): string {
-  const state = [folder.id, folder.term, folder.restore?.id, app.live, placed?.next];
+async function unusedIdFor(tx: RecordTransaction, state: readonly unknown[]): Promise<string> {
+  const id = hash('sha256', JSON.stringify(state)).slice(0, newDataId().length);
 
-  return hash('sha256', JSON.stringify(state)).slice(0, newDataId().length);
+  // The counters begin again after the removal of an application, and peers remove all files with a deleted id.
+  const isDeleted = (await tx.get(data.at(idOfRecord({ kind: 'deleted', id, name: '' })))) !== undefined;
+  return isDeleted ? unusedIdFor(tx, [id]) : id;
 }

@@ -311,6 +311,10 @@ export class HostRunner implements Runner {
     return this.#withFiles(assignment, (local) => this.#running().run(commandTaskOf(assignment, local), client));
   }
 
+  hasCommandOf(app: string): boolean {
+    return [...this.#commands].some((command) => command.app === app);
+  }
+
   /** `say` gets the progress. */
   async runJob<T extends Job>(job: T, say: (line: string) => void, left: AbortSignal): Promise<JobOutcome<T['kind']>> {
     return (await this.#awaitClearance()) ? this.#running().runJob(job, say, left) : failure(unclearedText);

@@ -163,11 +163,12 @@ export class HostedApps {
         `Generated ${generated.value.join(', ')}. To see them: selfman secrets generated ${name}`,
       );
 
+    const before = (await this.#store.apps())?.find((app) => app.name === name);
     const parts = { root: this.#root, runtime: this.#runtime, store: this.#store, data: this.#data.admin };
     const plan = await completePlan({ ...parts, app: name, deployment: sent, mayLeaveData, client });
     if (!plan.ok) return plan;
 
-    const deployment = { ...sent, plan: plan.value };
+    const deployment = { ...sent, plan: plan.value, before };
     const left = await this.#data.admin.checkLeft(name, deployment.plan, mayLeaveData);
     if (!left.ok) return left;
 
@@ -199,6 +200,8 @@ export class HostedApps {
   /** Runs a command with the files and settings of an application. Returns its exit code. */
   async run(name: string, request: CommandRequest, client: Client): Promise<Result<number, string>> {
     if (this.runner === undefined) return failure('this peer runs no applications: ask another one');
+    if (this.conversions?.isConverting(name)) return failure(`a conversion of ${name} is in progress`);
+
     const assignment = await this.admin.commandFor(name, request);
     if (!assignment.ok) return assignment;
 

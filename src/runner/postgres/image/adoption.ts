@@ -6,17 +6,18 @@ import { createNotes, writeNoteQuery } from './notes.ts';
 /** These would end the sessions of the system if an application set them for the server. By their first versions. */
 const timeouts = { idle_session_timeout: 14, transaction_timeout: 17 };
 
-/** The limits that a standby compares with its own, and their labels in `pg_controldata`. They must stay as they are. */
-const limits = {
+/** These settings must stay, or standbys refuse to start and times of commits are erased. With their labels in `pg_controldata`. */
+const controlSettings = {
   max_connections: 'max_connections',
   max_worker_processes: 'max_worker_processes',
   max_prepared_transactions: 'max_prepared_xacts',
   max_locks_per_transaction: 'max_locks_per_xact',
+  track_commit_timestamp: 'track_commit_timestamp',
 };
 
 /** Returns a script that adds the system's superuser, its database, and checksums to the stopped cluster in `PGDATA`. */
 export function adoptionScript({ major, collations }: PostgresBuild): string {
-  const options = Object.entries(limits).map(([name, label]) => `-c ${name}="$(control '${label} setting')"`);
+  const options = Object.entries(controlSettings).map(([name, label]) => `-c ${name}="$(control '${label} setting')"`);
   const known = Object.entries(timeouts).filter(([, since]) => major >= since);
 
   // A dump of another managed database has brought the role along.

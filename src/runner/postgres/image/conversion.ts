@@ -39,6 +39,10 @@ tar -cf - .`;
 
 const hashing = 'cd "$PGDATA" && find . -type f -exec sha256sum {} +';
 
+/** The recovery after a kill would empty the unlogged tables. */
+const shutdownCheck = `LC_ALL=C pg_controldata | grep -q '^Database cluster state: *shut down$' ||
+  { echo 'ERROR: the copy did not shut down in time. Try again with less load' >&2; exit 1; }`;
+
 const ownSettingsQuery = `select distinct on (name) name, setting from pg_file_settings
   where name is not null and sourcefile not like '${shownSettingsFolder}/%' order by name, seqno desc`;
 
@@ -69,6 +73,7 @@ export function convertDirectory(request: ConversionRequest): Promise<void> {
         signal,
       );
       await tryServer(new PostgresServer(home, directory, { autovacuum: 'off' }), signal);
+      await home.run(['/bin/sh', '-ec', shutdownCheck], { directory }, signal);
 
       // An attempt that was interrupted may have left files under this id.
       const folder = new StoreFolder(parts.context.stores, record);
