@@ -1,4 +1,5 @@
 import type { Command, Option } from 'commander';
+import { contextOption } from './contexts/contextOption.ts';
 import { isGivenTo, named, peerOptions } from './startOptions.ts';
 
 /** Adds the commands for systems with TLS and passwords. `ofPeers`: the options that select a peer. */
@@ -100,6 +101,7 @@ function addRemoteCommands(program: Command, [anyHttp, dataOfPeers]: readonly [h
     .command('login')
     .description('Use a system with passwords from this machine, with the line that selfman user add printed.')
     .argument('[line]', 'what selfman user add printed; without it the command asks, so that no shell history has it')
+    .addOption(contextOption)
     .action(async (line) => {
       process.title = 'selfman login';
       await (await import('./access/login.ts')).login(line);

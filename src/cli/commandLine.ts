@@ -6,6 +6,8 @@ import { addBackupCommands } from './backups/backupCommands.ts';
 import { addBackupsHint } from './backups/backupsHint.ts';
 import { partOptions } from './backups/partOptions.ts';
 import { addCellCommands } from './commands/cellCommands.ts';
+import { addContextCommands } from './contexts/contextCommands.ts';
+import { addContextOptions, chooseSystem } from './contexts/contextOption.ts';
 import { Exit } from './exit.ts';
 import { exitOfFile } from './fileError.ts';
 import { groupHelp } from './helpGroups.ts';
@@ -20,10 +22,11 @@ import { addTvCommands } from './tv/tvCommands.ts';
 import { wholeNumber } from './wholeNumber.ts';
 
 const program = new Command('selfman')
-  .hook('preAction', (_program, command) => {
+  .hook('preAction', async (_program, command) => {
     takeOuterOptions(command);
     preferNamed(command);
     readSwitches(command);
+    await chooseSystem(command);
   })
   .description('Host applications and their data on servers that manage themselves.')
   .version(version)
@@ -86,6 +89,7 @@ addAccessCommands(program, [anyHttp, dataOfPeers]);
 addAppCommands(program, [anyHttp, dataOfPeers]);
 addBackupCommands(program, [anyHttp, dataOfPeers]);
 addCellCommands(program, [anyHttp, dataOfPeers]);
+addContextCommands(program);
 addMaintenanceCommands(program, [anyHttp, dataOfPeers]);
 addTvCommands(program, [anyHttp, dataOfPeers]);
 addSetupCommands(program, dataOfPeers);
@@ -422,6 +426,7 @@ program
   .option('--replay <file>', 'run the steps in a file that --shrink wrote')
   .action(async (file, options) => (await import('./commands/trial.ts')).trial(file, options));
 
+addContextOptions(program, dataOfPeers);
 groupHelp(program);
 
 /** `--data` on the command line takes precedence over an address in the environment. */

@@ -62,6 +62,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Access:': {
     user: 'add, list or remove users',
     login: 'use a system from this machine',
+    context: 'list the systems of this machine, or choose one',
     ca: 'print or replace the certificate of the system',
     audit: 'show who changed the system',
   },

@@ -1,10 +1,11 @@
 import { attempt, shellWord } from '../base/index.ts';
 import { refusalIn } from '../httpApi/client/index.ts';
 import { otherSystemStatus, type StatusReport } from '../httpApi/index.ts';
+import { chosenLogin, isSystemNamed, preferContact } from './contexts/chosenContext.ts';
 import { Exit } from './exit.ts';
 import { responseMsMax, slowResponseMsMax, workMsMax } from './limits.ts';
 import { dataDefault, type LocalPeer, localPeers } from './localPeers.ts';
-import { fetchPeer, learnLocalLogin, loginFor, useLogin, useSystem } from './peerLogin.ts';
+import { fetchPeer, learnLocalLogin, localUrlOf, loginFor, useLogin, useSystem } from './peerLogin.ts';
 import {
   causeOf,
   hasTimedOut,
@@ -14,7 +15,6 @@ import {
   noteOtherSystem,
   unreachable,
 } from './silence.ts';
-import { preferContact, readLogin } from './storedLogin.ts';
 
 export { httpDefault, unreachable };
 
@@ -23,6 +23,8 @@ export { httpDefault, unreachable };
  * default folder.
  */
 export function candidates(http: string | undefined, data: string): string[] {
+  if (isSystemNamed()) return namedCandidates(http);
+
   const found = presentPeers(data).filter((peer) => peer.http !== '');
   const mayUseLogin = found.length === 0 || (http !== undefined && loginFor(new URL(urlOf(http)).host) === undefined);
   const contacts = mayUseLogin ? contactsFromAfar(http === undefined && data === dataDefault) : undefined;
@@ -34,6 +36,18 @@ export function candidates(http: string | undefined, data: string): string[] {
   return found.map((peer) => urlOf(peer.http));
 }
 
+/** The login of a named system goes with each request, so no other system executes one. */
+function namedCandidates(http: string | undefined): string[] {
+  const login = chosenLogin()!;
+  const urls = (http === undefined ? login.contacts : [http]).map(urlOf);
+
+  useLogin(
+    login,
+    urls.map((url) => new URL(url).host),
+  );
+  return urls;
+}
+
 /** The option by which another command finds the same peers, with a space before it; empty if it needs none. */
 export function dataWords({ data }: PeerFlags): string {
   return data === dataDefault ? '' : ` --data ${shellWord(data)}`;
@@ -41,7 +55,7 @@ export function dataWords({ data }: PeerFlags): string {
 
 /** The addresses that came with the login on this machine; undefined if there is none. `areUsed`: requests go there. */
 function contactsFromAfar(areUsed: boolean): string[] | undefined {
-  const login = readLogin();
+  const login = chosenLogin();
   if (login === undefined) return undefined;
   useLogin(login, areUsed ? login.contacts : []);
   return login.contacts.map(urlOf);
@@ -52,6 +66,8 @@ function contactsFromAfar(areUsed: boolean): string[] | undefined {
  * machine can log in at their systems from then on.
  */
 export function presentPeers(data: string): readonly LocalPeer[] {
+  if (isSystemNamed()) return [];
+
   const inData = localPeers(data);
   const found = inData.length === 0 && data === dataDefault ? localPeers('.') : inData;
   learnLocalLogin(found);
@@ -93,6 +109,9 @@ export async function fetchFirst(
   let busy: Response | undefined;
   for (const url of urls) {
     try {
+      // A login by SSH does not count as the time of the peer.
+      await localUrlOf(new URL(url));
+
       const response = await fetchPeer(`${url}${path}`, {
         method,
         ...(body && { body }),

@@ -116,3 +116,8 @@ export const videoPartMsMax = 120_000;
 export const diskMsMax = 300_000;
 /** How often `selfman console` checks that its peer answers. */
 export const consoleCheckMs = 2_000;
+
+/** `ssh` gives up on a machine that does not accept it in time, or misses three probes at this interval. */
+export const sshConnectSecondsMax = 10;
+export const sshAliveSeconds = 5;
+export const sshErrorLengthMax = 2_000;

@@ -1,15 +1,18 @@
-import { must } from '../base/index.ts';
+import { formatAddress, must, splitAddress } from '../base/index.ts';
 import { type PeerLogin, type PeerRequest, securedFetch } from '../httpApi/client/index.ts';
 import { systemHeader } from '../httpApi/index.ts';
 import { authorityHashOf, localLogin, readKeys } from '../security/index.ts';
+import { localAddressOf, useSshRoutes } from './contexts/sshForwarding.ts';
+import type { StoredLogin } from './contexts/storedLogin.ts';
 import type { LocalPeer } from './localPeers.ts';
 
 /** The login for the system that commands use. */
 let known: PeerLogin | undefined;
 
 /** `addresses`: those that belong to its system for certain. */
-export function useLogin(login: PeerLogin, addresses: readonly string[] = []): void {
+export function useLogin(login: StoredLogin, addresses: readonly string[] = []): void {
   known = login;
+  useSshRoutes(login.ssh ?? {});
   for (const address of addresses) ownLogins.set(address, login);
 }
 
@@ -68,7 +71,7 @@ async function send(url: URL, request: PeerRequest): Promise<Response> {
   const login = loginFor(url.host);
   if (login !== undefined) {
     try {
-      return await securedFetch(url, login, request);
+      return await securedFetch(await localUrlOf(url), login, request);
     } catch (error) {
       // The peer may belong to a system without TLS, or a proxy may have its own certificate. Nothing was sent.
       if (!isHandshakeError(error)) throw error;
@@ -85,6 +88,15 @@ async function send(url: URL, request: PeerRequest): Promise<Response> {
 
   isPlain ||= response.ok && url.protocol === 'http:' && systemId === '';
   return response;
+}
+
+/** Returns the URL by which this machine reaches a peer. It differs if the way leads through SSH. */
+export async function localUrlOf(url: URL): Promise<URL> {
+  if (url.port === '') return url;
+
+  const local = new URL(url);
+  local.host = formatAddress(await localAddressOf(splitAddress(url.host)));
+  return local;
 }
 
 function isCertificateError(error: unknown): boolean {

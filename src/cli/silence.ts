@@ -1,12 +1,18 @@
 import { type StatusReport, unavailableCells } from '../httpApi/index.ts';
+import { SshFailure } from './contexts/sshForwarding.ts';
 import { dataDefault } from './localPeers.ts';
 import { LoginNeeded, loginFor } from './peerLogin.ts';
 
 /** Why the last request to a peer failed, by the origin of its address. */
-const causes = new Map<string, 'login' | 'protocol' | 'system' | 'timeout' | 'absent'>();
+const causes = new Map<string, 'login' | 'protocol' | 'system' | 'timeout' | 'absent' | SshFailure>();
 
 /** Remembers why a request got no usable response, for the message if no other peer gives one. */
 export function noteFailure(url: string, error: unknown): void {
+  if (error instanceof SshFailure) {
+    causes.set(url, error);
+    return;
+  }
+
   const { name, cause, code } = Object(error) as Partial<NodeJS.ErrnoException>;
   const inner = Object(cause) as Partial<NodeJS.ErrnoException>;
   // On Node 26 an error of the HTTP parser has no code.
@@ -52,7 +58,10 @@ export const httpDefault = 'http://127.0.0.1:8401';
 export function causeOf(url: string): string | undefined {
   const how =
     'On its machine give its folder with --data. Elsewhere run the selfman login line that selfman user add prints.';
-  switch (causes.get(url)) {
+  const cause = causes.get(url);
+  if (cause instanceof SshFailure) return cause.message;
+
+  switch (cause) {
     case 'login':
       return loginFor(new URL(url).host) === undefined
         ? `The peer at ${url} needs a login. ${how}`

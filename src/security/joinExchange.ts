@@ -108,7 +108,7 @@ export async function findAuthority(
   contact: string,
   wanted: Uint8Array,
 ): Promise<string | 'foreign' | { readonly error: string }> {
-  const opened = await open({ ...splitAddress(contact), rejectUnauthorized: false });
+  const opened = await open({ ...splitAddress(contact), servername: peersName, rejectUnauthorized: false });
   if (!opened.ok) return { error: opened.error };
 
   const [, ...authorities] = chainIn(opened.value);

@@ -1,31 +1,58 @@
 import { findAuthority, parseLogin } from '../../security/index.ts';
+import { chosenContextName, isSystemNamed } from '../contexts/chosenContext.ts';
+import { currentContext, defaultContext, type StoredLogin, storeLogin } from '../contexts/storedLogin.ts';
 import { Exit } from '../exit.ts';
 import { fetchFirst, urlOf } from '../httpClient.ts';
 import { useLogin } from '../peerLogin.ts';
-import { storeLogin } from '../storedLogin.ts';
 import { secretLine } from './prompt.ts';
 
 /** Keeps a login on this machine, so that all commands work from here. */
 export async function login(line: string | undefined): Promise<void> {
-  const parsed = parseLogin(await secretLine(line, 'selfman user add'));
-  if (!parsed.ok) throw new Exit(2, `${parsed.error}.`);
-
-  const { user, password, contacts, authorityHash } = parsed.value;
-  const stored = { user, password, contacts, authority: await authorityOf(contacts, authorityHash) };
+  const stored = await loginFrom(await secretLine(line, 'selfman user add'));
+  const who = `${stored.isToken ? 'token' : 'user'} ${stored.user}`;
   useLogin(stored);
 
-  const response = await fetchFirst(contacts.map(urlOf), '/status');
-  if (response?.status === 401) throw new Exit(1, `The system does not know user ${user} with this password.`);
-  console.log(`Commands on this machine use the system as user ${user}. The login is in ${storeLogin(stored)}.`);
+  const response = await fetchFirst(stored.contacts.map(urlOf), '/status');
+  if (response?.status === 401) throw new Exit(1, `The system does not know ${who} with this password.`);
+
+  const context = isSystemNamed() ? chosenContextName() : defaultContext;
+  const file = storeLogin(stored, context);
+  const which = context === currentContext() ? 'on this machine' : `with --context ${context}`;
+  console.log(`Commands ${which} use the system as ${who}. The login is in ${file}.`);
+}
+
+/** Turns a login line or a token into a login. `variable`: the one that has it. `http`: replaces its addresses. */
+export async function loginFrom(line: string, variable?: string, http?: string): Promise<StoredLogin> {
+  const parsed = parseLogin(line);
+  if (!parsed.ok) throw new Exit(2, `${variable === undefined ? '' : `${variable}: `}${parsed.error}.`);
+
+  const { authorityHash, contacts: own, ...credentials } = parsed.value;
+  const contacts = http === undefined ? own : [addressIn(urlOf(http))];
+  const { authority, contact } = await authorityOf(contacts, authorityHash);
+
+  return { ...credentials, authority, contacts: [contact, ...contacts.filter((one) => one !== contact)] };
+}
+
+function addressIn(url: string): string {
+  const { hostname, port, protocol } = new URL(url);
+  return `${hostname}:${port || (protocol === 'https:' ? 443 : 80)}`;
 }
 
 /** The certificate of the system, from the first peer that answers. Nothing is sent to other systems. */
-async function authorityOf(contacts: readonly string[], hash: Uint8Array): Promise<string> {
+async function authorityOf(
+  contacts: readonly string[],
+  hash: Uint8Array,
+): Promise<{ readonly authority: string; readonly contact: string }> {
+  let foreign: string | undefined;
+
   for (const contact of contacts) {
     const found = await findAuthority(contact, hash);
-    if (found === 'foreign')
-      throw new Exit(1, `Another system answers at ${contact}. Nothing was sent. Copy the line again.`);
-    if (typeof found === 'string') return found;
+    if (found === 'foreign') foreign ??= contact;
+    else if (typeof found === 'string') return { authority: found, contact };
   }
+
+  // The address of a machine that has left may belong to somebody else by now.
+  if (foreign !== undefined)
+    throw new Exit(1, `Another system answers at ${foreign}. Nothing was sent. Copy the line again.`);
   throw new Exit(3, `No peer answers at ${contacts.join(' or ')}.`);
 }

@@ -5,6 +5,7 @@ import { Exit } from '../exit.ts';
 import { candidates, type PeerFlags, unreachable } from '../httpClient.ts';
 import { heartbeatMsMax } from '../limits.ts';
 import { fetchPeer } from '../peerLogin.ts';
+import { noteFailure } from '../silence.ts';
 import { deployKeyIn } from './deployKey.ts';
 
 /** A body and its type. */
@@ -85,8 +86,9 @@ export async function firstResponse(
   for (const url of urls) {
     try {
       return { response: await fetchPeer(url + path, { method, headers, ...(form && { body: form.body }) }), url };
-    } catch {
-      // This peer is not reachable. The next one may be.
+    } catch (error) {
+      // The next peer may be reachable.
+      noteFailure(url, error);
     }
   }
   throw new Exit(3, unreachable(urls, flags.data));

@@ -1,12 +1,12 @@
 import { splitAddress } from '../../base/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
 import { encodeCommands, type RedisReply, ReplyReader } from '../../resp/index.ts';
+import { chosenLogin } from '../contexts/chosenContext.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, presentPeers } from '../httpClient.ts';
 import { portMax, redisReplyMsMax } from '../limits.ts';
 import { dataDefault } from '../localPeers.ts';
 import { useLogin } from '../peerLogin.ts';
-import { readLogin } from '../storedLogin.ts';
 import { redisAddresses } from '../transfer/redisAddresses.ts';
 import { bareReply, formatReply } from '../transfer/redisReply.ts';
 import { openRedisSocket, type RedisAddress } from '../transfer/redisSocket.ts';
@@ -33,7 +33,7 @@ export async function redis(words: readonly string[], flags: RedisFlags): Promis
 /** The address in the options, completed by a peer on this machine; without any, a peer of the system of the login. */
 async function addressFor({ host, port, data }: RedisFlags): Promise<RedisAddress> {
   const here = presentPeers(data).filter(({ redis }) => redis !== '');
-  const login = here.length > 0 ? undefined : readLogin();
+  const login = here.length > 0 ? undefined : chosenLogin();
   if (login !== undefined) useLogin(login);
   if (host !== undefined) return { host, port: port ?? usual.port };
 

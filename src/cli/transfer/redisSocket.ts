@@ -3,6 +3,7 @@ import { connect as connectTls } from 'node:tls';
 import { formatAddress } from '../../base/index.ts';
 import type { PeerLogin } from '../../httpApi/client/index.ts';
 import { trusting } from '../../security/index.ts';
+import { localAddressOf } from '../contexts/sshForwarding.ts';
 import { connectMsMax } from '../limits.ts';
 import { isHandshakeError, loginFor } from '../peerLogin.ts';
 
@@ -24,8 +25,10 @@ export async function openRedisSocket(at: RedisAddress): Promise<Socket> {
   return opened(connect(at), 'connect');
 }
 
-async function loggedIn(at: RedisAddress, { user, password, authority }: PeerLogin): Promise<Socket> {
-  const socket = await opened(connectTls({ ...at, ...trusting(authority) }), 'secureConnect');
+async function loggedIn(at: RedisAddress, { user, password, isToken, authority }: PeerLogin): Promise<Socket> {
+  if (isToken) throw new Error('a token is for applications, and this command needs the login of a user');
+
+  const socket = await opened(connectTls({ ...(await localAddressOf(at)), ...trusting(authority) }), 'secureConnect');
   socket.write(`AUTH ${user} ${password}\r\n`);
 
   const reply = await new Promise<string>((resolve, reject) => {

@@ -6,6 +6,8 @@ import { trusting } from '../../security/index.ts';
 export interface PeerLogin {
   readonly user: string;
   readonly password: string;
+  /** `user` is the name of a token. */
+  readonly isToken?: true;
   /** The certificate of the system's authority, as PEM. */
   readonly authority: string;
 }
@@ -26,7 +28,9 @@ export async function securedFetch(url: URL, login: PeerLogin, init: PeerRequest
   return responseTo(request({ ...trusting(login.authority), ...at, method, headers: all, signal }).end(body));
 }
 
-export function authorizationOf({ user, password }: PeerLogin): string {
+export function authorizationOf({ user, password, isToken }: PeerLogin): string {
+  if (isToken) return `Token ${user}:${password}`;
+
   return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
 }
 
