@@ -38,6 +38,7 @@ const needed = [
   { program: 'mmdebstrap', debian: 'mmdebstrap' },
   { file: '/var/lib/dpkg/info/busybox-static.list', debian: 'busybox-static' },
   { program: 'zsh', debian: 'zsh' },
+  { program: 'tmux', debian: 'tmux' },
   { program: 'fish', debian: 'fish' },
   { program: 'openssl', debian: 'openssl' },
   { file: '/usr/lib/postgresql/*/bin/initdb', debian: 'postgresql' },

@@ -23,6 +23,7 @@ export function addAccessCommands(program: Command, ofPeers: readonly [http: Opt
     .action(async (peer, options) => (await import('./access/expel.ts')).expel(peer, options));
 
   addUserCommands(program, ofPeers);
+  addTokenCommands(program, ofPeers);
 
   program
     .command('audit')
@@ -94,6 +95,24 @@ function addUserCommands(program: Command, [anyHttp, dataOfPeers]: readonly [htt
     .addOption(anyHttp)
     .addOption(dataOfPeers)
     .action(async (options) => (await import('./access/user.ts')).listUsers(options));
+}
+
+function addTokenCommands(program: Command, [anyHttp, dataOfPeers]: readonly [http: Option, data: Option]): void {
+  const token = program.command('token').description('Manage logins that are limited to some applications, as for CI.');
+  const add = (line: string, about: string): Command =>
+    token.command(line).description(about).addOption(anyHttp).addOption(dataOfPeers);
+
+  add('create <name>', 'Print a new token. With it in SELFMAN_TOKEN, commands need no other setting.')
+    .requiredOption('--app <name,...>', 'its applications; shop-* stands for all that begin with shop-')
+    .option('--expires <time>', 'how long it works, such as 12h or 365d', '90d')
+    .option('--address <host[:port],...>', 'where its users reach the servers (default: the addresses of the peers)')
+    .action(async (name, options) => (await import('./access/token.ts')).createToken(name, options));
+  add('list', 'List the tokens, without their secrets.')
+    .option('--json', 'print them as JSON')
+    .action(async (options) => (await import('./access/token.ts')).listTokens(options));
+  add('revoke <name>', 'Remove a token, and end its open connections.').action(async (name, options) =>
+    (await import('./access/token.ts')).revokeToken(name, options),
+  );
 }
 
 function addRemoteCommands(program: Command, [anyHttp, dataOfPeers]: readonly [http: Option, data: Option]): void {

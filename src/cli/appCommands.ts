@@ -29,12 +29,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
   add(program, 'open <name>', 'Open an application or APP.SERVICE in the browser.').action(async (name, options) =>
     (await import('./apps/apps.ts')).open(name, options),
   );
-  add(program, 'run', 'Run a command with the files and settings of an application.')
-    .argument('<name>', 'the application; APP.SERVICE uses the variables, image and folder of that service')
-    .argument('<command...>', 'the command and its arguments')
-    .option('--service <name>', 'the service, if the name has none (default: the first one)')
-    .passThroughOptions()
-    .action(async (name, words, options) => (await import('./apps/apps.ts')).run(name, words, options));
+  addAccessCommands(program, add);
   addAppsCommand(program, add);
   addFilesCommand(program, add);
   addSecretsCommand(program, add);
@@ -81,6 +76,31 @@ function addDeployCommand(program: Command, add: Add): void {
     )
     .option('--leave-data', 'go on although a renamed service gets an empty database or folder')
     .action(async (folder, options) => (await import('./apps/deploy.ts')).deploy(folder, options));
+}
+
+function addAccessCommands(program: Command, add: Add): void {
+  const noTerminal = new Option('-T, --no-tty', 'give it pipes although this is a terminal');
+
+  add(program, 'run', 'Run a command with the files and settings of an application.')
+    .argument('<name>', 'the application; APP.SERVICE uses the variables, image and folder of that service')
+    .argument('<command...>', 'the command and its arguments')
+    .option('--service <name>', 'the service, if the name has none (default: the first one)')
+    .addOption(noTerminal)
+    .passThroughOptions()
+    .action(async (name, words, options) => (await import('./apps/access/exec.ts')).run(name, words, options));
+
+  add(program, 'exec', 'Open a shell in a running instance, or run a program there.')
+    .argument('<name>', 'an application, or its service or instance: shop, shop.web or shop.web.3')
+    .argument('[command...]', 'the program and its arguments (default: bash or sh; for a database psql)')
+    .option('-u, --user <user>', 'in a container: root, or numbers as UID[:GID] (default: that of the service)')
+    .addOption(noTerminal)
+    .passThroughOptions()
+    .action(async (name, words, options) => (await import('./apps/access/exec.ts')).exec(name, words, options));
+
+  add(program, 'proxy', 'Serve a database, or any port of a service, on this machine.')
+    .argument('<app.service>', 'the service, such as shop.db')
+    .argument('[ports]', 'REMOTE, LOCAL:REMOTE or LOCAL: (default: a free port here, and the usual one there)')
+    .action(async (name, ports, options) => (await import('./apps/access/proxy.ts')).proxy(name, ports, options));
 }
 
 function addAppsCommand(program: Command, add: Add): void {

@@ -30,3 +30,8 @@ export function printableJson(value: unknown, indent = 0): string {
   const json = String(JSON.stringify(value, undefined, indent));
   return json.replace(/[\x7f-\x9f\p{Cf}\p{Zl}\p{Zp}]/gu, (found) => found.split('').map(escaped).join(''));
 }
+
+/** Returns a time such as `2026-12-21 03:00 UTC`. */
+export function timeText(atMs: number): string {
+  return `${new Date(atMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}

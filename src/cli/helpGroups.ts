@@ -10,6 +10,8 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     rollback: 'go back to an earlier release',
     secrets: 'set values that only an application sees',
     run: 'run a command beside an application',
+    exec: 'open a shell in a running instance',
+    proxy: 'reach a database or a port from this machine',
     scale: 'set the number of instances',
     backups: 'list, make or restore backups of all data',
     why: 'explain an application, a peer or a cell',
@@ -61,6 +63,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Access:': {
     user: 'add, list or remove users',
+    token: 'create, list or revoke logins for CI',
     login: 'use a system from this machine',
     context: 'list the systems of this machine, or choose one',
     ca: 'print or replace the certificate of the system',

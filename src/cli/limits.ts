@@ -121,3 +121,9 @@ export const consoleCheckMs = 2_000;
 export const sshConnectSecondsMax = 10;
 export const sshAliveSeconds = 5;
 export const sshErrorLengthMax = 2_000;
+
+/** How often a command with a terminal tells its peer that it is still there. It also keeps the connection open. */
+export const terminalPresenceMs = 3_000;
+/** The open connections of `proxy`, and the time after which a new one tries another peer. */
+export const proxyConnectionsMax = 1_000;
+export const proxyConnectMsMax = 5_000;

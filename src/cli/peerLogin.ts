@@ -1,5 +1,5 @@
 import { formatAddress, must, splitAddress } from '../base/index.ts';
-import { type PeerLogin, type PeerRequest, securedFetch } from '../httpApi/client/index.ts';
+import { type PeerLogin, type PeerRequest, plainFetch, securedFetch } from '../httpApi/client/index.ts';
 import { systemHeader } from '../httpApi/index.ts';
 import { authorityHashOf, localLogin, readKeys } from '../security/index.ts';
 import { localAddressOf, useSshRoutes } from './contexts/sshForwarding.ts';
@@ -79,7 +79,7 @@ async function send(url: URL, request: PeerRequest): Promise<Response> {
     }
   }
 
-  const response = await fetch(url, request as RequestInit).catch((error: Error) => {
+  const response = await plainFetch(url, request).catch((error: Error) => {
     throw isCertificateError(error.cause) ? new LoginNeeded() : error;
   });
 

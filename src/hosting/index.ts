@@ -165,6 +165,7 @@ export {
 export type { PlacedApp } from './order.ts';
 export {
   type Assignment,
+  databaseRunOf,
   type Route,
   type Runner,
   type RunnerOrder,

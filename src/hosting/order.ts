@@ -367,6 +367,30 @@ export function runOf(
   };
 }
 
+/** A command with the programs of a database, and the variables by which they log in to it. */
+export function databaseRunOf(
+  app: App,
+  release: Release,
+  database: StoredService,
+  { id, command }: Pick<Run, 'id' | 'command'>,
+): Assignment {
+  const { container, name } = database;
+  const run = {
+    ...runOf(app, release, { id, command }),
+    ...surroundings(release, { ...database, uses: [name] }),
+    container: undefined,
+    isolation: 'any',
+  } as const;
+  if (container === undefined) return run;
+
+  const login = `export PGHOST=${name} PGUSER="\${POSTGRES_USER:-postgres}" PGPASSWORD="$POSTGRES_PASSWORD"`;
+  return {
+    ...run,
+    ...containerOf(app, { ...container, mounts: [] }, database),
+    command: `${login}; export PGDATABASE="\${POSTGRES_DB:-$PGUSER}"\n${command}`,
+  };
+}
+
 /** `hosts`: the other peers with instances of the application. */
 function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
   const base = baseOf(app);

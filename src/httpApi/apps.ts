@@ -168,6 +168,17 @@ export interface CertificateReport {
   readonly retryAtMs?: number;
 }
 
+/** The parts of the URL of a service, other than the address at which an operator reaches it. */
+export interface TunnelReport {
+  /** `http`, `tcp`, `postgres` or `redis`. */
+  readonly scheme: string;
+  /** The port in a container. */
+  readonly port?: number | undefined;
+  readonly user?: string | undefined;
+  readonly password?: string | undefined;
+  readonly database?: string | undefined;
+}
+
 /** A line of the response to a deployment or a command: its output, or its outcome. */
 export type DeployLine =
   /** An empty text is a heartbeat. */
@@ -175,7 +186,7 @@ export type DeployLine =
   /** Output of a command, which may be binary. `bytes`: in base64. */
   | { readonly kind: 'output'; readonly bytes: string; readonly isError: boolean }
   /** The command with this ID accepts input from now on. */
-  | { readonly kind: 'begun'; readonly id: string }
+  | { readonly kind: 'begun'; readonly id: string; readonly hasTerminal?: true }
   | { readonly kind: 'release'; readonly release: number }
   | { readonly kind: 'stream'; readonly stream: StreamReport }
   | { readonly kind: 'exit'; readonly code: number }

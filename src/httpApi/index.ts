@@ -11,6 +11,7 @@ export type {
   GivenDomain,
   LogReport,
   Remembered,
+  TunnelReport,
 } from './apps.ts';
 export { isRollingOut, stateOfApp } from './apps.ts';
 export type { AuditReport, RotationReport } from './audit.ts';
@@ -93,6 +94,7 @@ export {
   uploadPartBytes,
 } from './streams.ts';
 export { otherSystemStatus, systemHeader } from './systemHeader.ts';
+export type { NewToken, TokenReport } from './tokens.ts';
 export {
   isUnderWay,
   packageBytesMax,

@@ -90,6 +90,8 @@ const rows = {
   /** The setting `notify-keyspace-events`. */
   keyspaceEvents: { name: 'hosting/keyspace-events', type: 'text', isSaved: false },
   users: { name: 'user/', type: 'json', isSaved: true },
+  /** A restore would bring revoked ones back. */
+  tokens: { name: 'hosting/token/', type: 'json', isSaved: false },
   /** The peers of a system with TLS, by the hashes of their keys. */
   peers: { name: 'peer/', type: 'json', isSaved: false },
   invitations: { name: 'invitation/', type: 'json', isSaved: false },

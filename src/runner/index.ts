@@ -1,12 +1,15 @@
 /** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
 export { blobFolderOf, checkBlobFolder, containerSupport, type ImageJob } from './drivers/index.ts';
-export type { HostCertificate } from './ingress/index.ts';
+export type { CommandClient, HostCertificate } from './ingress/index.ts';
 export type { Job, JobOutcome } from './jobs.ts';
 export {
   ChildSockets,
+  dialLocalPort,
   hasToken,
   isNetwork,
+  type LocalAddress,
+  LocalPort,
   type PathOrder,
   peerHeader,
   peerPathPrefix,
@@ -16,6 +19,7 @@ export {
   viewerPathPrefix,
 } from './links/index.ts';
 export {
+  canOpenTerminal,
   closeInheritedFiles,
   findProgram,
   Guard,
@@ -31,14 +35,17 @@ export {
   restrictAppsFolder,
   signal,
   storesName,
+  type TerminalRequest,
+  type TerminalSize,
 } from './machine/index.ts';
 export type {
-  ClientEvent,
   CommandOrder,
   CommandReport,
+  CommandRoute,
   DataMessage,
   JobReport,
   Output,
+  PeerMessage,
   RunnerMessage,
   RunnerSettings,
   StateReport,
@@ -46,4 +53,4 @@ export type {
 } from './messages.ts';
 export { type ImageTrial, writeLocalCopy } from './postgres/index.ts';
 export { buildCommand, pack, unpack } from './release/index.ts';
-export type { ClientTask, CommandTask, PlacedTask } from './workload/index.ts';
+export type { ClientTask, CommandTask, ExecTask, PlacedTask } from './workload/index.ts';

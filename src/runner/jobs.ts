@@ -3,20 +3,23 @@ import type { PinnedImage } from '../hosting/index.ts';
 import { type ConversionHost, type ConversionJob, runConversion } from './conversionJob.ts';
 import type { ImageJob, ImageJobs, TrialJob } from './drivers/index.ts';
 import type { ImageTrial } from './postgres/index.ts';
+import type { TunnelEntry, TunnelJob, Tunnels } from './tunnels.ts';
 
-/** Long work for a client that waits at this peer. It ends when that client leaves. */
-export type Job = ImageJob | TrialJob | ConversionJob;
+/** Work for a client that waits at this peer. It ends when that client leaves. */
+export type Job = ImageJob | TrialJob | ConversionJob | TunnelJob;
 
 export interface JobResults {
   readonly image: PinnedImage;
   readonly trial: ImageTrial;
   readonly conversion: undefined;
+  readonly tunnel: TunnelEntry;
 }
 
 export type JobOutcome<Kind extends Job['kind'] = Job['kind']> = Result<JobResults[Kind], string>;
 
 export interface JobsHost extends ConversionHost {
   readonly images: ImageJobs;
+  readonly tunnels: Tunnels;
   /** Returns the name of this peer. */
   self(): string;
 }
@@ -60,6 +63,8 @@ export class Jobs {
         return host.servers.tryImage(job, signal);
       case 'conversion':
         return runConversion(host, job, say, signal);
+      case 'tunnel':
+        return host.tunnels.entryTo(job.target);
     }
   }
 }

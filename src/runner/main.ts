@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { shortDigest, type Throttling } from '../hosting/index.ts';
+import { shortDigest, type Throttling, type UsedService } from '../hosting/index.ts';
 import { authenticator, keepTickShape } from '../network/index.ts';
 import { DataTier } from './dataTier.ts';
 import { Containers, containerSupport, ImageJobs, Images, ServerContainers } from './drivers/index.ts';
@@ -21,6 +21,7 @@ import { closeInheritedFiles, imagesName, Machine, orphanMsMax, spaceOf, storesN
 import type { JobReport, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
 import { ServicePorts } from './servicePorts.ts';
 import { TaskList } from './taskList.ts';
+import { Tunnels } from './tunnels.ts';
 import { type PlacedTask, servesRequests, type WorkloadTask } from './workload/index.ts';
 
 closeInheritedFiles();
@@ -150,6 +151,7 @@ const jobs = new Jobs({
   workloads,
   servers,
   images: new ImageJobs(machine, images),
+  tunnels: new Tunnels({ router: tcpRouter, admit: (app, service, client) => data.admit(app, service, client), urlOf }),
   partsOf: (database) => data.partsOf(database),
   self: () => data.order?.self ?? '',
 });
@@ -177,13 +179,13 @@ const olderPeerPort = new OlderPeerPort(settings.relayHost, {
 async function servicesFor({ app, uses }: WorkloadTask): Promise<ReadonlyMap<string, string>> {
   const urls = uses
     .filter(({ isStore }) => !isStore)
-    .map(async (used) => {
-      const { service, isDatabase, extensions } = used;
-      const url = await (isDatabase ? data.urlOf(app, service, extensions) : servicePorts.urlOf(app, used));
-      return [service, url] as const;
-    });
+    .map(async (used) => [used.service, await urlOf(app, used)] as const);
 
   return new Map(await Promise.all(urls));
+}
+
+function urlOf(app: string, used: UsedService): Promise<string> {
+  return used.isDatabase ? data.urlOf(app, used.service, used.extensions) : servicePorts.urlOf(app, used);
 }
 
 function servePeer(stream: Socket): void {
@@ -244,13 +246,20 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     return;
   }
 
+  if (order.kind === 'commandRoute') {
+    ingress.containers.commands = order.address;
+    return;
+  }
+
   if (order.kind === 'data') return data.follow(order);
   if (order.kind === 'input') {
     void tasks.read(order).then(() => send({ kind: 'command', id: order.id, hasRead: true }));
     return;
   }
 
-  if (order.kind === 'image' || order.kind === 'trial' || order.kind === 'conversion') return runJob(order);
+  if (order.kind === 'resize') return tasks.resize(order);
+  if (order.kind === 'image' || order.kind === 'trial' || order.kind === 'conversion' || order.kind === 'tunnel')
+    return runJob(order);
   if (order.kind === 'left') jobs.cancel(order.id);
   if (order.kind !== 'command') return tasks.onClientEvent(order);
 

@@ -11,7 +11,8 @@ import type {
 import type { HandoverMessage } from '../network/index.ts';
 import type { HostCertificate } from './ingress/index.ts';
 import type { Job, JobOutcome } from './jobs.ts';
-import type { PathOrder, SocketNote, StreamRequest, TrustedPeers, VideoRoute } from './links/index.ts';
+import type { LocalAddress, PathOrder, SocketNote, StreamRequest, TrustedPeers, VideoRoute } from './links/index.ts';
+import type { TerminalRequest, TerminalSize } from './machine/index.ts';
 import type { ClientTask, PackedRelease, PlacedTask } from './workload/index.ts';
 
 /** The desired state of the runner. The peer sends all of it each time. */
@@ -38,12 +39,24 @@ export interface TaskOrder extends TrustedPeers {
   readonly video?: VideoRoute | undefined;
 }
 
+/** The place at which the peer takes the connections of commands; missing: the ingress refuses them. */
+export interface CommandRoute {
+  readonly kind: 'commandRoute';
+  readonly address?: LocalAddress | undefined;
+}
+
 /** A command that an operator runs once, beside the instances of an application. */
 export interface CommandOrder {
   readonly kind: 'command';
   readonly task: ClientTask;
   /** Whether the client sends input. Otherwise standard input is empty. */
   readonly hasInput: boolean;
+  readonly terminal?: TerminalRequest | undefined;
+}
+
+export interface TerminalResize extends TerminalSize {
+  readonly kind: 'resize';
+  readonly id: string;
 }
 
 /** The client of a command has received a chunk of output, or has left. In that case the command is stopped. */
@@ -75,10 +88,12 @@ export interface DataReport {
 /** All messages from a peer to its runner. */
 export type PeerMessage =
   | TaskOrder
+  | CommandRoute
   | CommandOrder
   | Job
   | ClientEvent
   | CommandInput
+  | TerminalResize
   | DataMessage
   | PathOrder
   | HandoverMessage<SocketNote>;

@@ -3,24 +3,42 @@ import { join } from 'node:path';
 import { type Duplex, PassThrough } from 'node:stream';
 import type { RunnerReport, Traffic } from '../hosting/index.ts';
 import { Build } from './instance/build.ts';
-import { Command } from './instance/command.ts';
+import { Command, type CommandInit } from './instance/command.ts';
+import { Exec } from './instance/exec.ts';
 import { Files } from './instance/files.ts';
 import type { Instance } from './instance/instance.ts';
 import { Program } from './instance/program.ts';
 import type { Workloads } from './instance/workloads.ts';
 import { failurePollMs, freeDiskBytesMin, measureMs } from './limits.ts';
 import type { PortOfService } from './links/index.ts';
-import { KeptLogs, logCleanupMs, type Machine, machineMemory, processes, remove, spaceOf } from './machine/index.ts';
-import type { ClientEvent, CommandInput, CommandOrder } from './messages.ts';
+import {
+  KeptLogs,
+  logCleanupMs,
+  type Machine,
+  machineMemory,
+  processes,
+  remove,
+  spaceOf,
+  Terminal,
+} from './machine/index.ts';
+import type { ClientEvent, CommandInput, CommandOrder, TerminalResize } from './messages.ts';
 import { Standby } from './release/index.ts';
-import { type CommandTask, isContainerTask, type PackedRelease, type PlacedTask, type Task } from './workload/index.ts';
+import {
+  type ClientTask,
+  type CommandTask,
+  isContainerTask,
+  type PackedRelease,
+  type PlacedTask,
+  type Task,
+} from './workload/index.ts';
 
 /** A command of an operator. */
 interface ClientCommand {
-  readonly command: Command | Build;
+  readonly command: Command | Build | Exec;
   /** Callbacks for when the client has received a piece of output, the oldest first. */
   readonly acknowledgements: (() => void)[];
   readonly input: PassThrough | undefined;
+  readonly terminal: Terminal | undefined;
 }
 
 /** Everything that runs on this machine for applications. */
@@ -134,7 +152,10 @@ export class TaskList {
   }
 
   /** Runs a command of an operator. */
-  run({ task, hasInput }: CommandOrder, print: (chunk: Buffer, isError: boolean) => void): Promise<number> {
+  run(
+    { task, hasInput, terminal: size }: CommandOrder,
+    print: (chunk: Buffer, isError: boolean) => void,
+  ): Promise<number> {
     const folder = join(this.#folder, `${task.app}.${task.id}`);
     const taken: (() => void)[] = [];
     const printed = (chunk: Buffer, isError: boolean): void | Promise<void> => {
@@ -145,16 +166,31 @@ export class TaskList {
     };
 
     const input = hasInput ? new PassThrough() : undefined;
-    const command =
-      task.kind === 'build'
-        ? new Build(task, folder, this.#machine, printed)
-        : new Command(task, folder, this.#workloads, { print: printed, input });
+    const terminal = size && new Terminal(size);
+    const command = this.#beginCommand(task, folder, { print: printed, input, terminal });
 
-    this.#commands.set(task.id, { command, acknowledgements: taken, input });
+    this.#commands.set(task.id, { command, acknowledgements: taken, input, terminal });
     return command.code.finally(() => {
       this.#commands.delete(task.id);
       void remove(folder);
     });
+  }
+
+  #beginCommand(task: ClientTask, folder: string, init: CommandInit): ClientCommand['command'] {
+    switch (task.kind) {
+      case 'build':
+        return new Build(task, folder, this.#machine, init.print);
+      case 'command':
+        return new Command(task, folder, this.#workloads, init);
+      case 'exec': {
+        const instance = this.#instances.get(`${task.app}.${task.instance}`);
+        return new Exec(task, instance instanceof Program ? instance : undefined, init);
+      }
+    }
+  }
+
+  resize({ id, columns, rows }: TerminalResize): void {
+    this.#commands.get(id)?.terminal?.resize({ columns, rows });
   }
 
   onClientEvent({ kind, id }: ClientEvent): void {

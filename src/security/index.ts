@@ -26,7 +26,7 @@ export { joinKeyIn, keyFileName, keyFileNames, type PeerKeys, readKeys, writeKey
 export { readLine } from './lineSocket.ts';
 export { localLogin, localPassword, localUser } from './localLogin.ts';
 export { parseLogin, textOfLogin } from './loginLine.ts';
-export { type Admission, PeerCredential } from './peerCredential.ts';
+export { type Admission, PeerCredential, peersName } from './peerCredential.ts';
 export { hostsAt, KeyDistribution, type Verdict } from './peerKey/keyDistribution.ts';
 export { answerKeyRequest, type KeyDecision, keyIn, requestKey } from './peerKey/keyRequest.ts';
 export { isOnAnyMachine, machineAddresses, plainAddress } from './peerKey/machineAddresses.ts';

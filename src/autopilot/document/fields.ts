@@ -150,6 +150,12 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     about: 'public services without a domain get a name below it at their next deployment',
     alsoCalled: ['base-domain', 'wildcard'],
   },
+  commands: {
+    name: 'commands',
+    notation: choice(['private', 'public']),
+    about: 'public: commands with a token also reach the system at port 443',
+    alsoCalled: ['api', 'admin'],
+  },
   'backup.folder': {
     name: 'backup.folder',
     notation: folder,

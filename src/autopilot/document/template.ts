@@ -8,6 +8,7 @@ import { webAddress } from './notation.ts';
 const examples = flatten({
   ...defaultSettings,
   baseDomain: 'apps.example.org',
+  commands: 'private',
   backup: {
     folder: '/srv/backups',
     repository: 'https://KEY:SECRET@s3.example.org/BUCKET',

@@ -88,8 +88,12 @@ export function announcedAddress({ self, peers }: Pick<StatusReport, 'self' | 'p
 }
 
 /** Returns the login text that `selfman login` accepts. */
-function loginLine(user: string, password: string, { peers, self }: StatusReport): string {
+function loginLine(user: string, password: string, report: StatusReport): string {
+  return textOfLogin({ authorityHash: authorityHash(), user, password, contacts: contactsIn(report) });
+}
+
+/** Returns the HTTP addresses for a login: that of the reporting peer first. */
+export function contactsIn({ peers, self }: StatusReport): readonly string[] {
   const others = peers.filter(({ status, http }) => status === 'alive' && http !== '' && http !== self.http);
-  const contacts = [self.http, ...others.map(({ http }) => http)].slice(0, contactsMax);
-  return textOfLogin({ authorityHash: authorityHash(), user, password, contacts });
+  return [self.http, ...others.map(({ http }) => http)].slice(0, contactsMax);
 }

@@ -1,16 +1,15 @@
 import { LogFollower, type LogWindow, refusalIn } from '../../httpApi/client/index.ts';
 import type { PeerReport } from '../../httpApi/index.ts';
+import { parseDuration } from '../duration.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { logMsMax } from '../limits.ts';
 import { SystemClient } from '../systemClient.ts';
 
-const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-
 /** Returns the time that `--since` names: one ago such as `10m` or `1h30m`, or one in UTC as the logs show it. */
 export function sinceMsOf(text: string, nowMs: number, option = '--since'): number {
-  const parts = /^(\d+[smhd])+$/.test(text) ? [...text.matchAll(/(\d+)(\w)/g)] : [];
-  if (parts.length > 0) return parts.reduce((ms, [, count, unit]) => ms - Number(count) * unitMs[unit!]!, nowMs);
+  const agoMs = parseDuration(text);
+  if (agoMs !== undefined) return nowMs - agoMs;
 
   const [, day, time = '00:00', zone = 'Z'] =
     /^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+)(Z|[+-]\d\d:\d\d)?)?$/.exec(text) ?? [];

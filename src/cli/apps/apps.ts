@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
-import { shellWord } from '../../base/index.ts';
 import type { AppReport, DataReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
@@ -8,7 +7,6 @@ import { logLinesDefault, logPollMs } from '../limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { AppLogs, sinceMsOf } from './appLogs.ts';
 import { deployKeyIn } from './deployKey.ts';
-import { runRemotely } from './remoteCommand.ts';
 import { followRollout } from './rollout.ts';
 import { parseAppName } from './serviceName.ts';
 
@@ -54,19 +52,6 @@ export async function rollback(name: string, { to, ...flags }: PeerFlags & { rea
   const query = to === undefined ? '' : `?to=${to.replace(/^v/, '')}`;
   const { release = 0 } = await change(`/apps/${name}/rollback${query}`, flags);
   await followRollout(name, release, flags);
-}
-
-/** Runs a command with the files and settings of an application, and passes on input, output and the exit code. */
-export async function run(
-  name: string,
-  given: readonly string[],
-  flags: PeerFlags & { readonly service?: string },
-): Promise<void> {
-  const { app, part: service } = parseAppName(name, flags.service);
-  const words = given[0] === '--' ? given.slice(1) : given;
-  const command = words.length === 1 ? words[0]! : words.map(shellWord).join(' ');
-
-  await runRemotely({ app, command, service, input: process.stdin, output: process.stdout }, flags);
 }
 
 export async function appNamed(name: string, flags: PeerFlags): Promise<AppReport> {

@@ -3,10 +3,10 @@ import { type AppReport, atParameter } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { deployPollMs, leadMsMax } from '../limits.ts';
+import { holderOf } from './access/remoteCommand.ts';
 import { change, reportOf } from './appData.ts';
 import { followLines } from './deployLines.ts';
 import { PatientReader } from './patientReader.ts';
-import { holderOf } from './remoteCommand.ts';
 import { parseServiceName } from './serviceName.ts';
 
 /** Converts the folder of a service, and waits for the result. `name`: `APP.SERVICE`. */

@@ -14,9 +14,11 @@ export interface Form {
   readonly type: string;
 }
 
+export type Begun = Extract<DeployLine, { readonly kind: 'begun' }>;
+
 interface FollowOptions {
-  /** Called with the ID of a command that accepts input, and the URL of its peer. */
-  readonly begun?: (id: string, url: string) => void;
+  /** Called when a command accepts input, with the URL of its peer. */
+  readonly begun?: (line: Begun, url: string) => void;
   readonly output?: Writable;
   /** The advice if the response breaks off. */
   readonly afterBreak: string;
@@ -37,7 +39,7 @@ export async function followLines(
     if (line.kind === 'text') process.stdout.write(line.text);
     else if (line.kind === 'output')
       await write(line.isError ? process.stderr : output, Buffer.from(line.bytes, 'base64'));
-    else if (line.kind === 'begun') begun?.(line.id, url);
+    else if (line.kind === 'begun') begun?.(line, url);
     else if (line.kind !== 'stream') return line;
   }
 

@@ -6,4 +6,11 @@ export { type PeerFetch, runningPeer } from './peerFetch.ts';
 export { httpAddressOf, reachablePeers } from './reachablePeers.ts';
 export { refusalIn } from './refusal.ts';
 export { type AllowedHosts, originProblem } from './requestOrigin.ts';
-export { authorizationOf, type PeerLogin, type PeerRequest, responseTo, securedFetch } from './securedFetch.ts';
+export {
+  authorizationOf,
+  type PeerLogin,
+  type PeerRequest,
+  plainFetch,
+  responseTo,
+  securedFetch,
+} from './securedFetch.ts';

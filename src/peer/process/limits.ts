@@ -222,3 +222,24 @@ export const orphanSweepMs = 3_600_000;
 export const orphanPageRows = 1_000;
 /** The time in which a container must end for its conversion, beyond its own grace period. */
 export const conversionStopMsMax = 120_000;
+/** Timeout for the body of an HTTP request. */
+export const httpBodyMsMax = 300_000;
+/** The tokens of a system, the applications of one, and its longest life: five years. */
+export const tokensMax = 1_000;
+export const tokenAppsMax = 100;
+export const tokenSecondsMax = 5 * 366 * 86_400;
+/** How often a response that lasts checks its token. */
+export const tokenRecheckMs = 1_000;
+/** Connections to the HTTP interface through the ingress: in all, and from one address. */
+export const publicConnectionsMax = 1_000;
+export const publicShareMax = 200;
+/** An address with this many failed logins is refused for the rest of the window. So many addresses are counted. */
+export const publicFailuresMax = 10;
+export const loginWindowMs = 60_000;
+export const publicAddressesMax = 10_000;
+/** A command with a terminal ends when its client has been silent for this long. */
+export const terminalSilenceMsMax = 30_000;
+/** Maximum number of columns and of rows of a terminal. */
+export const terminalSideMax = 9_999;
+/** The audit trail cuts the value of a parameter to this length. */
+export const auditedLengthMax = 200;

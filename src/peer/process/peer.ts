@@ -116,6 +116,7 @@ export class Peer {
       storedVideos: () => this.#streams.stored,
     });
     this.#openSecurity();
+    this.#policy.onRead = ({ commands }) => void this.#serveCommands(commands === 'public');
     runtime.redis = localAddress(options, options.redis, this.redis).replace(/^(0\.0\.0\.0|\[::\]):/, '127.0.0.1:');
     this.#peerKey = parts.peerKey && new PeerKeyService(parts, parts.peerKey, () => this.#systemId);
     if (runtime.runner !== undefined) runtime.runner.clearance = this.#peerKey?.registration;
@@ -332,6 +333,16 @@ export class Peer {
       membership: () => this.#membership(),
       onExpelled: () => startupStatus.tell(expelledText(this.data), true),
     });
+  }
+
+  /** After a failure the next read of the policy tries again. */
+  async #serveCommands(isPublic: boolean): Promise<void> {
+    const { http, runtime } = this.#parts;
+    const port = http?.publicCommands;
+    if (port === undefined || this.#stopped !== undefined) return;
+
+    if (!isPublic) port.close();
+    runtime.runner?.routeCommands(isPublic ? await port.open().catch(() => undefined) : undefined);
   }
 
   #createMaintenance(): Maintenance {

@@ -1,16 +1,20 @@
 import type { Socket } from 'node:net';
 import { dataNameOf, type Endpoint, hasRequestLimits, type Route } from '../../hosting/index.ts';
-import type { TcpTarget } from '../links/index.ts';
+import { peersName } from '../../security/index.ts';
+import type { LocalAddress, TcpTarget } from '../links/index.ts';
 import type { Certificates } from './certificates.ts';
 import { headersMsMax } from './limits.ts';
 import type { Bypass } from './port.ts';
 import type { RouteTable } from './routeTable.ts';
+import { passCommand } from './tls/commandPassage.ts';
 import { readServerName } from './tls/serverName.ts';
 
 /** The two further ways to a container that gets requests: its published port, and TLS that it ends itself. */
 export class ContainerRoutes {
   /** Passes a connection to an instance unread. */
   pass = (client: Socket, _target: TcpTarget): void => void client.destroy();
+  /** Missing unless the peer serves commands at the ingress. */
+  commands: LocalAddress | undefined;
   readonly #table: RouteTable;
   readonly #certificates: Certificates;
   #withOwnTls: readonly Endpoint[] = [];
@@ -68,9 +72,11 @@ export class ContainerRoutes {
 
   /** For the ports of the ingress. */
   readonly bypassByName: Bypass = (client, protocol, serve) => {
-    if (protocol !== 'tls' || this.#withOwnTls.length === 0) return serve();
+    if (protocol !== 'tls' || (this.#withOwnTls.length === 0 && this.commands === undefined)) return serve();
 
     readServerName(client, headersMsMax, (name = '') => {
+      if (name === peersName) return passCommand(client, this.commands);
+
       const endpoint = this.tlsServerFor(name);
 
       if (endpoint === undefined) serve();

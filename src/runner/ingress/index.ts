@@ -9,4 +9,5 @@ export { PeerLinks } from './peerLinks.ts';
 export { RequestLog } from './requestLog.ts';
 export { RequestTracker } from './requestTracker.ts';
 export { affinityKeyOf } from './sessionAffinity.ts';
+export type { CommandClient } from './tls/commandPassage.ts';
 export { TrustedProxies } from './trustedProxies.ts';

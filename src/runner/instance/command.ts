@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import { ErrorTail, type Print, type ProcessGroup } from '../machine/index.ts';
+import { ErrorTail, type Print, type ProcessGroup, type Terminal } from '../machine/index.ts';
 import type { CommandTask, StorageClaim, Workload } from '../workload/index.ts';
 import { exitOf } from './exit.ts';
 import { Instance } from './instance.ts';
@@ -9,6 +9,8 @@ export interface CommandInit {
   readonly print: Print;
   /** Standard input; missing: it is empty. */
   readonly input?: Readable | undefined;
+  /** Missing: it gets pipes. */
+  readonly terminal?: Terminal | undefined;
 }
 
 /** A command that runs once: a job, the preparation of a release, or a command of an operator. */
@@ -19,12 +21,12 @@ export class Command extends Instance<CommandTask> {
   #group: ProcessGroup | undefined;
   readonly code: Promise<number>;
 
-  constructor(task: CommandTask, folder: string, workloads: Workloads, { print, input }: CommandInit) {
+  constructor(task: CommandTask, folder: string, workloads: Workloads, init: CommandInit) {
     super(task, workloads);
     this.#folder = folder;
     this.#claim = workloads.claimStorage(task);
-    this.code = this.#run(print, input).catch((error: Error) => {
-      void print(Buffer.from(`${error.message}\n`), true);
+    this.code = this.#run(init).catch((error: Error) => {
+      void init.print(Buffer.from(`${error.message}\n`), true);
       return this.#end(1, error.message);
     });
   }
@@ -35,17 +37,16 @@ export class Command extends Instance<CommandTask> {
     this.#claim?.release();
   }
 
-  async #run(print: Print, input: Readable | undefined): Promise<number> {
+  async #run(init: CommandInit): Promise<number> {
     const workload = await this.workloads.prepare(this.task, this.#folder);
-    const { code, problem } = await this.#execute(workload, print, input).finally(() => workload.close());
+    const { code, problem } = await this.#execute(workload, init).finally(() => workload.close());
 
     return this.#end(code, problem);
   }
 
   async #execute(
     workload: Workload,
-    print: Print,
-    input: Readable | undefined,
+    { print, input, terminal }: CommandInit,
   ): Promise<{ readonly code: number; readonly problem: string }> {
     const kept = await this.#claim?.open(workload.release);
     if (this.isStopping) return { code: 1, problem: 'it was stopped before it began' };
@@ -56,7 +57,7 @@ export class Command extends Instance<CommandTask> {
       return print(chunk, isError);
     };
 
-    this.#group = workload.start({ kept, print: onOutput, input, variables });
+    this.#group = workload.start({ kept, print: onOutput, input, terminal, variables });
     this.#claim?.attach(
       this.#group,
       () => void onOutput(Buffer.from('It is stopped, because its folder is restored or moves.\n'), true),

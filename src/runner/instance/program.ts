@@ -27,7 +27,7 @@ import {
   type Process,
   type ProcessGroup,
 } from '../machine/index.ts';
-import type { InstanceTask, StorageClaim, Workload } from '../workload/index.ts';
+import type { InstanceTask, StorageClaim, Workload, WorkloadEntry } from '../workload/index.ts';
 import { Instance } from './instance.ts';
 import type { Workloads } from './workloads.ts';
 
@@ -45,6 +45,8 @@ export class Program extends Instance<InstanceTask> implements Backend {
   #ending = '';
   #lastRunMs: number | undefined;
   #group: ProcessGroup | undefined;
+  /** The programs of operators. They end with its own, because they use the same folders. */
+  readonly #entered = new Set<ProcessGroup>();
   #pool: Pool | undefined;
   #workload: Workload | undefined;
   /** Processor time of earlier starts, and of the running processes. */
@@ -138,6 +140,16 @@ export class Program extends Instance<InstanceTask> implements Backend {
     return socket;
   }
 
+  /** Starts a further program in it; undefined if it does not run. */
+  enter(entry: WorkloadEntry): ProcessGroup | undefined {
+    if (this.#group?.hasEnded !== false || this.isStopping) return undefined;
+
+    const entered = this.#workload!.enter(entry);
+    this.#entered.add(entered);
+    void entered.isGone.then(() => this.#entered.delete(entered));
+    return entered;
+  }
+
   /** Kills a stopping container before its successor starts on another peer. */
   hurry(): void {
     const { container, isOnce } = this.task;
@@ -171,6 +183,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
   /** Graceful shutdown: accepts no new clients, drains open requests, then stops the processes. */
   async stop(): Promise<void> {
     await this.#stop();
+    await this.#endEntered();
     this.#claim?.release();
   }
 
@@ -247,6 +260,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
       return await this.#watch(workload, workload.start({ kept, print }));
     } finally {
       await this.#group?.isGone;
+      await this.#endEntered();
       workload.close();
     }
   }
@@ -282,6 +296,10 @@ export class Program extends Instance<InstanceTask> implements Backend {
     return problem;
   }
 
+  async #endEntered(): Promise<void> {
+    await Promise.all([...this.#entered].map((group) => group.kill()));
+  }
+
   #onComplete(): void {
     this.#ending = '';
     this.#log.note('The container has completed.');
@@ -290,6 +308,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
 
   #onEvict(): void {
     this.#isEvicted = true;
+    void this.#endEntered();
     if (!this.isStopping) this.#update('preparing', 'it waits for its folder');
   }
 

@@ -31,3 +31,5 @@ export const udpFlowsMax = 1_000;
 export const udpFlowIdleMs = 120_000;
 /** Datagrams of one sender are dropped while this much waits for its link. */
 export const udpFlowBytesMax = 128 * 1024;
+/** The first line of a connection between a peer and its runner. */
+export const localNoteBytesMax = 65_536;

@@ -50,3 +50,4 @@ export { connectTo, freePort, listeningPorts, loopbackHosts, portsInNetworkOf, p
 export { type Exit, type Print, ProcessGroup } from './processGroup.ts';
 export { type Process, processes, readProcFile, signal } from './processTable.ts';
 export { remove, removedName } from './removal.ts';
+export { canOpenTerminal, Terminal, type TerminalRequest, type TerminalSize } from './terminal.ts';

@@ -27,7 +27,7 @@ import { type Print, ProcessGroup, type StartOptions } from './processGroup.ts';
 export type Owner = Pick<Assignment, 'app' | 'isolation'>;
 
 export interface StartRequest
-  extends Pick<StartOptions, 'env' | 'input'>,
+  extends Pick<StartOptions, 'env' | 'input' | 'terminal'>,
     Pick<Places, 'readOnly' | 'hasFixedPath' | 'kept' | 'mounts' | 'network'> {
   readonly release: string;
   /** From `makeHome`. */
@@ -148,7 +148,7 @@ export class Machine {
 
   /** Throws if a system with TLS cannot isolate the task, unless its application file allows that. */
   start(task: Owner & Pick<Assignment, 'command' | 'shell'>, request: StartRequest, print: Print): ProcessGroup {
-    const { release, home, env, input, isBuilding, isNobody, readOnly = [], kept, mounts, network } = request;
+    const { release, home, env, input, terminal, isBuilding, isNobody, readOnly = [], kept, mounts, network } = request;
     const { app, command, shell } = task;
     const isolation = this.shownIsolation(task);
     if (isolation === 'none' && task.isolation !== 'none' && this.#isSecured)
@@ -166,6 +166,7 @@ export class Machine {
       isolation,
       command,
       shell,
+      terminal,
       memoryGroup: request.memoryGroup ?? share,
       oomScore: request.oomScore ?? oomScoreOf(request),
       isNobody,
@@ -184,11 +185,12 @@ export class Machine {
       env: {
         ...(isolation === 'user' && { USER: app }),
         ...env,
+        ...(terminal && { TERM: terminal.type }),
         ...(packages && { npm_config_cache: packages, npm_config_update_notifier: 'false' }),
         ...(isBuilding && existsSync(authorities) && { NODE_EXTRA_CA_CERTS: authorities }),
       },
     });
-    const group = this.spawn(launch, { cwd: release, env: launchEnv, input }, print, request.isForData);
+    const group = this.spawn(launch, { cwd: release, env: launchEnv, input, terminal }, print, request.isForData);
     void group.isGone.then(() => share?.remove());
     if (isBuilding) group.lowerPriority();
     if (packages !== undefined) void this.packageCaches.keepUntil(packages, group.isGone);

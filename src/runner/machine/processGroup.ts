@@ -1,6 +1,6 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
-import type { Readable } from 'node:stream';
+import type { Duplex, Readable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Guard } from './guard.ts';
 import type { Launch } from './isolation/launcher.ts';
@@ -25,6 +25,7 @@ import {
   signal,
   withDescendants,
 } from './processTable.ts';
+import type { Terminal } from './terminal.ts';
 
 /** Receives the output of a command. The next chunk follows when the result resolves. */
 export type Print = (chunk: Buffer, isError: boolean) => void | Promise<void>;
@@ -40,6 +41,8 @@ export interface StartOptions {
   readonly env: Record<string, string>;
   /** Standard input; missing: it is empty. */
   readonly input?: Readable | undefined;
+  /** The words of the launch must have those of `Terminal.around`. */
+  readonly terminal?: Terminal | undefined;
 }
 
 /** A package manager forwards SIGTERM to its script. A second signal would make many programs exit immediately. */
@@ -70,13 +73,14 @@ export class ProcessGroup {
 
   constructor(
     { words: [program, ...words], uid, mark, isJailed = false, stopSignal }: Launch,
-    { input, ...options }: StartOptions,
+    { input, terminal, ...options }: StartOptions,
     guard: Guard,
     print: Print,
   ) {
     const user = uid === undefined ? {} : { uid, gid: uid };
     const read = input === undefined ? 'ignore' : 'pipe';
-    const child = spawn(program!, words, { ...options, ...user, detached: true, stdio: [read, 'pipe', 'pipe'] });
+    const stdio: StdioOptions = terminal === undefined ? [read, 'pipe', 'pipe'] : [read, 'pipe', 'pipe', 'pipe'];
+    const child = spawn(program!, words, { ...options, ...user, detached: true, stdio });
     this.#guard = guard;
     this.#child = child;
     this.#isJailed = isJailed;
@@ -105,6 +109,8 @@ export class ProcessGroup {
 
     // If the program closes its input, the rest is dropped.
     if (child.stdin !== null) input?.pipe(child.stdin).once('error', () => input.resume());
+    passSizes(terminal, child);
+
     this.outputEnded = new Promise((resolve) => child.once('close', () => resolve()));
     this.ended = new Promise((resolve) => {
       child.once('error', (error) => resolve({ code: 1, text: error.message }));
@@ -229,4 +235,12 @@ export class ProcessGroup {
     for (const { pid } of left) signal(pid, 'SIGKILL');
     return left.length > 0;
   }
+}
+
+function passSizes(terminal: Terminal | undefined, child: ChildProcess): void {
+  const pipe = child.stdio?.[3] as Duplex | undefined;
+  if (terminal === undefined || !pipe) return;
+
+  terminal.sizes.pipe(pipe).on('error', () => pipe.destroy());
+  child.once('exit', () => pipe.destroy());
 }

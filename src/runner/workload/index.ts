@@ -19,6 +19,7 @@ export {
   type ClientTask,
   type CommandTask,
   type ContainerTask,
+  type ExecTask,
   type InstanceTask,
   isContainerTask,
   type PackedRelease,
@@ -30,4 +31,4 @@ export {
   type Task,
   type WorkloadTask,
 } from './task.ts';
-export type { Driver, Workload, WorkloadInit, WorkloadStart } from './workload.ts';
+export type { Driver, Workload, WorkloadEntry, WorkloadInit, WorkloadStart } from './workload.ts';

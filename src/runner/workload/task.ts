@@ -55,13 +55,24 @@ export interface BuildTask extends Pick<Assignment, 'app' | 'id' | 'command'> {
   readonly folder: string;
 }
 
+/** A command of an operator in a running instance. */
+export interface ExecTask extends Pick<Assignment, 'app' | 'id'> {
+  readonly kind: 'exec';
+  /** The id of the instance. */
+  readonly instance: string;
+  /** The program and its arguments. */
+  readonly words: readonly string[];
+  /** `UID[:GID]` in a container; missing: the user of the instance. */
+  readonly user?: string | undefined;
+}
+
 /** The work that a peer gives to its own runner. No other peer sees it, so a change needs no feature level. */
-export type Task = InstanceTask | SiteTask | CommandTask | BuildTask;
+export type Task = InstanceTask | SiteTask | CommandTask | BuildTask | ExecTask;
 
 /** A task that the manager places on this peer. */
-export type PlacedTask = Exclude<Task, BuildTask>;
+export type PlacedTask = Exclude<Task, BuildTask | ExecTask>;
 /** A task whose output goes to a waiting client. */
-export type ClientTask = CommandTask | BuildTask;
+export type ClientTask = CommandTask | BuildTask | ExecTask;
 /** A task that a driver starts. */
 export type WorkloadTask = InstanceTask | CommandTask;
 export type ContainerTask = WorkloadTask & { readonly container: Container };

@@ -1,18 +1,22 @@
 import type { Socket } from 'node:net';
 import type { Duplex, Readable } from 'node:stream';
-import type { Places, Print, ProcessGroup } from '../machine/index.ts';
+import type { Places, Print, ProcessGroup, Terminal } from '../machine/index.ts';
 import type { CheckRequest, OnCheck } from './healthCheck.ts';
 import type { VolumeUser } from './storage.ts';
-import type { WorkloadTask } from './task.ts';
+import type { ExecTask, WorkloadTask } from './task.ts';
 
 export interface WorkloadStart {
   readonly kept: Places['kept'];
   readonly print: Print;
   /** Standard input; missing: it is empty. */
   readonly input?: Readable | undefined;
+  /** Missing: it gets pipes. */
+  readonly terminal?: Terminal | undefined;
   /** Further variables of a process. */
   readonly variables?: Readonly<Record<string, string>> | undefined;
 }
+
+export type WorkloadEntry = Pick<WorkloadStart, 'print' | 'input' | 'terminal'> & Pick<ExecTask, 'words' | 'user'>;
 
 /** One start of a command or a container, with all that it needs prepared. */
 export interface Workload {
@@ -28,6 +32,8 @@ export interface Workload {
   /** The reason for its end, if its output would not show that. */
   readonly fault: string | undefined;
   start(start: WorkloadStart): ProcessGroup;
+  /** Starts a further program with the files, variables and network of the started one. */
+  enter(entry: WorkloadEntry): ProcessGroup;
   /** Connects to a port of a container, or else to the one port. Undefined if it refuses. */
   connect(port?: number): Promise<Socket | undefined>;
   /** Returns the datagrams to and from a port of a container. They end with the container. */

@@ -10,6 +10,7 @@ import {
   type Count,
   convertedSince,
   countOf,
+  databaseRunOf,
   entryOf,
   freeBytesOn,
   generatedSecretsOf,
@@ -294,11 +295,13 @@ export class AppAdmin {
 
     const keeper = keeperFor(release, [], service);
     const chosen = release.services.find((one) => one.name === service);
+    const id = `run-${randomBytes(idBytes).toString('hex')}`;
+    if (chosen?.engine === 'postgres' && !files) return success(databaseRunOf(app, release, chosen, { id, command }));
+
     const isUsable = chosen !== undefined && (files ? chosen.keep !== undefined : runsCode(chosen));
     if (service !== undefined && !isUsable)
       return failure(`${name} has no service ${service} with ${files ? 'keep or volumes' : 'a command or an image'}`);
 
-    const id = `run-${randomBytes(idBytes).toString('hex')}`;
     const run = runOf(app, release, { id, command, ...(keeper && { keeper }) }, service);
     return success(
       files && run.container ? { ...run, container: undefined, environment: {}, secrets: {}, uses: [] } : run,

@@ -42,19 +42,21 @@ export class AppRuntime {
       keys: credential === undefined ? '' : resolve(data),
     };
 
-    const storeUrl = (app: string, service: string): string | undefined => {
-      if (this.deployKey === '') return undefined;
-
-      const user = `${app}.${service}`;
-      return `redis://${user}:${this.#passwordOf(user)}@${this.redis}`;
-    };
-
+    const storeUrl = (app: string, service: string): string | undefined => this.storeUrl(app, service);
     const runner = new HostRunner({ settings, seal: this.seal, advertisedHost: advertise?.host, storeUrl });
     if (credential !== undefined)
       credential.onChange = (admission) =>
         runner.secure({ admission, authority: idOfAuthority(credential.keys.authority) });
 
     this.runner = runner;
+  }
+
+  /** Returns the address of a store with its password; undefined until this peer knows that. */
+  storeUrl(app: string, service: string): string | undefined {
+    if (this.deployKey === '') return undefined;
+
+    const user = `${app}.${service}`;
+    return `redis://${user}:${this.#passwordOf(user)}@${this.redis}`;
   }
 
   /** The users of the stores of applications. Every peer knows their passwords. */

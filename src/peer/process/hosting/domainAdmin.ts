@@ -2,6 +2,8 @@ import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type Address,
   type App,
+  type AppPlan,
+  addressesIn,
   isOnlyReceiverOf,
   newApp,
   type Owner,
@@ -33,6 +35,21 @@ export class DomainAdmin {
     const recipients = recipientsOf(apps);
     const reports = ownersOf(apps).map((owner) => reportOf(owner, recipients));
     return success(reports.sort((a, b) => a.address.localeCompare(b.address)));
+  }
+
+  /** An application gets the requests for each name that begins with its own. Says why a plan would take one away. */
+  async takenByName(name: string, plan: AppPlan): Promise<string | undefined> {
+    const apps = await this.#store.apps();
+    if (apps === undefined) return unreachable;
+
+    const owners = ownersOf(apps);
+    for (const address of addressesIn(plan).filter((one) => ownerAt(owners, one) === undefined)) {
+      const other = apps.find((app) => app.name !== name && address.domain.startsWith(`${app.name}.`));
+      if (other !== undefined)
+        return `${address.domain} leads to another application by its name. Deploy it once as a user`;
+    }
+
+    return undefined;
   }
 
   /** The receiver need not exist yet, because its first deployment may need the address. */

@@ -1,7 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { failure, formatAddress, splitAddress } from '../../../base/index.ts';
+import { failure, formatAddress, type Result, splitAddress, success } from '../../../base/index.ts';
 import {
   type Assignment,
   type Database,
@@ -14,9 +15,11 @@ import {
   blobFolderOf,
   ChildSockets,
   type DataMessage,
+  type ExecTask,
   imagesName,
   type Job,
   type JobOutcome,
+  type LocalAddress,
   type PlacedTask,
   type RunnerSettings,
   remove,
@@ -31,6 +34,7 @@ import type { Log } from '../../../world/index.ts';
 import { RunnerData } from '../data/runnerData.ts';
 import { clearanceRetryMs, filesAgainMs } from '../limits.ts';
 import type { RunnerSockets } from '../network/runnerSockets.ts';
+import type { ClientCommand } from './access/clientCommand.ts';
 import type { AppStore } from './appStore.ts';
 import { InstanceLogs } from './instanceLogs.ts';
 import { ReleaseArchives } from './releaseArchives.ts';
@@ -303,6 +307,13 @@ export class HostRunner implements Runner {
     this.followAgain();
   }
 
+  /** Starts the ingress if it does not run. It passes the connections of commands on while there is an address. */
+  routeCommands(address: LocalAddress | undefined): void {
+    if (this.#isOver || (address === undefined && this.#process === undefined)) return;
+
+    this.#running().routeCommands(address);
+  }
+
   /** Runs a command of an operator beside the instances. Returns its exit code. */
   async run(assignment: Assignment, client: Client): Promise<number> {
     if (this.#lacksPassword(assignment)) throw new Error('this peer is still starting: try again');
@@ -357,9 +368,23 @@ export class HostRunner implements Runner {
     return [...names].map(([digest, name]) => ({ digest, name, folder: blobFolderOf(store, digest) }));
   }
 
-  /** Sends input to a command of an operator. See `RunnerProcess.read`. */
-  read(id: string, bytes: Uint8Array): Promise<boolean> {
-    return this.#process?.read(id, bytes) ?? Promise.resolve(false);
+  /** Returns a running command of an operator. */
+  commandOf(app: string, id: string): ClientCommand | undefined {
+    return this.#process?.commandOf(app, id);
+  }
+
+  /** Returns an instance or a run that is placed on this peer. */
+  taskOf(app: string, id: string): PlacedTask | undefined {
+    return this.#tasks.get(nameOf({ app, id }));
+  }
+
+  /** Runs a command of an operator in an instance. Returns its exit code. */
+  exec(request: Omit<ExecTask, 'kind' | 'id'>, client: Client): Promise<Result<number, string>> {
+    const task = { ...request, kind: 'exec', id: `exec-${randomUUID()}` } as const;
+
+    return this.#running()
+      .run(task, client)
+      .then(success, ({ message }: Error) => failure(message));
   }
 
   /** Runs a command in a folder, which it may change. */

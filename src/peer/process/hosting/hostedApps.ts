@@ -24,6 +24,7 @@ import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
 import { recordClientOf, unreachable } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
 import { withTimeLimit } from '../timeLimit.ts';
+import { ServiceTunnels } from './access/serviceTunnels.ts';
 import { AppAdmin, type CommandRequest, type Deployment } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
 import type { AppRuntime } from './appRuntime.ts';
@@ -45,6 +46,7 @@ export class HostedApps {
   readonly admin: AppAdmin;
   readonly domains: DomainAdmin;
   readonly generated: GeneratedSecrets;
+  readonly tunnels: ServiceTunnels;
   readonly certificates: CertificateRecords;
   /** Missing if this peer runs no applications. */
   readonly runner: HostRunner | undefined;
@@ -69,6 +71,7 @@ export class HostedApps {
     this.admin = new AppAdmin(this.#store, seal, onChange);
     this.domains = new DomainAdmin(this.#store, onChange);
     this.generated = new GeneratedSecrets(this.#store, seal);
+    this.tunnels = new ServiceTunnels(this.#store, runtime);
     this.certificates = new CertificateRecords(root.records, seal);
     if (runner === undefined) return;
 

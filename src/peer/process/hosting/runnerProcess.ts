@@ -3,22 +3,24 @@ import { fileURLToPath } from 'node:url';
 import { failure } from '../../../base/index.ts';
 import type { InstanceReport, MachineData } from '../../../hosting/index.ts';
 import type {
-  ClientEvent,
   ClientTask,
-  CommandReport,
+  CommandRoute,
   DataMessage,
   Job,
   JobOutcome,
   JobReport,
   Output,
+  PeerMessage,
   PlacedTask,
   RunnerMessage,
   RunnerSettings,
   StateReport,
   TaskOrder,
+  TerminalRequest,
 } from '../../../runner/index.ts';
 import { runnerRestartMs } from '../limits.ts';
 import type { RunnerSockets } from '../network/runnerSockets.ts';
+import { ClientCommand } from './access/clientCommand.ts';
 import { RunnerHeartbeats } from './runnerHeartbeats.ts';
 
 const program = fileURLToPath(new URL('../../../runner/main.js', import.meta.url));
@@ -39,6 +41,8 @@ export interface Client {
   readonly left: AbortSignal;
   /** Called with the ID of the command when it accepts input; missing: the command gets no input. */
   readonly begun?: (id: string) => void;
+  /** Missing: the command gets pipes. */
+  readonly terminal?: TerminalRequest | undefined;
 }
 
 export function printLine({ print }: Client, line: string): Promise<void> {
@@ -52,14 +56,13 @@ export class RunnerProcess {
   readonly #sockets: RunnerSockets;
   readonly #changed: () => void;
   readonly #warn: (problem: string) => void;
-  readonly #commands = new Map<string, (report: CommandReport) => void>();
+  readonly #commands = new Map<string, ClientCommand>();
   readonly #jobs = new Map<string, (news: JobReport['news']) => void>();
-  /** Callbacks for when a command has read its input, by the ID of the command. */
-  readonly #readers = new Map<string, () => void>();
   /** Runs that ended with the process before: they must not begin again. */
   readonly #lostRuns = new Map<string, InstanceReport>();
   #process: ChildProcess;
   #order: TaskOrder = { kind: 'order', tasks: [], standby: [], certificates: [], challenges: {} };
+  #commandRoute: CommandRoute = { kind: 'commandRoute' };
   #report = nothing;
   #isOver = false;
   #hasFailed = false;
@@ -93,33 +96,37 @@ export class RunnerProcess {
     if (this.#process.connected) this.#process.send(next);
   }
 
+  routeCommands(address: CommandRoute['address']): void {
+    if (address?.port === this.#commandRoute.address?.port) return;
+
+    this.#commandRoute = { kind: 'commandRoute', address };
+    if (this.#process.connected) this.#process.send(this.#commandRoute, () => undefined);
+  }
+
   /** A new process gets no earlier order: it may start servers only after a new read of the records (PG-1). */
   followData(order: DataMessage): void {
     if (this.#process.connected) this.#process.send(order, () => undefined);
   }
 
   /** Runs a command until it ends or its client leaves, and returns its exit code. */
-  run(task: ClientTask, { print, left, begun }: Client): Promise<number> {
-    if (!this.#process.connected) return Promise.reject(new Error('the runner of this peer starts again: try again'));
+  async run(task: ClientTask, client: Client): Promise<number> {
+    if (!this.#process.connected) throw new Error('the runner of this peer starts again: try again');
 
-    const { id } = task;
-    const tell = (news: ClientEvent): void => {
-      if (this.#commands.has(id) && this.#process.connected) this.#process.send(news);
-    };
+    const { app, id } = task;
+    const { begun, terminal } = client;
+    const send = (message: PeerMessage): void => void this.#process.send(message, () => undefined);
+    send({ kind: 'command', task, hasInput: begun !== undefined, terminal });
 
-    left.addEventListener('abort', () => tell({ kind: 'left', id }));
-    return new Promise((resolve) => {
-      this.#commands.set(id, ({ output, hasRead, code }) => {
-        if (output !== undefined) void print(output).then(() => tell({ kind: 'taken', id }));
-        if (hasRead || code !== undefined) this.#readers.get(id)?.();
-        if (code === undefined) return;
-        this.#commands.delete(id);
-        resolve(code);
-      });
-      this.#process.send({ kind: 'command', task, hasInput: begun !== undefined });
-      begun?.(id);
-      if (left.aborted) tell({ kind: 'left', id });
-    });
+    const command = new ClientCommand(app, id, client, send);
+    this.#commands.set(id, command);
+    begun?.(id);
+    return command.code.finally(() => this.#commands.delete(id));
+  }
+
+  /** Returns undefined if the command has ended, or belongs to another application. */
+  commandOf(app: string, id: string): ClientCommand | undefined {
+    const command = this.#commands.get(id);
+    return command?.app === app ? command : undefined;
   }
 
   /** `say` gets the progress. */
@@ -142,19 +149,6 @@ export class RunnerProcess {
     });
   }
 
-  /**
-   * Sends input to a command; no bytes mean the end of the input. Resolves with true when it was read, with false if the
-   * command has ended.
-   */
-  async read(id: string, bytes: Uint8Array): Promise<boolean> {
-    if (!this.#commands.has(id) || !this.#process.connected) return false;
-    const read = new Promise<void>((resolve) => this.#readers.set(id, resolve));
-    this.#process.send({ kind: 'input', id, bytes: Buffer.from(bytes).toString('base64') });
-    await read;
-    this.#readers.delete(id);
-    return this.#commands.has(id);
-  }
-
   /** Ends the runner, and with it all instances. */
   stop(): void {
     this.#isOver = true;
@@ -165,7 +159,7 @@ export class RunnerProcess {
     const words = [JSON.stringify(this.#settings)];
     const child = fork(program, words, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] });
     child.on('message', (message: RunnerMessage) => {
-      if (message.kind === 'command') return this.#commands.get(message.id)?.(message);
+      if (message.kind === 'command') return this.#commands.get(message.id)?.onReport(message);
       if (message.kind === 'job') return this.#jobs.get(message.id)?.(message.news);
       if (message.kind === 'connect' || message.kind === 'use') return this.#sockets.onRequest(message);
       if (message.kind === 'heartbeat') return this.heartbeats.add(message.requests);
@@ -181,13 +175,13 @@ export class RunnerProcess {
     child.on('error', () => child.pid === undefined && this.#ended('it cannot begin'));
     child.once('exit', (code, signal) => this.#ended(signal ?? `exit code ${code}`));
     this.#sockets.attach(child);
-    if (child.connected) child.send(this.#order);
+    if (child.connected) for (const message of [this.#order, this.#commandRoute]) child.send(message);
     return child;
   }
 
   #ended(how: string): void {
     const output = { bytes: Buffer.from('The runner ended.\n').toString('base64'), isError: true };
-    for (const [id, told] of this.#commands) told({ kind: 'command', id, output, code: 1 });
+    for (const [id, command] of this.#commands) command.onReport({ kind: 'command', id, output, code: 1 });
     for (const tell of this.#jobs.values()) tell(failure('the runner of this peer has ended'));
     if (this.#isOver) return;
 

@@ -5,16 +5,18 @@ import { fullRange, type Key, keyAfter, prefixRange } from '../../../base/index.
 import { missingPermission, type Permission, type Rights, type UserDirectory } from '../../../gateway/index.ts';
 import { atParameter, type LoginReport } from '../../../httpApi/index.ts';
 import { localUser } from '../../../security/index.ts';
-import type { Operation } from '../operations/operation.ts';
+import { auditedLengthMax, loginWindowMs } from '../limits.ts';
+import { type Operation, reply } from '../operations/operation.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
-import { isFromPeer } from './httpServer.ts';
+import { clientHostOf, isFromPeer, publicClientOf } from './connectionOrigin.ts';
 import { keyOfText } from './keyText.ts';
+import { admitToken, tokenLoginIn, tokenOf } from './tokenAccess.ts';
 
 type Accessed = Context<{ Variables: { rights: Rights | undefined } }>;
 
 /** Whether the user of a request is an administrator. In a system without passwords every client is. */
 export function isAdmin(context: Context): boolean {
-  return (context as Accessed).get('rights')?.mayDo('admin') ?? true;
+  return (context as Accessed).get('rights')?.mayDo('admin') ?? tokenOf(context) === undefined;
 }
 
 /** Returns the user of a request and its rights. */
@@ -44,22 +46,28 @@ export function usableKeys(context: Context): (key: Key) => boolean {
 
 /** Authenticates each request, checks the permission of its operation, and writes changes and backups to the audit trail. */
 export function accessControl(
-  { directory, services: { users } }: PeerSecurity,
+  security: PeerSecurity,
   operationOf: (context: Context) => Operation | undefined,
 ): MiddlewareHandler {
+  const { directory, services } = security;
   const rechecks = new Set<() => void>();
   directory.follow(() => {
     for (const recheck of rechecks) recheck();
   });
   return async (context, next) => {
+    const operation = operationOf(context);
+    if (mustHaveToken(context)) return (await refusalOfToken(security, operation, context)) ?? next();
+
     // Only readers learn that a path does not exist.
-    const { role = 'read', keys, isUnaudited, isAuditedRead, mayEndLogin } = operationOf(context) ?? {};
+    const { role = 'read', keys, mayEndLogin } = operation ?? {};
     if (role === 'open') return next();
 
     const login = loginIn(context.req.header('authorization'));
     if (login === undefined) return refuseLogin(context);
 
-    const rights = (await users.accepts(login.name, login.password)) ? directory.rightsOf(login.name) : undefined;
+    const rights = (await services.users.accepts(login.name, login.password))
+      ? directory.rightsOf(login.name)
+      : undefined;
     if (rights === undefined) {
       directory.report({ user: login.name, host: hostOf(context), what: 'wrong password' });
       await pause(directory.loginDelays.wrong(hostOf(context), performance.now()));
@@ -71,13 +79,51 @@ export function accessControl(
     if (missing !== undefined) return context.text(`User ${login.name} may not do this: ${missing}.\n`, 403);
 
     (context as unknown as Accessed).set('rights', rights);
-    // The peer that forwards a read has recorded it, with the address of the client.
-    const isOfClient = login.name !== localUser && !isFromPeer((context.env as HttpBindings).incoming.socket);
-    if (isRead(context.req.method) ? isAuditedRead && isOfClient : !isUnaudited)
-      directory.report({ user: login.name, host: hostOf(context), what: auditTextOf(context) });
+    if (isAudited(operation, login.name, context))
+      directory.report({ user: login.name, host: hostOf(context), what: auditTextOf(operation, context) });
     if (!mayEndLogin) endWhenRevoked(context, rechecks, () => isAllowed(directory, login, permission));
     return next();
   };
+}
+
+/** Whether a request names a token, or comes through the ingress. */
+export function mustHaveToken({ req, env }: Context): boolean {
+  const { socket } = (env as HttpBindings).incoming;
+  return tokenLoginIn(req.header('authorization')) !== undefined || publicClientOf(socket) !== undefined;
+}
+
+/** Returns undefined if the request may go on. */
+async function refusalOfToken(
+  security: PeerSecurity,
+  operation: Operation | undefined,
+  context: Context,
+): Promise<Response | undefined> {
+  const { incoming, outgoing } = context.env as HttpBindings;
+  const client = publicClientOf(incoming.socket);
+
+  // A pipelined request has no socket yet. Many of them would be checked before the first failure counts.
+  if (client !== undefined && (client.isBlocked || outgoing.socket === null)) {
+    const headers = { 'retry-after': String(loginWindowMs / 1_000), connection: 'close' };
+    return context.text('Too many logins from this address have failed. Try again in a minute.\n', 429, headers);
+  }
+
+  const login = tokenLoginIn(context.req.header('authorization'));
+  if (login === undefined) return reply('This port accepts only tokens. selfman token create makes one.', 401);
+
+  const token = await admitToken(security, login, operation, context);
+  if (!token.ok) return token.error;
+
+  const user = requesterOf(context);
+  if (isAudited(operation, user, context))
+    security.services.trail.note({ user, host: hostOf(context), what: auditTextOf(operation, context) });
+  return undefined;
+}
+
+function isAudited(operation: Operation | undefined, user: string, { req, env }: Context): boolean {
+  if (!isRead(req.method)) return !operation?.isUnaudited;
+
+  // The peer that forwards a read has recorded it, with the address of the client.
+  return operation?.isAuditedRead === true && user !== localUser && !isFromPeer((env as HttpBindings).incoming.socket);
 }
 
 function permissionOf(role: Permission['role'], keys: Operation['keys'], { req }: Context): Permission {
@@ -108,20 +154,26 @@ function isRead(method: string): boolean {
 /**
  * Returns the text of a request for the audit trail. Its other parameters are left out, because they may contain keys.
  */
-function auditTextOf({ req }: Context): string {
+function auditTextOf(operation: Operation | undefined, { req }: Context): string {
   const peer = req.query('peer') ?? (isRead(req.method) ? undefined : req.query(atParameter));
-  return `${req.method} ${req.path}${peer === undefined ? '' : ` ${peer}`}`;
+  const given = operation?.auditedInput?.filter((name) => req.query(name) !== undefined) ?? [];
+  const query = given.map((name) => `${name}=${encodeURI(req.query(name)!.slice(0, auditedLengthMax))}`).join('&');
+
+  return `${req.method} ${req.path}${query && `?${query}`}${peer === undefined ? '' : ` ${peer}`}`;
 }
 
 /** Returns the sender of a request, for a sentence: its user, or without passwords its address. */
 export function requesterOf(context: Context): string {
+  const token = tokenOf(context);
+  if (token !== undefined) return `token ${token.name}`;
+
   const isChecked = (context as Accessed).get('rights') !== undefined;
   return isChecked ? `user ${loginIn(context.req.header('authorization'))?.name}` : `an operator at ${hostOf(context)}`;
 }
 
 /** The address from which a request comes. */
 function hostOf({ env }: Context): string {
-  return (env as HttpBindings).incoming.socket.remoteAddress ?? '';
+  return clientHostOf((env as HttpBindings).incoming.socket);
 }
 
 function refuseLogin(context: Context): Response {

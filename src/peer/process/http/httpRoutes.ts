@@ -9,7 +9,7 @@ import { type Operation, type PeerServices, reply } from '../operations/operatio
 import { parseInput } from '../operations/parameters.ts';
 import { operations } from '../operations/table.ts';
 import { bodyLimit } from './bodyLimit.ts';
-import { accessControl } from './httpAccess.ts';
+import { accessControl, mustHaveToken } from './httpAccess.ts';
 import { requestForwarding } from './requestForwarding.ts';
 
 const byRoute = new Map<string, Operation>(operations.map((operation) => [operation.route, operation]));
@@ -24,7 +24,11 @@ export function requestListener(peer: PeerServices, own: AllowedHosts): RequestL
 /** Derives the routes from the table of operations. */
 export function routes(peer: PeerServices, own: AllowedHosts): Hono {
   const app = new Hono();
-  app.use(async ({ req }, next) => {
+  app.use(async (context, next) => {
+    const { req } = context;
+    // No browser adds a token by itself.
+    if (peer.security !== undefined && mustHaveToken(context)) return next();
+
     const reason = originProblem(req.method, (name) => req.header(name), own);
     return reason === undefined ? next() : reply(reason, 403);
   });

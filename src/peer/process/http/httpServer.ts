@@ -6,19 +6,15 @@ import { ClientPort, type PeerCredential } from '../../../security/index.ts';
 import { dialled } from '../../../world/real/index.ts';
 import { httpAliveMs, httpConnectionsMax, httpGraceMs, httpHeaderBytesMax, httpHeadersMs } from '../limits.ts';
 import type { PeerServices } from '../operations/operation.ts';
+import { limitBodyTime } from './bodyTimeout.ts';
+import { setOrigin } from './connectionOrigin.ts';
+import { PublicCommands } from './publicCommands.ts';
 
 const notLoaded =
   'The peer could not load its HTTP interface, because too many files were open. Raise the limit and restart the peer.\n';
 
 const needsTls =
   'HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\nconnection: close\r\n\r\nThis port needs TLS: use https://\n';
-
-const peerStreams = new WeakSet<Socket>();
-
-/** Whether a connection is a stream from another peer. */
-export function isFromPeer(socket: Socket): boolean {
-  return peerStreams.has(socket);
-}
 
 export interface HttpServer {
   /** `host:port` at which others reach it, with the actual port. */
@@ -27,6 +23,8 @@ export interface HttpServer {
   load(): Promise<unknown>;
   /** Serves a stream from another peer. Its requests need a login like all others. */
   readonly servePeer: (stream: Socket) => void;
+  /** Missing in a system without TLS. */
+  readonly publicCommands: PublicCommands | undefined;
   close(): Promise<void>;
 }
 
@@ -56,12 +54,15 @@ export async function serveHttp(
   const alive = { keepAlive: true, keepAliveInitialDelay: httpAliveMs };
   const limits = { maxHeaderSize: httpHeaderBytesMax, connectionsCheckingInterval: httpHeadersMs / 10 };
   const server = createServer({ ...alive, ...limits }, async (request, response) => {
+    limitBodyTime(request);
+
     const handle = await load();
     if (handle !== undefined) return handle(request, response);
     response.writeHead(503).end(notLoaded);
   });
 
   server.headersTimeout = httpHeadersMs;
+  server.requestTimeout = 0;
   const secured = credential && secureAcceptor(server, credential);
   const acceptor = secured?.acceptor ?? server;
   acceptor.maxConnections = Math.min(httpConnectionsMax, connectionsMax);
@@ -77,29 +78,34 @@ export async function serveHttp(
 
   // The server reports an error when it cannot accept more connections, and continues.
   acceptor.on('error', () => undefined);
+
+  const publicCommands = credential && new PublicCommands(credential, (socket) => serve(server, socket));
   return success({
+    publicCommands,
     address: dialled(listening.value, peer),
     load,
     servePeer: (stream) => {
-      peerStreams.add(stream);
+      setOrigin(stream, 'peer');
       server.emit('connection', stream);
     },
-    close: () => close(server, acceptor, secured?.port),
+    close: () => close(server, acceptor, secured?.port).finally(() => publicCommands?.close()),
   });
 }
 
 /** Accepts the connections of an HTTP server: encrypted ones, and plain ones of this machine. */
 function secureAcceptor(server: Server, credential: PeerCredential): { acceptor: TcpServer; port: ClientPort } {
   const port = new ClientPort(credential, {
-    accepted: (socket) => {
-      server.emit('connection', socket);
-      socket.resume();
-    },
+    accepted: (socket) => serve(server, socket),
     refusePlain: (socket: Socket) => socket.on('error', () => socket.destroy()).end(needsTls),
     failed: () => undefined,
   });
   const alive = { noDelay: true, keepAlive: true, keepAliveInitialDelay: httpAliveMs };
   return { acceptor: createTcpServer(alive, (tcp) => port.accept(tcp)), port };
+}
+
+function serve(server: Server, socket: Socket): void {
+  server.emit('connection', socket);
+  socket.resume();
 }
 
 function listen(server: TcpServer, { host, port }: HostAndPort): Promise<Result<string, string>> {

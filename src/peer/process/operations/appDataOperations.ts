@@ -1,8 +1,9 @@
 import type { Context } from 'hono';
 import { failure, type Result } from '../../../base/index.ts';
-import { type AnySet, dataNameOf, servedKindOf } from '../../../hosting/index.ts';
+import { type AnySet, dataNameOf, partsOfDataName, servedKindOf } from '../../../hosting/index.ts';
 import type { Output } from '../../../runner/index.ts';
 import { lines } from '../http/lineStream.ts';
+import { ofUsableApps, refusalOfApp } from '../http/tokenAccess.ts';
 import { jsonOr, type Operation, operation } from './operation.ts';
 import { flag, optional, required } from './parameters.ts';
 
@@ -12,10 +13,15 @@ const change = { role: 'operate', needsDeployKey: true, keys: 'all' } as const;
 export const appDataOperations: readonly Operation[] = [
   operation({
     route: 'GET /app-data',
+    forTokens: 'filtered',
     role: 'read',
     summary:
       'JSON: all [databases](../operate/databases.md) and [kept folders](../operate/folders.md) (type `DataReport`)',
-    run: async ({ data }) => jsonOr('Cannot list the data', await data.admin.list()),
+    run: async ({ data }, _, context) =>
+      jsonOr(
+        'Cannot list the data',
+        ofUsableApps(context, await data.admin.list(), ({ app }) => app),
+      ),
   }),
   operation({
     ...change,
@@ -28,6 +34,7 @@ export const appDataOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /app-data/:name/:service/restore',
+    forTokens: 'app',
     input: { at: required('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE') },
     summary:
       'Begins to restore a database to a time in ISO 8601, or to the `end` of its backup. `from` takes the backup of another database. JSON: `restore` has the id of the restore',
@@ -40,7 +47,8 @@ export const appDataOperations: readonly Operation[] = [
       if (from !== undefined && !/^[\w-]{1,64}\.[\w-]{1,64}$/.test(from))
         return replyTo(failure(`${from} is no name such as shop.db`));
 
-      return replyTo(await data.admin.restore(nameOf(context), { atMs, snapshot, from }));
+      const refusal = from === undefined ? undefined : refusalOfApp(context, partsOfDataName(from).app);
+      return refusal ?? replyTo(await data.admin.restore(nameOf(context), { atMs, snapshot, from }));
     },
   }),
   operation({
@@ -69,6 +77,7 @@ export const appDataOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'DELETE /app-data/:name/:service',
+    forTokens: 'app',
     summary: 'Deletes a database or a folder that no application has, on all peers',
     run: async ({ data }, _, context) => replyTo(await data.admin.delete(nameOf(context))),
   }),

@@ -4,21 +4,22 @@ import { attempt, failure, type Result, success } from '../../../base/index.ts';
 import { appNamePattern, countAdvice, parseCount, planSchema, valuesSchema } from '../../../hosting/document/index.ts';
 import { archivePartBytes, releaseBytesMax, releaseValuePrefix } from '../../../hosting/index.ts';
 import type { Output } from '../../../runner/index.ts';
-import type { AppAdmin, Changed, CommandRequest } from '../hosting/appAdmin.ts';
+import type { AppAdmin, Changed } from '../hosting/appAdmin.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
 import { isAdmin, requesterOf } from '../http/httpAccess.ts';
 import { lines } from '../http/lineStream.ts';
 import { reportOrEvents } from '../http/polledEvents.ts';
+import { ofUsableApps, tokenOf } from '../http/tokenAccess.ts';
 import { uploadFormIn } from '../http/uploadForm.ts';
-import { appSetupMsMax, inputBytesMax, secretsBytesMax } from '../limits.ts';
+import { appSetupMsMax, secretsBytesMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';
 import { jsonOr, type Operation, operation, reply } from './operation.ts';
 import { flag, optional, required, textOrEmpty } from './parameters.ts';
 
 /** Applications can read more than most clients of this port, so changes need the deploy key. */
-const change = { role: 'operate', needsDeployKey: true } as const;
+const change = { role: 'operate', needsDeployKey: true, forTokens: 'app' } as const;
 /** The code of an application can reach all keys. */
-const codeChange = { ...change, keys: 'all' } as const;
+export const codeChange = { ...change, keys: 'all' } as const;
 
 /** The values of secrets by their names; null removes one. */
 const secretsSchema = z.record(
@@ -32,20 +33,23 @@ const secretsSchema = z.record(
 export const appOperations: readonly Operation[] = [
   operation({
     route: 'GET /apps',
+    forTokens: 'filtered',
     role: 'read',
     input: { watch: flag },
     summary:
       'JSON: the [applications](../operate/apps.md) and their instances (type `AppReport`). `watch` streams the list as server-sent events',
-    run({ apps, health }, { watch }) {
+    run({ apps, health }, { watch }, context) {
       const list = async () => {
         const found = await apps.list();
-        return found.ok ? success(await health.withConditions(found.value)) : found;
+        const all = found.ok ? success(await health.withConditions(found.value)) : found;
+        return ofUsableApps(context, all, ({ name }) => name);
       };
       return reportOrEvents('Cannot list the applications', list, watch);
     },
   }),
   operation({
     route: 'GET /apps/:name/setup',
+    forTokens: 'app',
     role: 'read',
     summary: 'JSON: what `deploy` needs to know to plan the next release (type `AppSetup`)',
     async run({ apps, policy }, _, context) {
@@ -131,31 +135,8 @@ export const appOperations: readonly Operation[] = [
       jsonOr('Cannot read the values', await apps.generated.reveal(nameOf(context)), 400),
   }),
   operation({
-    ...codeChange,
-    route: 'POST /apps/:name/run',
-    isForwardable: true,
-    input: { command: required('COMMAND'), input: flag, service: optional('NAME'), files: flag },
-    summary:
-      'Runs a command, with the kept folder of a service if this peer holds it. With `files` it runs beside the volumes of a container instead of in it. The response has lines of JSON (type `DeployLine`)',
-    run: ({ apps }, { input, ...request }, context) => runCommand(apps, request, input, context),
-  }),
-  operation({
-    ...codeChange,
-    route: 'POST /apps/:name/input',
-    isForwardable: true,
-    // The audit trail has the command.
-    isUnaudited: true,
-    input: { id: textOrEmpty('ID') },
-    bodyBytesMax: inputBytesMax,
-    summary:
-      'Sends the body to a command that was run with `input`. An empty body ends the input. 204 when the command has read it, 404 if the command has ended',
-    async run({ apps }, { id }, { req }) {
-      const isRead = await apps.runner?.read(id, new Uint8Array(await req.arrayBuffer()));
-      return isRead ? new Response(null, { status: 204 }) : reply('The command has ended.', 404);
-    },
-  }),
-  operation({
     route: 'GET /apps/:name/logs',
+    forTokens: 'app',
     isForwardable: true,
     role: 'operate',
     input: { lines: optional('NUMBER') },
@@ -166,6 +147,7 @@ export const appOperations: readonly Operation[] = [
   }),
   operation({
     route: 'GET /apps/:name/:id/log',
+    forTokens: 'app',
     isForwardable: true,
     role: 'operate',
     input: { from: optional('BYTES') },
@@ -230,6 +212,9 @@ async function deploy(apps: HostedApps, mayLeaveData: boolean, context: Context)
   const isOpen = parsed.data.services.some(({ isolation }) => isolation === 'none');
   if (isOpen && !isAdmin(context)) return reply('Only an administrator may deploy services with isolation: none.', 403);
 
+  const taken = tokenOf(context) && (await apps.domains.takenByName(name, parsed.data));
+  if (taken !== undefined) return reply(`A token may not deploy this: ${taken}.`, 403);
+
   const build = form?.fields.get('build') ?? '';
   return lines(context, async (say, left) => {
     const decoder = new TextDecoder();
@@ -237,22 +222,5 @@ async function deploy(apps: HostedApps, mayLeaveData: boolean, context: Context)
       say({ kind: 'text', text: decoder.decode(Buffer.from(bytes, 'base64'), { stream: true }) });
     const done = await apps.deploy(name, { plan: parsed.data, build, packed, values, mayLeaveData }, { print, left });
     await say(done.ok ? { kind: 'release', release: done.value } : { kind: 'error', error: done.error });
-  });
-}
-
-async function runCommand(
-  apps: HostedApps,
-  request: CommandRequest,
-  hasInput: boolean,
-  context: Context,
-): Promise<Response> {
-  const name = nameOf(context);
-  if (!isAdmin(context) && (await apps.isOpen(name, request)))
-    return reply(`Only an administrator may run commands of ${name}: it has isolation: none.`, 403);
-  return lines(context, async (say, left) => {
-    const print = (output: Output): Promise<void> => say({ kind: 'output', ...output });
-    const begun = (id: string): void => void say({ kind: 'begun', id });
-    const done = await apps.run(name, request, { print, left, ...(hasInput && { begun }) });
-    await say(done.ok ? { kind: 'exit', code: done.value } : { kind: 'error', error: done.error });
   });
 }

@@ -24,6 +24,7 @@ export const callableOperations: readonly Operation[] = [
   operation({
     route: 'GET /apps/:name/callables',
     role: 'operate',
+    forTokens: 'app',
     keys: 'all',
     summary:
       'JSON: the types of [callable components](../program/callable.md) of an application, with their instances (type `CallableTypeReport`)',
@@ -37,6 +38,7 @@ export const callableOperations: readonly Operation[] = [
   operation({
     route: 'GET /apps/:name/callables/:type/names',
     role: 'operate',
+    forTokens: 'app',
     keys: 'all',
     input: { limit: limitParameter(namesShown, namesShownMax), after: cursor },
     summary: 'JSON: a page of the stored `names` of a type. It may be short: continue while it has a cursor in `next`',
@@ -46,6 +48,7 @@ export const callableOperations: readonly Operation[] = [
   operation({
     route: 'GET /apps/:name/callables/:type/record',
     role: 'operate',
+    forTokens: 'app',
     keys: 'all',
     input: { name: required('COMPONENT', { mayBeEmpty: true }) },
     summary: 'JSON: the owner, state, timers and attributes of one name, which does not wake (type `CallableReport`)',

@@ -1,6 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import type { Context } from 'hono';
 import type { Result } from '../../../base/index.ts';
+import { mayUseApp, tokenOf } from '../http/tokenAccess.ts';
 import { certificateBytesMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';
 import { type Operation, operation, reply } from './operation.ts';
@@ -12,12 +13,17 @@ export const certificateOperations: readonly Operation[] = [
   operation({
     route: 'GET /certificates',
     role: 'read',
+    forTokens: 'filtered',
     input: { missing: flag },
     summary:
       'JSON: the certificates of applications (type `CertificateReport`). `missing` adds the domains whose orders fail',
-    async run({ apps }, { missing }) {
-      const found = await apps.certificates.list(missing);
-      return found ? Response.json(found) : reply(`Cannot list the certificates: ${unreachable}.`, 503);
+    async run({ apps }, { missing }, context) {
+      const [found, domains] = await Promise.all([apps.certificates.list(missing), apps.domains.list()]);
+      if (found === undefined || !domains.ok) return reply(`Cannot list the certificates: ${unreachable}.`, 503);
+      if (tokenOf(context) === undefined) return Response.json(found);
+
+      const own = domains.value.filter(({ owner }) => mayUseApp(context, owner));
+      return Response.json(found.filter(({ domain }) => own.some(({ address }) => address.split('/')[0] === domain)));
     },
   }),
   operation({

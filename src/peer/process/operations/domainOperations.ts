@@ -1,5 +1,6 @@
 import { appNamePattern, parseAddress } from '../../../hosting/document/index.ts';
 import { isOlder } from '../../../httpApi/index.ts';
+import { ofUsableApps } from '../http/tokenAccess.ts';
 import { jsonOr, type Operation, operation, reply } from './operation.ts';
 import { required } from './parameters.ts';
 
@@ -10,8 +11,13 @@ export const domainOperations: readonly Operation[] = [
   operation({
     route: 'GET /domains',
     role: 'read',
+    forTokens: 'filtered',
     summary: 'JSON: the [owners](requests.md#domains) of domains and paths (type `DomainReport`)',
-    run: async ({ apps }) => jsonOr('Cannot list the domains', await apps.domains.list()),
+    run: async ({ apps }, _, context) =>
+      jsonOr(
+        'Cannot list the domains',
+        ofUsableApps(context, await apps.domains.list(), ({ owner }) => owner),
+      ),
   }),
   operation({
     route: 'POST /domains/transfer',

@@ -1,20 +1,26 @@
 import { failure, type Result, success } from '../../../base/index.ts';
 import { appNamePattern } from '../../../hosting/document/index.ts';
-import { dataNameOf } from '../../../hosting/index.ts';
+import { dataNameOf, partsOfDataName } from '../../../hosting/index.ts';
 import type { FolderRestoreRequest } from '../data/folderRestore.ts';
+import { refusalOfApp } from '../http/tokenAccess.ts';
 import { jsonOr, type Operation, operation } from './operation.ts';
 import { optional } from './parameters.ts';
 
 export const folderOperations: readonly Operation[] = [
   operation({
     route: 'POST /app-data/:name/:service/restore-folder',
+    forTokens: 'app',
     role: 'operate',
     needsDeployKey: true,
     keys: 'all',
     input: { at: optional('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE') },
     summary:
       'Begins to restore a kept folder from its last backup up to a time in ISO 8601. `from` takes the backup of another folder. JSON: `restore` has the id of the restore, and `atMs` the time of the backup',
-    async run({ data }, input, { req }) {
+    async run({ data }, input, context) {
+      const { req } = context;
+      const refusal = input.from === undefined ? undefined : refusalOfApp(context, partsOfDataName(input.from).app);
+      if (refusal !== undefined) return refusal;
+
       const name = dataNameOf(req.param('name')!, req.param('service')!);
       const request = requestOf(name, input);
       const begun = request.ok ? await data.admin.restoreFolder(name, request.value) : request;

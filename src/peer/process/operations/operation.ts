@@ -66,6 +66,13 @@ export interface Operation<Input = unknown> {
   readonly role: Permission['role'] | 'open';
   /** The keys that the user needs access to: all, or those that the query parameter with this name selects. */
   readonly keys?: 'all' | 'key' | 'prefix';
+  /**
+   * Missing: tokens are refused. `app`: a token needs the application in the path parameter `name`. `filtered`: `run`
+   * shows a token nothing of other applications.
+   */
+  readonly forTokens?: 'app' | 'filtered';
+  /** The query parameters that the audit trail shows. They must hold no keys or secrets. */
+  readonly auditedInput?: readonly string[];
   /** In a system without passwords the request must have the deploy key. */
   readonly needsDeployKey?: true;
   /** Keeps a request other than GET out of the audit trail. */

@@ -1,10 +1,11 @@
 import { findNodes, setAttributes } from '../../../appSdk/core/index.ts';
 import { usableKeys } from '../http/httpAccess.ts';
 import { pageFile, pagePaths } from '../http/pageFiles.ts';
+import { tokenOf } from '../http/tokenAccess.ts';
 import type { LeaveOutcome } from '../leaveOutcome.ts';
 import { withoutHidden } from '../status/peerReports.ts';
 import { reasonNotReady } from '../status/readiness.ts';
-import { withUsableKeys } from '../status/visibleStatus.ts';
+import { withPeersOnly, withUsableKeys } from '../status/visibleStatus.ts';
 import { type Operation, operation, reply } from './operation.ts';
 import { flag, optional, required } from './parameters.ts';
 
@@ -50,13 +51,15 @@ export const peerOperations: readonly Operation[] = [
   }),
   operation({
     route: 'GET /status',
+    forTokens: 'filtered',
     isForwardable: true,
     role: 'read',
     input: { all: flag },
     summary:
       'JSON: peers, cells and repairs, as this peer sees them (type `StatusReport` of `selfman`). `all` adds peers that have been gone for an hour',
     async run({ status }, { all }, context) {
-      const report = withUsableKeys(await status.get(), usableKeys(context));
+      const whole = await status.get();
+      const report = tokenOf(context) ? withPeersOnly(whole) : withUsableKeys(whole, usableKeys(context));
       return Response.json(all ? report : withoutHidden(report));
     },
   }),

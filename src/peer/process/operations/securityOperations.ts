@@ -2,7 +2,7 @@ import type { Context } from 'hono';
 import { authoritiesIn } from '../../../security/index.ts';
 import { auditShownMax, authorityBytesMax, decisionsShown } from '../limits.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
-import { jsonOr, type Operation, operation, reply } from './operation.ts';
+import { jsonOr, type Operation, operation, type PeerServices, reply } from './operation.ts';
 import { limitParameter, required } from './parameters.ts';
 
 export const securityOperations: readonly Operation[] = [
@@ -60,16 +60,16 @@ export const securityOperations: readonly Operation[] = [
 ];
 
 interface SecuredOperation<Input> extends Omit<Operation<Input>, 'role' | 'run'> {
-  run(security: PeerSecurity, input: Input, context: Context): Promise<Response>;
+  run(security: PeerSecurity, input: Input, context: Context, peer: PeerServices): Promise<Response>;
 }
 
 /** Returns an operation for administrators that a system without TLS refuses. */
-function secured<Input>(row: SecuredOperation<Input>): Operation {
+export function secured<Input>(row: SecuredOperation<Input>): Operation {
   const refusal = 'This system has no TLS and passwords. Other peers join it with selfman start --join.';
   return operation<Input>({
     ...row,
     role: 'admin',
-    run: ({ security }, input, context) =>
-      security === undefined ? reply(refusal, 409) : row.run(security, input, context),
+    run: (peer, input, context) =>
+      peer.security === undefined ? reply(refusal, 409) : row.run(peer.security, input, context, peer),
   });
 }

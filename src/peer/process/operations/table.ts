@@ -9,6 +9,7 @@ import { dataOperations } from './dataOperations.ts';
 import { domainOperations } from './domainOperations.ts';
 import { folderOperations } from './folderOperations.ts';
 import { healthOperations } from './healthOperations.ts';
+import { instanceOperations } from './instanceOperations.ts';
 import { loopOperations } from './loopOperations.ts';
 import { maintenanceOperations } from './maintenanceOperations.ts';
 import type { Operation } from './operation.ts';
@@ -16,6 +17,7 @@ import { peerOperations } from './peerOperations.ts';
 import { policyOperations } from './policyOperations.ts';
 import { securityOperations } from './securityOperations.ts';
 import { streamOperations } from './streamOperations.ts';
+import { tokenOperations } from './tokenOperations.ts';
 
 /** All admin operations, by their headings in docs/reference/http.md. */
 export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
@@ -28,8 +30,9 @@ export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Cells: cellOperations,
   Policy: policyOperations,
   Loops: loopOperations,
-  Security: securityOperations,
+  Security: [...securityOperations, ...tokenOperations],
   Applications: appOperations,
+  'Commands and connections': instanceOperations,
   'Callable components': callableOperations,
   'Databases and folders': [...appDataOperations, ...folderOperations],
   Domains: domainOperations,

@@ -21,6 +21,8 @@ export class SystemPolicy {
   readonly options: GivenSettings;
   /** The values of the policy at the last successful read; undefined before it. */
   lastValues: GivenSettings | undefined;
+  /** Called after each successful read. Each peer reads the policy every few seconds. */
+  onRead = (_values: GivenSettings): void => undefined;
   readonly #root: PolicyHost;
   readonly #peer: string;
   readonly #records: Store<string, PolicyRecord>;
@@ -38,6 +40,7 @@ export class SystemPolicy {
     const found = await Promise.race([this.#records.get(policyName), setTimeout(timeoutMs, undefined, { ref: false })]);
     if (found?.ok) {
       this.lastValues = found.value?.value.values ?? {};
+      this.onRead(this.lastValues);
       return success(found.value?.value);
     }
     // Without a cell for the records there is no policy.

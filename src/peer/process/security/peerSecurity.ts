@@ -35,6 +35,7 @@ import { certificateNames, ownKeys } from './ownKeys.ts';
 import { isExposed } from './peerRecords.ts';
 import { PeerRegister } from './peerRegister.ts';
 import { resealRecords } from './resealing.ts';
+import { Tokens } from './tokens.ts';
 import { makeUserDirectory, UserRecords } from './userRecords.ts';
 
 /** The interface by which these services reach their running peer. */
@@ -58,6 +59,7 @@ interface Services {
   readonly trail: AuditTrail;
   readonly invitations: InvitationService;
   readonly users: UserRecords;
+  readonly tokens: Tokens;
   readonly register: PeerRegister;
   readonly rotation: AuthorityRotation;
   readonly timer: NodeJS.Timeout;
@@ -133,6 +135,7 @@ export class PeerSecurity {
       trail,
       invitations,
       users: new UserRecords(directory, records),
+      tokens: new Tokens(records),
       register,
       rotation,
       timer,

@@ -17,3 +17,8 @@ export function withUsableKeys(report: StatusReport, isUsable: (key: Key) => boo
   }));
   return { ...report, cells };
 }
+
+/** The report for a token. Cells and sentences about problems may name other applications. */
+export function withPeersOnly(report: StatusReport): StatusReport {
+  return { ...report, cells: [], reservedCell: undefined, troubles: [], warnings: [], backups: undefined };
+}

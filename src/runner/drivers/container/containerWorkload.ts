@@ -7,7 +7,14 @@ import { assert, attempt } from '../../../base/index.ts';
 import type { Container, Endpoint } from '../../../hosting/index.ts';
 import { loadDump, mysqlMethod, pendingDumps } from '../../folders/index.ts';
 import type { TcpRouter } from '../../links/index.ts';
-import { ErrorTail, type Machine, type ProcessGroup, processes } from '../../machine/index.ts';
+import {
+  ErrorTail,
+  type Machine,
+  type Print,
+  type ProcessGroup,
+  processes,
+  type Terminal,
+} from '../../machine/index.ts';
 import type {
   CheckRequest,
   ContainerTask,
@@ -16,6 +23,7 @@ import type {
   Variables,
   VolumeUser,
   Workload,
+  WorkloadEntry,
   WorkloadInit,
   WorkloadStart,
 } from '../../workload/index.ts';
@@ -120,23 +128,23 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     return this.#settings.hostname ?? (isSingle ? task.service : task.id.replaceAll(/\W/g, '-'));
   }
 
-  start({ kept, print, input }: WorkloadStart): ProcessGroup {
+  start({ kept, print, input, terminal }: WorkloadStart): ProcessGroup {
     const { machine, runc } = this.#host;
     const home = machine.makeHome(this.task, this.init.folder);
-    this.#writeBundle(home, kept?.source);
+    this.#writeBundle(home, kept?.source, terminal);
     if (kept !== undefined)
       this.#dumps = new Map([...pendingDumps(kept.source)].filter(([name]) => this.#mounts(name)));
 
     const commands = this.#bundle.commandsFor(machine, this.task.app, { release: this.release, own: home, kept });
     const launch = {
-      words: runc.wordsToRun(this.#id, this.network.path, commands),
+      words: runc.wordsToRun(this.#id, this.network.path, commands, terminal),
       uid: undefined,
       isJailed: true,
       // The shell of a run would not pass a signal on.
       ...(this.task.kind === 'instance' && { stopSignal: stopSignalOf(this.#settings, this.#image.config) }),
     };
     const openInput = this.#settings.hasOpenInput && this.task.kind === 'instance' ? new PassThrough() : undefined;
-    const options = { cwd: this.#bundle.folder, env: runc.environment, input: input ?? openInput };
+    const options = { cwd: this.#bundle.folder, env: runc.environment, input: input ?? openInput, terminal };
 
     for (const note of processLimitsOf(this.#settings).notes) void print(Buffer.from(note), true);
     this.#group = machine.spawn(launch, options, print);
@@ -145,6 +153,14 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     });
 
     return this.#group;
+  }
+
+  enter({ words, print, input, terminal, user }: WorkloadEntry): ProcessGroup {
+    const { machine, runc } = this.#host;
+    assert(this.#group !== undefined, 'only a started container is entered');
+
+    const launch = { words: runc.wordsToExecute(this.#id, this.#group.id, words, { user, terminal }), uid: undefined };
+    return machine.spawn(launch, { cwd: '/', env: runc.environment, input, terminal }, print);
   }
 
   async connect(port = this.#settings.port): Promise<Socket | undefined> {
@@ -200,14 +216,12 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   }
 
   async execute(words: readonly string[], { signal, input, onOutput }: ExecuteOptions): Promise<string | undefined> {
-    const { machine, runc } = this.#host;
     if (this.#group?.hasEnded !== false || signal.aborted) return 'its container does not run';
 
     const tail = new ErrorTail([]);
-    const launch = { words: runc.wordsToExecute(this.#id, this.#group.id, words), uid: undefined };
-    const group = machine.spawn(launch, { cwd: '/', env: runc.environment, input }, (chunk, isError) =>
-      onOutput === undefined || isError ? tail.append(chunk) : onOutput(chunk, isError),
-    );
+    const print: Print = (chunk, isError) =>
+      onOutput === undefined || isError ? tail.append(chunk) : onOutput(chunk, isError);
+    const group = this.enter({ words, input, print });
 
     const kill = (): void => void group.kill();
     signal.addEventListener('abort', kill);
@@ -303,7 +317,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     }
   }
 
-  #writeBundle(home: string, volumes: string | undefined): void {
+  #writeBundle(home: string, volumes: string | undefined, terminal: Terminal | undefined): void {
     const settings = this.#settings;
     const { rootfs, config } = this.#image;
     const { environment, expand } = this.variables;
@@ -321,7 +335,14 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
         rootfs: stagedRoot,
         hostname: this.#hostname,
         words: [...(settings.hasInit ? [initPath, '--'] : []), ...wordsOf(this.task, config, expand)],
-        environment: { HOME: user.home, HOSTNAME: this.#hostname, ...imageVariables(config), ...environment },
+        environment: {
+          HOME: user.home,
+          HOSTNAME: this.#hostname,
+          ...imageVariables(config),
+          ...environment,
+          ...(terminal && { TERM: terminal.type }),
+        },
+        hasTerminal: terminal !== undefined,
         workingFolder: settings.workingFolder ?? config.WorkingDir ?? '/',
         mounts: this.#bundle.mounts,
         memoryLimitBytes: this.task.memoryLimitBytes,

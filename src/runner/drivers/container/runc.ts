@@ -2,9 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { attempt, shellWord } from '../../../base/index.ts';
-import { makePrivate, remove } from '../../machine/index.ts';
+import { makePrivate, remove, type Terminal } from '../../machine/index.ts';
+import type { WorkloadEntry } from '../../workload/index.ts';
 import { cgroupMounts } from './cgroupMounts.ts';
 import { pathOf, runTool } from './tools.ts';
+
+type ExecOptions = Pick<WorkloadEntry, 'user' | 'terminal'>;
 
 export function newContainerId(): string {
   return `selfman-${randomBytes(8).toString('hex')}`;
@@ -24,9 +27,10 @@ export class Runc {
    * Runs `commands`, and then the bundle in the working directory. CONT-7: `runc` is the first process of a namespace
    * that dies with the runner, so the kernel ends the container and its mounts.
    */
-  wordsToRun(id: string, network: string, commands: readonly string[]): readonly string[] {
+  wordsToRun(id: string, network: string, commands: readonly string[], terminal?: Terminal): readonly string[] {
     makePrivate(this.#states);
-    const run = [...this.#words, 'run', id].map(shellWord).join(' ');
+    const own = [...this.#words, 'run', id];
+    const run = (terminal?.around(own) ?? own).map(shellWord).join(' ');
     // With a stricter mask, the container could not read the limits in its cgroup.
     const script = ['umask 022', ...commands, ...cgroupMounts(), 'mount -n -t proc proc /proc', `exec ${run}`];
 
@@ -38,11 +42,22 @@ export class Runc {
   }
 
   /** `pid`: that of the first process of `wordsToRun`. */
-  wordsToExecute(id: string, pid: number, words: readonly string[]): readonly string[] {
+  wordsToExecute(
+    id: string,
+    pid: number,
+    words: readonly string[],
+    { user, terminal }: ExecOptions = {},
+  ): readonly string[] {
     const namespaces = { mount: 'mnt', net: 'net', pid: 'pid_for_children' };
     const options = Object.entries(namespaces).map(([option, name]) => `--${option}=/proc/${pid}/ns/${name}`);
 
-    return [pathOf('nsenter'), ...options, ...this.#words, 'exec', id, ...words];
+    const ofProcess = [
+      ...(user === undefined ? [] : ['--user', user]),
+      ...(terminal === undefined ? [] : ['--tty', '--env', `TERM=${terminal.type}`]),
+    ];
+
+    const own = [pathOf('nsenter'), ...options, ...this.#words, 'exec', ...ofProcess, id, ...words];
+    return terminal?.around(own) ?? own;
   }
 
   /** The containers that run, or whose cgroups are left because `runc` was killed. */

@@ -35,6 +35,7 @@ export interface SpecInput {
   /** It serves a database, so the kernel kills instances first. */
   readonly isForData?: true;
   readonly hasOnlyPlainFiles?: boolean;
+  readonly hasTerminal?: boolean;
 }
 
 const cpuPeriodMicros = 100_000;
@@ -80,11 +81,13 @@ function processOf({
   user: { home: _home, ...user },
   workingFolder,
   isForData,
+  hasTerminal = false,
 }: SpecInput): object {
   const granted = defaultCapabilities.filter((name) => settings.capabilities?.includes(name) ?? true);
   const capabilities = granted.map((name) => `CAP_${name}`);
 
   return {
+    terminal: hasTerminal,
     args: words,
     env: Object.entries(environment).map(([name, value]) => `${name}=${value}`),
     cwd: posix.resolve('/', workingFolder),

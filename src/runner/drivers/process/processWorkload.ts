@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { assert } from '../../../base/index.ts';
+import { assert, shellWord } from '../../../base/index.ts';
 import {
   connectTo,
   freePort,
@@ -8,6 +8,7 @@ import {
   type MemoryGroup,
   memoryProblem,
   type ProcessGroup,
+  type StartRequest,
 } from '../../machine/index.ts';
 import {
   type CheckRequest,
@@ -16,6 +17,7 @@ import {
   type OnCheck,
   runHealthChecks,
   type Workload,
+  type WorkloadEntry,
   type WorkloadInit,
   type WorkloadStart,
   type WorkloadTask,
@@ -38,6 +40,7 @@ class ProcessWorkload implements Workload {
   readonly #machine: Machine;
   readonly #init: WorkloadInit;
   readonly #port: number | undefined;
+  #surroundings: StartRequest | undefined;
   #host = '127.0.0.1';
   #memoryGroup: MemoryGroup | undefined;
 
@@ -58,7 +61,7 @@ class ProcessWorkload implements Workload {
     return this.#memoryGroup?.wasExceeded ? memoryProblem(hardMemoryFactor * memoryBytes, memoryBytes) : undefined;
   }
 
-  start({ kept, print, input, variables }: WorkloadStart): ProcessGroup {
+  start({ kept, print, input, terminal, variables }: WorkloadStart): ProcessGroup {
     const task = this.#task;
     const { folder, release, services } = this.#init;
     const home = this.#machine.makeHome(task, folder);
@@ -70,7 +73,16 @@ class ProcessWorkload implements Workload {
     const memoryGroup = memoryGroups?.create(hardMemoryFactor * task.memoryBytes);
     this.#memoryGroup = memoryGroup;
 
-    return this.#machine.start(task, { release, hasFixedPath, home, env, input, memoryGroup, kept }, print);
+    this.#surroundings = { release, hasFixedPath, home, env, kept };
+    return this.#machine.start(task, { ...this.#surroundings, input, terminal, memoryGroup }, print);
+  }
+
+  /** No program can enter a jail without the rights of root, so it gets a second one with the same folders. */
+  enter({ words, print, input, terminal }: WorkloadEntry): ProcessGroup {
+    assert(this.#surroundings !== undefined, 'only a started workload is entered');
+
+    const task = { ...this.#task, command: `exec ${words.map(shellWord).join(' ')}` };
+    return this.#machine.start(task, { ...this.#surroundings, input, terminal }, print);
   }
 
   connect(): Promise<Socket | undefined> {

@@ -5,6 +5,7 @@ import { delimiter, isAbsolute, join } from 'node:path';
 import type { Isolation } from '../../../hosting/index.ts';
 import { buildNiceness, probeMsMax } from '../limits.ts';
 import { type Mark, markVariable } from '../processTable.ts';
+import type { Terminal } from '../terminal.ts';
 import { AppUsers } from './appUsers.ts';
 import { containerRoot } from './containerUsers.ts';
 import { containerJail, jailAdvice, jailArguments, type Places } from './jail.ts';
@@ -29,6 +30,8 @@ interface LaunchRequest {
   readonly isolation: Isolation;
   readonly command: string;
   readonly shell?: 'bash' | undefined;
+  /** It is opened within the isolation, so that Ctrl-C reaches only the command. */
+  readonly terminal?: Terminal | undefined;
   readonly env: Readonly<Record<string, string>>;
   readonly places: Places;
   readonly memoryGroup?: MemoryGroup | undefined;
@@ -89,7 +92,7 @@ export class Launcher {
    * `LD_PRELOAD` pass through them under other names. Values never appear in the arguments, which every user can read.
    */
   launch(request: LaunchRequest): Launch & { readonly env: Record<string, string> } {
-    const { command, shell, places, memoryGroup, oomScore } = request;
+    const { command, shell, terminal, places, memoryGroup, oomScore } = request;
     const { words: isolating, ...launch } = this.#isolate(request);
     const variables = Object.entries(request.env).filter(([name]) => /^[A-Za-z_]\w*$/.test(name));
     const restore = variables.map(
@@ -99,13 +102,13 @@ export class Launcher {
     const nice = places.packages === undefined ? undefined : findProgram('nice', systemFolders);
     // Only Linux has that file.
     const score = oomScore === undefined ? '' : `{ echo ${oomScore} > /proc/self/oom_score_adj; } 2> /dev/null; `;
+    const own = [...(bash === undefined ? ['/bin/sh'] : [bash, '--norc']), '-c', command];
     const words = [
       ...(memoryGroup === undefined ? [] : ['/bin/sh', '-c', 'echo $$ > "$0"; exec "$@"', memoryGroup.processesFile]),
       ...(nice === undefined ? [] : [nice, '-n', String(buildNiceness)]),
       ...isolating,
       ...['/bin/sh', '-c', `umask 077; ${score}${restore.join('')}exec "$@"`, 'sh'],
-      ...(bash === undefined ? ['/bin/sh'] : [bash, '--norc']),
-      ...['-c', command],
+      ...(terminal?.around(own) ?? own),
     ];
     const env = Object.fromEntries(variables.map(([name, value]) => [hiddenPrefix + name, value]));
     if (launch.mark?.kind === 'variable') env[markVariable] = String(launch.mark.id);

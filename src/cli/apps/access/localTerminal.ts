@@ -1,0 +1,47 @@
+import { terminalPresenceMs } from '../../limits.ts';
+
+const { stdin, stdout } = process;
+/** For terminals that do not tell their size. */
+const usualSize = '80x24';
+
+/** The terminal of this process, while a remote command uses it. */
+export class LocalTerminal {
+  #report = (): void => undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  /** Returns undefined unless both input and output are a terminal. */
+  static find(): LocalTerminal | undefined {
+    return stdin.isTTY && stdout.isTTY ? new LocalTerminal() : undefined;
+  }
+
+  /** The parameters with which a command gets a terminal like this one. */
+  get parameters(): Readonly<Record<string, string>> {
+    const term = /^[\w.+-]{1,64}$/.exec(process.env['TERM'] ?? '')?.[0];
+    return { size: this.#size, ...(term !== undefined && { term }) };
+  }
+
+  /** From now on each key goes to the command, also Ctrl-C. `report` gets the size regularly, and after a change. */
+  begin(report: (size: string) => Promise<Response>): void {
+    let last: Promise<unknown> = Promise.resolve();
+
+    // Two reports must not overtake each other. The response of the command tells about a lost peer.
+    this.#report = () => {
+      last = last.then(() => report(this.#size).then((response) => response.text())).catch(() => undefined);
+    };
+
+    stdin.setRawMode(true);
+    stdout.on('resize', this.#report);
+    this.#timer = setInterval(this.#report, terminalPresenceMs);
+    this.#report();
+  }
+
+  end(): void {
+    clearInterval(this.#timer);
+    stdout.off('resize', this.#report);
+    if (stdin.isRaw) stdin.setRawMode(false);
+  }
+
+  get #size(): string {
+    return stdout.columns > 0 && stdout.rows > 0 ? `${stdout.columns}x${stdout.rows}` : usualSize;
+  }
+}

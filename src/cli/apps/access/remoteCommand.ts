@@ -1,0 +1,121 @@
+import type { Readable, Writable } from 'node:stream';
+import { type AppReport, atParameter } from '../../../httpApi/index.ts';
+import { Exit } from '../../exit.ts';
+import { fetchJson, type PeerFlags } from '../../httpClient.ts';
+import { fetchPeer } from '../../peerLogin.ts';
+import { deployKeyIn } from '../deployKey.ts';
+import { type Begun, followLines } from '../deployLines.ts';
+import type { LocalTerminal } from './localTerminal.ts';
+
+export interface CommandStreams {
+  /** It is destroyed when the command has ended. */
+  readonly input: Readable;
+  readonly output: Writable;
+  /** The terminal of both; missing: the command gets pipes. */
+  readonly terminal?: LocalTerminal | undefined;
+}
+
+export interface RemoteCommand extends CommandStreams {
+  readonly app: string;
+  readonly command: string;
+  /** The service whose kept folder it needs. Missing: it gets the first one, if that is available. */
+  readonly service?: string | undefined;
+  /** It serves `selfman files`. */
+  readonly isForFiles?: boolean;
+}
+
+interface CommandRequest {
+  readonly app: string;
+  readonly operation: 'run' | 'exec';
+  readonly parameters: Readonly<Record<string, string>>;
+  /** Missing: the one that gets the request. */
+  readonly peer: string | undefined;
+}
+
+/** Runs a command of an application, on the peer with its kept folder if it has one. Throws its exit code. */
+export async function runRemotely(
+  { app, command, service, isForFiles, ...streams }: RemoteCommand,
+  flags: PeerFlags,
+): Promise<void> {
+  const parameters = { command, ...(service !== undefined && { service }), ...(isForFiles && { files: '' }) };
+
+  try {
+    await attach({ app, operation: 'run', parameters, peer: await holderOf(app, service, flags) }, streams, flags);
+  } finally {
+    streams.input.destroy();
+  }
+}
+
+/** Starts a command, and passes on its input and output. Throws its exit code. */
+export async function attach(
+  { app, operation, parameters, peer }: CommandRequest,
+  { input, output, terminal }: CommandStreams,
+  flags: PeerFlags,
+): Promise<void> {
+  const at = peer === undefined ? {} : { [atParameter]: peer };
+  const query = new URLSearchParams({ ...parameters, input: '', ...terminal?.parameters, ...at });
+  const headers = deployKeyIn(flags.data);
+
+  const begun = ({ id, hasTerminal }: Begun, url: string): void => {
+    const post = (path: string, more: Record<string, string>, body = new Uint8Array()): Promise<Response> =>
+      fetchPeer(`${url}/apps/${app}/${path}?${new URLSearchParams({ id, ...more, ...at })}`, {
+        method: 'POST',
+        headers,
+        body,
+      });
+
+    if (hasTerminal) terminal?.begin((size) => post('terminal', { size }));
+    else if (terminal !== undefined) console.error('The peer cannot open a terminal, so the command gets pipes.');
+    void passInput(input, (body) => post('input', {}, body));
+  };
+
+  try {
+    const options = { begun, output, afterBreak: 'the command may have run in part' };
+    const ended = await followLines(`/apps/${app}/${operation}?${query}`, 'POST', flags, undefined, options);
+    if (ended.kind === 'error') throw new Exit(1, `The command did not run: ${ended.error}.`);
+    if (ended.kind === 'exit' && ended.code !== 0) throw new Exit(ended.code, '');
+  } finally {
+    terminal?.end();
+    // An open input would keep this process running.
+    input.destroy();
+  }
+}
+
+/** Returns the peer with the folder of a service, or else one with its container. */
+export async function holderOf(
+  app: string,
+  service: string | undefined,
+  flags: PeerFlags,
+): Promise<string | undefined> {
+  const { services = [], instances = [] } =
+    (await fetchJson<readonly AppReport[]>('/apps', flags)).find(({ name }) => name === app) ?? {};
+  const chosen = service ?? services.find(({ isDefaultForRuns }) => isDefaultForRuns)?.name;
+
+  // That peer has the programs of the database.
+  const database = services.find(({ name, engine }) => name === chosen && engine !== undefined)?.data;
+  if (database !== undefined) return database.state === 'unavailable' ? undefined : database.primary;
+
+  const folder = services.find(({ name, data }) => data?.kind === 'folder' && name === (chosen ?? name))?.data;
+  // A peer with an instance of a container can run it, and has its image.
+  if (folder === undefined)
+    return instances.find((one) => one.service === chosen && one.isolation === 'container')?.peer;
+
+  return folder.state === 'unavailable' ? undefined : folder.primary;
+}
+
+/** Sends input to a command, until the input or the command ends. */
+async function passInput(input: Readable, post: (body: Uint8Array<ArrayBuffer>) => Promise<Response>): Promise<void> {
+  const send = (body: Uint8Array<ArrayBuffer>): Promise<boolean> =>
+    post(body).then(
+      ({ ok }) => ok,
+      // The peer has the input, but the command has not read it for five minutes.
+      ({ cause }: { readonly cause?: NodeJS.ErrnoException }) => cause?.code === 'UND_ERR_HEADERS_TIMEOUT',
+    );
+
+  try {
+    for await (const chunk of input) if (!(await send(chunk))) return;
+    await send(new Uint8Array());
+  } catch {
+    // The command has ended, and the input was closed.
+  }
+}

@@ -1,0 +1,189 @@
+/** The ways into an application: commands beside and in its instances, and connections to its services. */
+import type { Context } from 'hono';
+import { z } from 'zod';
+import { attempt, failure, type Result, success } from '../../../base/index.ts';
+import { canOpenTerminal, type Output, type TerminalSize } from '../../../runner/index.ts';
+import type { Tunnel } from '../hosting/access/serviceTunnels.ts';
+import type { Client } from '../hosting/runnerProcess.ts';
+import { isAdmin } from '../http/httpAccess.ts';
+import { lines } from '../http/lineStream.ts';
+import { tunnelResponse } from '../http/tunnelResponse.ts';
+import { inputBytesMax, terminalSideMax } from '../limits.ts';
+import { codeChange } from './appOperations.ts';
+import { type Operation, operation, type PeerServices, reply } from './operation.ts';
+import { flag, optional, type Parameter, required, textOrEmpty } from './parameters.ts';
+
+interface ClientInput {
+  readonly input: boolean;
+  readonly size: TerminalSize | undefined;
+  readonly term: string | undefined;
+}
+
+const portMax = 65_535;
+const wordsSchema = z.array(z.string().refine((word) => !word.includes('\0'))).min(1);
+
+const wordList: Parameter<readonly string[]> = {
+  placeholder: 'JSON',
+  parse(text, name) {
+    const words = wordsSchema.safeParse(attempt(() => JSON.parse(text ?? '')));
+    return words.success
+      ? success(words.data)
+      : failure(`Invalid ${name}. Use a JSON list of a program and its arguments.`);
+  },
+};
+
+const terminalSize = checked<TerminalSize>('COLUMNSxROWS', (text) => {
+  const [columns = 0, rows = 0] = /^(\d+)x(\d+)$/.exec(text)?.slice(1).map(Number) ?? [];
+  return [columns, rows].every((side) => side >= 1 && side <= terminalSideMax) ? { columns, rows } : undefined;
+});
+
+const portNumber = checked('PORT', (text) => (/^[1-9]\d*$/.test(text) && +text <= portMax ? +text : undefined));
+const ofClient = {
+  input: flag,
+  size: terminalSize,
+  term: checked('TYPE', (text) => /^[\w.+-]{1,64}$/.exec(text)?.[0]),
+};
+const toService = { input: { service: required('NAME'), port: portNumber }, auditedInput: ['service', 'port'] };
+/** The audit trail has the command to which these belong. */
+const toCommand = { ...codeChange, isForwardable: true, isUnaudited: true, keepsStatus: true } as const;
+
+export const instanceOperations: readonly Operation[] = [
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/run',
+    isForwardable: true,
+    input: { command: required('COMMAND'), service: optional('NAME'), files: flag, ...ofClient },
+    auditedInput: ['service'],
+    summary:
+      'Runs a command, with the kept folder of a service if this peer holds it. With `files` it runs beside the volumes of a container instead of in it. With `size` it gets a terminal. The response has lines of JSON (type `DeployLine`)',
+    async run({ apps }, { command, service, files, ...client }, context) {
+      const name = nameOf(context);
+      const request = { command, service, files };
+      if (!isAdmin(context) && (await apps.isOpen(name, request))) return refuseOpen(name);
+
+      return commandLines(context, client, (given) => apps.run(name, request, given));
+    },
+  }),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/exec',
+    isForwardable: true,
+    keepsStatus: true,
+    input: {
+      instance: required('ID'),
+      words: wordList,
+      user: checked('USER[:GROUP]', (text) => /^\d{1,10}(:\d{1,10})?$/.exec(text)?.[0]),
+      ...ofClient,
+    },
+    auditedInput: ['instance', 'user'],
+    summary:
+      'Runs a program in an instance on this peer, without a shell. `user` has numbers. The response is that of `run`',
+    run({ apps: { runner } }, { instance, words, user, ...client }, context) {
+      const app = nameOf(context);
+      const task = runner?.taskOf(app, instance);
+      if (runner === undefined || task?.kind !== 'instance')
+        return reply(`This peer has no instance ${instance} of ${app} that runs a program. Try again.`, 404);
+
+      if (task.isolation === 'none' && !isAdmin(context)) return refuseOpen(app);
+      if (user !== undefined && task.container === undefined)
+        return reply(`Only containers have several users, and ${task.service} is none.`, 400);
+
+      return commandLines(context, client, (given) => runner.exec({ app, instance, words, user }, given));
+    },
+  }),
+  operation({
+    ...toCommand,
+    route: 'POST /apps/:name/input',
+    input: { id: textOrEmpty('ID') },
+    bodyBytesMax: inputBytesMax,
+    summary:
+      'Sends the body to a command that was run with `input`. An empty body ends the input. 204 when the command has read it, 404 if the command has ended',
+    async run({ apps }, { id }, context) {
+      const bytes = new Uint8Array(await context.req.arrayBuffer());
+      return emptyIf(await apps.runner?.commandOf(nameOf(context), id)?.read(bytes));
+    },
+  }),
+  operation({
+    ...toCommand,
+    route: 'POST /apps/:name/terminal',
+    input: { id: textOrEmpty('ID'), size: terminalSize },
+    summary:
+      'Keeps a command with a terminal running for 30 s more, and sets its size. 204, or 404 if the command has ended',
+    run({ apps }, { id, size }, context) {
+      const command = apps.runner?.commandOf(nameOf(context), id);
+      command?.onTerminal(size);
+      return emptyIf(command !== undefined);
+    },
+  }),
+  operation({
+    ...codeChange,
+    ...toService,
+    route: 'POST /apps/:name/proxy',
+    keepsStatus: true,
+    summary: 'JSON: the protocol of a service, and the login of a database (type `TunnelReport`)',
+    run: (peer, input, context) => withTunnel(peer, input, context, ({ report }) => Response.json(report)),
+  }),
+  operation({
+    ...codeChange,
+    ...toService,
+    route: 'POST /apps/:name/connect',
+    keepsStatus: true,
+    summary:
+      'A TCP connection to a service on any peer. The chunks of the body go to it, and the response has its bytes meanwhile',
+    run: (peer, input, context) =>
+      withTunnel(peer, input, context, (tunnel) => tunnelResponse(context, tunnel.connect())),
+  }),
+];
+
+/** An optional parameter. `parse` returns undefined for an invalid text. */
+function checked<T>(placeholder: string, parse: (text: string) => T | undefined): Parameter<T | undefined> {
+  return {
+    placeholder,
+    isOptional: true,
+    parse(text, name) {
+      const value = text === undefined ? undefined : parse(text);
+      return text !== undefined && value === undefined
+        ? failure(`Invalid ${name}. Use ${placeholder}.`)
+        : success(value);
+    },
+  };
+}
+
+function nameOf({ req }: Context): string {
+  return req.param('name')!;
+}
+
+function refuseOpen(name: string): Response {
+  return reply(`Only an administrator may run commands of ${name}: it has isolation: none.`, 403);
+}
+
+function emptyIf(isRunning: boolean | undefined): Response {
+  return isRunning ? new Response(null, { status: 204 }) : reply('The command has ended.', 404);
+}
+
+function commandLines(
+  context: Context,
+  { input: hasInput, size, term = 'xterm' }: ClientInput,
+  run: (client: Client) => Promise<Result<number, string>>,
+): Response {
+  const terminal = size && hasInput && canOpenTerminal() ? { ...size, type: term } : undefined;
+
+  return lines(context, async (say, left) => {
+    const print = (output: Output): Promise<void> => say({ kind: 'output', ...output });
+    const begun = (id: string): void => void say({ kind: 'begun', id, ...(terminal && { hasTerminal: true }) });
+
+    const done = await run({ print, left, terminal, ...(hasInput && { begun }) });
+    await say(done.ok ? { kind: 'exit', code: done.value } : { kind: 'error', error: done.error });
+  });
+}
+
+async function withTunnel(
+  { apps }: PeerServices,
+  { service, port }: { readonly service: string; readonly port: number | undefined },
+  context: Context,
+  respond: (tunnel: Tunnel) => Response,
+): Promise<Response> {
+  const tunnel = await apps.tunnels.open({ app: nameOf(context), service, port }, context.req.raw.signal);
+
+  return tunnel.ok ? respond(tunnel.value) : reply(`Cannot connect: ${tunnel.error}.`, 409);
+}
