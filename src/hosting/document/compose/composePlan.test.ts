@@ -294,3 +294,10 @@ test.each([
 test.each(['domains', 'tcp'])('an empty variable does not remove the %s of a service', (name) => {
   expect(() => read(web(`x-selfman: { ${name}: $VALUE }`), { '.env': 'VALUE=' })).toThrow(name);
 });
+
+test('an entry without a value stays unset, and gets no warning', () => {
+  const { environment, warnings } = read(web('environment: [DATABASE_URL, MODE]'), { '.env': 'MODE=fast' });
+
+  expect(environment).toEqual({ MODE: 'fast' });
+  expect(warnings).toEqual([]);
+});

@@ -24,13 +24,13 @@ export const httpHintPattern = /^SERVICE_(?<form>FQDN|URL)_(?<site>.+?)(?:_(?<po
 /** The value of such a variable may be the path of its site. */
 export const sitePathPattern = /^\/[\w./-]*$/;
 
-/** A variable without a value takes it from the shell. Returns undefined if it stays unset. */
+/** A variable without a value takes it from the shell. Returns undefined if it stays unset, which is no mistake. */
 export function withValue(variable: Setting, { variables, remembered }: Draft): Setting | undefined {
   const isSite = httpHintPattern.test(variable.key);
   const needsAddress = isSite && remembered.followsHints && sitePathPattern.test(variable.text ?? '');
   if (!isNull(variable) && !needsAddress) return variable;
 
-  const text = variables.get(variable.key, isSite ? undefined : variable.place);
+  const text = variables.get(variable.key);
   return text === undefined ? undefined : { ...variable, text, isPrivate: true };
 }
 
