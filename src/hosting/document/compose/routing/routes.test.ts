@@ -147,3 +147,10 @@ test('options do without the host, but never without the Docker socket or the ne
   expect(() => containerOf('volumes: ["/var/run/docker.sock:/a"]')).toThrow('Docker socket');
   expect(() => containerOf('network_mode: "service:vpn"')).toThrow('not supported');
 });
+
+test('a note names the port 443 that a plain port takes away', () => {
+  const { file, notes } = read('a: { image: a, ports: ["80:80", "81:81", "443:443"] }', ['a=example.org:81']);
+
+  expect(file.services[0].publicPorts.map(({ published }) => published)).toEqual([80, 81]);
+  expect(notes).toEqual([expect.stringContaining('port 443 of a is not published')]);
+});

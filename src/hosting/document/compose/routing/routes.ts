@@ -116,6 +116,12 @@ function passTlsOn(draft: Draft, given: readonly GivenDomain[]): void {
 
   const hasPlainPort = given.some(({ port = tlsPort }) => port !== tlsPort);
   if (hasPlainPort) {
+    if (service.publicPorts?.some(({ published }) => published === httpsPort))
+      findings.note(
+        definition,
+        `port ${httpsPort} of ${service.name} is not published, because the ingress ends TLS for its names. To pass HTTPS on unread, give --domain without a port`,
+      );
+
     service.publicPorts = service.publicPorts?.filter(({ published }) => published !== httpsPort);
     return;
   }
