@@ -154,3 +154,10 @@ test('a note names the port 443 that a plain port takes away', () => {
   expect(file.services[0].publicPorts.map(({ published }) => published)).toEqual([80, 81]);
   expect(notes).toEqual([expect.stringContaining('port 443 of a is not published')]);
 });
+
+test('a note says how the port is chosen if the file names none', () => {
+  expect(read('a: { image: a }', ['example.org']).notes).toEqual([
+    expect.stringMatching(/only port that its image declares.*--domain a=example\.org:PORT$/),
+  ]);
+  expect(read('a: { image: a }', ['a=example.org:8123']).notes).toEqual([]);
+});

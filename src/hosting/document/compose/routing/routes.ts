@@ -33,6 +33,7 @@ export function routeRequests(
     if (given.length > 0 || draft.remembered.followsHints) passTlsOn(draft, given);
 
     draft.container.port ??= httpPortOf(draft) ?? draft.container.tlsPort;
+    noteUnknownPort(draft);
     noteOtherPorts(draft);
   }
 
@@ -84,6 +85,16 @@ function chooseService(
 
   chosen.service.path = '/';
   return chosen;
+}
+
+function noteUnknownPort({ service, container, definition, findings }: Draft): void {
+  if (container.port !== undefined) return;
+
+  const { name, domains } = service;
+  findings.note(
+    definition,
+    `the file names no HTTP port of ${name}, so deploy takes the only port that its image declares, or 80 among several, and fails otherwise. To name it: --domain ${name}=${domains[0] ?? 'NAME'}:PORT`,
+  );
 }
 
 function noteOtherPorts(draft: Draft): void {
