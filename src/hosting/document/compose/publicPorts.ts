@@ -4,6 +4,8 @@ import { publicPortsMax } from '../limits.ts';
 import { at, type Setting } from './model/setting.ts';
 import type { Draft, PortMapping } from './service/draft.ts';
 
+const dnsPort = 53;
+
 /** Publishes the `ports` of the services that list none under `x-selfman`. */
 export function publishPorts(drafts: readonly Draft[]): void {
   const taken = new Set<string>();
@@ -22,6 +24,12 @@ export function publishPorts(drafts: readonly Draft[]): void {
       if (taken.has(published)) findings.report(setting, `Port ${published} is published twice. Use another one.`);
       taken.add(published);
     }
+
+    if (publicPortsOf(service).some(({ published }) => published === dnsPort))
+      findings.note(
+        setting,
+        `warning: every peer opens port ${dnsPort}. On a public address, a resolver there is an open resolver, which others can use for attacks. Admit only your own networks in the firewall`,
+      );
 
     if (ports.length > publicPortsMax) findings.report(setting, `Too many ports. Publish at most ${publicPortsMax}.`);
   }

@@ -161,3 +161,14 @@ test('a note says how the port is chosen if the file names none', () => {
   ]);
   expect(read('a: { image: a }', ['a=example.org:8123']).notes).toEqual([]);
 });
+
+test.each([
+  ['"53:53/udp"', 1],
+  ['"53:53/tcp", "53:53/udp"', 1],
+  ['"127.0.0.1:53:53/udp"', 0],
+  ['"5353:53/udp"', 0],
+])('the ports %s get %i warnings of an open resolver', (ports, count) => {
+  const { notes } = read(`a: { image: a, ports: [${ports}] }`);
+
+  expect(notes.filter((note) => note.includes('open resolver'))).toHaveLength(count);
+});
