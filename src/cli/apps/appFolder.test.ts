@@ -47,6 +47,7 @@ test('links that lead nowhere are left out, and those to a folder around them ar
 test('a folder that says nothing is named, whatever the command calls it', () => {
   write('notes.txt');
   expect(() => appIn(relative(process.cwd(), folder))).toThrow(`Nothing says how to run ${folder}. Add`);
+  expect(() => appIn(folder)).toThrow(/compose\.yaml or a Dockerfile.* -f\.$/);
 });
 
 test('nested repositories and submodules are deployed without what git ignores in them', async () => {

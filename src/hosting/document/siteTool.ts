@@ -47,7 +47,7 @@ export function builtProgramIn(files: PlanFiles): string | undefined {
 export function adviceFor(found: Package): string {
   return packagesOf(found).has(programTool)
     ? 'SvelteKit needs an adapter: use @sveltejs/adapter-node for a server, or @sveltejs/adapter-static for static pages.'
-    : 'Add a server.js, a package.json with a start script, an index.html, a Procfile or a selfman.yaml.';
+    : 'Add a server.js, a package.json with a start script, an index.html, a Procfile, a selfman.yaml, a compose.yaml or a Dockerfile. Name a Compose file of another name with -f.';
 }
 
 /** The build options of a project in `angular.json`. */
