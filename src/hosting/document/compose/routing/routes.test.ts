@@ -136,7 +136,7 @@ test.each(['b', 'db'])('a domain for %s, which has no HTTP, is refused', (name) 
   expect(plan).toThrow('the services for HTTP are a.');
 });
 
-test('options do without the host, but never without the Docker socket or the network of another container', () => {
+test('options do without the host, but never without the network of another container', () => {
   const setup = { secrets: [], remembered: { hasPathsAsVolumes: true, dropsPrivileges: true } };
   const containerOf = (keys) => planOf(`a: { image: a, ${keys} }`, [], setup).services[0].container;
 
@@ -144,7 +144,6 @@ test('options do without the host, but never without the Docker socket or the ne
   expect(containerOf('volumes: ["/srv/a:/a", "/run/dbus:/b"]').mounts).toMatchObject([
     { kind: 'volume', name: 'host.srv.a' },
   ]);
-  expect(() => containerOf('volumes: ["/var/run/docker.sock:/a"]')).toThrow('Docker socket');
   expect(() => containerOf('network_mode: "service:vpn"')).toThrow('not supported');
 });
 
@@ -171,4 +170,13 @@ test.each([
   const { notes } = read(`a: { image: a, ports: [${ports}] }`);
 
   expect(notes.filter((note) => note.includes('open resolver'))).toHaveLength(count);
+});
+
+test('the Docker socket is refused, or dropped with a warning', () => {
+  const services = 'a: { image: a, ports: ["80:80"], volumes: ["/var/run/docker.sock:/a"] }';
+  const { file, notes } = read(services, [], { secrets: [], remembered: { dropsPrivileges: true } });
+
+  expect(() => read(services)).toThrow(/Docker socket.*--drop-privileges/);
+  expect(file.services[0].container.mounts).toEqual([]);
+  expect(notes).toEqual([expect.stringContaining('warning: a runs without the Docker socket')]);
 });

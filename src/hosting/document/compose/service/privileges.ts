@@ -25,6 +25,17 @@ export function dropOrRefuse(setting: Setting, { remembered, findings }: Draft, 
   findings.note(setting, `${problem}. It runs without that`);
 }
 
+/** Unlike other rights, the socket is often what a program is for, so its loss gets a warning. */
+export function dropDockerSocket(setting: Setting, { remembered, findings, service }: Draft): void {
+  const problem = 'The Docker socket is not supported: it would give control of the host';
+  if (!remembered.dropsPrivileges) refuse(setting, `${problem}. Remove it, or add --drop-privileges.`);
+
+  findings.note(
+    setting,
+    `warning: ${service.name} runs without the Docker socket, so it cannot see or start containers`,
+  );
+}
+
 function privilege(reason: string): ReadKey {
   return (setting, draft) => {
     if (!isDefault(setting)) dropOrRefuse(setting, draft, `${setting.key} is not supported: ${reason}`);

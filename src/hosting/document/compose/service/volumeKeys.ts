@@ -11,7 +11,7 @@ import { at, membersOf, type Setting } from '../model/setting.ts';
 import { bytesOf, checked, flagOf, itemsOf, modeOf, textOf } from '../model/values.ts';
 import { volumeNameOf } from '../names.ts';
 import type { Draft, ReadKey } from './draft.ts';
-import { dropOrRefuse } from './privileges.ts';
+import { dropDockerSocket, dropOrRefuse } from './privileges.ts';
 import { targetOf, type VolumeEntry, volumeEntryOf } from './volumeEntry.ts';
 
 const declarationKeys: Keys = {
@@ -82,8 +82,7 @@ function addBind(entry: VolumeEntry, draft: Draft): void {
 
   if (/^\/etc\/(localtime|timezone)$/.test(path))
     return draft.findings.note(setting, `${path} of the host is not mounted. For another time zone, set TZ`);
-  if (/(docker|podman|containerd)\.sock$/.test(path))
-    refuse(setting, 'The Docker socket is not supported: it would give control of the host. Remove it.');
+  if (/(docker|podman|containerd)\.sock$/.test(path)) return dropDockerSocket(setting, draft);
 
   const isOfHost = /^[/~]/.test(path) && (path.startsWith('~') || draft.project.locate(path) === undefined);
   if (isOfHost && mayHoldData(path, target)) return addHostPath(entry, draft);
