@@ -301,3 +301,16 @@ test('an entry without a value stays unset, and gets no warning', () => {
   expect(environment).toEqual({ MODE: 'fast' });
   expect(warnings).toEqual([]);
 });
+
+test.each([
+  ['POSTGRES_PASSWORD=', 1],
+  ['POSTGRES_PASSWORD', 1],
+  ['POSTGRES_PASSWORD=, POSTGRES_HOST_AUTH_METHOD=trust', 0],
+  ['POSTGRES_PASSWORD_FILE=/run/secrets/a', 0],
+  ['POSTGRES_PASSWORD=$KNOWN', 0],
+])('PostgreSQL with %s gets %i warnings of an empty password', (variables, count) => {
+  const text = `services: { db: { image: "pgvector/pgvector:pg16", environment: [${variables}] } }`;
+  const { notes } = read(text, {}, { setup: { secrets: ['KNOWN'] } });
+
+  expect(notes.filter((note) => note.includes('POSTGRES_PASSWORD of db is empty'))).toHaveLength(count);
+});

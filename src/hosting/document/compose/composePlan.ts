@@ -16,6 +16,7 @@ import { routeRequests } from './routing/routes.ts';
 import type { Draft } from './service/draft.ts';
 import { readService } from './service/serviceReader.ts';
 import { markCandidate } from './stores/candidates.ts';
+import { warnOfEmptyPassword } from './stores/postgresImage.ts';
 import { type EarlierReading, SuppliedVariables } from './suppliedVariables.ts';
 
 export interface ComposePlan {
@@ -105,6 +106,7 @@ function planOf(
   publishPorts(drafts);
   const ofRoutes = routeRequests(drafts, { app: name, options: domains, setup }, findings);
   findings.each(drafts, (draft) => markCandidate(draft, drafts));
+  findings.each(drafts, warnOfEmptyPassword);
 
   const services = findings.each(drafts, (draft) => serviceOf(draft, drafts));
   const values = drafts.flatMap(({ templates }) => [...templates.values]);

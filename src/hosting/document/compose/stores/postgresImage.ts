@@ -2,11 +2,14 @@ import { failure, type Result, success } from '../../../../base/index.ts';
 import { icuMajorMin, postgresMajorMin } from '../../../index.ts';
 import type { Replacement, Template } from '../../../service/index.ts';
 import { ownerSchema } from '../../containers/containerSchema.ts';
+import { isPostgresImage } from '../../containers/wellKnown.ts';
 import type { Draft } from '../service/draft.ts';
 
 /** The variables that change the server, and the values with which they change nothing for its clients. */
 const serverVariables = /^(POSTGRES_(INITDB_\w+|(USER|DB)_FILE)|PGPORT|LANG|LC_\w+|TZ)$/;
 const harmlessValues = /^(|--data-checksums|5432|(Etc\/)?UTC|C\.UTF-8)$/;
+/** Bitnami's image has names of its own. */
+const passwordVariables = /^(POSTGRES(QL)?_PASSWORD(_FILE)?|ALLOW_EMPTY_PASSWORD)$/;
 const superuserPattern = /\b(createuser|pg_dumpall|pg_basebackup|create\s+(role|user|extension)|alter\s+system)\b/i;
 
 /** Reads the variables of the official image. Fails with the reason why it must stay a container. */
@@ -44,6 +47,20 @@ export function postgresReplacement(
   return password === undefined
     ? failure('it has no POSTGRES_PASSWORD')
     : success({ engine: 'postgres', version, owner, password });
+}
+
+/** The official image and those derived from it refuse to create a database without a password. */
+export function warnOfEmptyPassword({ service, container, environment, definition, findings }: Draft): void {
+  const has = (name: string): boolean => Boolean(environment.get(name)?.text);
+  const isTrusting = environment.get('POSTGRES_HOST_AUTH_METHOD')?.text === 'trust';
+  const hasPassword = [...environment.keys()].some((name) => passwordVariables.test(name) && has(name));
+  const isServer = isPostgresImage(container.source) && container.entrypoint === undefined;
+  if (!isServer || isTrusting || hasPassword) return;
+
+  findings.note(
+    environment.get('POSTGRES_PASSWORD') ?? definition,
+    `warning: POSTGRES_PASSWORD of ${service.name} is empty, so a new database does not start. Give it a value`,
+  );
 }
 
 /** The images have the locale `en_US.utf8`, for which the C library of Alpine has no order. */
