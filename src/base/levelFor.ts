@@ -75,4 +75,7 @@ export const levelFor = {
   containerNetworks: 11,
   /** Options of `deploy` that are remembered, and generated values. */
   deploySetup: 11,
+
+  /** A password before a service. */
+  basicAuth: 12,
 } as const;

@@ -176,6 +176,7 @@ export {
 export { ConnectionShares } from './overload/connectionShares.ts';
 export { FairShares } from './overload/fairShares.ts';
 export { stuckRequestsMin } from './overload/limits.ts';
+export { segmentsOf } from './overload/pathMatch.ts';
 export { PathRates } from './overload/pathRates.ts';
 export { RefusalPacer } from './overload/refusalPacer.ts';
 export { RemoteRefusals } from './overload/remoteRefusals.ts';
@@ -190,6 +191,7 @@ export { checkLeftData } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { PathWatch, type Regression } from './rollout/pathWatch.ts';
 export { migrationIn, regressionOf, textOfRegression } from './rollout/regression.ts';
+export type { RouteLogin } from './routeLogins.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
 export { unplaceableWithout } from './scaling/spareRoom.ts';
 export {

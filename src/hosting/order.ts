@@ -10,6 +10,7 @@ import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts'
 import type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 import { runsOnce } from './placement.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
+import { loginsOf, type RouteLogin } from './routeLogins.ts';
 import {
   type Container,
   hasInstances,
@@ -92,6 +93,8 @@ export interface Route extends RequestLimits {
   readonly isMoving?: true;
   /** Missing below `levelFor.overload`. */
   readonly protection?: Protection;
+  /** Missing if it is open to everyone. */
+  readonly logins?: readonly RouteLogin[] | undefined;
   /** Other peers with ready instances, and the releases of those. */
   readonly others: readonly {
     readonly peer: string;
@@ -415,6 +418,7 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
     const common = { app: app.name, service, path, domains, rates, bodyBytesMax, release: base, others };
     return {
       ...common,
+      logins: loginsOf(app, service),
       ...(isRollingOut(app) && { isRollingOut: true }),
       canary,
       canaryShare: canary === 0 ? 0 : canaryShare,

@@ -1,5 +1,5 @@
 import { type AppPlan, secretNamesOf } from './app.ts';
-import { isImageDatabase, runsCode, type StoredService, specOf } from './service/index.ts';
+import { authSecretsOf, isImageDatabase, runsCode, type StoredService, specOf } from './service/index.ts';
 
 /** The variables that tell an instance where it listens and what it is. */
 export const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INSTANCE', 'APP_RELEASE', 'APP_START_ID'];
@@ -86,7 +86,7 @@ export function withAllSecrets<T extends AppPlan>(plan: T, names: readonly strin
 /** Returns the names of the secrets that reach no service and no job. */
 export function unusedSecrets(plan: AppPlan, names: readonly string[]): readonly string[] {
   const { services, jobs } = withAllSecrets(plan, names);
-  const used = new Set([...services, ...jobs].flatMap(secretNamesOf));
+  const used = new Set([...[...services, ...jobs].flatMap(secretNamesOf), ...services.flatMap(authSecretsOf)]);
   return names.filter((name) => !used.has(name) && name !== registrySecret);
 }
 

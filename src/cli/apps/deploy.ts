@@ -48,6 +48,8 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
     await checkLevel('UDP or an internal network', levelFor.containerNetworks, 'the current version', flags);
   if (file.services.some(hasRequestLimits))
     await checkLevel('rate_limits or max_body_size', levelFor.overload, 'the current version', flags);
+  if (file.services.some(({ basicAuth }) => basicAuth))
+    await checkLevel('basic_auth', levelFor.basicAuth, 'the current version', flags);
 
   const files = await packedRelease(app);
   for (const line of [releaseLine(app, files), ...app.notes]) console.log(line);

@@ -29,6 +29,7 @@ import {
 } from './limits.ts';
 import { isWithin } from './paths.ts';
 import { backlogSchema, readBacklog } from './readers/backlogField.ts';
+import { basicAuthSchema, readBasicAuth } from './readers/basicAuthField.ts';
 import { readDockerfile, readImage, readPort } from './readers/containerFields.ts';
 import {
   memorySize,
@@ -306,6 +307,16 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     example: '10 MB',
     default: 'no limit',
     help: 'The maximum size of the body of a request.',
+  },
+  basic_auth: {
+    kinds: instanceKinds,
+    isInCompose: true,
+    alsoCalled: ['auth', 'basicauth', 'auth_basic', 'htpasswd', 'password'],
+    read: readBasicAuth,
+    stored: { basicAuth: basicAuthSchema.optional() },
+    example: '{ alice: { secret: ALICE_PASSWORD } }',
+    default: 'open to everyone',
+    help: 'The users that [may reach it](requests.md#passwords), each with a secret or an htpasswd hash.',
   },
   stop_grace_period: {
     kinds: codeKinds,

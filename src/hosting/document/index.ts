@@ -18,6 +18,7 @@ export { isBelow, isWithin } from './paths.ts';
 export { planProblemsOf } from './planProblems.ts';
 export { planSchema, valuesSchema } from './planSchema.ts';
 export { parseProcfile } from './procfile.ts';
+export { basicAuthProblem } from './readers/basicAuthField.ts';
 export { countAdvice, parseCount } from './readers/instanceFields.ts';
 export { appNamePattern } from './readers/names.ts';
 export { literalValueNotes } from './readers/referencesField.ts';

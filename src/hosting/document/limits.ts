@@ -51,3 +51,7 @@ export const ratePeriodMsMin = 1_000;
 export const ratePeriodMsMax = 86_400_000;
 /** The largest `max_body_size`. */
 export const bodyBytesMax = 2 ** 40;
+
+/** The users of `basic_auth` in one service, and the length of a name. */
+export const authUsersMax = 100;
+export const authNameLengthMax = 128;

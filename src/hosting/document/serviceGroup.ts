@@ -5,6 +5,7 @@ import { newService } from './defaults.ts';
 import type { OpenService, Reading } from './fieldRow.ts';
 import { serviceFields } from './fields.ts';
 import { isWithin } from './paths.ts';
+import { basicAuthProblem } from './readers/basicAuthField.ts';
 import { portVariableAdvice } from './readers/containerFields.ts';
 import { hasFolder, keepProblem } from './readers/keepField.ts';
 import { requestLimitProblem } from './readers/requestLimitFields.ts';
@@ -59,6 +60,7 @@ export function readServiceGroup(name: string, group: Value, reading: Reading): 
     keepProblem(service, services) ??
     tcpProblem(service, services) ??
     requestLimitProblem(service) ??
+    basicAuthProblem(service) ??
     routeProblem(service, services);
   if (problem !== undefined) group.report(problem);
 

@@ -1,5 +1,6 @@
 /** The model of a service: its stored form, and its meaning as a union of kinds. */
 
+export { type AuthUser, authSecretsOf, bcryptCostMax, passwordFormOf } from './basicAuth.ts';
 export {
   type Container,
   type ContainerCheck,

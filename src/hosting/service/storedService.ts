@@ -1,3 +1,4 @@
+import type { AuthUser } from './basicAuth.ts';
 import type { Container, PublicPort } from './container.ts';
 import type { PostgresOptions } from './postgresOptions.ts';
 import type { Replacement, StoreLogin } from './replacement.ts';
@@ -49,6 +50,8 @@ export interface StoredService extends RequestLimits {
   readonly path: string;
   /** Host names besides that of the application. */
   readonly domains: readonly string[];
+  /** Clients must log in as one of these. */
+  readonly basicAuth?: readonly AuthUser[] | undefined;
   readonly instances: Count;
   /** The latency goal for autoscaling: the 99th percentile of its responses; 0 if there is none. */
   readonly goalMs: number;

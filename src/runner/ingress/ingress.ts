@@ -1,9 +1,10 @@
-import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import { type IncomingHttpHeaders, type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Owner, Route } from '../../hosting/index.ts';
 import { type Handlers, movingMsMax, readyMsMax, readyPollMs, refuseUpgrade, releaseHeader } from '../links/index.ts';
+import { type Denial, PasswordGuard } from './auth/passwordGuard.ts';
 import type { Backend, Outcome } from './backend.ts';
 import { cookieFor } from './canaryRouting.ts';
 import { Certificates } from './certificates.ts';
@@ -14,13 +15,14 @@ import { abandonedAfterMs } from './limits.ts';
 import { Listeners } from './listeners.ts';
 import { clientNameOf } from './overload/clientName.ts';
 import { type GuardedRequest, OverloadGuard } from './overload/overloadGuard.ts';
+import { respond } from './overload/refusals.ts';
 import type { PeerLinks } from './peerLinks.ts';
 import { openPlainPort, openPort, type Timeouts } from './port.ts';
 import { ReleaseWatch } from './releaseWatch.ts';
 import type { RequestLog } from './requestLog.ts';
 import { type Ending, RequestOutcomes } from './requestOutcomes.ts';
 import { abortResponse, isOver } from './response.ts';
-import { hostNameOf, RouteTable } from './routeTable.ts';
+import { hostNameOf, hostOf, RouteTable } from './routeTable.ts';
 import { Affinity, SessionTable } from './sessionAffinity.ts';
 import { type Choice, choose, chooseHere, isRemote, type Target } from './targetChoice.ts';
 import { TrustedProxies } from './trustedProxies.ts';
@@ -48,6 +50,7 @@ export class Ingress {
   readonly #proxies: TrustedProxies;
   readonly #table = new RouteTable();
   readonly #sessions = new SessionTable<Target>();
+  readonly #passwords = new PasswordGuard(this.#table);
   #hasRoutes = false;
   readonly certificates = new Certificates();
   readonly containers = new ContainerRoutes(this.#table, this.certificates);
@@ -78,6 +81,7 @@ export class Ingress {
   follow(routes: readonly Route[], recipients: readonly Owner[] = []): void {
     this.#hasRoutes = true;
     this.#table.follow(routes, recipients);
+    this.#passwords.follow(routes);
     this.#links.follow(routes);
     this.outcomes.follow(routes);
     this.releases.follow(routes);
@@ -200,8 +204,6 @@ export class Ingress {
         const proxied = proxiedOf(request, route, () => isOver(response));
         if (!this.overload.admit(proxied, response)) return;
 
-        if (!isRelayed && !proxied.affinity.isLongPoll) this.#countOutcome(proxied, response);
-
         this.#pass(proxied, response).catch((error) => {
           this.onFault(error);
           abortResponse(response);
@@ -236,6 +238,13 @@ export class Ingress {
   async #pass(proxied: ProxiedRequest, response: ServerResponse): Promise<void> {
     const { request, route, isRelayed, affinity } = proxied;
 
+    const checked = this.#passwords.denialOf(proxied);
+    const denial = checked instanceof Promise ? await checked : checked;
+    if (denial !== undefined) return respond(response, denial.status, denial.headers, denial.text);
+    if (proxied.isLeft()) return;
+
+    if (!isRelayed && !affinity.isLongPoll) this.#countOutcome(proxied, response);
+
     const bodyStart = this.overload.waitForBody(proxied, response);
     if (bodyStart !== undefined) {
       await bodyStart;
@@ -265,6 +274,9 @@ export class Ingress {
   }
 
   async #upgrade(proxied: ProxiedRequest, client: Duplex, head: Buffer): Promise<void> {
+    const denial = await this.#passwords.denialOf(proxied);
+    if (denial !== undefined) return denyUpgrade(client, denial);
+
     const beganMs = performance.now();
     const count = (ending: Ending): void => {
       if (!proxied.isRelayed) this.outcomes.count(proxied.route, ending);
@@ -272,7 +284,14 @@ export class Ingress {
     const onStatus = (status: number): void => count(status >= 500 ? 'failed' : 'answered');
 
     const outcome = await this.#try(proxied, ({ target }) =>
-      passUpgrade(proxied.request, client, head, { ...proxied.headers, ...target.headers }, target, onStatus),
+      passUpgrade(
+        proxied.request,
+        client,
+        head,
+        { ...headersFor(proxied, target), ...target.headers },
+        target,
+        onStatus,
+      ),
     );
     if (outcome === 'done') return;
 
@@ -346,14 +365,22 @@ export class Ingress {
   }
 }
 
-/** A route has its protection only when all peers know the header. */
 function headersFor({ headers, client, route }: ProxiedRequest, target: Target): IncomingHttpHeaders {
-  const mustMark = client === undefined && isRemote(target) && route.protection !== undefined;
-  return mustMark ? { ...headers, [internalHeader]: '1' } : headers;
+  if (client === undefined) {
+    // A route has one of these only when all peers know the header.
+    const mustMark = isRemote(target) && (route.protection ?? route.logins) !== undefined;
+    return mustMark ? { ...headers, [internalHeader]: '1' } : headers;
+  }
+
+  if (route.logins === undefined || isRemote(target)) return headers;
+
+  // An instance could log the password, or take it for one of its own.
+  const { authorization: _checked, ...others } = headers;
+  return others;
 }
 
-function hostOf({ headers }: IncomingMessage): string {
-  return String(headers.host ?? headers[':authority'] ?? '');
+function denyUpgrade(client: Duplex, { status, headers }: Denial): void {
+  refuseUpgrade(client, `${status} ${STATUS_CODES[status]}`, headers);
 }
 
 /** `isUnknown`: there is no such application. Otherwise this ingress does not know its routes yet. */

@@ -1,3 +1,4 @@
+import type { IncomingMessage } from 'node:http';
 import { isBelow, type Owner, type Route } from '../../hosting/index.ts';
 
 /** Finds the service for a request by its host, then by the longest prefix of its path. */
@@ -47,6 +48,10 @@ export class RouteTable {
     const domain = name.slice('www.'.length);
     return this.#recipientsByDomain.has(domain) && !this.#recipientsByDomain.has(name) ? domain : undefined;
   }
+}
+
+export function hostOf({ headers }: IncomingMessage): string {
+  return String(headers.host ?? headers[':authority'] ?? '');
 }
 
 /** Returns the name in a `Host` header, without the port and a final dot. */

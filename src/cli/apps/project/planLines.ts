@@ -44,6 +44,7 @@ function serviceLines(service: StoredService): readonly string[] {
   const rows: readonly Row[] = [
     ...rowsOfKind(spec, service),
     ['HTTP', addresses && addresses + toPort(service.container?.port)],
+    ['password', service.basicAuth && `for ${service.basicAuth.map((user) => user.name).join(', ')}`],
     ['HTTPS', service.container?.tlsPort ? `unread${toPort(service.container.tlsPort)}` : undefined],
     ...publicPorts.map(
       ({ published, target, protocol = 'tcp' }): Row => [protocol.toUpperCase(), `${published}${toPort(target)}`],

@@ -17,6 +17,7 @@ const otherProtocolPorts = [
 ];
 /** The debugger ports of Java and Node. They run any code without a login. */
 const debuggerPorts = [5005, 9229, 9230];
+const httpsPorts = [443, 8443, 9443];
 const usualHttpPorts = [80, 8080, 3000, 8000, 5000];
 
 /** Returns the last part of the name of an image, without its tag. Empty for a build or an archive. */
@@ -43,6 +44,10 @@ export function isProxyImage(source: ImageSource): boolean {
 
 export function isUsualHttpPort(port: number | undefined): boolean {
   return port !== undefined && usualHttpPorts.includes(port);
+}
+
+export function isHttpsPort(port: number): boolean {
+  return httpsPorts.includes(port);
 }
 
 export function isDatabasePort(port: number): boolean {

@@ -1,11 +1,14 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openedRecords } from '../../../../test/openedRecords.ts';
 import { web } from '../../../../test/rigs/appCluster.ts';
-import type { HostReport } from '../../../hosting/index.ts';
+import { type HostReport, noPlacements } from '../../../hosting/index.ts';
+import { orderFor } from '../../../hosting/order.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { AppAdmin } from './appAdmin.ts';
+import { appReports } from './appReports.ts';
 import { AppStore } from './appStore.ts';
 import { SecretSeal } from './secretSeal.ts';
+import { withOpenedLogins } from './secrets/openedLogins.ts';
 
 const host: HostReport = {
   peer: 'a',
@@ -61,4 +64,25 @@ test('without a file, a release gets all secrets but those that Selfman sets, al
   expect(await passed()).toEqual(['APP_KEY', 'REDIS_URL']);
   const listed = { ...plan, services: [{ ...web, secrets: ['APP_KEY'] }] };
   expect(await admin.check('chat', listed)).toMatchObject({ value: ['REDIS_URL', 'PORT', 'APP_NAME'] });
+});
+
+test('the secret of a password must exist, stays while it is used, and only the runner gets its value', async () => {
+  const store = new AppStore(records.records, async () => (await records.state()).view);
+  const seal = new SecretSeal(undefined);
+  const admin = new AppAdmin(store, seal, () => undefined);
+  const plan = { services: [{ ...web, basicAuth: [{ name: 'alice', secret: 'DOOR' }] }], jobs: [], prepare: '' };
+  await expect.poll(async () => (await admin.check('wiki', plan)).error).toContain('DOOR has no value');
+
+  await admin.setSecrets('wiki', { DOOR: 'first' });
+  await admin.deploy('wiki', { plan, packed: Buffer.from('x') });
+  expect(await admin.setSecrets('wiki', { DOOR: 'hush' })).toEqual({ ok: true, value: { release: 2 } });
+  expect((await admin.setSecrets('wiki', { DOOR: undefined })).error).toContain('uses the secret DOOR');
+
+  const app = (await store.apps())!.find(({ name }) => name === 'wiki')!;
+  const [route] = orderFor('a', [{ app, placed: noPlacements }], [], new Set()).routes;
+  expect(withOpenedLogins(route!, seal).logins).toEqual([{ name: 'alice', secret: 'hush' }]);
+  expect(withOpenedLogins({ ...route!, logins: [{ name: 'a', secret: 'sealed:AA' }] }, seal).logins).toEqual([]);
+  expect(JSON.stringify(appReports({ apps: [app], placements: new Map(), hosts: [], figures: [] }))).not.toContain(
+    'hush',
+  );
 });

@@ -31,7 +31,7 @@ import {
   withRelease,
   withUnchanged,
 } from '../../../hosting/index.ts';
-import { hasInstances, runsCode, type StoredService } from '../../../hosting/service/index.ts';
+import { authSecretsOf, hasInstances, runsCode, type StoredService } from '../../../hosting/service/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { AppStore } from './appStore.ts';
 import type { SecretSeal } from './secretSeal.ts';
@@ -315,7 +315,9 @@ function secretsOf({ secrets }: ReleaseContent, owner: 'application' | 'release'
 }
 
 function listedSecrets({ services, jobs }: AppPlan): readonly string[] {
-  return [...new Set([...services, ...jobs].flatMap(({ secrets }) => secrets))];
+  const variables = [...services, ...jobs].flatMap(({ secrets }) => secrets);
+
+  return [...new Set([...variables, ...services.flatMap(authSecretsOf)])];
 }
 
 /** Why a service cannot have as many instances as an operator wants. */

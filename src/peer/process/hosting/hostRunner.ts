@@ -42,6 +42,7 @@ import { buildName } from './releaseBuild.ts';
 import type { RunnerHeartbeats } from './runnerHeartbeats.ts';
 import { type Client, printLine, RunnerProcess } from './runnerProcess.ts';
 import { foreignSecret, type SecretSeal } from './secretSeal.ts';
+import { withOpenedLogins } from './secrets/openedLogins.ts';
 import { commandTaskOf, type LocalValues, taskOf } from './tasks.ts';
 
 const idle: StateReport = {
@@ -196,7 +197,7 @@ export class HostRunner implements Runner {
       kind: 'order',
       ...tasks,
       servers: this.#tasksOf(order.servers ?? []),
-      routes,
+      routes: routes.map((route) => withOpenedLogins(route, this.#init.seal)),
       recipients,
       failingData: order.failingData,
       endpoints,

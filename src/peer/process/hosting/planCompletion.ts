@@ -1,4 +1,5 @@
 import { failure, levelFor, type Result, success } from '../../../base/index.ts';
+import { basicAuthProblem } from '../../../hosting/document/index.ts';
 import {
   type AppPlan,
   type Container,
@@ -49,7 +50,10 @@ export async function completePlan(completion: Completion): Promise<Result<AppPl
   if (plan.services.some(hasRequestLimits) && !(await reachesLevel(completion.root, levelFor.overload)))
     return failure('rate_limits and max_body_size need the current version on all peers. Upgrade them first');
 
-  if (!needsContainerLevel(plan)) return success(plan);
+  if (plan.services.some(({ basicAuth }) => basicAuth) && !(await reachesLevel(completion.root, levelFor.basicAuth)))
+    return failure('basic_auth needs the current version on all peers. Upgrade them first');
+
+  if (!needsContainerLevel(plan)) return checkedPlan(plan);
 
   const level = needsNetworkLevel(plan) ? levelFor.containerNetworks : levelFor.containers;
   if (!(await reachesLevel(completion.root, level)))
@@ -62,7 +66,14 @@ export async function completePlan(completion: Completion): Promise<Result<AppPl
     services = next.value;
   }
 
-  return success({ ...plan, services });
+  return checkedPlan({ ...plan, services });
+}
+
+/** Only now is the HTTP port of each container known. */
+function checkedPlan(plan: AppPlan): Result<AppPlan, string> {
+  const problem = plan.services.map(basicAuthProblem).find((one) => one !== undefined);
+
+  return problem === undefined ? success(plan) : failure(problem.replace(/\.$/, ''));
 }
 
 /** A container without a `port` is reached at the one that its image declares. */

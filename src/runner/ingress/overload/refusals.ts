@@ -85,7 +85,8 @@ export function sendTimeout(response: ServerResponse): void {
   respond(response, 408, {}, 'The request body has not arrived.\n');
 }
 
-function respond(response: ServerResponse, status: number, headers: Record<string, string>, text: string): void {
+/** Refuses a request with a short text, and discards its body. */
+export function respond(response: ServerResponse, status: number, headers: Record<string, string>, text: string): void {
   if (isOver(response) || response.headersSent) return;
 
   response.writeHead(status, { ...plainText, ...headers, 'content-length': text.length });

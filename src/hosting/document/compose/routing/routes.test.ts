@@ -180,3 +180,17 @@ test('the Docker socket is refused, or dropped with a warning', () => {
   expect(file.services[0].container.mounts).toEqual([]);
   expect(notes).toEqual([expect.stringContaining('warning: a runs without the Docker socket')]);
 });
+
+test.each([
+  ['image: a, ports: ["3000:3000"]', 'public port 3000 of a would bypass basic_auth'],
+  ['image: caddy, ports: ["80:80", "443:443"]', 'a ends TLS itself'],
+  ['image: a, expose: [80], ports: ["443:443/udp"]', 'public port 443/udp'],
+])('basic_auth is refused with %s, unless no port is published', (keys, problem) => {
+  const users = 'basic_auth: { b: "$$apr1$$Qx7.tR2a$$0cyjA5i2UrS236mXkaJo91" }';
+  const planWith = (own) => planOf(`a: { ${keys}, x-selfman: { ${own} } }`, ['example.org']);
+
+  expect(() => planWith(users)).toThrow(problem);
+  expect(planWith(`${users}, tcp: []`).services[0].basicAuth).toEqual([
+    { name: 'b', hash: '$apr1$Qx7.tR2a$0cyjA5i2UrS236mXkaJo91' },
+  ]);
+});

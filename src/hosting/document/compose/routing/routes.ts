@@ -1,6 +1,7 @@
 import type { GivenDomain, Remembered } from '../../../../httpApi/index.ts';
 import { hasRequestLimits } from '../../../service/index.ts';
 import { type DomainRequest, giveDomains, mainServiceOf } from '../../givenDomains.ts';
+import { basicAuthProblem } from '../../readers/basicAuthField.ts';
 import { requestLimitProblem } from '../../readers/requestLimitFields.ts';
 import { routesOf } from '../../readers/routeFields.ts';
 import { type Findings, refuse } from '../model/findings.ts';
@@ -38,7 +39,7 @@ export function routeRequests(
   }
 
   for (const { service, definition } of drafts) {
-    const problem = requestLimitProblem(service);
+    const problem = requestLimitProblem(service) ?? basicAuthProblem(service);
     if (problem !== undefined) findings.report(definition, problem);
   }
 
@@ -112,7 +113,7 @@ function warnOfGuard(draft: Draft): void {
   const { service, definition, findings } = draft;
   const { guard } = proxyLabelsOf(draft) ?? {};
 
-  if (guard !== undefined)
+  if (guard !== undefined && service.basicAuth === undefined)
     findings.note(definition, `warning: ${service.name} is open to everyone, because Selfman does not apply ${guard}`);
 }
 

@@ -1,0 +1,30 @@
+import { type App, baseOf, entryOf, releaseOf } from './app.ts';
+
+/** A user that may reach a service. In an order `secret` is sealed, and the peer opens it for its runner. */
+export type RouteLogin =
+  | { readonly name: string; readonly hash: string; readonly secret?: never }
+  | { readonly name: string; readonly secret: string; readonly hash?: never };
+
+/**
+ * Returns the users of a service; undefined if it is open. Two releases serve during a rollout, so the password of
+ * either one holds for both.
+ */
+export function loginsOf(app: App, service: string): readonly RouteLogin[] | undefined {
+  const coming = app.rollout === null || app.rollout.phase === 'back' ? [] : [app.rollout.to];
+
+  for (const number of [baseOf(app), app.live, ...coming]) {
+    const { services = [], secrets = {} } = releaseOf(app, number) ?? {};
+    const users = services.find(({ name }) => name === service)?.basicAuth;
+    if (users === undefined) continue;
+
+    return users.flatMap((user): RouteLogin[] => {
+      if (user.secret === undefined) return [user];
+
+      // An empty secret admits no client.
+      const sealed = entryOf(secrets, user.secret);
+      return sealed ? [{ name: user.name, secret: sealed }] : [];
+    });
+  }
+
+  return undefined;
+}

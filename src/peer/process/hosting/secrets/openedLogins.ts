@@ -1,0 +1,14 @@
+import type { Route, RouteLogin } from '../../../../hosting/index.ts';
+import type { SecretSeal } from '../secretSeal.ts';
+
+/** Opens the passwords of a route for the runner. A user whose secret cannot be opened is left out, and so locked out. */
+export function withOpenedLogins(route: Route, seal: SecretSeal): Route {
+  if (route.logins === undefined) return route;
+
+  const logins = route.logins.flatMap((login): RouteLogin[] => {
+    if (login.secret === undefined) return [login];
+
+    return seal.canOpen(login.secret) ? [{ name: login.name, secret: seal.open(login.secret) }] : [];
+  });
+  return { ...route, logins };
+}
