@@ -78,4 +78,6 @@ export const levelFor = {
 
   /** A password before a service. */
   basicAuth: 12,
+  /** Applications that expire, and copies whose jobs are held. */
+  previews: 12,
 } as const;

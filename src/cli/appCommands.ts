@@ -52,6 +52,7 @@ function addDeployCommand(program: Command, add: Add): void {
         'dockerfile',
         'check',
         'domain',
+        'env',
       ]),
     )
     .option('--check', 'say what would run, and deploy nothing')
@@ -74,6 +75,13 @@ function addDeployCommand(program: Command, add: Add): void {
       '--drop-privileges',
       'run containers without the rights on the host that their file asks for; is remembered',
     )
+    .option(
+      '--env <name>',
+      'deploy it as APP-NAME, with an overlay such as compose.NAME.yaml and without inherited domains, ports and secrets',
+    )
+    .option('--data-from <app>', 'start a new application from the last backups of another one, with its jobs held')
+    .option('--with-jobs', 'let the jobs of such a copy run from now on')
+    .option('--expires <time>', 'make a preview, which is deleted with its data this long from now, such as 3d')
     .option('--leave-data', 'go on although a renamed service gets an empty database or folder')
     .action(async (folder, options) => (await import('./apps/deploy.ts')).deploy(folder, options));
 }
@@ -107,6 +115,7 @@ function addAppsCommand(program: Command, add: Add): void {
   const apps = add(program, 'apps', 'Show the applications, or change one.')
     .argument('[name]', 'show only this application, or APP.SERVICE')
     .option('--long', 'show each instance')
+    .option('--releases', 'show the kept releases, with their git commits')
     .option('--json', 'print them as JSON')
     .action(async (name, options) => (await import('./apps/appList.ts')).listApps(name, options));
 
@@ -115,8 +124,8 @@ function addAppsCommand(program: Command, add: Add): void {
       (await import('./apps/apps.ts')).changeApp(what, name, options),
     );
 
-  add(apps, 'remove <name>', 'stop an application and remove it. Its data stays').action(async (name, options) =>
-    (await import('./apps/apps.ts')).removeApp(name, options),
+  add(apps, 'remove <name>', 'stop an application and remove it. Its data stays, unless it is a preview').action(
+    async (name, options) => (await import('./apps/apps.ts')).removeApp(name, options),
   );
   add(apps, 'data', 'show the databases and kept folders, also those of removed applications')
     .option('--json', 'print them as JSON')

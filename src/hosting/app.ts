@@ -1,4 +1,4 @@
-import type { Remembered } from '../httpApi/index.ts';
+import type { Commit, Remembered } from '../httpApi/index.ts';
 import type { Claim } from './domains/owners.ts';
 import { type Count, hasInstances, type StoredService } from './service/index.ts';
 
@@ -26,6 +26,7 @@ export interface AppPlan {
   /** No file lists secrets, so each release gives its services all of them. */
   readonly hasAllSecrets?: true | undefined;
   readonly remembered?: Remembered | undefined;
+  readonly commit?: Commit | undefined;
 }
 
 /** Files, settings and secrets together. A rollback restores all three. */
@@ -99,6 +100,13 @@ export interface App {
   readonly secrets: Readonly<Record<string, string>>;
   /** Its rights to domains and paths. Missing before version 0.6.0. */
   readonly claims?: readonly Claim[];
+  /** The end of a preview, in milliseconds since 1970. Its data has no backups. */
+  readonly expiresMs?: number | undefined;
+  /** The application from whose backups it began. */
+  readonly dataFrom?: string | undefined;
+  /** It stays stopped until those are restored, also through a new release. */
+  readonly awaitsData?: true | undefined;
+  readonly areJobsHeld?: true | undefined;
 }
 
 export function newApp(name: string): App {

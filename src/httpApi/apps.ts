@@ -27,7 +27,18 @@ export interface AppReport {
   /** The live release has broken a path. `migration`: why the release before may no longer fit the data. */
   readonly regression?: { readonly problem: string; readonly migration?: string | undefined };
   /** Releases to which it can go back, the newest last. */
-  readonly releases: readonly { readonly number: number; readonly atMs: number; readonly wasLive: boolean }[];
+  readonly releases: readonly {
+    readonly number: number;
+    readonly atMs: number;
+    readonly wasLive: boolean;
+    readonly commit?: Commit | undefined;
+  }[];
+  /** The end of a preview, in milliseconds since 1970. */
+  readonly expiresMs?: number | undefined;
+  /** The application from whose backups it began, and whether it still waits for them. */
+  readonly dataFrom?: string | undefined;
+  readonly awaitsData?: true | undefined;
+  readonly areJobsHeld?: true | undefined;
   readonly services: readonly {
     readonly name: string;
     readonly kind: 'program' | 'files' | 'store';
@@ -102,6 +113,13 @@ export interface AppReport {
     /** `jail`: it sees only its own files. `user`: files of the peer are closed to it. `none`: nothing keeps it apart. */
     readonly isolation: 'container' | 'jail' | 'user' | 'none';
   }[];
+}
+
+/** The state of the git repository from which a release was deployed. */
+export interface Commit {
+  readonly hash: string;
+  /** The folder had changes that were not committed. */
+  readonly hasChanges?: true | undefined;
 }
 
 /** A domain that `deploy --domain` has given to a service. `port`: in its container; missing: as without the option. */

@@ -6,6 +6,7 @@ export type {
   AppReport,
   AppSetup,
   CertificateReport,
+  Commit,
   DeployLine,
   DomainReport,
   GivenDomain,

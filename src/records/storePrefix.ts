@@ -1,6 +1,13 @@
 import type { Key } from '../base/index.ts';
 
+const storesPrefix = 'selfman:store:';
+
+/** The prefix of the keys of all stores of an application. */
+export function appStoresPrefixOf(app: string): Key {
+  return `${storesPrefix}${app}.`;
+}
+
 /** The prefix of all keys of an application's store, which lie among the keys of users. `user`: `APP.SERVICE`. */
 export function storePrefixOf(user: string): Key {
-  return `selfman:store:${user}:`;
+  return `${storesPrefix}${user}:`;
 }

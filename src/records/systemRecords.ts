@@ -58,6 +58,9 @@ const rows = {
   /** Keeps applications from joining a system without TLS. Missing until the first one runs. */
   peerKey: { name: 'hosting/peer-key', type: 'json', isSaved: false },
 
+  /** The applications that expire. */
+  previews: { name: 'hosting/preview/', type: 'json', isSaved: false },
+
   /** Databases, kept folders, and the peers' reports about their copies. */
   data: { name: 'hosting/data/', type: 'json', isSaved: false },
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { dataNameOf, isReadyWith, type MachineData, partsOfDataName } from '../hosting/index.ts';
+import { dataNameOf, type FolderOrder, isReadyWith, type MachineData, partsOfDataName } from '../hosting/index.ts';
 import { preserveOtherLineage } from './blocks/index.ts';
 import { BackupQueue, type DataContext, removeCopies, StoreFolder } from './data/index.ts';
 import { containerSupport } from './drivers/index.ts';
@@ -126,20 +126,22 @@ export class DataTier {
 
   #followFolders({ folders, volumes, self, repository }: DataMessage, own: readonly string[]): void {
     const context = this.#context;
+    const repositoryFor = ({ spec }: Pick<FolderOrder, 'spec'>): DataMessage['repository'] =>
+      repository && spec?.isTemporary ? { ...repository, dueMs: undefined } : repository;
 
     for (const one of folders.filter(({ record }) => own.includes(record.id))) {
       if (!this.#folders.has(one.record.id)) removeFailedConversion(context.stores, one.record);
 
       const folder = this.#folders.get(one.record.id) ?? new KeptFolder(context, this.#claims, one, self);
       this.#folders.set(one.record.id, folder);
-      folder.follow(one, repository);
+      folder.follow(one, repositoryFor(one));
     }
 
     const parts = { context, process: this.volumeProcess, claims: this.#claims };
     for (const one of volumes.filter(({ record }) => own.includes(record.id))) {
       const volume = this.#volumes.get(one.record.id) ?? new ReplicatedVolume(parts, one, self);
       this.#volumes.set(one.record.id, volume);
-      volume.follow(one, repository);
+      volume.follow(one, repositoryFor(one));
     }
   }
 

@@ -63,7 +63,9 @@ export async function writeSystemFiles(
     records++;
   }
 
-  const runningApps = apps.filter(({ isStopped }) => !isStopped).map(({ name }) => name);
+  const runningApps = apps
+    .filter(({ isStopped, expiresMs }) => !isStopped && expiresMs === undefined)
+    .map(({ name }) => name);
   const parts = partsOf(apps, data, streams);
   const unused = setsIn(data).filter((set) => parts.every((part) => part.data !== set.data));
   const summary: SavedSystem = { records, parts, unused, runningApps, streams, authority: secrets.authority };
@@ -72,7 +74,12 @@ export async function writeSystemFiles(
 
 /** Returns the store, the databases and folders that applications use, and the videos with files. */
 export function partsOf(apps: readonly App[], data: readonly DataRecord[], streams: readonly Stream[]): BackupPart[] {
-  const used = new Set(apps.flatMap(dataSpecsOf).map(({ kind, name }) => `${kind} ${name}`));
+  const used = new Set(
+    apps
+      .flatMap(dataSpecsOf)
+      .filter(({ isTemporary }) => !isTemporary)
+      .map(({ kind, name }) => `${kind} ${name}`),
+  );
   const videos = streams.filter(({ source }) => source.kind === 'file');
 
   return [

@@ -74,7 +74,7 @@ export function appIn(folder: string, givenName?: string): AppFolder {
   };
 }
 
-function placesIn(folder: string): PlanFiles {
+export function placesIn(folder: string): PlanFiles {
   return { has: (path) => existsSync(join(folder, path)), read: (path) => textIn(join(folder, path)) };
 }
 

@@ -8,27 +8,35 @@ import {
   textOfCondition,
 } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
-import { table } from '../format.ts';
+import { table, timeText } from '../format.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { assessHere } from '../systemHealth.ts';
 import { dataStateText } from './appData.ts';
 import { appNamed } from './apps.ts';
+import { previewLines } from './rollout.ts';
 import { parseAppName } from './serviceName.ts';
 
 type Service = AppReport['services'][number];
 
 const titles = ['APP', 'RELEASE', 'SERVICE', 'INSTANCES', 'REQ/S', 'P99', 'GOAL', 'STATE'];
+const releaseTitles = ['APP', 'RELEASE', 'DEPLOYED', 'COMMIT', 'STATE'];
+const shortHashLength = 10;
 const longTitles = ['INSTANCE', 'PEER', 'RELEASE', 'STATE', 'RESTARTS', 'ISOLATION', 'PROBLEM'];
 
 /** Shows all applications: each service, or with `long` each instance. */
 export async function listApps(
   name: string | undefined,
-  { long, json, ...flags }: PeerFlags & { readonly long?: boolean; readonly json?: boolean },
+  {
+    long,
+    json,
+    ...flags
+  }: PeerFlags & { readonly long?: boolean; readonly releases?: boolean; readonly json?: boolean },
 ): Promise<void> {
   const apps =
     name === undefined ? await fetchJson<readonly AppReport[]>('/apps', flags) : [await reportOf(name, flags)];
   if (json) return console.log(JSON.stringify(apps, null, 2));
   if (apps.length === 0) return console.log('There are no applications. selfman deploy runs what is in a folder.');
+  if (flags.releases) return console.log(table(releaseTitles, apps.flatMap(releaseRows)));
   if (long) return console.log(table(longTitles, apps.flatMap(instanceRows)));
 
   console.log(appsText(apps, await conditionsOf(apps, flags)));
@@ -54,7 +62,10 @@ async function reportOf(name: string, flags: PeerFlags): Promise<AppReport> {
 export function appsText(apps: readonly AppReport[], conditions: readonly Condition[]): string {
   const problems = conditions.filter(({ severity }) => severity !== 'info');
   const rows = apps.flatMap((app) => rowsOf(app, problems));
-  const lines = problems.map((one) => `${severityLabels[one.severity]}: ${textOfCondition(one)}`);
+  const lines = [
+    ...problems.map((one) => `${severityLabels[one.severity]}: ${textOfCondition(one)}`),
+    ...apps.flatMap(previewLines),
+  ];
 
   return [table(titles, rows), lines.join('\n')].join('\n\n').trimEnd();
 }
@@ -128,5 +139,15 @@ function instanceRows({ name, instances }: AppReport): string[][] {
     String(restarts),
     isolation,
     problem,
+  ]);
+}
+
+function releaseRows({ name, releases, release: live }: AppReport): string[][] {
+  return releases.map(({ number, atMs, commit, wasLive }) => [
+    name,
+    `v${number}`,
+    timeText(atMs),
+    commit === undefined ? '' : `${commit.hash.slice(0, shortHashLength)}${commit.hasChanges ? ' with changes' : ''}`,
+    number === live ? 'live' : wasLive ? 'was live' : 'never live',
   ]);
 }

@@ -26,6 +26,7 @@ export async function change(path: string, flags: PeerFlags, body?: string, meth
     readonly instances?: Range;
     readonly unused?: readonly string[];
     readonly hasKeptSecrets?: true;
+    readonly wasPreview?: true;
   };
 }
 
@@ -35,7 +36,9 @@ export async function changeApp(what: keyof typeof done, name: string, flags: Pe
 }
 
 export async function removeApp(name: string, flags: PeerFlags): Promise<void> {
-  const { hasKeptSecrets } = await change(`/apps/${name}`, flags, undefined, 'DELETE');
+  const { hasKeptSecrets, wasPreview } = await change(`/apps/${name}`, flags, undefined, 'DELETE');
+  if (wasPreview) return console.log(`The preview ${name} is removed. Its instances stop, and its data is deleted.`);
+
   console.log(`${name} is removed. Its instances stop.`);
   if (hasKeptSecrets)
     console.log('Its generated values stay, because its data needs them. To delete them, remove it again.');

@@ -20,6 +20,8 @@ export interface DatabaseRestoreFlags extends PeerFlags {
   /** The database, or the directory on this machine, that gets the data instead. */
   readonly as?: string | undefined;
   readonly to?: string | undefined;
+  /** No password of the backup stays. */
+  readonly hasNewPasswords?: boolean;
 }
 
 /** Restores a database, and waits until it serves. `name`: `APP.SERVICE`. */
@@ -59,6 +61,8 @@ async function replaceDatabase(
 
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
   const query = new URLSearchParams({ at: at ?? 'end', ...(snapshot && { snapshot }), ...(from !== name && { from }) });
+  if (flags.hasNewPasswords) query.set('new-passwords', '');
+
   const { restore: id } = await change(app, service, `/restore?${query}`, flags);
 
   const subject = from === name ? name : `${from} as ${name}`;

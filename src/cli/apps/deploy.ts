@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { levelFor } from '../../base/index.ts';
 import { dataKindOf, hasRequestLimits, needsContainerLevel, needsNetworkLevel } from '../../hosting/index.ts';
 import type { StatusReport } from '../../httpApi/index.ts';
+import { durationMsOf } from '../duration.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { deployPollMs, featureLevelMsMax } from '../limits.ts';
@@ -13,6 +14,7 @@ import { packedRelease, releaseLine } from './packedFiles.ts';
 import { PatientReader } from './patientReader.ts';
 import { readSetup } from './project/appSetup.ts';
 import { chosenAppIn, withNames } from './project/chosenApp.ts';
+import { copyData } from './project/dataCopy.ts';
 import { type CheckFlags, checkDeployment } from './project/deployCheck.ts';
 import { followRollout } from './rollout.ts';
 
@@ -23,6 +25,12 @@ interface DeployFlags extends CheckFlags {
   readonly init?: boolean;
   /** Go on although a renamed service leaves its data behind. */
   readonly leaveData?: boolean;
+  /** The life of a preview, such as `3d`. */
+  readonly expires?: string;
+  /** The application whose last backups a new one gets. */
+  readonly dataFrom?: string;
+  /** Ends the hold of the jobs of such a copy. */
+  readonly withJobs?: boolean;
 }
 
 /** Runs what is in a folder on the peers, and waits until it serves. */
@@ -31,6 +39,7 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (flags.check) return checkDeployment(folder, flags);
   if (flags.json) throw new Exit(2, '--json needs --check. Nothing was deployed.');
 
+  const query = queryOf(flags);
   const host = { shell: process.env, setupOf: (name: string) => readSetup(name, flags) };
   const app = await chosenAppIn(folder, flags, host);
   const { name, file } = app;
@@ -51,6 +60,9 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (file.services.some(({ basicAuth }) => basicAuth))
     await checkLevel('basic_auth', levelFor.basicAuth, 'the current version', flags);
 
+  if (flags.expires !== undefined || flags.dataFrom !== undefined)
+    await checkLevel('--expires or --data-from', levelFor.previews, 'the current version', flags);
+
   const files = await packedRelease(app);
   for (const line of [releaseLine(app, files), ...app.notes]) console.log(line);
   // The package manager prints nothing until it is done, which takes minutes if its registry is unreachable.
@@ -60,11 +72,22 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   for (const path of archivesOf(file)) await uploadArchive(name, app.folder, path, flags);
 
   const form = await formOf(named, files);
-  const path = `/apps/${name}${flags.leaveData ? '?leave-data' : ''}`;
+  const path = `/apps/${name}${query.size > 0 ? `?${query}` : ''}`;
   const done = await followLines(path, 'PUT', flags, form, { afterBreak: 'run the same command again' });
   if (done.kind !== 'release')
     throw new Exit(1, `Nothing was deployed: ${done.kind === 'error' ? done.error : done.code}.`);
+
+  if (flags.env !== undefined || flags.dataFrom !== undefined) await copyData(name, flags);
   await followRollout(name, done.release, flags);
+}
+
+function queryOf({ leaveData, expires, dataFrom, withJobs }: DeployFlags): URLSearchParams {
+  return new URLSearchParams({
+    ...(leaveData && { 'leave-data': '' }),
+    ...(expires !== undefined && { expires: String(durationMsOf(expires, '--expires') / 1_000) }),
+    ...(dataFrom !== undefined && { 'data-from': dataFrom }),
+    ...(withJobs && { 'with-jobs': '' }),
+  });
 }
 
 /** An older peer would drop the field from the plan, or ignore it as the manager. */

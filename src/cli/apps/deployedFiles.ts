@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, sep } from 'node:path';
+import type { Commit } from '../../httpApi/index.ts';
 import { gitBytesMax } from '../limits.ts';
 
 /** `.selfman` is the default folder of a peer. */
@@ -17,6 +18,13 @@ export function filesIn(folder: string): { readonly files: readonly string[]; re
 
 export function uncommittedIn(folder: string): number {
   return gitIn(folder, 'status', '--porcelain', '-z', '.')?.length ?? 0;
+}
+
+/** Undefined outside of a repository, and before its first commit. */
+export function commitIn(folder: string): Commit | undefined {
+  const hash = gitIn(folder, 'rev-parse', '--verify', '--quiet', 'HEAD')?.[0]?.trim();
+
+  return hash === undefined ? undefined : { hash, ...(uncommittedIn(folder) > 0 && { hasChanges: true }) };
 }
 
 function linkStatsOf(path: string): ReturnType<typeof lstatSync> {

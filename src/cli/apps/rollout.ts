@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit, interruptedCode } from '../exit.ts';
+import { timeText } from '../format.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { delayShownMs, deployMsMax, deployPollMs, peersFollowMs } from '../limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
@@ -40,6 +41,12 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
     const { rollout } = app;
     if (rollout === undefined || rollout.to !== release) throw new Exit(1, `v${rollout?.to} was deployed meanwhile.`);
 
+    if (app.awaitsData)
+      throw new Exit(
+        1,
+        `${name} waits for its data. Deploy it with --data-from ${app.dataFrom}, or run: selfman apps start ${name}`,
+      );
+
     const text = phases[rollout.phase]?.(app, release);
     if (said === '' && hasNoCanary(app, rollout))
       console.log(`v${release} has no canary. Its paths are compared with those of v${app.release} for five minutes`);
@@ -73,6 +80,16 @@ async function showLive(app: AppReport, flags: PeerFlags): Promise<void> {
     console.error(`${app.name} gets no requests for ${address}, which belongs to ${owner}. See selfman domains.`);
 
   console.log(liveText(app, await addressesOf(app, flags)));
+  for (const line of previewLines(app)) console.log(line);
+}
+
+export function previewLines({ name, expiresMs, areJobsHeld, jobs, dataFrom }: AppReport): readonly string[] {
+  const held = `The jobs of ${name} are held, because it has the data of ${dataFrom}. deploy --with-jobs lets them run.`;
+
+  return [
+    ...(expiresMs === undefined ? [] : [`${name} and its data are deleted at ${timeText(expiresMs)}.`]),
+    ...(areJobsHeld && jobs.length > 0 ? [held] : []),
+  ];
 }
 
 /** Returns undefined if all instances are isolated from their peers. */

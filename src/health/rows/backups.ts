@@ -29,7 +29,7 @@ export const backupRows: readonly Row[] = [
         2 * (settings.backup?.folder === undefined ? Number.POSITIVE_INFINITY : settings.backup.everyMs) +
         backupGraceMs;
 
-      for (const app of apps)
+      for (const app of apps.filter(({ expiresMs }) => expiresMs === undefined))
         for (const data of dataOf([app]).filter(({ kind }) => kind === 'database')) {
           const { backupProblem, backupAtMs } = data;
           const last = backupAtMs === undefined ? 'yet' : `since ${timeOf(backupAtMs)}`;

@@ -37,7 +37,8 @@ export function inImageOrder<T extends Pick<Host, 'peer'>>(app: string, hosts: r
 
 /** Returns the images that backups must have: those of the releases that have served. */
 export function savedImagesOf(apps: readonly App[]): ReadonlyMap<string, string> {
-  const uses = apps.flatMap(imageUsesOf).filter(({ release }) => release.wasLive);
+  const lasting = apps.filter(({ expiresMs }) => expiresMs === undefined);
+  const uses = lasting.flatMap(imageUsesOf).filter(({ release }) => release.wasLive);
   return new Map(uses.map(({ digest, name }) => [digest, name]));
 }
 

@@ -9,6 +9,8 @@ export interface DataSpec extends Pick<StoredService, 'memoryBytes' | 'postgres'
   readonly isolation: WantedIsolation;
   readonly kind: 'database' | 'folder';
   readonly name: string;
+  /** It belongs to a preview, and gets no backups: those would outlast it. */
+  readonly isTemporary?: true;
 }
 
 export interface DatabaseOrder {
@@ -88,13 +90,22 @@ export function releasesWithData(app: App): readonly Release[] {
 /** A stopped application keeps its data. */
 export function dataSpecsOf(app: App): readonly DataSpec[] {
   const specs = new Map<string, DataSpec>();
+  const ofPreview = app.expiresMs === undefined ? {} : ({ isTemporary: true } as const);
+
   for (const service of releasesWithData(app).flatMap(({ services }) => services)) {
     const kind = dataKindOf(service);
     const name = dataNameOf(app.name, keeperOf(service));
     const isolation = isolationOf(service);
     const { postgres } = service;
     if (kind !== undefined)
-      specs.set(`${kind} ${name}`, { kind, name, memoryBytes: memoryOf(app, service), isolation, postgres });
+      specs.set(`${kind} ${name}`, {
+        kind,
+        name,
+        memoryBytes: memoryOf(app, service),
+        isolation,
+        postgres,
+        ...ofPreview,
+      });
   }
   return [...specs.values()];
 }

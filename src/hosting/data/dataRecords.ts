@@ -84,6 +84,8 @@ export interface Restore {
   readonly isToEnd?: boolean;
   readonly beganMs?: number;
   readonly source?: RestoreSource;
+  /** No password of the backup stays. */
+  readonly hasNewPasswords?: boolean;
   readonly outcome?: RestoreOutcome;
 }
 

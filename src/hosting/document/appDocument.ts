@@ -17,6 +17,8 @@ export class Value implements FieldValue {
   readonly format = 'selfman';
   readonly #node: Node | null;
   readonly #file: AppDocument;
+  /** The group of another file whose entries are added to its own, or replace them. */
+  #overlay: Value | undefined;
   readonly at: number;
 
   constructor(node: Node | null, file: AppDocument, at: number) {
@@ -59,7 +61,26 @@ export class Value implements FieldValue {
 
   /** The names with their values, also those that `<<` merges in; undefined if it has none. */
   get entries(): readonly Entry[] | undefined {
-    return this.#entries(new Set(), 0);
+    const own = this.#entries(new Set(), 0);
+    const added = this.#overlay?.entries;
+    if (own === undefined || added === undefined) return own;
+
+    const kept = own.map((entry): Entry => {
+      const [name, value, at] = entry;
+      const other = added.find(([one]) => one === name);
+      if (other === undefined) return entry;
+
+      return isMap(value.#node) && isMap(other[1].#node) ? [name, value.with(other[1]), at] : other;
+    });
+    return [...kept, ...added.filter((entry) => !kept.includes(entry) && own.every(([name]) => name !== entry[0]))];
+  }
+
+  /** Merges two groups by their names. Each value keeps its file, so a problem is reported there. */
+  with(overlay: Value): Value {
+    const merged = new Value(this.#node, this.#file, this.at);
+    merged.#overlay = overlay;
+
+    return merged;
   }
 
   /** Returns the value of a name in this group. */

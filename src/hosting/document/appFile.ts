@@ -1,5 +1,5 @@
-import { type Problem, readYaml } from '../../autopilot/document/index.ts';
-import type { Result } from '../../base/index.ts';
+import { type Problem, readYaml, YamlSource } from '../../autopilot/document/index.ts';
+import { failure, type Result, success } from '../../base/index.ts';
 import type { AppPlan, Job } from '../index.ts';
 import type { StoredService } from '../service/index.ts';
 import { AppDocument, fieldsFor, type Value } from './appDocument.ts';
@@ -37,7 +37,39 @@ export function parseAppFile(text: string, files = noFiles): Result<ParsedAppFil
   });
 }
 
-function readApp(document: AppDocument, files: PlanFiles): AppFile {
+/** The problems of a file and of its overlay. */
+export interface OverlayProblems {
+  readonly ofFile: readonly Problem[];
+  readonly ofOverlay: readonly Problem[];
+}
+
+/** Returns the application of an environment, without the public ports of the file. The file alone must be valid. */
+export function parseWithOverlay(
+  text: string,
+  overlayText: string,
+  files: PlanFiles,
+): Result<{ readonly file: AppFile; readonly withOwnDomains: readonly string[] }, OverlayProblems> {
+  const [document, overlay] = [text, overlayText].map((one) => new AppDocument(new YamlSource(one, 'single'))) as [
+    AppDocument,
+    AppDocument,
+  ];
+  if (overlay.root.entries === undefined) overlay.root.report(`Expected a group, not ${overlay.root.shown}.`);
+
+  const root = document.root.with(overlay.root);
+  const file = readApp(document, files, root);
+  const isValid = (): boolean => document.problems.length + overlay.problems.length === 0;
+  if (isValid()) checkPlan(file, root);
+  if (!isValid()) return failure({ ofFile: document.problems, ofOverlay: overlay.problems });
+
+  const isOwn = (service: StoredService, field: string): boolean =>
+    overlay.root.get('services')?.get(service.name)?.get(field) !== undefined;
+  const services = file.services.map((one) => (isOwn(one, 'tcp') ? one : { ...one, publicPorts: undefined }));
+  const withOwnDomains = services.filter((one) => isOwn(one, 'domains')).map(({ name }) => name);
+
+  return success({ file: { ...file, services }, withOwnDomains });
+}
+
+function readApp(document: AppDocument, files: PlanFiles, root = document.root): AppFile {
   const services: StoredService[] = [];
   const jobs: Job[] = [];
   const reading: Reading = {
@@ -51,7 +83,7 @@ function readApp(document: AppDocument, files: PlanFiles): AppFile {
   };
 
   const file = { name: '', build: '', prepare: '' };
-  document.readFields(document.root, '', fieldsFor(appFields, file, reading), hintsBelow(document.root));
+  document.readFields(root, '', fieldsFor(appFields, file, reading), hintsBelow(root));
   for (const check of reading.later) check();
 
   return { ...file, services, jobs };

@@ -1,7 +1,7 @@
 /** The formats that describe an application: `selfman.yaml`, a Compose file, a Dockerfile, a `Procfile`, or the usual files of its language. */
 
 export { parseAddress } from './addressText.ts';
-export { type AppFile, parseAppFile } from './appFile.ts';
+export { type AppFile, parseAppFile, parseWithOverlay } from './appFile.ts';
 export { composeFileNames } from './compose/composeModel.ts';
 export { readCompose } from './compose/composePlan.ts';
 export type { ComposeProblem } from './compose/model/findings.ts';
@@ -10,8 +10,9 @@ export { deployedServerProblem } from './compose/stores/candidates.ts';
 export { planOfDockerfile } from './containers/dockerfilePlan.ts';
 export { DockerIgnore } from './containers/dockerIgnore.ts';
 export { newService } from './defaults.ts';
+export { dropDomains, environmentPattern, overlayNamesOf } from './environment.ts';
 export { adviceIn, commandsOf, type FoundPlan, planFrom, withBuild } from './folderPlan.ts';
-export { type DomainOption, parseDomainOption, withDomains } from './givenDomains.ts';
+export { baseDomainOf, type DomainOption, parseDomainOption, withDomains } from './givenDomains.ts';
 export { textLengthMax } from './limits.ts';
 export { hasRedisClient, type PlanFiles, packageProblemIn } from './packageJson.ts';
 export { isBelow, isWithin } from './paths.ts';

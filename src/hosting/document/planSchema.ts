@@ -71,4 +71,5 @@ export const planSchema = objectOf<AppPlan>({
   ...shapeOf(appFields),
   hasAllSecrets: flag,
   remembered: remembered.optional(),
+  commit: z.object({ hash: z.string().regex(/^[\da-f]{40,64}$/), hasChanges: flag }).optional(),
 });

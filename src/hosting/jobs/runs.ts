@@ -77,7 +77,7 @@ function preparation(app: App): readonly Due[] {
 
 function jobs({ app, placed: { runs, jobsUntilMs }, wallMs, ageMs }: AppSnapshot): readonly Due[] {
   const release = releaseOf(app, baseOf(app));
-  if (app.isStopped || release === undefined || release.jobs.length === 0) return [];
+  if (app.isStopped || app.areJobsHeld || release === undefined || release.jobs.length === 0) return [];
 
   // CLOCK-1: a time in the future comes from a wrong clock. It stands for the moment at which this manager first saw it.
   const seenMs = (storedMs: number): number => wallMs - ageMs(`future ${storedMs}`);

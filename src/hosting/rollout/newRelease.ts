@@ -13,7 +13,7 @@ export function withRelease(app: App, content: ReleaseContent, nowMs: number): A
   const release = { ...withAllSecrets(content, Object.keys(content.secrets)), number, atMs: nowMs, wasLive: false };
   const phase = content.prepare !== '' ? 'preparing' : canHaveCanary(app, content) ? 'first' : 'replacing';
   const rollout = { to: number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
-  return { ...app, isStopped: false, rollout, releases: kept([...app.releases, release], app.live) };
+  return { ...app, isStopped: app.awaitsData ?? false, rollout, releases: kept([...app.releases, release], app.live) };
 }
 
 /** A canary could wait for ever for a container that starts only when the old one has ended. */

@@ -384,7 +384,7 @@ export class DatabaseCopy {
     const { record } = order;
     assert(record.primary === this.#self && record.term === term, 'PG-2: only the primary of the record leads');
 
-    const { folder, repository } = this.#parts.places;
+    const { folder, repository } = order.spec?.isTemporary ? {} : this.#parts.places;
     const places = { hasFolder: folder !== undefined, hasRepository: repository?.dueMs !== undefined };
     await this.#upkeep?.lead(run.server);
     await control.step(order, spaceOf(this.#folder.base).free, places);

@@ -21,8 +21,10 @@ import {
   nameFrom,
   secretFilesIn,
 } from '../appFolder.ts';
+import { commitIn } from '../deployedFiles.ts';
 import { domainOptionsIn, withOptions } from './appSetup.ts';
 import { type ComposeFlags, type ComposeHost, composeAppIn } from './composeApp.ts';
+import { checkEnvironment, inEnvironment } from './environment.ts';
 import { LocalProject } from './localProject.ts';
 import { packageAdviceFor } from './packageAdvice.ts';
 
@@ -33,10 +35,13 @@ export interface FormatFlags extends ComposeFlags {
 
 /** Reads the application in a folder, in the format that the options or its files choose. */
 export async function chosenAppIn(folder: string, flags: FormatFlags, host: ComposeHost): Promise<DeployedApp> {
-  const app = await readChosenFormat(folder, flags, host);
+  checkEnvironment(flags);
+
+  const found = await readChosenFormat(folder, flags, host);
+  const app = found.hasNames ? found : await inEnvironment(found, flags, host);
   checkAsPeer(app);
 
-  return app;
+  return { ...app, file: { ...app.file, commit: commitIn(app.folder) } };
 }
 
 /** Exits if the schemas of a peer would refuse the application. */

@@ -1,14 +1,15 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
-import { isWithin, readCompose } from '../../../hosting/document/index.ts';
+import { isWithin, overlayNamesOf, readCompose } from '../../../hosting/document/index.ts';
 import type { AppSetup } from '../../../httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import { type DeployedApp, textIn } from '../appFolder.ts';
 import { domainOptionsIn, type SetupFlags, setupOfNewApp, withOptions } from './appSetup.ts';
+import { checkedName, type EnvironmentFlags, missingOverlayNote } from './environment.ts';
 import { InvalidFiles } from './invalidFiles.ts';
 import { LocalProject } from './localProject.ts';
 
-export interface ComposeFlags extends SetupFlags {
+export interface ComposeFlags extends SetupFlags, EnvironmentFlags {
   readonly name?: string;
   readonly file?: readonly string[];
   readonly envFile?: readonly string[];
@@ -24,7 +25,7 @@ export interface ComposeHost {
 /** Reads the Compose project of a folder: once for the name of the application, and then with what the peers know of that. */
 export async function composeAppIn(folder: string, flags: ComposeFlags, host: ComposeHost): Promise<DeployedApp> {
   const first = read(folder, flags, host, setupOfNewApp);
-  const setup = await host.setupOf(first.name).catch((error: Error) => {
+  const setup = await host.setupOf(checkedName(first.name, flags)).catch((error: Error) => {
     if (first.plan.ok) throw error;
     return setupOfNewApp;
   });
@@ -36,6 +37,9 @@ export async function composeAppIn(folder: string, flags: ComposeFlags, host: Co
   const { file, values, sources } = plan.value;
   if (project.files.length === 0) project.add(project.locate(sources[0]!)!.path, true);
 
+  const { env } = flags;
+  const lacksOverlay = env !== undefined && !overlayNamesOf(sources[0]!, env).some((one) => sources.includes(one));
+
   return {
     hasNames: true,
     folder: root,
@@ -44,7 +48,7 @@ export async function composeAppIn(folder: string, flags: ComposeFlags, host: Co
     values,
     source: sources.join(' and '),
     files: project.files,
-    notes: [...notes, ...project.notes, ...warnings],
+    notes: [...(lacksOverlay ? [missingOverlayNote(sources[0]!, env)] : []), ...notes, ...project.notes, ...warnings],
   };
 }
 
@@ -52,7 +56,7 @@ function read(folder: string, flags: ComposeFlags, { shell }: ComposeHost, setup
   const paths = (flags.file ?? []).map((path) => pathOf(path, folder));
   const home = paths[0] === undefined ? resolve(folder) : dirname(paths[0]);
   const root = isWithin(relative(folder, home)) ? folder : home;
-  const project = new LocalProject(root);
+  const project = new LocalProject(root, flags.env);
 
   const envFiles = (flags.envFile ?? []).map((path) => ({ path, text: variablesIn(path) }));
   for (const { path } of envFiles) project.hide(project.locate(resolve(path))?.path ?? path);

@@ -14,6 +14,7 @@ const noRules = new DockerIgnore('');
 
 /** A folder on this machine, and the files of it that containers and their builds need. */
 export class LocalProject implements ProjectFolder {
+  readonly environment: string | undefined;
   readonly #root: string;
   readonly #added = new Set<string>();
   readonly #hidden = new Set<string>();
@@ -23,7 +24,8 @@ export class LocalProject implements ProjectFolder {
   /** The files that git does not ignore, with their folders; undefined outside of a repository. */
   readonly #listed: ReadonlySet<string> | undefined;
 
-  constructor(folder: string) {
+  constructor(folder: string, environment?: string) {
+    this.environment = environment;
     this.#root = realpathSync(folder);
 
     // A repository that ignores the whole project says nothing about its files.

@@ -1,10 +1,11 @@
 import { posix } from 'node:path';
 import type { AppSetup } from '../../../httpApi/index.ts';
 import { expand } from '../../index.ts';
+import { overlayNamesOf } from '../environment.ts';
 import type { DomainOption } from '../givenDomains.ts';
 import { type EnvFile, readEnvFile } from './model/envFile.ts';
 import { refuse } from './model/findings.ts';
-import { fileOf, locationOf, privateFileOf } from './model/localFiles.ts';
+import { fileOf, isMissing, privateFileOf } from './model/localFiles.ts';
 import { ModelLoader } from './model/modelLoader.ts';
 import { at, type Setting } from './model/setting.ts';
 import { Variables, type VariablesHost } from './model/variables.ts';
@@ -46,12 +47,13 @@ const overrideNames = [
 
 export function loadModel(request: ComposeRequest, host: VariablesHost): ComposeModel {
   const local = localVariables(request, host);
-  const files = request.files.length > 0 ? request.files : usualFiles(request, local, host);
-  const name = request.givenName || local.local('COMPOSE_PROJECT_NAME') || nameIn(files, request, local);
+  const usual = request.files.length > 0 ? request.files : usualFiles(request, local, host);
+  const files = [...new Set([...usual, ...overlayOf(usual[0]!, request.project)])];
+  const name = request.givenName || local.local('COMPOSE_PROJECT_NAME') || nameIn(usual, request, local);
   if (!/[a-z0-9]/i.test(name))
     refuse(pathSetting(files[0]!), 'The name of the project has no Latin letter and no digit. Use --name NAME.');
 
-  const variables = local.with(new Map([['COMPOSE_PROJECT_NAME', name]]));
+  const variables = local.with(new Map([['COMPOSE_PROJECT_NAME', withEnvironment(name, request.project)]]));
 
   const loader = new ModelLoader(request.project, host.findings);
   const model = loader.load(files.map(pathSetting), posix.dirname(files[0]!), variables);
@@ -61,6 +63,16 @@ export function loadModel(request: ComposeRequest, host: VariablesHost): Compose
   return { name, files, model, profiles, variablesOf: (service) => loader.includedVariables.get(service) ?? variables };
 }
 
+export function withEnvironment(name: string, { environment }: ProjectFolder): string {
+  return environment === undefined ? name : `${name}-${environment}`;
+}
+
+function overlayOf(file: string, project: ProjectFolder): readonly string[] {
+  const names = project.environment === undefined ? [] : overlayNamesOf(file, project.environment);
+
+  return names.filter((name) => project.locate(name)?.kind === 'file').slice(0, 1);
+}
+
 function pathSetting(path: string): Setting {
   return { key: 'file', text: path, folder: '.', place: { file: path, line: 1, column: 1 } };
 }
@@ -68,7 +80,7 @@ function pathSetting(path: string): Setting {
 function localVariables({ project, files, envFiles, shell }: ComposeRequest, host: VariablesHost): Variables {
   const ofShell = new Variables([shell], host);
   const usual = pathSetting(posix.join(posix.dirname(files[0] ?? '.'), '.env'));
-  const isUsual = envFiles.length === 0 && locationOf(usual, project).kind === 'file';
+  const isUsual = envFiles.length === 0 && !isMissing(usual, project);
 
   const values = new Map<string, string>();
   for (const file of isUsual ? [privateFileOf(usual, project)] : envFiles) readEnvFile(file, values, ofShell);

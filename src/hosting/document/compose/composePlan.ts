@@ -4,8 +4,9 @@ import type { StoredService } from '../../service/index.ts';
 import type { AppFile } from '../appFile.ts';
 import { localValuesMax, mountsMax, planBytesMax } from '../limits.ts';
 import { mountBinds } from './binds.ts';
-import { type ComposeModel, type ComposeRequest, loadModel } from './composeModel.ts';
+import { type ComposeModel, type ComposeRequest, loadModel, withEnvironment } from './composeModel.ts';
 import { Dependencies, hasNoReplicas } from './dependencies.ts';
+import { dropInheritedDomains, dropInheritedPorts } from './inheritance.ts';
 import { type ComposeProblem, Findings, refuse } from './model/findings.ts';
 import { checkKeys } from './model/keys.ts';
 import { at, membersOf, type Place, type Setting } from './model/setting.ts';
@@ -54,11 +55,14 @@ function readWith(request: ComposeRequest, earlier?: EarlierReading) {
     remembered?.followsHints && supplied.valueFor(variable, hasDefault);
 
   const loaded = findings.attempt(() => loadModel(request, { findings, unset, secrets, supply }));
-  const name = request.givenName ?? normalisedName(loaded?.name ?? request.folderName, 'app');
+  const ownName = request.givenName ?? normalisedName(loaded?.name ?? request.folderName, 'app');
+  const name = withEnvironment(ownName, request.project);
   const drafts = loaded && findings.attempt(() => draftsOf(loaded, request, findings));
   const plan = drafts?.length ? findings.attempt(() => planOf(loaded!, drafts, name, request, findings)) : undefined;
 
-  const warnings = [...unset].flatMap(([variable, place]) => (place ? unsetWarning(variable, place, name) : []));
+  const warnings = [...unset].flatMap(([variable, place]) =>
+    place ? unsetWarning(variable, place, name, request.project) : [],
+  );
   const { unnamedSites } = supplied;
   if (unnamedSites.size > 0)
     warnings.push(`warning: without --domain, these variables name localhost: ${[...unnamedSites].join(', ')}`);
@@ -73,8 +77,13 @@ function readWith(request: ComposeRequest, earlier?: EarlierReading) {
   return { outcome, drafts: drafts ?? [], supplied };
 }
 
-function unsetWarning(variable: string, { file, line }: Place, app: string): string {
-  const advice = `Put it in .env, or run selfman secrets set ${app} ${variable}, and deploy after that`;
+function unsetWarning(
+  variable: string,
+  { file, line }: Place,
+  app: string,
+  { environment }: ComposeRequest['project'],
+): string {
+  const advice = `Put it in ${environment === undefined ? '.env' : `.env.${environment}`}, or run selfman secrets set ${app} ${variable}, and deploy after that`;
   return `${file}:${line}: warning: ${variable} is not set, so it is empty. ${advice}`;
 }
 
@@ -99,12 +108,17 @@ function planOf(
   { model, files }: ComposeModel,
   drafts: readonly Draft[],
   name: string,
-  { setup, domains }: ComposeRequest,
+  { setup, domains, project }: ComposeRequest,
   findings: Findings,
 ): ComposePlan {
   mountBinds(drafts, name);
   publishPorts(drafts);
-  const ofRoutes = routeRequests(drafts, { app: name, options: domains, setup }, findings);
+
+  const request = { app: name, options: domains, setup };
+  if (project.environment !== undefined) dropInheritedDomains(drafts, request);
+  const ofRoutes = routeRequests(drafts, request, findings);
+  if (project.environment !== undefined) dropInheritedPorts(drafts);
+
   findings.each(drafts, (draft) => markCandidate(draft, drafts));
   findings.each(drafts, warnOfEmptyPassword);
 

@@ -8,6 +8,8 @@ export interface Location {
 
 /** The folder that is deployed, and the files of it that go into the release. */
 export interface ProjectFolder {
+  /** The name of a further deployment, such as `staging`. It has its own overlay and its own files with secrets. */
+  readonly environment?: string | undefined;
   /** Returns undefined if the path leads out of the folder, or to a socket or a device. */
   locate(path: string): Location | undefined;
   /** Fails unless the file is text. `isExact`: it must be UTF-8, and keeps its byte order mark. */

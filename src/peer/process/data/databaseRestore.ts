@@ -16,6 +16,7 @@ export interface DatabaseRestoreRequest {
   readonly snapshot?: string | undefined;
   /** The name of the database whose backup is taken; missing: that of the restored one. */
   readonly from?: string | undefined;
+  readonly hasNewPasswords?: boolean;
 }
 
 /** Returns the record with which the restore of a database into a new lineage begins. */
@@ -50,6 +51,14 @@ export function beginRestore(
 
   const own = original === undefined ? { name: from, owners: [], ancestors: [] } : ownBackupsOf(original);
   const source: RestoreSource = { ...own, snapshot, hasRepository };
-  const restore = { lineage, peer: restorer.peer, atMs, beganMs, source, isToEnd: request.atMs === undefined };
+  const restore = {
+    lineage,
+    peer: restorer.peer,
+    atMs,
+    beganMs,
+    source,
+    isToEnd: request.atMs === undefined,
+    ...(request.hasNewPasswords && { hasNewPasswords: true }),
+  };
   return success({ ...database, copies: [...new Set([...copies, restorer.peer])], restore });
 }

@@ -65,6 +65,8 @@ export interface Changed {
   readonly unused?: readonly string[];
   /** The generated secrets of a removed application stay, until it is removed again. */
   readonly hasKeptSecrets?: true;
+  /** The removed application was a preview, so its data is being deleted too. */
+  readonly wasPreview?: true;
 }
 
 export type AppChange = 'start' | 'stop' | 'restart';
@@ -102,6 +104,9 @@ export class AppAdmin {
     const sealed = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, this.#seal.seal(value)]));
     const saved = await this.#store.saveFiles(files, packed);
     const contentFor = (app: App): ReleaseContent => {
+      if (before?.expiresMs !== undefined && app.expiresMs === undefined)
+        throw new Error(`the preview ${name} has expired meanwhile. Deploy again`);
+
       const converted = before && convertedSince(before, app);
       if (converted !== undefined) throw new Error(`${converted} became a managed database meanwhile. Deploy again`);
 
@@ -192,7 +197,7 @@ export class AppAdmin {
   change(name: string, what: AppChange): Promise<Result<Changed, string>> {
     return this.#change(name, (app) => {
       if (what === 'restart') return { ...app, restarts: app.restarts + 1 };
-      return { ...app, isStopped: what === 'stop' };
+      return what === 'stop' ? { ...app, isStopped: true } : { ...app, isStopped: false, awaitsData: undefined };
     });
   }
 

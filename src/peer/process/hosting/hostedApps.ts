@@ -19,13 +19,13 @@ import { deployKeyFile } from '../../folder/index.ts';
 import type { HostedData } from '../data/hostedData.ts';
 import type { Owners } from '../disk/storedPaths.ts';
 import { reachesLevel } from '../featureLevel.ts';
-import { deployKeyRetryMs, orphanSweepMs, reportMsMax } from '../limits.ts';
+import { deployKeyRetryMs, orphanSweepMs, previewSweepMs, reportMsMax } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
 import { recordClientOf, unreachable } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 import { ServiceTunnels } from './access/serviceTunnels.ts';
-import { AppAdmin, type CommandRequest, type Deployment } from './appAdmin.ts';
+import { AppAdmin, type Changed, type CommandRequest, type Deployment } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
 import type { AppRuntime } from './appRuntime.ts';
 import { setupOf } from './appSetup.ts';
@@ -38,8 +38,17 @@ import { GeneratedSecrets } from './generatedSecrets.ts';
 import type { HostRunner } from './hostRunner.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
 import { completePlan } from './planCompletion.ts';
+import { PreviewRemoval } from './previews/previewRemoval.ts';
+import { type PreviewRequest, Previews } from './previews/previews.ts';
 import { buildRelease } from './releaseBuild.ts';
 import { type Client, printLine } from './runnerProcess.ts';
+
+export interface DeployOptions {
+  /** The command that builds the files; empty: none. */
+  readonly build: string;
+  readonly mayLeaveData: boolean;
+  readonly preview?: PreviewRequest;
+}
 
 /** The applications, as one peer runs them and shows them to operators. */
 export class HostedApps {
@@ -51,6 +60,9 @@ export class HostedApps {
   /** Missing if this peer runs no applications. */
   readonly runner: HostRunner | undefined;
   readonly conversions: DatabaseConversions | undefined;
+  readonly #previews: Previews;
+  readonly #previewRemoval: PreviewRemoval;
+  readonly #previewTimer: NodeJS.Timeout;
   readonly #runtime: AppRuntime;
   readonly #root: Root;
   readonly #store: AppStore;
@@ -73,6 +85,12 @@ export class HostedApps {
     this.generated = new GeneratedSecrets(this.#store, seal);
     this.tunnels = new ServiceTunnels(this.#store, runtime);
     this.certificates = new CertificateRecords(root.records, seal);
+    this.#previews = new Previews(root);
+    this.#previewRemoval = new PreviewRemoval(root, this.#store, log);
+    this.#previewTimer = setInterval(async () => {
+      const fenced = await manager.acquire();
+      if (fenced !== undefined) await this.#previewRemoval.sweep(fenced);
+    }, previewSweepMs).unref();
     if (runner === undefined) return;
 
     this.conversions = new DatabaseConversions({ root, runner, seal, admin: this.admin, changed: onChange });
@@ -152,11 +170,14 @@ export class HostedApps {
   /** Builds the files, if `build` says how, and deploys them. Returns the number of the release. */
   async deploy(
     name: string,
-    { build, mayLeaveData, ...sent }: Deployment & { readonly build: string; readonly mayLeaveData: boolean },
+    { build, mayLeaveData, preview = {}, ...sent }: Deployment & DeployOptions,
     client: Client,
   ): Promise<Result<number, string>> {
     const unused = await this.admin.check(name, sent.plan);
     if (!unused.ok) return unused;
+
+    const marked = await this.#previews.mark(name, sent.plan, preview);
+    if (!marked.ok) return marked;
 
     const generated = await this.generated.fill(name, sent.plan);
     if (!generated.ok) return generated;
@@ -192,6 +213,14 @@ export class HostedApps {
     } catch (error) {
       return failure((error as Error).message);
     }
+  }
+
+  /** The data of an application stays, unless it is a preview. */
+  async remove(name: string): Promise<Result<Changed, string>> {
+    const ended = await this.#previewRemoval.end(name);
+    if (!ended.ok) return ended;
+
+    return ended.value ? success({ wasPreview: true }) : this.admin.remove(name);
   }
 
   /** Whether the commands of an application run without isolation. */
@@ -257,6 +286,7 @@ export class HostedApps {
     this.#isOver = true;
     this.#certificateController?.stop();
     clearInterval(this.#sweepTimer);
+    clearInterval(this.#previewTimer);
 
     if (!isHalted) await this.handOver();
     this.#data.stop();

@@ -72,11 +72,17 @@ export async function admitToken(
   if (operation?.forTokens === undefined)
     return failure(reply(`The token ${token.name} may not do this: it needs the login of a user.`, 403));
 
-  const refusal = operation.forTokens === 'app' ? refusalOfApp(context, context.req.param('name') ?? '') : undefined;
+  const refusal =
+    operation.forTokens === 'app' ? refusalOfApp(context, appInPath(operation, context.req.path)) : undefined;
   if (refusal !== undefined) return failure(refusal);
 
   void endWhenRevoked(tokens, login, token, (context.env as HttpBindings).outgoing);
   return success(token);
+}
+
+/** A middleware does not get the parameters of the route. A valid name is the same before and after decoding. */
+function appInPath({ route }: Operation, path: string): string {
+  return path.split('/')[route.split('/').indexOf(':name')] ?? '';
 }
 
 async function refuseUnknown({ directory }: PeerSecurity, context: Context): Promise<Response> {

@@ -35,10 +35,11 @@ export const appDataOperations: readonly Operation[] = [
     ...change,
     route: 'POST /app-data/:name/:service/restore',
     forTokens: 'app',
-    input: { at: required('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE') },
+    input: { at: required('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE'), 'new-passwords': flag },
+    auditedInput: ['from'],
     summary:
-      'Begins to restore a database to a time in ISO 8601, or to the `end` of its backup. `from` takes the backup of another database. JSON: `restore` has the id of the restore',
-    async run({ data }, { at, snapshot, from }, context) {
+      'Begins to restore a database to a time in ISO 8601, or to the `end` of its backup. `from` takes the backup of another database. With `new-passwords` its roles get the passwords of the replaced one, or none. JSON: `restore` has the id of the restore',
+    async run({ data }, { at, snapshot, from, 'new-passwords': hasNewPasswords }, context) {
       const timeMs = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(at) ? Date.parse(at) : Number.NaN;
       const atMs = at === 'end' ? undefined : timeMs;
       if (Number.isNaN(atMs)) return replyTo(failure(`${at} is no time such as 2026-12-22T13:00Z`));
@@ -48,7 +49,7 @@ export const appDataOperations: readonly Operation[] = [
         return replyTo(failure(`${from} is no name such as shop.db`));
 
       const refusal = from === undefined ? undefined : refusalOfApp(context, partsOfDataName(from).app);
-      return refusal ?? replyTo(await data.admin.restore(nameOf(context), { atMs, snapshot, from }));
+      return refusal ?? replyTo(await data.admin.restore(nameOf(context), { atMs, snapshot, from, hasNewPasswords }));
     },
   }),
   operation({

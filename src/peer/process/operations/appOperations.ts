@@ -5,16 +5,16 @@ import { appNamePattern, countAdvice, parseCount, planSchema, valuesSchema } fro
 import { archivePartBytes, releaseBytesMax, releaseValuePrefix } from '../../../hosting/index.ts';
 import type { Output } from '../../../runner/index.ts';
 import type { AppAdmin, Changed } from '../hosting/appAdmin.ts';
-import type { HostedApps } from '../hosting/hostedApps.ts';
+import type { DeployOptions, HostedApps } from '../hosting/hostedApps.ts';
 import { isAdmin, requesterOf } from '../http/httpAccess.ts';
 import { lines } from '../http/lineStream.ts';
 import { reportOrEvents } from '../http/polledEvents.ts';
-import { ofUsableApps, tokenOf } from '../http/tokenAccess.ts';
+import { ofUsableApps, refusalOfApp, tokenOf } from '../http/tokenAccess.ts';
 import { uploadFormIn } from '../http/uploadForm.ts';
-import { appSetupMsMax, secretsBytesMax } from '../limits.ts';
+import { appSetupMsMax, previewSecondsMax, secretsBytesMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';
 import { jsonOr, type Operation, operation, reply } from './operation.ts';
-import { flag, optional, required, textOrEmpty } from './parameters.ts';
+import { checked, flag, optional, required, textOrEmpty } from './parameters.ts';
 
 /** Applications can read more than most clients of this port, so changes need the deploy key. */
 const change = { role: 'operate', needsDeployKey: true, forTokens: 'app' } as const;
@@ -28,6 +28,10 @@ const secretsSchema = z.record(
     .string()
     .nullable()
     .transform((value) => value ?? undefined),
+);
+
+const lifeSeconds = checked('SECONDS', (text) =>
+  /^[1-9]\d*$/.test(text) && +text <= previewSecondsMax ? +text : undefined,
 );
 
 export const appOperations: readonly Operation[] = [
@@ -64,11 +68,18 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'PUT /apps/:name',
-    input: { 'leave-data': flag },
+    input: { 'leave-data': flag, expires: lifeSeconds, 'data-from': optional('APP'), 'with-jobs': flag },
+    auditedInput: ['expires', 'data-from'],
     bodyBytesMax: releaseBytesMax + 1024 * 1024,
     summary:
-      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release). The response has lines of JSON (type `DeployLine`)',
-    run: ({ apps }, input, context) => deploy(apps, input['leave-data'], context),
+      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`. The response has lines of JSON (type `DeployLine`)',
+    run({ apps }, input, context) {
+      const { expires, 'data-from': dataFrom, 'with-jobs': runsJobs, 'leave-data': mayLeaveData } = input;
+      const preview = { lifeMs: expires && expires * 1_000, dataFrom, runsJobs };
+      const refusal = dataFrom === undefined ? undefined : refusalOfApp(context, dataFrom);
+
+      return refusal ?? deploy(apps, { mayLeaveData, preview }, context);
+    },
   }),
   operation({
     ...codeChange,
@@ -90,8 +101,8 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'DELETE /apps/:name',
-    summary: 'Removes an application',
-    run: ({ apps }, _, context) => replyTo(apps.admin.remove(nameOf(context))),
+    summary: 'Removes an application. A preview loses its data too',
+    run: ({ apps }, _, context) => replyTo(apps.remove(nameOf(context))),
   }),
   ...(['start', 'stop', 'restart'] as const).map((action) =>
     operation({
@@ -188,7 +199,7 @@ function valueIn(text: unknown): unknown {
   return attempt(() => JSON.parse(String(text)));
 }
 
-async function deploy(apps: HostedApps, mayLeaveData: boolean, context: Context): Promise<Response> {
+async function deploy(apps: HostedApps, options: Omit<DeployOptions, 'build'>, context: Context): Promise<Response> {
   const name = nameOf(context);
   const form = await uploadFormIn(context.req.raw);
   if (!appNamePattern.test(name))
@@ -220,7 +231,7 @@ async function deploy(apps: HostedApps, mayLeaveData: boolean, context: Context)
     const decoder = new TextDecoder();
     const print = ({ bytes }: Output): Promise<void> =>
       say({ kind: 'text', text: decoder.decode(Buffer.from(bytes, 'base64'), { stream: true }) });
-    const done = await apps.deploy(name, { plan: parsed.data, build, packed, values, mayLeaveData }, { print, left });
+    const done = await apps.deploy(name, { plan: parsed.data, build, packed, values, ...options }, { print, left });
     await say(done.ok ? { kind: 'release', release: done.value } : { kind: 'error', error: done.error });
   });
 }

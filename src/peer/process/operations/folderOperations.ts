@@ -14,6 +14,7 @@ export const folderOperations: readonly Operation[] = [
     needsDeployKey: true,
     keys: 'all',
     input: { at: optional('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE') },
+    auditedInput: ['from'],
     summary:
       'Begins to restore a kept folder from its last backup up to a time in ISO 8601. `from` takes the backup of another folder. JSON: `restore` has the id of the restore, and `atMs` the time of the backup',
     async run({ data }, input, context) {

@@ -11,7 +11,7 @@ import { tunnelResponse } from '../http/tunnelResponse.ts';
 import { inputBytesMax, terminalSideMax } from '../limits.ts';
 import { codeChange } from './appOperations.ts';
 import { type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { flag, optional, type Parameter, required, textOrEmpty } from './parameters.ts';
+import { checked, flag, optional, type Parameter, required, textOrEmpty } from './parameters.ts';
 
 interface ClientInput {
   readonly input: boolean;
@@ -134,20 +134,6 @@ export const instanceOperations: readonly Operation[] = [
       withTunnel(peer, input, context, (tunnel) => tunnelResponse(context, tunnel.connect())),
   }),
 ];
-
-/** An optional parameter. `parse` returns undefined for an invalid text. */
-function checked<T>(placeholder: string, parse: (text: string) => T | undefined): Parameter<T | undefined> {
-  return {
-    placeholder,
-    isOptional: true,
-    parse(text, name) {
-      const value = text === undefined ? undefined : parse(text);
-      return text !== undefined && value === undefined
-        ? failure(`Invalid ${name}. Use ${placeholder}.`)
-        : success(value);
-    },
-  };
-}
 
 function nameOf({ req }: Context): string {
   return req.param('name')!;

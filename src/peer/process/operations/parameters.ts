@@ -35,6 +35,20 @@ export function optional(placeholder: string): Parameter<string | undefined> {
   return { placeholder, isOptional: true, parse: success };
 }
 
+/** An optional parameter. `parse` returns undefined for an invalid text. */
+export function checked<T>(placeholder: string, parse: (text: string) => T | undefined): Parameter<T | undefined> {
+  return {
+    placeholder,
+    isOptional: true,
+    parse(text, name) {
+      const value = text === undefined ? undefined : parse(text);
+      return text !== undefined && value === undefined
+        ? failure(`Invalid ${name}. Use ${placeholder}.`)
+        : success(value);
+    },
+  };
+}
+
 /** A key as the command line shows it. If it is missing, it is the empty key. */
 export function keyParameter(placeholder: string, { mayBeEmpty = true } = {}): Parameter<Key> {
   const parse = (text = ''): Result<Key, string | undefined> => {

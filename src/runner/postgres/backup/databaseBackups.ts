@@ -56,7 +56,7 @@ export class DatabaseBackups {
     }
 
     const orders = databases
-      .filter(({ record, spec }) => record.archiver === self && spec !== undefined)
+      .filter(({ record, spec }) => record.archiver === self && spec !== undefined && !spec.isTemporary)
       .map((order) => ({ ...order, wantedMs: wantedMsOf(order, databases) }));
 
     if (backup === undefined) stopAll(this.#toFolder);

@@ -13,6 +13,7 @@ import { readNote, writeNote } from '../chains/backupChains.ts';
 import { renameOwner } from '../databaseOwner.ts';
 import { hasDirectory } from '../dataDirectories.ts';
 import { ImageHome } from '../image/imageHome.ts';
+import { keepOwnPasswords } from '../image/ownPasswords.ts';
 import { applyLogin } from '../image/restoredLogin.ts';
 import { takeSystemSettings } from '../image/systemSettings.ts';
 import { restoreAttemptsMax } from '../limits.ts';
@@ -129,10 +130,11 @@ function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutc
 }
 
 /** Fits a restored backup to the service whose database it replaces. */
-async function adopt(server: PostgresServer, { order: { record }, signal }: RestoreJob): Promise<void> {
+async function adopt(server: PostgresServer, { order: { record }, restore, parts, signal }: RestoreJob): Promise<void> {
   const { home } = server;
   if (!(home instanceof ImageHome)) return renameOwner(server, record);
 
   if ((await takeSystemSettings(server)) === undefined) throw new Error('its settings cannot be read');
+  if (restore.hasNewPasswords) await keepOwnPasswords(server, parts.gate);
   if (sourceOfRestore(record).name !== record.name) await applyLogin(server, home.image, signal);
 }

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { quoted } from '../../../../autopilot/document/index.ts';
+import { overlayNamesOf, variantsOf } from '../../environment.ts';
 import type { Location, ProjectFolder } from '../projectFolder.ts';
 import { refuse } from './findings.ts';
 import type { Setting } from './setting.ts';
@@ -36,8 +37,40 @@ export function fileOf(
 
 /** Reads a file with secrets, and keeps it out of the release. */
 export function privateFileOf(setting: Setting, project: ProjectFolder, isExact = false): ReturnType<typeof fileOf> {
-  const file = fileOf(setting, project, isExact);
-  project.hide(file.path);
+  const own = ownVariantOf(setting, project);
+  if (own === undefined) {
+    const path = textOf(setting);
+    refuse(
+      setting,
+      `${quoted(path)} may have secrets, which ${project.environment} does not inherit. Create ${path}.${project.environment}.`,
+    );
+  }
 
+  const file = fileOf(own, project, isExact);
+  project.hide(file.path);
   return file;
+}
+
+/** Whether `privateFileOf` would find no file. */
+export function isMissing(setting: Setting, project: ProjectFolder): boolean {
+  const own = ownVariantOf(setting, project);
+
+  return own === undefined || locationOf(own, project).kind !== 'file';
+}
+
+/** ENV-1: an environment reads `.env.staging` for `.env`, unless its overlay names the file. Undefined if it has none. */
+function ownVariantOf(setting: Setting, project: ProjectFolder): Setting | undefined {
+  const { environment } = project;
+  if (environment === undefined || isOfEnvironment(setting, project)) return setting;
+
+  project.hide(locationOf(setting, project).path);
+  const variants = variantsOf(environment).map((variant) => ({ ...setting, text: `${textOf(setting)}.${variant}` }));
+  return variants.find((one) => locationOf(one, project).kind === 'file');
+}
+
+/** Whether a setting is written in the overlay of the environment. */
+export function isOfEnvironment({ place }: Setting, { environment }: ProjectFolder): boolean {
+  const endings = environment === undefined ? [] : overlayNamesOf('', environment);
+
+  return endings.some((ending) => place.file.endsWith(ending));
 }

@@ -4,7 +4,7 @@ import type { ProjectFolder } from '../projectFolder.ts';
 import { readEnvFile } from './envFile.ts';
 import { type Findings, refuse } from './findings.ts';
 import { checkKeys } from './keys.ts';
-import { fileOf, locationOf, privateFileOf } from './localFiles.ts';
+import { fileOf, isMissing, locationOf, privateFileOf } from './localFiles.ts';
 import { interpolated, withLongForms } from './longForms.ts';
 import { merged, withoutTags } from './merging.ts';
 import { at, groupAt, membersOf, type Setting } from './setting.ts';
@@ -64,7 +64,7 @@ export class ModelLoader {
     const folder = directory ? locationOf(directory, this.#project).path : this.#folderOf(first);
 
     const usual = { ...first, folder, text: '.env' };
-    const envFiles = at(entry, 'env_file') ?? (locationOf(usual, this.#project).kind === 'file' ? usual : undefined);
+    const envFiles = at(entry, 'env_file') ?? (isMissing(usual, this.#project) ? undefined : usual);
     const values = new Map<string, string>();
     for (const file of itemsOf(envFiles)) readEnvFile(privateFileOf(file, this.#project), values, outer);
 

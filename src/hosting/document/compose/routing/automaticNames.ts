@@ -71,7 +71,9 @@ function addressOf(draft: Draft, drafts: readonly Draft[], automatic: string | u
   const sibling =
     siteOf(draft) && drafts.find((one) => siteOf(one) === siteOf(draft) && one.service.domains.length > 0);
 
-  const domains = [sibling ? sibling.service.domains : [], labels?.domains ?? [], automatic ? [automatic] : []].find(
+  // ENV-1: the hosts in labels are those of production.
+  const ownDomains = (draft.project.environment === undefined && labels?.domains) || [];
+  const domains = [sibling ? sibling.service.domains : [], ownDomains, automatic ? [automatic] : []].find(
     ({ length }) => length > 0,
   );
   const path = labels?.path ?? (draft.service.path || sitesOf(draft)[0]?.path || '/');

@@ -4,7 +4,7 @@ import { containerSchema, variableNameSchema } from '../../containers/containerS
 import { checkMsMax, wordsMax } from '../../limits.ts';
 import { readEnvFile } from '../model/envFile.ts';
 import { checkKeys } from '../model/keys.ts';
-import { locationOf, privateFileOf } from '../model/localFiles.ts';
+import { isMissing, privateFileOf } from '../model/localFiles.ts';
 import { at, isNull, type Setting } from '../model/setting.ts';
 import { checked, entriesOf, flagOf, invalid, itemsOf, millisecondsOf, numberOf } from '../model/values.ts';
 import type { Draft, ReadKey } from './draft.ts';
@@ -66,7 +66,7 @@ function readEnvFiles(list: Setting, draft: Draft): void {
     const path = at(entry, 'path') ?? entry;
     const format = at(entry, 'format');
     if (format && format.text !== 'raw') invalid(format, 'Use raw, or remove the line.');
-    if (!flagOf(at(entry, 'required'), true) && locationOf(path, project).kind === 'missing') return;
+    if (!flagOf(at(entry, 'required'), true) && isMissing(path, project)) return;
 
     readEnvFile({ ...privateFileOf(path, project), isRaw: format !== undefined }, values, variables.with(new Map(own)));
   });
