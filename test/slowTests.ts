@@ -50,5 +50,5 @@ export const slowTests = [
   'src/world/real/{storage,tcpWire}.test.ts',
   'test/{commandOutput,commandReference,componentsCommand,policyCommand}.test.ts',
   'test/{data,overlay,register,upgrade}Guide.test.ts',
-  'test/{connect,explorer,folderLock,package,permissions}.test.ts',
+  'test/{connect,explorer,folderLock,package,permissions,tokens}.test.ts',
 ];

@@ -46,7 +46,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
   const recipients = recipientsOf(apps);
 
   return apps.map((app) => {
-    const { name, isStopped, live, rollout, releases, secrets, expiresMs, dataFrom, awaitsData, areJobsHeld } = app;
+    const { name, isStopped, live, rollout, releases, secrets } = app;
     const release = releaseOf(app, baseOf(app)) ?? releases.at(-1);
     const placed = placements.get(name) ?? noPlacements;
     const statuses = jobStatusesOf(app, placed);
@@ -72,10 +72,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
       }),
       ...regressionIn(app, hosts),
       releases: releases.map(({ number, atMs, wasLive, commit }) => ({ number, atMs, wasLive, commit })),
-      expiresMs,
-      dataFrom,
-      awaitsData,
-      areJobsHeld,
+      ...previewReport(app),
       services: (release?.services ?? []).map((service) => {
         const own = data.find(
           (one) => one.app === name && one.service === keeperOf(service) && one.kind === dataKindOf(service),
@@ -106,6 +103,10 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
       ),
     };
   });
+}
+
+function previewReport({ expiresMs, dataFrom, awaitsData, areJobsHeld }: App): Partial<AppReport> {
+  return { expiresMs, dataFrom, awaitsData, areJobsHeld };
 }
 
 function tookMs({ phase, sinceMs, beganMs }: NonNullable<App['rollout']>): number {
