@@ -49,7 +49,7 @@ async function newToken(words: string) {
 }
 
 beforeAll(async () => {
-  const ports = { redis: '127.0.0.1:0', http: '127.0.0.1:0', ingress: '127.0.0.1:0' };
+  const ports = { redis: '127.0.0.1:0', http: '127.0.0.1:0', ingress: ['127.0.0.1:0'] };
   peer = await Peer.start({ name: 'a', data, secure: true, hosts: true, ...ports });
   admin = localLogin(JSON.parse(readFileSync(join(data, 'keys.json'), 'utf8')));
 

@@ -80,4 +80,6 @@ export const levelFor = {
   basicAuth: 12,
   /** Applications that expire, and copies whose jobs are held. */
   previews: 12,
+  /** `files put` keeps the owners in an archive. */
+  archivedOwners: 12,
 } as const;

@@ -178,7 +178,11 @@ function addFilesCommand(program: Command, add: Add): void {
     .action(async (name, directory, path, options) =>
       (await import('./folders/files.ts')).getFiles(name, directory, path, options),
     );
-  add(files, 'put <app.service> <source>', 'copy a file, or the content of a directory, from this machine')
+  add(
+    files,
+    'put <app.service> <source>',
+    'copy a file or the content of a directory; with - a .tgz from standard input, with its owners',
+  )
     .argument('[path]', 'the subfolder that gets them', '.')
     .action(async (name, source, path, options) =>
       (await import('./folders/files.ts')).putFiles(name, source, path, options),

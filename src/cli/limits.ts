@@ -127,3 +127,5 @@ export const terminalPresenceMs = 3_000;
 /** The open connections of `proxy`, and the time after which a new one tries another peer. */
 export const proxyConnectionsMax = 1_000;
 export const proxyConnectMsMax = 5_000;
+/** The input of a command is sent in pieces of about this size at most. Peers accept twice as much. */
+export const inputPieceBytes = 512 * 1024;

@@ -4,9 +4,10 @@ import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import { attempt, shellWord } from '../../base/index.ts';
+import { attempt, levelFor, shellWord } from '../../base/index.ts';
 import { runRemotely } from '../apps/access/remoteCommand.ts';
 import { appNamed } from '../apps/apps.ts';
+import { checkLevel } from '../apps/deploy.ts';
 import { parseServiceName } from '../apps/serviceName.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
@@ -37,15 +38,16 @@ export async function getFiles(name: string, directory: string, path: string, fl
   console.log(`${directory} has the files.`);
 }
 
-/** Copies a file or the content of a directory into a subfolder of a kept folder. */
+/** Copies a file or the content of a directory into a subfolder of a kept folder. `-`: an archive, with its owners. */
 export async function putFiles(name: string, source: string, path: string, flags: PeerFlags): Promise<void> {
   const folder = parseServiceName(name);
   const into = checkedPath(path);
+  if (source === '-') return putArchive(name, into, flags);
+
   const stats = attempt(() => statSync(source));
   if (!stats?.isFile() && !stats?.isDirectory()) throw new Exit(2, `${source} is no file and no directory.`);
 
-  const { isStopped, instances } = await appNamed(folder.app, flags);
-  const command = `${remoteProgram} put ${shellWord(into)} ${isStopped && instances.length === 0 ? 'stopped' : 'running'}`;
+  const command = await putCommand(folder.app, into, flags);
   const members = stats.isDirectory() ? ['-C', source, '.'] : ['-h', '-C', dirname(source), ...withLogs(source)];
   const { tar, problem } = startTar(['-cf', '-', ...members]);
 
@@ -64,6 +66,22 @@ export async function putFiles(name: string, source: string, path: string, flags
     tar.kill(),
   );
   console.log(`${name} has the files.`);
+}
+
+async function putArchive(name: string, into: string, flags: PeerFlags): Promise<void> {
+  const folder = parseServiceName(name);
+  if (process.stdin.isTTY) throw new Exit(2, 'Give the archive on standard input, as from tar -czf.');
+  await checkLevel('an archive', levelFor.archivedOwners, 'the current version', flags, 'copied');
+
+  const command = `${await putCommand(folder.app, into, flags)} owners`;
+  await runRemotely({ ...folder, command, isForFiles: true, input: process.stdin, output: process.stdout }, flags);
+  console.log(`${name} has the files.`);
+}
+
+async function putCommand(app: string, into: string, flags: PeerFlags): Promise<string> {
+  const { isStopped, instances } = await appNamed(app, flags);
+
+  return `${remoteProgram} put ${shellWord(into)} ${isStopped && instances.length === 0 ? 'stopped' : 'running'}`;
 }
 
 /** Returns the members of an archive for one file. An SQLite database is incomplete without its log or journal. */

@@ -1,6 +1,6 @@
 /**
  * The peer's side of `selfman files`, which runs as a command of the application: `get PATH` writes a compressed `tar`
- * archive to standard output, and `put PATH running|stopped` reads one.
+ * archive to standard output, and `put PATH running|stopped [owners]` reads one.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { exportFiles } from './exportFiles.ts';
 import { FileTree } from './fileTree.ts';
 import { importFiles } from './importFiles.ts';
+import { keepsOwners } from './owners.ts';
 import { filesName } from './receiving/storedUpdate.ts';
 
 function tar(...words: string[]): void {
@@ -16,7 +17,7 @@ function tar(...words: string[]): void {
   if (status !== 0) throw new Error(`tar has failed on the peer: ${error?.message ?? `exit code ${status}`}`);
 }
 
-function run([direction, path = '.', state]: readonly string[], folder: string): void {
+function run([direction, path = '.', state, option]: readonly string[], folder: string): void {
   const scratch = mkdtempSync(join(tmpdir(), 'files-'));
 
   if (direction === 'get') {
@@ -25,12 +26,14 @@ function run([direction, path = '.', state]: readonly string[], folder: string):
   }
 
   // The checksum of gzip reveals an archive that has broken off.
-  tar('-xzpof', '-', '-C', scratch);
+  const hasOwners = option === 'owners' && keepsOwners;
+  tar('-xzpf', '-', '-C', scratch, ...(hasOwners ? ['--same-owner', '--numeric-owner'] : ['-o']));
   importFiles({
     source: new FileTree(scratch),
     target: new FileTree(folder),
     into: Buffer.from(path).toString('latin1'),
     mayReplaceDatabases: state === 'stopped',
+    hasOwners,
   });
 }
 

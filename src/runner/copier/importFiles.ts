@@ -16,6 +16,8 @@ export interface ImportRequest {
   readonly into: string;
   /** Replacing a database under a running application would damage it. */
   readonly mayReplaceDatabases: boolean;
+  /** The entries keep the owners and modes of `source`, and `into` gets those of its root. */
+  readonly hasOwners?: boolean;
 }
 
 /** Adds files to a folder. It checks all of them first, and each one appears whole. */
@@ -31,6 +33,7 @@ export function importFiles(request: ImportRequest): void {
 
   for (const path of [...parentsOf(into), into]) makeFolder(target, path, target.find(dirname(path))!.entry);
   for (const [path, entry] of entries) place(source.pathOf(path), entry, target, join(into, path));
+  if (request.hasOwners) keepOwners(request, [['.', source.find('.')!.entry], ...entries]);
 
   const folders = new Set(['.', ...entries.flatMap(([path]) => parentsOf(join(into, path)))]);
   for (const folder of folders) syncPath(target.pathOf(folder));
@@ -43,6 +46,17 @@ function checkPlace({ target, mayReplaceDatabases }: ImportRequest, path: string
 
   if (type !== 'folder' && !mayReplaceDatabases && isDatabase(target, databaseOf(path)))
     throw new Error(`${textOf(databaseOf(path))} is an SQLite database that may be open. Stop the application first`);
+}
+
+function keepOwners(
+  { target, into }: ImportRequest,
+  entries: readonly (readonly [string, Entry, ...unknown[]])[],
+): void {
+  for (const [path, entry] of entries) {
+    const placed = target.pathOf(join(into, path));
+    setOwner(placed, entry.owner);
+    if (entry.type !== 'link' && entry.mode !== undefined) chmodSync(placed, entry.mode);
+  }
 }
 
 /** In a volume, new entries get the owner of their folder. */

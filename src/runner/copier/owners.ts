@@ -5,7 +5,7 @@ export type FileOwner = readonly [uid: number, gid: number];
 /** Set for programs that run as the root of containers. Only their files have several owners. */
 export const ownersVariable = 'SELFMAN_KEEPS_OWNERS';
 
-const keepsOwners = process.env[ownersVariable] !== undefined;
+export const keepsOwners = process.env[ownersVariable] !== undefined;
 
 /** The bits of a mode that a copy keeps. */
 export const modeBits = keepsOwners ? 0o7777 : 0o777;

@@ -1,7 +1,8 @@
-import type { Readable, Writable } from 'node:stream';
+import { PassThrough, pipeline, type Readable, type Writable } from 'node:stream';
 import { type AppReport, atParameter } from '../../../httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import { fetchJson, type PeerFlags } from '../../httpClient.ts';
+import { inputPieceBytes } from '../../limits.ts';
 import { fetchPeer } from '../../peerLogin.ts';
 import { deployKeyIn } from '../deployKey.ts';
 import { type Begun, followLines } from '../deployLines.ts';
@@ -112,8 +113,12 @@ async function passInput(input: Readable, post: (body: Uint8Array<ArrayBuffer>) 
       ({ cause }: { readonly cause?: NodeJS.ErrnoException }) => cause?.code === 'UND_ERR_HEADERS_TIMEOUT',
     );
 
+  // Each piece takes a round trip, so the next one is gathered meanwhile.
+  const gathered = new PassThrough({ readableHighWaterMark: inputPieceBytes });
+  pipeline(input, gathered, () => undefined);
+
   try {
-    for await (const chunk of input) if (!(await send(chunk))) return;
+    for await (const chunk of gathered) if (!(await send(chunk))) return;
     await send(new Uint8Array());
   } catch {
     // The command has ended, and the input was closed.
