@@ -82,4 +82,6 @@ export const levelFor = {
   previews: 12,
   /** `files put` keeps the owners in an archive. */
   archivedOwners: 12,
+  /** The restart of one service. */
+  serviceRestarts: 12,
 } as const;

@@ -119,7 +119,7 @@ function addAppsCommand(program: Command, add: Add): void {
     .option('--json', 'print them as JSON')
     .action(async (name, options) => (await import('./apps/appList.ts')).listApps(name, options));
 
-  for (const what of ['start', 'stop', 'restart'] as const)
+  for (const what of ['start', 'stop'] as const)
     add(apps, `${what} <name>`, `${what} an application`).action(async (name, options) =>
       (await import('./apps/apps.ts')).changeApp(what, name, options),
     );
@@ -127,6 +127,12 @@ function addAppsCommand(program: Command, add: Add): void {
   add(apps, 'remove <name>', 'stop an application and remove it. Its data stays, unless it is a preview').action(
     async (name, options) => (await import('./apps/apps.ts')).removeApp(name, options),
   );
+  add(apps, 'restart', 'restart an application, or one service')
+    .argument('<name>', 'an application or its service: shop or shop.worker')
+    .argument('[service]', 'the service, if the name has none')
+    .action(async (name, service, options) =>
+      (await import('./apps/changes/restart.ts')).restart(name, service, options),
+    );
   add(apps, 'data', 'show the databases and kept folders, also those of removed applications')
     .option('--json', 'print them as JSON')
     .action(async (options) => (await import('./apps/appData.ts')).listData(options));

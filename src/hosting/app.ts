@@ -88,6 +88,8 @@ export interface App {
   readonly isStopped: boolean;
   /** Counts the restarts that operators requested: instances of an earlier one are replaced. */
   readonly restarts: number;
+  /** The same for single services. */
+  readonly serviceRestarts?: Readonly<Record<string, number>>;
   /** The release that serves; 0 before the first one. */
   readonly live: number;
   readonly rollout: Rollout | null;

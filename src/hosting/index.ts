@@ -191,6 +191,7 @@ export { checkLeftData } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { PathWatch, type Regression } from './rollout/pathWatch.ts';
 export { migrationIn, regressionOf, textOfRegression } from './rollout/regression.ts';
+export { withRestartOf } from './rollout/restarts.ts';
 export type { RouteLogin } from './routeLogins.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
 export { unplaceableWithout } from './scaling/spareRoom.ts';

@@ -10,6 +10,7 @@ import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts'
 import type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 import { runsOnce } from './placement.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
+import { restartsOf } from './rollout/restarts.ts';
 import { loginsOf, type RouteLogin } from './routeLogins.ts';
 import {
   type Container,
@@ -210,13 +211,13 @@ export function orderFor(
   return { assignments, standby, data, servers, failingData, routes, recipients, endpoints, images };
 }
 
-/** Returns the containers of its databases. A restart of the application changes their ids, which restarts them too. */
+/** Returns the containers of its databases. A requested restart changes their ids, which restarts them too. */
 export function serversOf(app: App): readonly Assignment[] {
   const servers = new Map<string, Assignment>();
 
   for (const release of releasesWithData(app))
     for (const service of release.services.filter(isImageDatabase)) {
-      const assignment = assignmentOf(app, release, service, `${service.name}.server${app.restarts}`);
+      const assignment = assignmentOf(app, release, service, `${service.name}.server${restartsOf(app, service.name)}`);
       servers.set(service.name, { ...assignment, kind: 'program', isolation: 'container' });
     }
 

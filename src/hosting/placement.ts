@@ -8,6 +8,7 @@ import { isCutOffFromVolume, isFencedByVolume, peerOfVolume } from './data/volum
 import type { AppPlacements, Host, InstanceReport, Placement } from './instance.ts';
 import { onceStartMs } from './limits.ts';
 import type { Suspicion } from './quarantine/diagnosis.ts';
+import { restartsOf } from './rollout/restarts.ts';
 import { isWorker, keeperOf, kindOf, type StoredService } from './service/index.ts';
 
 /** The input of a decision about an application. */
@@ -206,7 +207,7 @@ class PlacementPlan {
       const host = this.bestFor(part, [...beside, ...added]);
       if (host === undefined) break;
       this.#added.push({ peer: host.peer, memoryBytes: part.memoryBytes });
-      const { restarts } = this.snapshot.app;
+      const restarts = restartsOf(this.snapshot.app, part.name);
       const id = `${part.name}.${this.#next++}`;
       added.push({ id, service: part.name, peer: host.peer, release: part.release, restarts, instead });
     }
@@ -298,7 +299,7 @@ function placeService(part: Part, placed: readonly Placement[], plan: PlacementP
   const isBetterElsewhere = [...staying].some((peer) => !failed(peer));
   const isCurrent = (one: Placement): boolean =>
     one.release === part.release &&
-    one.restarts === app.restarts &&
+    one.restarts === restartsOf(app, part.name) &&
     staying.has(one.peer) &&
     !(failed(one.peer) && isBetterElsewhere && !plan.isReady(one));
   const all = alive.filter(isCurrent);
@@ -351,7 +352,7 @@ function balance(part: Part, current: readonly Placement[], plan: PlacementPlan)
 function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
   const { hosts, goneMs, app } = plan.snapshot;
   const stays = ({ peer, release, restarts, isDone }: Placement): boolean => {
-    if (isDone) return release === part.release && restarts === app.restarts;
+    if (isDone) return release === part.release && restarts === restartsOf(app, part.name);
 
     const host = hosts.find((one) => one.peer === peer);
     if (host === undefined) return goneMs(peer) < onceStartMs + part.stopMs && !plan.isFenced(part);
@@ -359,7 +360,7 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan
     if (isCutOffFromVolume(plan.snapshot, part.service, host)) return false;
     if (host.isQuarantined && !part.isStep && plan.canEvacuate(part, [])) return false;
 
-    return isSameIn(app, part.name, release, part.release) && restarts === app.restarts;
+    return isSameIn(app, part.name, release, part.release) && restarts === restartsOf(app, part.name);
   };
 
   // A rollback repeats no step, because an old migration may refuse the new schema.

@@ -29,6 +29,7 @@ import {
   runOf,
   unusedSecrets,
   withRelease,
+  withRestartOf,
   withUnchanged,
 } from '../../../hosting/index.ts';
 import { authSecretsOf, hasInstances, runsCode, type StoredService } from '../../../hosting/service/index.ts';
@@ -199,6 +200,10 @@ export class AppAdmin {
       if (what === 'restart') return { ...app, restarts: app.restarts + 1 };
       return what === 'stop' ? { ...app, isStopped: true } : { ...app, isStopped: false, awaitsData: undefined };
     });
+  }
+
+  restartService(name: string, service: string): Promise<Result<Changed, string>> {
+    return this.#change(name, (app) => withRestartOf(app, service));
   }
 
   /** How many instances a service has until the number in its file changes, as far as the policy allows it. */

@@ -223,6 +223,15 @@ export class HostedApps {
     return ended.value ? success({ wasPreview: true }) : this.admin.remove(name);
   }
 
+  /** Restarts one service, or without a name all. */
+  async restart(name: string, service: string | undefined): Promise<Result<Changed, string>> {
+    if (service === undefined) return this.admin.change(name, 'restart');
+
+    return (await reachesLevel(this.#root, levelFor.serviceRestarts))
+      ? this.admin.restartService(name, service)
+      : failure('the restart of one service needs the current version on all peers. Upgrade them first');
+  }
+
   /** Whether the commands of an application run without isolation. */
   async isOpen(name: string, request: CommandRequest): Promise<boolean> {
     const found = await this.admin.commandFor(name, request);

@@ -104,7 +104,7 @@ export const appOperations: readonly Operation[] = [
     summary: 'Removes an application. A preview loses its data too',
     run: ({ apps }, _, context) => replyTo(apps.remove(nameOf(context))),
   }),
-  ...(['start', 'stop', 'restart'] as const).map((action) =>
+  ...(['start', 'stop'] as const).map((action) =>
     operation({
       ...change,
       route: `POST /apps/:name/${action}`,
@@ -112,6 +112,13 @@ export const appOperations: readonly Operation[] = [
       run: ({ apps }, _, context) => replyTo(apps.admin.change(nameOf(context), action)),
     }),
   ),
+  operation({
+    ...change,
+    route: 'POST /apps/:name/restart',
+    input: { service: optional('NAME') },
+    summary: 'Restarts its instances, or those of one service. A peer below feature level 12 ignores `service`',
+    run: ({ apps }, { service }, context) => replyTo(apps.restart(nameOf(context), service)),
+  }),
   operation({
     ...codeChange,
     route: 'POST /apps/:name/rollback',

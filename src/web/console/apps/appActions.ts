@@ -22,6 +22,20 @@ export function lifecycleButtons({ name, isStopped }: AppReport, login: LoginRep
   ];
 }
 
+export function restartButton(app: string, service: string, login: LoginReport): ComponentChildren {
+  const question = {
+    title: `Restart ${service} of ${app}`,
+    verb: 'Restart',
+    text: 'Its instances are replaced by new ones. The other services go on.',
+    command: `selfman apps restart ${app}.${service}`,
+  };
+  const restart = async (): Promise<string> => {
+    await withDeployKey(login, 'POST', pathWith(`apps/${app}/restart`, { service }));
+    return `${app}.${service} is restarting.`;
+  };
+  return login.mayOperate && action('Restart', question, restart);
+}
+
 export function scaleButton(
   app: string,
   { name, min, max }: AppReport['services'][number],

@@ -6,7 +6,7 @@ import { chartedHosts } from '../overview/peerCharts.ts';
 import { amount, milliseconds, moment, percent, size } from '../parts/format.ts';
 import { card, link, stack, table, toned } from '../parts/layout.ts';
 import { linkTo, type ViewProps } from '../parts/route.ts';
-import { lifecycleButtons, rollbackButton, scaleButton } from './appActions.ts';
+import { lifecycleButtons, restartButton, rollbackButton, scaleButton } from './appActions.ts';
 import { AppLoops, useAppDecisions } from './appLoops.ts';
 import { addressOf, readyInstances } from './appState.ts';
 import { dataCard } from './dataTable.ts';
@@ -67,7 +67,10 @@ function servicesOf(app: AppReport, login: LoginReport): JSX.Element {
       `${readyInstances(app, service)} of ${wanted}`,
       ...[requestsPerSecond, failuresPerSecond].map(amount),
       ...[latencyMs, goalMs].map((ms) => ms > 0 && milliseconds(ms)),
-      kind === 'program' && scaleButton(app.name, service, login),
+      kind === 'program' && [
+        scaleButton(app.name, service, login),
+        !app.isStopped && restartButton(app.name, name, login),
+      ],
     ];
   });
 }
