@@ -82,6 +82,7 @@ function addDeployCommand(program: Command, add: Add): void {
     .option('--data-from <app>', 'start a new application from the last backups of another one, with its jobs held')
     .option('--with-jobs', 'let the jobs of such a copy run from now on')
     .option('--expires <time>', 'make a preview, which is deleted with its data this long from now, such as 3d')
+    .option('--drop-variables', 'go on although variables of a Compose file lose their values')
     .option('--leave-data', 'go on although a renamed service gets an empty database or folder')
     .action(async (folder, options) => (await import('./apps/deploy.ts')).deploy(folder, options));
 }

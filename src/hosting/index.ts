@@ -38,6 +38,13 @@ export {
 } from './containers/generatedValues.ts';
 export { dataPlaceOf, withImageDatabase } from './containers/imageDatabase.ts';
 export { holdersOfImage, inImageOrder, savedImagesOf, shortDigest, type WantedImage } from './containers/imageOrder.ts';
+export {
+  type LocalVariable,
+  type LocalVariables,
+  localVariablesName,
+  type Span,
+  withVariables,
+} from './containers/localVariables.ts';
 export { withReplacements } from './containers/replacement.ts';
 export { chooseStore, renamedStoreProblem, type StoreSituation } from './containers/replacementChoice.ts';
 export {

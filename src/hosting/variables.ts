@@ -93,6 +93,6 @@ export function unusedSecrets(plan: AppPlan, names: readonly string[]): readonly
 /** Returns the sentences that name secrets which reach no instance. */
 export function unusedText(names: readonly string[]): string {
   const advice =
-    'List them under secrets in selfman.yaml, or use them in a Compose file, and deploy again. Without such a file, services get all secrets except PORT, HOST and the APP_ variables of Selfman.';
+    'List them under secrets in selfman.yaml, or use them in a Compose file, and deploy again. Without such a file, services get all secrets except PORT, HOST and the APP_ variables of Selfman. In a Compose file, the shell and .env override a secret.';
   return `Unused secrets: ${names.join(', ')}. ${advice}`;
 }

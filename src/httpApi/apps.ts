@@ -152,6 +152,17 @@ export interface AppSetup {
   readonly baseDomain?: string | undefined;
   /** A live service gets the requests under the name of the application. */
   readonly hasDefaultRoute?: boolean;
+  /** The variables that have a value from the shell or from a file in its live release. */
+  readonly localVariables?: readonly { readonly name: string; readonly isOfEnvFile: boolean }[];
+}
+
+/** A secret that was just set, and that `deploy` has read from the shell or from a file instead. */
+export interface OverriddenSecret {
+  readonly name: string;
+  /** Such as `.env` or `the shell`. */
+  readonly source: string;
+  /** The new release has the value of the secret. */
+  readonly isApplied: boolean;
 }
 
 /** The log of an instance or a run on a peer. It stays for some time after the end of that. */

@@ -11,6 +11,7 @@ export type {
   DomainReport,
   GivenDomain,
   LogReport,
+  OverriddenSecret,
   Remembered,
   TunnelReport,
 } from './apps.ts';

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { AppReport, DataReport } from '../../httpApi/index.ts';
+import type { AppReport, DataReport, OverriddenSecret } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { logLinesDefault, logPollMs } from '../limits.ts';
@@ -25,6 +25,7 @@ export async function change(path: string, flags: PeerFlags, body?: string, meth
     readonly release?: number;
     readonly instances?: Range;
     readonly unused?: readonly string[];
+    readonly overridden?: readonly OverriddenSecret[];
     readonly hasKeptSecrets?: true;
     readonly wasPreview?: true;
   };

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { unusedText } from '../../hosting/index.ts';
+import type { OverriddenSecret } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { textOf } from '../transfer/utf8.ts';
@@ -42,10 +43,23 @@ async function useSecrets(
   done: string,
   flags: PeerFlags,
 ): Promise<void> {
-  const { release, unused } = await change(`/apps/${name}/secrets`, flags, JSON.stringify(values));
+  const {
+    release,
+    unused = [],
+    overridden = [],
+  } = await change(`/apps/${name}/secrets`, flags, JSON.stringify(values));
   console.log(done);
-  if (unused !== undefined) console.log(unusedText(unused));
+  for (const secret of overridden) console.log(overriddenText(secret));
+
+  const unexplained = unused.filter((secret) => overridden.every((one) => one.name !== secret));
+  if (unexplained.length > 0) console.log(unusedText(unexplained));
   if (release !== undefined) await followRollout(name, release, flags);
+}
+
+function overriddenText({ name, source, isApplied }: OverriddenSecret): string {
+  return isApplied
+    ? `${name} came from ${source}, and the new release has the secret instead. Change it there too, or the next deployment brings the old value back.`
+    : `warning: the services keep the value of ${name} from ${source}, which overrides the secret. Change it there, and deploy.`;
 }
 
 /** The values in a file with lines such as `NAME=value`, as dotenv reads them. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type AppPlan, domainsMax, type Job, partsMax, releaseValuePrefix } from '../index.ts';
+import { type AppPlan, domainsMax, type Job, localVariablesName, partsMax, releaseValuePrefix } from '../index.ts';
 import type { StoredService } from '../service/index.ts';
 import { hostNameSchema, portSchema } from './containers/containerSchema.ts';
 import type { FieldTable, OpenService } from './fieldRow.ts';
@@ -62,7 +62,7 @@ export const valuesSchema = z
       .max(textLengthMax)
       .refine((text) => !text.includes('\0')),
   )
-  .refine((values) => Object.keys(values).length <= localValuesMax);
+  .refine((values) => Object.keys(values).filter((name) => name !== localVariablesName).length <= localValuesMax);
 
 /** The plan that a client sends with the files of a release. */
 export const planSchema = objectOf<AppPlan>({

@@ -117,3 +117,12 @@ test('a plan of any format must pass the schema of the peers', async () => {
 
   await expect(read()).rejects.toThrow(/^Procfile: Invalid services\..*100/);
 });
+
+test('a deployment stops if a variable would lose its live value, unless an option allows that', async () => {
+  const setup = { secrets: [], localVariables: [{ name: 'WORD', isOfEnvFile: false }] };
+  const host = { shell: {}, setupOf: async () => setup };
+  write(web('environment: [A=$WORD]'));
+
+  await expect(chosenAppIn(folder, {}, host)).rejects.toThrow(/would remove: WORD\..*--drop-variables/);
+  expect((await chosenAppIn(folder, { dropVariables: true }, host)).notes.join()).toContain('WORD is not set');
+});

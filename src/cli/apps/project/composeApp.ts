@@ -14,6 +14,7 @@ export interface ComposeFlags extends SetupFlags, EnvironmentFlags {
   readonly file?: readonly string[];
   readonly envFile?: readonly string[];
   readonly profile?: readonly string[];
+  readonly dropVariables?: boolean;
 }
 
 export interface ComposeHost {
@@ -30,8 +31,9 @@ export async function composeAppIn(folder: string, flags: ComposeFlags, host: Co
     return setupOfNewApp;
   });
 
-  const { root, project, name, plan, notes, warnings } = read(folder, flags, host, setup);
+  const { root, project, name, plan, notes, warnings, lostVariables } = read(folder, flags, host, setup);
   if (!plan.ok) throw new InvalidFiles(plan.error, (file) => shownTextOf(file, project), warnings);
+  if (lostVariables.length > 0 && !flags.dropVariables) throw lossOf(lostVariables, name);
 
   // A release cannot be empty.
   const { file, values, sources } = plan.value;
@@ -50,6 +52,13 @@ export async function composeAppIn(folder: string, flags: ComposeFlags, host: Co
     files: project.files,
     notes: [...(lacksOverlay ? [missingOverlayNote(sources[0]!, env)] : []), ...notes, ...project.notes, ...warnings],
   };
+}
+
+function lossOf(variables: readonly string[], app: string): Exit {
+  return new Exit(
+    2,
+    `The live release of ${app} has values that this deployment would remove: ${variables.join(', ')}. Put them in .env or their env_file, or add --drop-variables. Nothing was deployed.`,
+  );
 }
 
 function read(folder: string, flags: ComposeFlags, { shell }: ComposeHost, setup: AppSetup) {

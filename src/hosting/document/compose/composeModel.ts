@@ -78,14 +78,15 @@ function pathSetting(path: string): Setting {
 }
 
 function localVariables({ project, files, envFiles, shell }: ComposeRequest, host: VariablesHost): Variables {
-  const ofShell = new Variables([shell], host);
+  const ofShell = new Variables([{ values: shell, origin: 'the shell' }], host);
   const usual = pathSetting(posix.join(posix.dirname(files[0] ?? '.'), '.env'));
   const isUsual = envFiles.length === 0 && !isMissing(usual, project);
 
   const values = new Map<string, string>();
-  for (const file of isUsual ? [privateFileOf(usual, project)] : envFiles) readEnvFile(file, values, ofShell);
+  const read = isUsual ? [privateFileOf(usual, project)] : envFiles;
+  for (const file of read) readEnvFile(file, values, ofShell);
 
-  return ofShell.with(values);
+  return ofShell.with(values, read.map(({ path }) => path).join(' or '));
 }
 
 function usualFiles({ project }: ComposeRequest, variables: Variables, { findings }: VariablesHost): readonly string[] {

@@ -9,7 +9,7 @@ import { Dependencies, hasNoReplicas } from './dependencies.ts';
 import { dropInheritedDomains, dropInheritedPorts } from './inheritance.ts';
 import { type ComposeProblem, Findings, refuse } from './model/findings.ts';
 import { checkKeys } from './model/keys.ts';
-import { at, membersOf, type Place, type Setting } from './model/setting.ts';
+import { at, membersOf, type Place, type Setting, type VariableUse } from './model/setting.ts';
 import { itemsOf, textOf } from './model/values.ts';
 import { normalisedName } from './names.ts';
 import { publishPorts } from './publicPorts.ts';
@@ -19,6 +19,7 @@ import { readService } from './service/serviceReader.ts';
 import { markCandidate } from './stores/candidates.ts';
 import { warnOfEmptyPassword } from './stores/postgresImage.ts';
 import { type EarlierReading, SuppliedVariables } from './suppliedVariables.ts';
+import { VariableOrigins } from './variableOrigins.ts';
 
 export interface ComposePlan {
   readonly file: AppFile;
@@ -34,6 +35,8 @@ export interface ComposeOutcome {
   readonly notes: readonly string[];
   /** One for each variable that has neither a value nor a default. */
   readonly warnings: readonly string[];
+  /** The variables that have a value in the live release, and would lose it. */
+  readonly lostVariables: readonly string[];
   readonly plan: Result<ComposePlan, readonly ComposeProblem[]>;
 }
 
@@ -50,15 +53,17 @@ function readWith(request: ComposeRequest, earlier?: EarlierReading) {
   const { secrets, remembered } = request.setup;
   const findings = new Findings();
   const unset = new Map<string, Place | undefined>();
+  const uses: VariableUse[] = [];
   const supplied = new SuppliedVariables(earlier);
   const supply = (variable: string, hasDefault: boolean): string | undefined =>
     remembered?.followsHints && supplied.valueFor(variable, hasDefault);
 
-  const loaded = findings.attempt(() => loadModel(request, { findings, unset, secrets, supply }));
+  const loaded = findings.attempt(() => loadModel(request, { findings, unset, uses, secrets, supply }));
   const ownName = request.givenName ?? normalisedName(loaded?.name ?? request.folderName, 'app');
   const name = withEnvironment(ownName, request.project);
   const drafts = loaded && findings.attempt(() => draftsOf(loaded, request, findings));
   const plan = drafts?.length ? findings.attempt(() => planOf(loaded!, drafts, name, request, findings)) : undefined;
+  const origins = plan && new VariableOrigins(loaded!.model, drafts!, uses);
 
   const warnings = [...unset].flatMap(([variable, place]) =>
     place ? unsetWarning(variable, place, name, request.project) : [],
@@ -70,9 +75,13 @@ function readWith(request: ComposeRequest, earlier?: EarlierReading) {
   const { problems, notes } = findings;
   const outcome: ComposeOutcome = {
     name,
-    notes: [...notes],
+    notes: [...notes, ...(origins?.notesFor(request.setup) ?? [])],
     warnings,
-    plan: problems.length === 0 ? success(plan!) : failure(problems),
+    lostVariables: origins?.lostSince(request.setup) ?? [],
+    plan:
+      problems.length === 0
+        ? success({ ...plan!, values: { ...plan!.values, ...origins!.values } })
+        : failure(problems),
   };
   return { outcome, drafts: drafts ?? [], supplied };
 }

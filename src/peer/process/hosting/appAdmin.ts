@@ -33,9 +33,11 @@ import {
   withUnchanged,
 } from '../../../hosting/index.ts';
 import { authSecretsOf, hasInstances, runsCode, type StoredService } from '../../../hosting/service/index.ts';
+import type { OverriddenSecret } from '../../../httpApi/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { AppStore } from './appStore.ts';
 import type { SecretSeal } from './secretSeal.ts';
+import { withSecretsAsVariables } from './secrets/releaseVariables.ts';
 
 /** A command of an operator. */
 export interface CommandRequest {
@@ -64,6 +66,7 @@ export interface Changed {
   readonly instances?: Count;
   /** The secrets that were just set and reach no service and no job. */
   readonly unused?: readonly string[];
+  readonly overridden?: readonly OverriddenSecret[];
   /** The generated secrets of a removed application stay, until it is removed again. */
   readonly hasKeptSecrets?: true;
   /** The removed application was a preview, so its data is being deleted too. */
@@ -256,13 +259,22 @@ export class AppAdmin {
     const last = releaseOf(app, isRollingOut(app) ? app.rollout!.to : app.live);
     if (last === undefined) return success({});
 
+    const { values: variables, overridden } = withSecretsAsVariables(last, values, this.#seal);
     const released = await this.#release(name, false, (current) => {
       // A conversion may have changed the release since.
       const { number: _number, atMs: _at, wasLive: _was, ...same } = releaseOf(current, last.number) ?? last;
-      return { ...same, secrets: { ...current.secrets, ...secretsOf(last, 'release') } };
+      return { ...same, secrets: { ...current.secrets, ...secretsOf(last, 'release'), ...variables } };
     });
-    const unused = unusedSecrets(last, Object.keys(values)).filter((secret) => values[secret] !== undefined);
-    return released.ok ? success({ release: released.value, ...(unused.length > 0 && { unused }) }) : released;
+    if (!released.ok) return released;
+
+    const applied = overridden.filter(({ isApplied }) => isApplied).map((one) => one.name);
+    const given = Object.keys(values).filter((secret) => values[secret] !== undefined && !applied.includes(secret));
+    const unused = unusedSecrets(last, given);
+    return success({
+      release: released.value,
+      ...(unused.length > 0 && { unused }),
+      ...(overridden.length > 0 && { overridden }),
+    });
   }
 
   async #change(name: string, change: (app: App) => App): Promise<Result<Changed, string>> {

@@ -1,8 +1,10 @@
 import { type App, releaseOf } from '../../../hosting/index.ts';
 import type { AppSetup } from '../../../httpApi/index.ts';
+import type { SecretSeal } from './secretSeal.ts';
+import { localVariablesOf } from './secrets/releaseVariables.ts';
 
 /** `baseDomain`: that of the policy. */
-export function setupOf(app: App, baseDomain: string | undefined): AppSetup {
+export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSeal): AppSetup {
   const { name, releases, secrets, live } = app;
   const hasServed = releases.some(({ wasLive }) => wasLive);
   const remembered =
@@ -12,5 +14,9 @@ export function setupOf(app: App, baseDomain: string | undefined): AppSetup {
   const services = releaseOf(app, live)?.services ?? [];
   const hasDefaultRoute = services.some(({ path, domains }) => path === '/' && domains.every((one) => one === ownName));
 
-  return { secrets: Object.keys(secrets), remembered, baseDomain, hasDefaultRoute };
+  const localVariables = localVariablesOf(releaseOf(app, live), seal)
+    .variables.filter(({ hasValue }) => hasValue)
+    .map((one) => ({ name: one.name, isOfEnvFile: one.isOfEnvFile }));
+
+  return { secrets: Object.keys(secrets), remembered, baseDomain, hasDefaultRoute, localVariables };
 }

@@ -143,7 +143,7 @@ export class HostedApps {
     const apps = await this.#store.apps();
     if (apps === undefined) return failure(unreachable);
 
-    const setup = setupOf(apps.find((app) => app.name === name) ?? newApp(name), baseDomain);
+    const setup = setupOf(apps.find((app) => app.name === name) ?? newApp(name), baseDomain, this.#runtime.seal);
     return success((await reachesLevel(this.#root, levelFor.deploySetup)) ? setup : { secrets: setup.secrets });
   }
 

@@ -28,13 +28,13 @@ const escapes: Readonly<Record<string, string>> = {
 /** Adds the variables of a file in the syntax of Compose to `values`. They may refer to those that are there already. */
 export function readEnvFile(file: EnvFile, values: Map<string, string>, outer: Variables): void {
   const text = file.text.replace(/^\ufeff/, '').replaceAll(/\r\n?/g, '\n');
-  const variables = outer.with(values);
+  const variables = outer.with(values, file.path);
   let place: Place = { file: file.path, line: 1, column: 1 };
   let end = 0;
 
   for (const { 0: statement, groups = {} } of text.matchAll(file.isRaw ? rawPattern : statementPattern)) {
     const { name } = groups;
-    const value = name === undefined ? undefined : (valueIn(groups, variables, place) ?? variables.get(name));
+    const value = name === undefined ? undefined : (valueIn(groups, variables, place) ?? variables.get(name).text);
     if (value !== undefined) values.set(name!, value);
 
     end += statement.length;

@@ -48,7 +48,7 @@ function asGroup(list: Setting, separator: RegExp): Setting {
 
   const members = list.items.map((item) => {
     const [key = '', text] = item.text!.split(separator);
-    return { ...item, key, text };
+    return { ...item, key, text, textOffset: key.length + 1 };
   });
   return groupAt(list, members);
 }

@@ -68,7 +68,7 @@ export class ModelLoader {
     const values = new Map<string, string>();
     for (const file of itemsOf(envFiles)) readEnvFile(privateFileOf(file, this.#project), values, outer);
 
-    const variables = outer.with(values);
+    const variables = outer.with(values, itemsOf(envFiles).map(textOf).join(' or '));
     const model = this.load(files, folder, variables);
     for (const { key } of membersOf(at(model, 'services')))
       if (!this.includedVariables.has(key)) this.includedVariables.set(key, variables);

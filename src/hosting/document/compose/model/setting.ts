@@ -1,4 +1,5 @@
 import type { YamlSource } from '../../../../autopilot/document/index.ts';
+import type { Span } from '../../../index.ts';
 
 export interface Place {
   readonly file: string;
@@ -6,6 +7,19 @@ export interface Place {
   readonly column: number;
   /** Missing if the file is not YAML. */
   readonly source?: YamlSource;
+}
+
+/** One reference to a variable. */
+export interface VariableUse {
+  readonly name: string;
+  /** Such as `.env`; undefined unless the value is local. */
+  readonly source: string | undefined;
+  /** A text that is not empty, a secret or a generated value. */
+  readonly hasValue: boolean;
+  /** Without a value, another text takes its place. */
+  readonly hasFallback: boolean;
+  /** Where its local value stands in the interpolated text; none if it does not, or if that is not known. */
+  readonly spans: readonly Span[];
 }
 
 /** A value of a Compose file, after interpolation. It has one of `text`, `items` and `entries`, or none if it is null. */
@@ -22,6 +36,12 @@ export interface Setting {
   readonly written?: string | undefined;
   /** The text comes at least in part from the shell or from a file of variables. */
   readonly isPrivate?: boolean | undefined;
+  /** The variables that its text has used. */
+  readonly uses?: readonly VariableUse[] | undefined;
+  /** The spans of its uses count from this many characters before its text, as in `NAME=text`. */
+  readonly textOffset?: number;
+  /** Its text is from this `env_file`. */
+  readonly envFile?: string;
   readonly isNumber?: boolean;
   /** Such as `!reset`. */
   readonly tag?: string | undefined;

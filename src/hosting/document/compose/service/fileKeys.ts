@@ -52,7 +52,7 @@ function privateContentOf(declared: Setting, { project, variables }: Draft): Set
 
   const name = variableOf(declared);
   const text =
-    variables.get(name) ?? refuse(declared, `${name} has no value. Set it in .env, or with selfman secrets set.`);
+    variables.get(name).text ?? refuse(declared, `${name} has no value. Set it in .env, or with selfman secrets set.`);
   return { ...declared, text, isPrivate: true };
 }
 

@@ -30,8 +30,8 @@ export function withValue(variable: Setting, { variables, remembered }: Draft): 
   const needsAddress = isSite && remembered.followsHints && sitePathPattern.test(variable.text ?? '');
   if (!isNull(variable) && !needsAddress) return variable;
 
-  const text = variables.get(variable.key);
-  return text === undefined ? undefined : { ...variable, text, isPrivate: true };
+  const found = variables.get(variable.key);
+  return found.text === undefined ? undefined : { ...variable, ...found, textOffset: 0, isPrivate: true };
 }
 
 export function wordsOf(command: Setting, { findings }: Draft): readonly Setting[] {
@@ -60,18 +60,21 @@ function readEnvFiles(list: Setting, draft: Draft): void {
   );
   const values = new Map<string, string>();
 
-  findings.each(itemsOf(list), (entry) => {
+  const paths = findings.each(itemsOf(list), (entry) => {
     if (entry.entries) checkKeys(entry, { honoured: 'path required format' }, findings);
 
     const path = at(entry, 'path') ?? entry;
     const format = at(entry, 'format');
     if (format && format.text !== 'raw') invalid(format, 'Use raw, or remove the line.');
-    if (!flagOf(at(entry, 'required'), true) && isMissing(path, project)) return;
+    if (!flagOf(at(entry, 'required'), true) && isMissing(path, project)) return undefined;
 
-    readEnvFile({ ...privateFileOf(path, project), isRaw: format !== undefined }, values, variables.with(new Map(own)));
+    const file = privateFileOf(path, project);
+    readEnvFile({ ...file, isRaw: format !== undefined }, values, variables.with(new Map(own)));
+    return file.path;
   });
 
-  for (const [key, text] of values) environment.set(key, { key, text, place: list.place, folder: '', isPrivate: true });
+  const common = { place: list.place, folder: '', isPrivate: true, envFile: paths.join(' or ') };
+  for (const [key, text] of values) environment.set(key, { ...common, key, text });
 }
 
 function readEnvironment(group: Setting, draft: Draft): void {
