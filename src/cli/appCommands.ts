@@ -25,6 +25,8 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     .option('-f, --follow', 'show what they print from now on')
     .option('-n, --lines <number>', 'how many of the last lines (default: 100, with --follow 0)', wholeNumber)
     .option('--since <time>', 'only lines from this time on, such as 10m or 2026-12-21T03:00')
+    .option('--grep <text>', 'only lines with this text, in any case')
+    .option('--request <id>', 'only the request with this X-Request-Id, and the lines of its instance meanwhile')
     .action(async (name, part, options) => (await import('./apps/apps.ts')).logs(name, part, options));
   add(program, 'open <name>', 'Open an application or APP.SERVICE in the browser.').action(async (name, options) =>
     (await import('./apps/apps.ts')).open(name, options),

@@ -210,7 +210,7 @@ test('what has ended can still be read', async () => {
   expect((await apps.selfman('logs', 'shop', '-n', '5')).trimEnd().split('\n')).toHaveLength(5);
   expect(await apps.selfman('logs', 'shop', 'prepare', '--since', '1s')).toBe('');
   expect(await apps.selfman('logs', 'shop', 'prepare', '--since', '1h')).toContain('prepared by shop');
-  expect(await apps.selfman('logs', 'shop', 'requests')).toMatch(/ requests \S+ {2}web GET \/\S* 200 \d+ ms$/m);
+  expect(await apps.selfman('logs', 'shop', 'requests')).toMatch(/ requests \S+ {2}web GET \/\S* 200 \d+ ms client=/m);
   const all = await apps.selfman('logs', 'shop');
   for (const one of ['ticked', 'no paper', 'prepared by shop', 'working']) expect(all).toContain(one);
   await expect(apps.selfman('logs', 'shop', 'wep')).rejects.toThrow(/shop has no logs of wep/);

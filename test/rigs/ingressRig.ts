@@ -42,6 +42,7 @@ export class Instance implements Backend {
   isEnding = false;
   readonly app: string;
   readonly service = 'web';
+  readonly id = 'web.1';
   readonly release: number;
   readonly server: Server;
   readonly #port: number;
@@ -119,7 +120,7 @@ export class Place {
   }
 
   #note(app: string, lines: string): void {
-    this.accessLog += lines.replaceAll(/^\S+Z /gm, `${app} `).replaceAll(/\d+ ms$/gm, 'ms');
+    this.accessLog += lines.replaceAll(/^\S+Z /gm, `${app} `).replaceAll(/ \d+ ms /g, ' ms ');
   }
 
   static async start(

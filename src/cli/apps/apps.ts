@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { LogFilter } from '../../httpApi/client/index.ts';
 import type { AppReport, DataReport, OverriddenSecret } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
@@ -72,18 +73,26 @@ export async function logs(
     follow,
     lines,
     since,
+    grep,
+    request,
     ...flags
-  }: PeerFlags & { readonly follow?: boolean; readonly lines?: number; readonly since?: string },
+  }: PeerFlags & LogFilter & { readonly follow?: boolean; readonly lines?: number; readonly since?: string },
 ): Promise<void> {
   const { app: name, part } = parseAppName(target, separatePart);
-  const byDefault = since !== undefined ? Number.POSITIVE_INFINITY : follow ? 0 : logLinesDefault;
+  const byDefault = (since ?? request) !== undefined ? Number.POSITIVE_INFINITY : follow ? 0 : logLinesDefault;
   const sinceMs = since === undefined ? 0 : sinceMsOf(since, Date.now());
-  const all = new AppLogs(name, part, { lines: lines ?? byDefault, sinceMs }, flags);
-  const hasLogs = await all.poll(console.log);
+  const all = new AppLogs(name, part, { lines: lines ?? byDefault, sinceMs, grep, request }, flags);
+  let shown = 0;
+  const hasLogs = await all.poll((line) => {
+    shown++;
+    console.log(line);
+  });
 
   // Logs stay for some time after their application was removed.
   if (!hasLogs) await appNamed(name, flags);
   if (!hasLogs && !follow && part !== undefined) throw new Exit(1, `${name} has no logs of ${part}.`);
+  if (shown === 0 && !follow && request !== undefined)
+    throw new Exit(1, `The logs of ${name} have no request ${request}.`);
 
   while (follow) {
     await pause(logPollMs);

@@ -1,6 +1,7 @@
 /** Requests to peers over HTTP: where this machine reaches them, and why they refuse. */
 
 export { cellsAtLeaders } from './leaderReports.ts';
+export type { LogFilter } from './logFilter.ts';
 export { LogFollower, type LogWindow } from './logFollower.ts';
 export { type PeerFetch, runningPeer } from './peerFetch.ts';
 export { httpAddressOf, reachablePeers } from './reachablePeers.ts';

@@ -1,17 +1,12 @@
 import type { LogReport, PeerReport } from '../index.ts';
+import { accessLogId, filteredLines, type LogFilter, type LogLine } from './logFilter.ts';
 
 interface PeerLog extends LogReport {
   readonly peer: PeerReport;
 }
 
-/** A line that an instance or a run has printed. `time` is in ISO 8601, in UTC. */
-interface Line {
-  readonly time: string;
-  readonly text: string;
-}
-
-/** Selects which of the lines printed before the first poll are shown: the last ones, from a given time on. */
-export interface LogWindow {
+/** Selects which of the lines printed before the first poll are shown: the last ones, from a given time on. The filter also holds for later lines. */
+export interface LogWindow extends LogFilter {
   readonly lines: number;
   readonly sinceMs: number;
 }
@@ -37,7 +32,8 @@ export class LogFollower {
   constructor(name: string, part: string | undefined, window: LogWindow, host: LogFollowerHost) {
     this.#name = name;
     const begins = [`${part}.`, `${part}@`];
-    this.#isWanted = (id) => part === undefined || id === part || begins.some((begin) => id.startsWith(begin));
+    const ids = window.request === undefined ? [part] : [part, accessLogId];
+    this.#isWanted = (id) => part === undefined || ids.includes(id) || begins.some((begin) => id.startsWith(begin));
     this.#window = window;
     this.#host = host;
   }
@@ -52,10 +48,10 @@ export class LogFollower {
     const lines = (await Promise.all(logs.map((log) => this.#linesOf(log)))).flat();
     lines.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : 0));
 
-    const recent = lines.filter(({ time }) => !(Date.parse(time) < this.#window.sinceMs));
+    const recent = filteredLines(lines, this.#window).filter(({ time }) => !(Date.parse(time) < this.#window.sinceMs));
     const shown = this.#hasPolled ? recent : recent.slice(Math.max(0, recent.length - this.#window.lines));
     this.#hasPolled = true;
-    for (const { time, text } of shown) say(`${time.slice(0, -1).replace('T', ' ')} ${text}`);
+    for (const { time, id, peer, text } of shown) say(`${time.slice(0, -1).replace('T', ' ')} ${id} ${peer}  ${text}`);
     return logs.length > 0;
   }
 
@@ -64,7 +60,9 @@ export class LogFollower {
     if (peer.status !== 'alive' || !peer.http) return [];
 
     const shown = this.#shown.get(peer.name);
-    const lines = shown === undefined ? this.#window.lines : 0;
+    const { grep, request, lines: shownLines } = this.#window;
+    const searched = (grep ?? request) === undefined ? shownLines : Number.POSITIVE_INFINITY;
+    const lines = shown === undefined && shownLines > 0 ? searched : 0;
     const listed = await this.#host.bytesAt(peer, `/apps/${this.#name}/logs?lines=${lines}`);
     if (listed === undefined) return [];
 
@@ -80,7 +78,7 @@ export class LogFollower {
     return logs;
   }
 
-  async #linesOf({ peer, id, from, bytes, atMs }: PeerLog): Promise<readonly Line[]> {
+  async #linesOf({ peer, id, from, bytes, atMs }: PeerLog): Promise<readonly LogLine[]> {
     const printed =
       bytes > from ? await this.#host.bytesAt(peer, `/apps/${this.#name}/${id}/log?from=${from}`) : undefined;
     if (printed === undefined) return [];
@@ -93,7 +91,7 @@ export class LogFollower {
     return lines.map((line) => {
       const [, began, text = line] = /^(\d{4}-\S+Z) (.*)$/s.exec(line) ?? [];
       time = began ?? time;
-      return { time, text: `${id} ${peer.name}  ${text}` };
+      return { time, id, peer: peer.name, text };
     });
   }
 }

@@ -13,6 +13,8 @@ export type Outcome = 'done' | 'again' | 'broken' | 'invalid';
 export interface Backend {
   readonly app: string;
   readonly service: string;
+  /** Such as `web.3`. */
+  readonly id: string;
   readonly release: number;
   /** The value of its session affinity cookie; empty: no cookie is set. */
   readonly affinityKey: string;

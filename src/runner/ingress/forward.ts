@@ -3,9 +3,10 @@ import type { Readable } from 'node:stream';
 import { type Dispatcher, errors, Pool } from 'undici';
 import { responseHeaderBytesMax } from '../links/index.ts';
 import type { Outcome } from './backend.ts';
-import { hasBody, hasOtherCoding, withoutConnection } from './headers.ts';
+import { hasBody, hasOtherCoding, instanceHeader, withoutConnection } from './headers.ts';
 import { abandonedAfterMs, idleMsMax } from './limits.ts';
 import { markBrokenBody } from './requestOutcomes.ts';
+import { type RequestTrace, traceOf } from './requestTrace.ts';
 import type { RequestTracker } from './requestTracker.ts';
 import { abortResponse, isOver, isValidStatus, sendHead, sendInterim } from './response.ts';
 
@@ -83,6 +84,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   readonly #response: ServerResponse;
   readonly #tracker: RequestTracker | undefined;
   readonly #observer: ResponseObserver | undefined;
+  readonly #trace: RequestTrace | undefined;
   readonly #resolve: (outcome: Outcome) => void;
   readonly #onResponse: ((isFailure: boolean) => void) | undefined;
   /** Missing until there is a connection, and after the end. */
@@ -100,6 +102,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     resolve: (outcome: Outcome) => void,
   ) {
     this.#response = response;
+    this.#trace = traceOf(response);
     this.#tracker = tracker;
     this.#resolve = resolve;
     this.#onResponse = tracker?.begin(!observer?.isLongPoll);
@@ -135,9 +138,10 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#hasResponse = true;
     this.#onResponse?.(status >= 500);
     this.#observer?.guard?.onResponse(upstream);
+    if (this.#trace?.peer !== undefined) this.#trace.instance = upstream[instanceHeader]?.toString();
 
     const response = this.#response;
-    const headers = withoutConnection(upstream, isLength);
+    const headers = withoutConnection(upstream, isWithheld);
     const ofRelease = response.getHeader('set-cookie');
     const ofInstance = this.#observer?.cookieFor(upstream);
     if (ofRelease !== undefined || ofInstance !== undefined)
@@ -159,6 +163,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
     this.#progressMs = performance.now();
     this.#observer?.onData?.(chunk);
+    if (this.#trace !== undefined) this.#trace.bytes = (this.#trace.bytes ?? 0) + chunk.length;
     if (this.#response.write(chunk) || controller.paused) return;
     controller.pause();
     this.#response.once('drain', () => this.#controller?.resume());
@@ -204,7 +209,7 @@ function outcomeOf(error: Error): Outcome {
   return isUnrequested || isMalformed ? 'invalid' : 'broken';
 }
 
-const isLength = (name: string): boolean => name === 'content-length';
+const isWithheld = (name: string): boolean => name === 'content-length' || name === instanceHeader;
 
 /** Server-sent events arrive for as long as the client listens. */
 function isStream(headers: IncomingHttpHeaders): boolean {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
 import { releaseHeader } from '../links/index.ts';
+import { headerShownMax } from './limits.ts';
 import type { Origin } from './trustedProxies.ts';
 
 /** Hop-by-hop headers. `expect` is handled by this ingress. */
@@ -14,6 +15,12 @@ const ofConnection = new Set([
 export const sessionHeader = 'x-selfman-session';
 /** Tells the ingress of another peer that a request comes from a service of the application, and not from a client. */
 export const internalHeader = 'x-selfman-internal';
+/** Tells the ingress of another peer which instance got a request. */
+export const instanceHeader = 'x-selfman-instance';
+export const requestIdHeader = 'x-request-id';
+
+/** A client or a proxy may choose the id, if it fits into a log line. */
+const requestIdPattern = new RegExp(`^[!#-\\[\\]-~]{1,${headerShownMax}}$`);
 
 /** Frameworks trust these headers about the client. Some read an underscore in a name as a dash. */
 const alwaysReplaced = /^(forwarded|x.real.ip|x.forwarded.(for|host|proto))$/;
@@ -38,7 +45,9 @@ export function passedHeaders({ headers }: IncomingMessage, origin: Origin | und
   kept['x-forwarded-for'] = origin.address;
   kept['x-real-ip'] = origin.address;
   kept['x-forwarded-proto'] = origin.scheme;
-  kept['x-request-id'] = headers['x-request-id'] ?? randomUUID();
+
+  const id = headers[requestIdHeader];
+  kept[requestIdHeader] = typeof id === 'string' && requestIdPattern.test(id) ? id : randomUUID();
   return kept;
 }
 

@@ -43,7 +43,7 @@ test('the access log has each request once, without its query', async () => {
   const session = await http2To(first);
   await once(session.request({ ...toShop, ':path': '/two' }).resume(), 'close');
   await expect
-    .poll(() => first.accessLog)
+    .poll(() => first.accessLog.replaceAll(/ client=.*/g, ''))
     .toBe('shop web POST /cart 404 ms\nshop web GET /half not completed ms\nshop web GET /two 404 ms\n');
   expect(place.accessLog).toBe('');
 });

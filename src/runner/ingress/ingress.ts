@@ -10,7 +10,7 @@ import { cookieFor } from './canaryRouting.ts';
 import { Certificates } from './certificates.ts';
 import { ContainerRoutes } from './containerRoutes.ts';
 import { isRepeatable } from './forward.ts';
-import { internalHeader, passedHeaders, sessionHeader } from './headers.ts';
+import { instanceHeader, internalHeader, passedHeaders, requestIdHeader, sessionHeader } from './headers.ts';
 import { abandonedAfterMs } from './limits.ts';
 import { Listeners } from './listeners.ts';
 import { clientNameOf } from './overload/clientName.ts';
@@ -21,6 +21,7 @@ import { openPlainPort, openPort, type Timeouts } from './port.ts';
 import { ReleaseWatch } from './releaseWatch.ts';
 import type { RequestLog } from './requestLog.ts';
 import { type Ending, RequestOutcomes } from './requestOutcomes.ts';
+import { traceOf } from './requestTrace.ts';
 import { abortResponse, isOver } from './response.ts';
 import { hostNameOf, hostOf, RouteTable } from './routeTable.ts';
 import { Affinity, SessionTable } from './sessionAffinity.ts';
@@ -200,8 +201,12 @@ export class Ingress {
         const route = routeOf(request);
         if (route === undefined) return isRepeated ? abortResponse(response) : refuse(request, response, isUnknown());
 
-        if (!isRelayed) this.#log.begin(route, request, response);
         const proxied = proxiedOf(request, route, () => isOver(response));
+        if (!isRelayed) {
+          response.setHeader(requestIdHeader, proxied.headers[requestIdHeader]!);
+          this.#log.begin(route, request, proxied.headers, response);
+        }
+
         if (!this.overload.admit(proxied, response)) return;
 
         this.#pass(proxied, response).catch((error) => {
@@ -254,6 +259,8 @@ export class Ingress {
     const outcome = await this.#try(proxied, ({ target, releaseChoice }) => {
       if (releaseChoice.isNew) response.setHeader('set-cookie', cookieFor(target.release, route));
       else if (response.hasHeader('set-cookie')) response.removeHeader('set-cookie');
+      noteTarget(response, target);
+
       const key = isRemote(target) ? '' : target.affinityKey;
       const onSession = (session: string): void => this.#sessions.set(route, session, target);
 
@@ -377,6 +384,16 @@ function headersFor({ headers, client, route }: ProxiedRequest, target: Target):
   // An instance could log the password, or take it for one of its own.
   const { authorization: _checked, ...others } = headers;
   return others;
+}
+
+/** The ingress that logs a relayed request learns its instance from a header. */
+function noteTarget(response: ServerResponse, target: Target): void {
+  const trace = traceOf(response);
+
+  if (trace !== undefined) {
+    trace.instance = isRemote(target) ? undefined : target.id;
+    trace.peer = isRemote(target) ? target.peer : undefined;
+  } else if (!isRemote(target)) response.setHeader(instanceHeader, target.id);
 }
 
 function denyUpgrade(client: Duplex, { status, headers }: Denial): void {

@@ -1,6 +1,8 @@
 /** Interval at which the access log is written, and maximum length of a path in it. */
 export const requestLogMs = 250;
 export const pathShownMax = 500;
+/** The same for a header, and for the id of a request. */
+export const headerShownMax = 200;
 /** Browsers open connections before they need them. One that sends nothing is closed after this time. */
 export const silentMsMax = 60_000;
 /** Timeout for the head of a request, and how often it is checked. */

@@ -1,6 +1,8 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Route } from '../../hosting/index.ts';
-import { pathShownMax, requestLogMs } from './limits.ts';
+import { requestIdHeader } from './headers.ts';
+import { headerShownMax, pathShownMax, requestLogMs } from './limits.ts';
+import { beginTrace, type RequestTrace } from './requestTrace.ts';
 
 /** The access log: a line for each request, in a log for each application. */
 export class RequestLog {
@@ -13,8 +15,14 @@ export class RequestLog {
     this.#write = write;
   }
 
-  /** Logs a request as soon as its response is complete or its connection is closed. */
-  begin({ app, service }: Pick<Route, 'app' | 'service'>, request: IncomingMessage, response: ServerResponse): void {
+  /** Logs a request as soon as its response is complete or its connection is closed. `headers`: those to forward. */
+  begin(
+    { app, service }: Pick<Route, 'app' | 'service'>,
+    request: IncomingMessage,
+    headers: IncomingHttpHeaders,
+    response: ServerResponse,
+  ): void {
+    const trace = beginTrace(response);
     const beganMs = performance.now();
     const { url = '/' } = request;
     // The query may contain secrets.
@@ -24,7 +32,8 @@ export class RequestLog {
     response.on('close', () => {
       const ms = Math.round(performance.now() - beganMs);
       const outcome = response.writableEnded ? response.statusCode : 'not completed';
-      this.#add(app, `${this.#now()} ${service} ${request.method} ${path} ${outcome} ${ms} ms\n`);
+      const details = detailsOf(headers, response, trace);
+      this.#add(app, `${this.#now()} ${service} ${request.method} ${escaped(path)} ${outcome} ${ms} ms ${details}\n`);
     });
   }
 
@@ -48,4 +57,30 @@ export class RequestLog {
     for (const [app, lines] of this.#lines) this.#write(app, lines.join(''));
     this.#lines.clear();
   }
+}
+
+function detailsOf(headers: IncomingHttpHeaders, response: ServerResponse, trace: RequestTrace): string {
+  const id = headers[requestIdHeader];
+  const ownId = response.getHeader(requestIdHeader) ?? id;
+  const hasWholeBody = response.writableEnded && response.req.method !== 'HEAD' && response.statusCode !== 304;
+  const bytes = trace.bytes ?? (hasWholeBody ? response.getHeader('content-length') : 0);
+
+  const ofClient = `client=${word(headers['x-real-ip'])} host=${word(headers.host)}`;
+  const ofInstance = `instance=${word(trace.instance)}${trace.peer === undefined ? '' : ` peer=${word(trace.peer)}`}`;
+  const ids = `id=${id}${ownId === id ? '' : ` response-id=${word(ownId)}`}`;
+  return `${ofClient} ${ofInstance} ${ids} bytes=${word(bytes)} agent="${escaped(shortened(headers['user-agent']))}"`;
+}
+
+function shortened(value: unknown = ''): string {
+  return String(value).slice(0, headerShownMax);
+}
+
+/** A value without spaces, or `-` for none. */
+function word(value: unknown): string {
+  return escaped(shortened(value)).replaceAll(' ', '\\x20') || '-';
+}
+
+/** Headers are bytes. Those that could end a field or command a terminal are written as `\xNN`. */
+function escaped(text: string): string {
+  return text.replace(/[^ !#-[\]-~]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }

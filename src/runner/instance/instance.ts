@@ -29,6 +29,10 @@ export abstract class Instance<T extends PlacedTask = PlacedTask> {
     return this.task.app;
   }
 
+  get id(): string {
+    return this.task.id;
+  }
+
   /** Empty for a command, as in reports. */
   get service(): string {
     return serviceOf(this.task) ?? '';

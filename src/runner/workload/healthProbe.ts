@@ -144,7 +144,11 @@ async function statusOf(host: string, target: ProbeTarget, name: string | undefi
   }
 
   return new Promise((resolve) => {
-    const headers = { 'x-forwarded-proto': 'https', ...(name !== undefined && { host: name }) };
+    const headers = {
+      'user-agent': 'selfman-health-check',
+      'x-forwarded-proto': 'https',
+      ...(name !== undefined && { host: name }),
+    };
     const limits = { maxHeaderSize: responseHeaderBytesMax };
     const request = get({ host, port, path, headers, ...limits, createConnection: () => socket }, (response) => {
       response.destroy();
