@@ -29,3 +29,19 @@ test.each([
   tail.append(Buffer.from(printed));
   expect(tail.explain('exit code 1')).toContain(advice);
 });
+
+test.each([1, 500])('the reason of a panic in Go with %i frames is its first line', (frames) => {
+  const tail = new ErrorTail();
+  for (const chunk of ['error: earlier\npan', 'ic: no paper', '\n\ngoroutine 1 [running]:\n'])
+    tail.append(Buffer.from(chunk));
+  for (let i = 0; i < frames; i++) tail.append(Buffer.from('main.print()\n\t/src/main.go:8 +0x1d\n'));
+
+  expect(tail.explain('exit code 2')).toBe('exit code 2, panic: no paper');
+});
+
+test('a panic from long ago explains no exit', () => {
+  const tail = new ErrorTail();
+  tail.append(Buffer.from(`panic: recovered\n\t/src/main.go:8 +0x1d\n${'at work\n'.repeat(1_000)}no database\n`));
+
+  expect(tail.explain('exit code 1')).toBe('exit code 1, no database');
+});

@@ -1,6 +1,8 @@
 import { errorLengthMax, errorTailBytesMax } from './limits.ts';
 
 const error = /^(([A-Z]\w*)?(Error|Exception)\b|\[Error:|error:|ERROR:|FATAL:|PANIC:)/;
+const goPanic = /^(panic|fatal error): /;
+const goFrame = /\.go:\d+( \+0x|$)/m;
 
 /** Errors that are caused by a rule for instances, each with advice. */
 const processAdvice: readonly (readonly [RegExp, string])[] = [
@@ -16,6 +18,8 @@ const processAdvice: readonly (readonly [RegExp, string])[] = [
 export class ErrorTail {
   readonly #advice: typeof processAdvice;
   #text = '';
+  /** The last panic of Go. Its stack may be longer than the tail. */
+  #panic: string | undefined;
 
   /** The default advice does not hold for containers. */
   constructor(advice = processAdvice) {
@@ -23,16 +27,22 @@ export class ErrorTail {
   }
 
   append(chunk: Buffer): void {
-    this.#text = (this.#text + String(chunk)).slice(-errorTailBytesMax);
+    const text = this.#text + String(chunk);
+    if (text.includes('panic: ') || text.includes('fatal error: '))
+      this.#panic = text.split('\n').findLast((line) => goPanic.test(line)) ?? this.#panic;
+
+    this.#text = text.slice(-errorTailBytesMax);
   }
 
-  /** Appends the reason to `ending`: the last line with an error, or else the last line. */
+  /** Appends the reason to `ending`: the panic before a stack of Go, the last line with an error, or else the last line. */
   explain(ending: string): string {
     const lines = this.#text.split('\n').map((line) => line.trim());
+    const panic = goFrame.test(this.#text) ? this.#panic : undefined;
     this.#text = '';
+    this.#panic = undefined;
 
     const printed = lines.filter((line) => line !== '' && !line.startsWith('npm notice'));
-    const reason = printed.findLast((line) => error.test(line)) ?? printed.at(-1);
+    const reason = panic ?? printed.findLast((line) => error.test(line)) ?? printed.at(-1);
     if (reason === undefined) return ending;
 
     const hint = this.#advice.find(([pattern]) => pattern.test(reason))?.[1];
