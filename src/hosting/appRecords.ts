@@ -48,7 +48,7 @@ export class AppRecords {
     this.reports = new ReportBoard(records, {
       reports: systemRecords.hostReports,
       states: systemRecords.hostStates,
-      withoutFigures: (report) => ({ ...report, freeBytes: 0, traffic: [] }),
+      withoutFigures: (report) => ({ ...report, freeBytes: 0, traffic: [], memory: undefined }),
     });
   }
 

@@ -305,6 +305,7 @@ class HostingPeer {
       ingress,
       relay,
       freeBytes,
+      memory,
       hasRoom,
       instances,
       traffic,
@@ -339,6 +340,7 @@ class HostingPeer {
       ...(blockedPorts.length > 0 && { blockedPorts }),
       freeBytes,
       traffic,
+      memory,
     };
     const failures = traffic.reduce((sum, one) => sum + one.failures, 0);
     const everyMs = !this.#hasCanary ? reportMs : failures === this.#reportedFailures ? busyReportMs : 0;

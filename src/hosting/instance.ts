@@ -122,6 +122,13 @@ export interface RequestCounts {
   readonly shed?: number;
 }
 
+/** The memory that one instance uses. */
+export interface InstanceMemory {
+  readonly app: string;
+  readonly service: string;
+  readonly bytes: number;
+}
+
 /** A peer's report about its instances. */
 export interface HostReport {
   readonly peer: string;
@@ -138,6 +145,7 @@ export interface HostReport {
   readonly hasRoom: boolean;
   readonly instances: readonly InstanceReport[];
   readonly traffic: readonly Traffic[];
+  readonly memory?: readonly InstanceMemory[] | undefined;
   /** The files of the releases that it has installed in advance. */
   readonly installed?: readonly string[];
   /** Its copies of kept folders, by their names. */

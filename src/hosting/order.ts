@@ -143,8 +143,7 @@ export interface RunnerReport
   readonly traffic: readonly Traffic[];
   readonly refusals?: readonly RefusalCount[];
   readonly throttled?: readonly Throttling[];
-  /** The memory that each instance uses. */
-  readonly memory?: readonly { readonly app: string; readonly bytes: number }[];
+  readonly memory?: HostReport['memory'];
   /** The files of the releases that are being installed, and of those that are installed in advance. */
   readonly installing?: readonly string[];
   readonly installed?: readonly string[];

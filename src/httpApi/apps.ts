@@ -51,6 +51,14 @@ export interface AppReport {
     /** The digest of the image that it runs, and the peers that have it. */
     readonly image?: string;
     readonly imageOn?: readonly string[];
+    /** Its image as the file names it, with the tag, or the path of its archive. Missing for a build. */
+    readonly imageName?: string;
+    /** The memory that its instances use together; missing while no peer reports any. */
+    readonly memoryBytes?: number;
+    /** The names of its variables. */
+    readonly variables?: readonly string[];
+    /** It has a volume or a kept folder, or runs to its end, so it cannot be scaled. */
+    readonly hasOneInstance?: true;
     /** Commands run in its image unless they name another service. */
     readonly isDefaultForRuns?: boolean;
     /** Its container has completed. */

@@ -276,7 +276,9 @@ export class TaskList {
       installed: this.#standby.installed,
       instances: all.map((one) => one.report),
       traffic: [...traffic.values()],
-      memory: all.flatMap((one) => (one instanceof Program ? [{ app: one.task.app, bytes: one.memoryBytes }] : [])),
+      memory: all.flatMap((one) =>
+        one instanceof Program ? [{ app: one.app, service: one.service, bytes: one.memoryBytes }] : [],
+      ),
       freeBytes: Math.round(Math.max(free / 2, total * promisedShare - requestedBytes)),
       hasRoom: spaceOf(this.#folder).free > freeDiskBytesMin,
     };

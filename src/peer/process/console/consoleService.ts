@@ -80,8 +80,8 @@ export class ConsoleService {
     return jsonOr('Cannot list the prefixes', await prefixesBelow(this.#peer.root, prefix));
   }
 
-  tail(app: string, part: string | undefined): Response {
-    return tailLog(this.#peer, app, part);
+  tail(app: string, part: string | undefined, grep: string | undefined): Response {
+    return tailLog(this.#peer, app, part, grep);
   }
 
   backup(context: Context): Response {

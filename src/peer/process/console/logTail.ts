@@ -7,7 +7,7 @@ import { pollsPerPeerSearch, tailLineLengthMax, tailLinesMax, tailPeersMax, tail
 import { peersNamed, readFromPeer } from './otherPeers.ts';
 
 /** Streams the log of an application from the peers that run it. `part`: a service, a job or an instance. */
-export function tailLog(peer: PeerServices, app: string, part: string | undefined): Response {
+export function tailLog(peer: PeerServices, app: string, part: string | undefined, grep: string | undefined): Response {
   let polls = 0;
   let hosts: readonly PeerReport[] = [];
   const peers = async (): Promise<readonly PeerReport[]> => {
@@ -16,7 +16,7 @@ export function tailLog(peer: PeerServices, app: string, part: string | undefine
   };
 
   const host = { peers, bytesAt: (other: PeerReport, path: string) => readFromPeer(peer, other, path) };
-  const follower = new LogFollower(app, part, { lines: tailLinesMax, sinceMs: 0 }, host);
+  const follower = new LogFollower(app, part, { lines: tailLinesMax, sinceMs: 0, grep }, host);
   let total = 0;
   return polledEvents(async () => {
     const lines: string[] = [];

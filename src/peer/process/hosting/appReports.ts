@@ -8,6 +8,7 @@ import {
   dataKindOf,
   type Host,
   holdersOfImage,
+  isStepIn,
   isUnprepared,
   jobStatusesOf,
   keeperOf,
@@ -81,6 +82,8 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
         return {
           ...serviceReport(app, service, figures),
           ...containerReport(release!, service, hosts),
+          ...memoryReport(name, service, hosts),
+          ...((service.keep !== undefined || isStepIn(release!, service)) && { hasOneInstance: true }),
           ...(isDone && { isDone, wanted: 0 }),
           ...(own && { data: own }),
         };
@@ -121,6 +124,7 @@ function containerReport(
   hosts: Known['hosts'],
 ): Partial<AppReport['services'][number]> {
   const { container } = service;
+  const source = container?.source;
   // Of the peers on one machine only the first can listen.
   const isBlockedAt = ({ machine, peer }: Known['hosts'][number], port: number): boolean =>
     hosts.every((one) => (one.machine || one.peer) !== (machine || peer) || one.blockedPorts?.includes(port));
@@ -135,9 +139,17 @@ function containerReport(
       image: container.image.origin ?? container.image.digest,
       imageOn: holdersOfImage(container.image.digest, hosts).map(({ peer }) => peer),
     }),
+    ...(source?.kind === 'registry' && { imageName: source.reference }),
+    ...(source?.kind === 'archive' && { imageName: source.path }),
     ...(container && modelOf(plan) === service && { isDefaultForRuns: true }),
     ...(ports.length > 0 && { publicPorts: ports }),
   };
+}
+
+function memoryReport(app: string, { name }: Service, hosts: Known['hosts']): { readonly memoryBytes?: number } {
+  const own = hosts.flatMap(({ memory = [] }) => memory.filter((one) => one.app === app && one.service === name));
+
+  return own.length === 0 ? {} : { memoryBytes: own.reduce((sum, { bytes }) => sum + bytes, 0) };
 }
 
 function serviceReport(app: App, service: Service, figures: readonly ServiceFigures[]): AppReport['services'][number] {
@@ -156,6 +168,7 @@ function serviceReport(app: App, service: Service, figures: readonly ServiceFigu
     ...(kindOf(service) === 'redis' && { keyPrefix: storePrefixOf(`${app.name}.${name}`) }),
     path,
     domains,
+    variables: [...Object.keys(service.environment), ...service.secrets],
     wanted: wantedOf(app, service),
     min,
     max,

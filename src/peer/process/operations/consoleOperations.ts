@@ -67,12 +67,12 @@ export const consoleOperations: readonly Operation[] = [
   operation({
     route: 'GET /apps/:name/tail',
     role: 'operate',
-    input: { part: optional('NAME') },
+    input: { part: optional('NAME'), grep: optional('TEXT') },
     summary:
-      'The log of an application on all peers as server-sent events, each with the new `lines` and their `total` so far. `part` selects a service, a job or an instance',
-    async run(peer, { part }, { req }) {
+      'The log of an application on all peers as server-sent events, each with the new `lines` and their `total` so far. `part` selects a service, a job or an instance, and `grep` the lines with a text',
+    async run(peer, { part, grep }, { req }) {
       const app = req.param('name')!;
-      return appNamePattern.test(app) ? (await serviceOf(peer)).tail(app, part) : invalidName();
+      return appNamePattern.test(app) ? (await serviceOf(peer)).tail(app, part, grep) : invalidName();
     },
   }),
   operation({

@@ -10,6 +10,7 @@ import { lifecycleButtons, restartButton, rollbackButton, scaleButton } from './
 import { AppLoops, useAppDecisions } from './appLoops.ts';
 import { addressOf, readyInstances } from './appState.ts';
 import { dataCard } from './dataTable.ts';
+import { settingsCard } from './settingsTable.ts';
 
 const charts: readonly ChartSpec[] = [
   ['requestsPerSecond', 'Requests per second', amount],
@@ -26,6 +27,7 @@ export function AppDetails({ app, login, overview, query }: ViewProps & { readon
   const { severity, text } = stateOfApp(app);
   const tools = [
     login.mayOperate && link(linkTo('apps', { app: name, log: '' }), 'Live log'),
+    login.mayOperate && link(linkTo('apps', { app: name, log: 'requests' }), 'Access log'),
     lifecycleButtons(app, login),
   ];
   return stack(
@@ -44,6 +46,7 @@ export function AppDetails({ app, login, overview, query }: ViewProps & { readon
       query,
     }),
     card('Instances', undefined, instancesOf(app, login)),
+    settingsCard(app),
     card('Releases', undefined, releasesOf(app, login)),
     dataCard(
       app.services.flatMap(({ data }) => data ?? []),
@@ -55,11 +58,12 @@ export function AppDetails({ app, login, overview, query }: ViewProps & { readon
 }
 
 function servicesOf(app: AppReport, login: LoginReport): JSX.Element {
-  const titles = ['Service', 'Ready', 'Requests per second', 'Failures per second', 'p99', 'Goal', 'Action'];
+  const titles = ['Service', 'Ready', 'Requests per second', 'Failures per second', 'p99', 'Goal', 'Memory', 'Action'];
   return table('Services', titles, app.services, (service) => {
     const { name, kind, wanted, requestsPerSecond, failuresPerSecond, latencyMs, goalMs } = service;
     const keys = service.keyPrefix && link(linkTo('data', { prefix: service.keyPrefix }), `Keys of ${name}`);
-    if (kind === 'store') return [name, storeKindOf(service) === 'redis' ? 'store' : 'database', '', '', '', '', keys];
+    if (kind === 'store')
+      return [name, storeKindOf(service) === 'redis' ? 'store' : 'database', '', '', '', '', '', keys];
 
     const address = addressOf(app, service);
     return [
@@ -67,8 +71,9 @@ function servicesOf(app: AppReport, login: LoginReport): JSX.Element {
       `${readyInstances(app, service)} of ${wanted}`,
       ...[requestsPerSecond, failuresPerSecond].map(amount),
       ...[latencyMs, goalMs].map((ms) => ms > 0 && milliseconds(ms)),
+      service.memoryBytes !== undefined && size(service.memoryBytes),
       kind === 'program' && [
-        scaleButton(app.name, service, login),
+        !service.hasOneInstance && scaleButton(app.name, service, login),
         !app.isStopped && restartButton(app.name, name, login),
       ],
     ];

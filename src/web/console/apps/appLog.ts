@@ -19,9 +19,10 @@ interface LogProps {
 export function AppLog({ app, part, login }: LogProps): JSX.Element {
   const [log, setLog] = useState<Loaded<readonly string[]>>({});
   const [filter, setFilter] = useState('');
+  const [search, setSearch] = useState<string>();
   const box = useRef<HTMLPreElement>(null);
   const state = useRef({ total: 0, isAtEnd: true }).current;
-  const path = pathWith(`apps/${encodeURIComponent(app)}/tail`, { part: part || undefined });
+  const path = pathWith(`apps/${encodeURIComponent(app)}/tail`, { part: part || undefined, grep: search });
 
   useStream<{ readonly total: number; readonly lines: readonly string[] }>(login.mayOperate ? path : undefined, {
     isPolled: true,
@@ -47,19 +48,38 @@ export function AppLog({ app, part, login }: LogProps): JSX.Element {
     state.isAtEnd = scrollHeight - scrollTop - clientHeight < 20;
   };
 
-  const onInput = (event: Event): void => setFilter((event.target as HTMLInputElement).value);
+  const onInput = (event: Event): void => {
+    const { value } = event.target as HTMLInputElement;
+    setFilter(value);
+    if (search !== undefined && !value.includes(search)) setSearch(undefined);
+  };
+  const onKeyDown = ({ key }: KeyboardEvent): void => {
+    if (key === 'Enter') setSearch(filter || undefined);
+  };
+
+  const hint =
+    search === undefined ? 'Press Enter in the filter to search older lines too.' : 'All kept lines were searched.';
   const linesBox = (lines: readonly string[]): JSX.Element =>
     h(
       'pre',
       { ref: box, class: 'log', tabIndex: 0, role: 'group', 'aria-label': 'Log', onScroll },
-      lines.filter((line) => line.includes(filter)).join('\n') || 'No lines.',
+      lines.filter((line) => line.toLowerCase().includes(filter.toLowerCase())).join('\n') || 'No lines.',
     );
   return card(
-    `Log of ${app} ${part}`.trim(),
+    part === 'requests' ? `Access log of ${app}` : `Log of ${app} ${part}`.trim(),
     [
-      h('input', { type: 'search', 'aria-label': 'Filter lines', placeholder: 'Filter', value: filter, onInput }),
+      h('input', {
+        type: 'search',
+        'aria-label': 'Filter lines',
+        placeholder: 'Filter',
+        value: filter,
+        onInput,
+        onKeyDown,
+      }),
       link(linkTo('apps', { app }), `Back to ${app}`),
     ],
-    login.mayOperate ? [whenLoaded(log, linesBox), note('Times are in UTC.')] : note('Logs need the role operate.'),
+    login.mayOperate
+      ? [whenLoaded(log, linesBox), note(`Times are in UTC. ${hint}`)]
+      : note('Logs need the role operate.'),
   );
 }

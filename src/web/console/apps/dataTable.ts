@@ -14,9 +14,11 @@ export function dataCard(reports: readonly DataReport[], login: LoginReport): JS
     return [
       `${app}.${service}`,
       kind === 'database' ? `PostgreSQL ${major ?? ''}` : isVolume ? 'volume' : kind,
-      ...[primary, copiesOf(report), size(bytes)],
+      primary,
+      h('span', { class: 'text flexible' }, copiesOf(report)),
+      size(bytes),
       backupAtMs === undefined ? 'none' : moment(backupAtMs),
-      h('span', { class: 'text' }, toned(severity, problem || state)),
+      h('span', { class: 'text flexible' }, toned(severity, problem || state)),
       primaryButton(report, login),
     ];
   });

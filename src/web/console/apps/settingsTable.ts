@@ -1,0 +1,26 @@
+import { h, type JSX } from 'preact';
+import type { AppReport } from '../../../httpApi/index.ts';
+import { card, table } from '../parts/layout.ts';
+
+const titles = ['Service', 'Image', 'Public ports', 'Variables'];
+const digestLength = 'sha256:'.length + 12;
+
+/** The images, ports and names of variables; nothing if no service has any. */
+export function settingsCard({ services }: AppReport): JSX.Element | false {
+  const shown = services.filter(({ image, publicPorts, variables = [] }) => image ?? publicPorts ?? variables[0]);
+  const rows = table('Settings', titles, shown, ({ name, image, imageName, publicPorts = [], variables = [] }) => {
+    const ports = publicPorts.map(({ port, protocol }) => (protocol === undefined ? port : `${port}/${protocol}`));
+
+    return [
+      name,
+      h(
+        'span',
+        { class: 'text flexible', title: image },
+        imageName ?? (image && `built, ${image.slice(0, digestLength)}`),
+      ),
+      ...[ports, variables].map((list) => h('span', { class: 'text flexible' }, list.join(', '))),
+    ];
+  });
+
+  return shown.length > 0 && card('Settings', undefined, rows);
+}
