@@ -60,6 +60,7 @@ function addDeployCommand(program: Command, add: Add): void {
     .option('--check', 'say what would run, and deploy nothing')
     .option('--json', 'with --check: print the plan or the problems as JSON')
     .option('--compose', 'use the Compose file, although the folder runs without it')
+    .addOption(new Option('--no-compose', 'do not use the Compose file').conflicts(['file', 'profile', 'envFile']))
     .addOption(
       new Option('--dockerfile', 'use the Dockerfile, although the folder runs without it').conflicts(ofCompose),
     )

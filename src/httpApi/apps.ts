@@ -160,6 +160,8 @@ export interface AppSetup {
   readonly baseDomain?: string | undefined;
   /** A live service gets the requests under the name of the application. */
   readonly hasDefaultRoute?: boolean;
+  /** The kind of its live or last release; `none` without one. Missing from older peers. */
+  readonly format?: 'compose' | 'other' | 'none';
   /** The variables that have a value from the shell or from a file in its live release. */
   readonly localVariables?: readonly { readonly name: string; readonly isOfEnvFile: boolean }[];
 }

@@ -12,7 +12,7 @@ export interface SetupFlags {
   readonly dropPrivileges?: boolean;
 }
 
-export const setupOfNewApp: AppSetup = { secrets: [], remembered: { followsHints: true } };
+export const setupOfNewApp: AppSetup = { secrets: [], remembered: { followsHints: true }, format: 'none' };
 
 /** Exits if no peer answers: a secret that was missed would become an empty variable, and a domain would be lost. */
 export async function readSetup(name: string, flags: PeerFlags): Promise<AppSetup> {

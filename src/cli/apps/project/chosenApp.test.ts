@@ -126,3 +126,17 @@ test('a deployment stops if a variable would lose its live value, unless an opti
   await expect(chosenAppIn(folder, {}, host)).rejects.toThrow(/would remove: WORD\..*--drop-variables/);
   expect((await chosenAppIn(folder, { dropVariables: true }, host)).notes.join()).toContain('WORD is not set');
 });
+
+test.each([
+  ['none', 'build: .', {}, 'compose.yaml'],
+  ['compose', 'build: .', {}, 'compose.yaml'],
+  ['other', 'build: .', {}, 'package.json (npm start)'],
+  [undefined, 'build: .', {}, 'package.json (npm start)'],
+  ['none', 'build: .', { compose: false }, 'package.json (npm start)'],
+  ['none', 'ports: [80]', {}, 'package.json (npm start)'],
+])('a package with a Dockerfile, the format %s, %s and %j runs by %s', async (format, keys, flags, source) => {
+  write({ ...web(keys), Dockerfile: 'FROM a', 'package.json': '{ "scripts": { "start": "node ." } }' });
+  const host = { shell: {}, setupOf: async () => ({ secrets: [], format }) };
+
+  expect((await chosenAppIn(folder, flags, host)).source).toBe(source);
+});

@@ -25,6 +25,7 @@ import { commitIn } from '../deployedFiles.ts';
 import { domainOptionsIn, withOptions } from './appSetup.ts';
 import { type ComposeFlags, type ComposeHost, composeAppIn } from './composeApp.ts';
 import { checkEnvironment, inEnvironment } from './environment.ts';
+import { prefersCompose } from './composePreference.ts';
 import { LocalProject } from './localProject.ts';
 import { packageAdviceFor } from './packageAdvice.ts';
 
@@ -65,12 +66,19 @@ async function readChosenFormat(folder: string, flags: FormatFlags, host: Compos
 
   const composeFile = composeFileNames.find((name) => existsSync(join(folder, name)));
   const hasDockerfile = existsSync(join(folder, 'Dockerfile'));
-  if (composeFile && !hasOwnPlan(folder)) return composeAppIn(folder, flags, host);
+  const mayUseCompose = composeFile !== undefined && flags.compose !== false;
+  if (mayUseCompose && !hasOwnPlan(folder)) return composeAppIn(folder, flags, host);
   if (hasDockerfile && !hasOwnPlan(folder)) return dockerfileAppIn(folder, flags.name);
+
+  if (mayUseCompose && (await prefersCompose(folder, composeFile, flags.name, host))) {
+    const app = await composeAppIn(folder, flags, host);
+    const note = `${composeFile} is used, because it builds an image. To run the folder without containers, add --no-compose`;
+    return { ...app, notes: [note, ...app.notes] };
+  }
 
   const app = ownAppIn(folder, flags.name);
   const unused = [
-    ...(composeFile ? [`${composeFile} is not used. To deploy it instead, add --compose`] : []),
+    ...(mayUseCompose ? [`${composeFile} is not used. To deploy it instead, add --compose`] : []),
     ...(hasDockerfile && !hasBuild(app) ? ['Dockerfile is not used. To deploy it instead, add --dockerfile'] : []),
   ];
   return { ...app, notes: [...app.notes, ...unused] };

@@ -1,4 +1,4 @@
-import { type App, releaseOf } from '../../../hosting/index.ts';
+import { type App, type Release, releaseOf } from '../../../hosting/index.ts';
 import type { AppSetup } from '../../../httpApi/index.ts';
 import type { SecretSeal } from './secretSeal.ts';
 import { localVariablesOf } from './secrets/releaseVariables.ts';
@@ -14,9 +14,16 @@ export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSe
   const services = releaseOf(app, live)?.services ?? [];
   const hasDefaultRoute = services.some(({ path, domains }) => path === '/' && domains.every((one) => one === ownName));
 
+  const format = formatOf(releaseOf(app, live) ?? releases.at(-1));
   const localVariables = localVariablesOf(releaseOf(app, live), seal)
     .variables.filter(({ hasValue }) => hasValue)
     .map((one) => ({ name: one.name, isOfEnvFile: one.isOfEnvFile }));
 
-  return { secrets: Object.keys(secrets), remembered, baseDomain, hasDefaultRoute, localVariables };
+  return { secrets: Object.keys(secrets), remembered, baseDomain, hasDefaultRoute, localVariables, format };
+}
+
+function formatOf(release: Release | undefined): NonNullable<AppSetup['format']> {
+  if (release === undefined) return 'none';
+
+  return release.services.some(({ container }) => container?.hasOnlyOwnVariables) ? 'compose' : 'other';
 }

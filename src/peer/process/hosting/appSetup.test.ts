@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { web } from '../../../../test/rigs/appCluster.ts';
+import { newApp } from '../../../hosting/index.ts';
+import { setupOf } from './appSetup.ts';
+import { SecretSeal } from './secretSeal.ts';
+
+const releases = [web, { ...web, container: { hasOnlyOwnVariables: true } }].map((service, at) => ({
+  number: at + 1,
+  services: [service],
+  secrets: {},
+}));
+
+test.each([
+  [{}, 'none'],
+  [{ releases, live: 1 }, 'other'],
+  [{ releases, live: 2 }, 'compose'],
+  [{ releases, live: 0 }, 'compose'],
+])('application %# has the format of its live or last release', (fields, format) => {
+  expect(setupOf({ ...newApp('shop'), ...fields }, undefined, new SecretSeal(undefined)).format).toBe(format);
+});
