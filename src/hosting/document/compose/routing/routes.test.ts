@@ -194,3 +194,11 @@ test.each([
     { name: 'b', hash: '$apr1$Qx7.tR2a$0cyjA5i2UrS236mXkaJo91' },
   ]);
 });
+
+test('the login of a proxy gets a warning that names basic_auth, until the service has that', () => {
+  const labels = `labels: { ${rule}, traefik.http.routers.a.middlewares: login }`;
+  const notesWith = (keys) => read(`a: { image: a, expose: [80], ${labels}, ${keys} }`, ['a=example.org']).notes;
+
+  expect(notesWith('')).toEqual([expect.stringMatching(/open to everyone.*basic_auth/)]);
+  expect(notesWith('x-selfman: { basic_auth: { b: { secret: B } } }')).toEqual([]);
+});

@@ -114,7 +114,10 @@ function warnOfGuard(draft: Draft): void {
   const { guard } = proxyLabelsOf(draft) ?? {};
 
   if (guard !== undefined && service.basicAuth === undefined)
-    findings.note(definition, `warning: ${service.name} is open to everyone, because Selfman does not apply ${guard}`);
+    findings.note(
+      definition,
+      `warning: ${service.name} is open to everyone, because Selfman does not apply ${guard}. For a password, add basic_auth to x-selfman`,
+    );
 }
 
 /** Behind the TLS of the ingress, a proxy with certificates of its own would redirect each request to itself. */
