@@ -17,7 +17,7 @@ export function dataCard(reports: readonly DataReport[], login: LoginReport): JS
       primary,
       h('span', { class: 'text flexible' }, copiesOf(report)),
       size(bytes),
-      backupAtMs === undefined ? 'none' : moment(backupAtMs),
+      h('span', { class: 'text flexible' }, backupAtMs === undefined ? 'none' : moment(backupAtMs)),
       h('span', { class: 'text flexible' }, toned(severity, problem || state)),
       primaryButton(report, login),
     ];
