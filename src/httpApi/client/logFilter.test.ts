@@ -43,6 +43,7 @@ test('a request leads to its instance, its lines meanwhile, and other lines with
 test('a search reads whole logs, and shows the last matches', async () => {
   expect(await shownWith({ grep: 'ERROR' })).toEqual(['web.2 Error:']);
   expect(await shownWith({ grep: 'r1', lines: 1 })).toEqual(['worker.3 job']);
+  expect(await shownWith({ grep: 'ERROR', searchedLines: 1 })).toEqual([]);
 });
 
 test('no user agent passes for another request', async () => {

@@ -9,6 +9,8 @@ interface PeerLog extends LogReport {
 export interface LogWindow extends LogFilter {
   readonly lines: number;
   readonly sinceMs: number;
+  /** The last lines of each log that the filter reads; missing: all. */
+  readonly searchedLines?: number;
 }
 
 /** The interface by which a follower reaches the peers. */
@@ -46,9 +48,9 @@ export class LogFollower {
     const peers = await this.#host.peers();
     const logs = (await Promise.all(peers.map((peer) => this.#logsOf(peer)))).flat();
     const lines = (await Promise.all(logs.map((log) => this.#linesOf(log)))).flat();
-    lines.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : 0));
-
     const recent = filteredLines(lines, this.#window).filter(({ time }) => !(Date.parse(time) < this.#window.sinceMs));
+    recent.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : 0));
+
     const shown = this.#hasPolled ? recent : recent.slice(Math.max(0, recent.length - this.#window.lines));
     this.#hasPolled = true;
     for (const { time, id, peer, text } of shown) say(`${time.slice(0, -1).replace('T', ' ')} ${id} ${peer}  ${text}`);
@@ -60,8 +62,8 @@ export class LogFollower {
     if (peer.status !== 'alive' || !peer.http) return [];
 
     const shown = this.#shown.get(peer.name);
-    const { grep, request, lines: shownLines } = this.#window;
-    const searched = (grep ?? request) === undefined ? shownLines : Number.POSITIVE_INFINITY;
+    const { grep, request, lines: shownLines, searchedLines = Number.POSITIVE_INFINITY } = this.#window;
+    const searched = (grep ?? request) === undefined ? shownLines : searchedLines;
     const lines = shown === undefined && shownLines > 0 ? searched : 0;
     const listed = await this.#host.bytesAt(peer, `/apps/${this.#name}/logs?lines=${lines}`);
     if (listed === undefined) return [];

@@ -27,3 +27,6 @@ export const prefixesMax = 40;
 export const prefixReadsMax = 50;
 export const prefixPageRows = 200;
 export const prefixPageBytes = 256 * 1024;
+
+/** The last lines of each log that a search reads. The peer does that in the thread of its store. */
+export const tailSearchedLinesMax = 10_000;

@@ -3,7 +3,14 @@ import { LogFollower } from '../../../httpApi/client/index.ts';
 import type { PeerReport } from '../../../httpApi/index.ts';
 import { polledEvents } from '../http/polledEvents.ts';
 import type { PeerServices } from '../operations/operation.ts';
-import { pollsPerPeerSearch, tailLineLengthMax, tailLinesMax, tailPeersMax, tailPollMs } from './limits.ts';
+import {
+  pollsPerPeerSearch,
+  tailLineLengthMax,
+  tailLinesMax,
+  tailPeersMax,
+  tailPollMs,
+  tailSearchedLinesMax,
+} from './limits.ts';
 import { peersNamed, readFromPeer } from './otherPeers.ts';
 
 /** Streams the log of an application from the peers that run it. `part`: a service, a job or an instance. */
@@ -16,7 +23,8 @@ export function tailLog(peer: PeerServices, app: string, part: string | undefine
   };
 
   const host = { peers, bytesAt: (other: PeerReport, path: string) => readFromPeer(peer, other, path) };
-  const follower = new LogFollower(app, part, { lines: tailLinesMax, sinceMs: 0, grep }, host);
+  const window = { lines: tailLinesMax, sinceMs: 0, grep, searchedLines: tailSearchedLinesMax };
+  const follower = new LogFollower(app, part, window, host);
   let total = 0;
   return polledEvents(async () => {
     const lines: string[] = [];

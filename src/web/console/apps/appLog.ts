@@ -58,7 +58,9 @@ export function AppLog({ app, part, login }: LogProps): JSX.Element {
   };
 
   const hint =
-    search === undefined ? 'Press Enter in the filter to search older lines too.' : 'All kept lines were searched.';
+    search === undefined
+      ? 'Press Enter in the filter to search older lines too.'
+      : 'selfman logs --grep searches further back.';
   const linesBox = (lines: readonly string[]): JSX.Element =>
     h(
       'pre',
