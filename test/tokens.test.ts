@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { type PeerLogin, securedFetch } from '../dist/httpApi/client/index.js';
 import { Peer } from '../dist/peer/process/index.js';
-import { type PeerLogin, securedFetch } from '../src/httpApi/client/index.ts';
-import { operations } from '../src/peer/process/operations/table.ts';
-import { localLogin, parseLogin } from '../src/security/index.ts';
+import { operations } from '../dist/peer/process/operations/table.js';
+import { localLogin, parseLogin } from '../dist/security/index.js';
 import { outcomeOf } from './e2e/processes.ts';
 import { hangMs } from './hangLimit.ts';
 import { httpRequests } from './permissions/httpRequests.ts';
@@ -37,7 +37,7 @@ const asCi = (words: string) => selfman(words, { SELFMAN_TOKEN: line });
 function writeSite(name: string, settings = ''): string {
   mkdirSync(join(folder, name), { recursive: true });
   writeFileSync(join(folder, name, 'index.html'), name);
-  writeFileSync(join(folder, name, 'selfman.yaml'), `services: { web: { ${settings || 'root: .'} } }`);
+  writeFileSync(join(folder, name, 'selfman.yaml'), `services: { web: { ${settings || 'static: .'} } }`);
 
   return name;
 }
@@ -101,9 +101,9 @@ test.each([
 });
 
 test.each([
-  [`--domain ${other}.example.org`, 'root: .', 'belongs to the application'],
-  [`--domain www.${other}.example.org`, 'root: .', 'belongs to the application'],
-  [`--domain ${other}.apps.example.org`, 'root: .', 'leads to another application by its name'],
+  [`--domain ${other}.example.org`, 'static: .', 'belongs to the application'],
+  [`--domain www.${other}.example.org`, 'static: .', 'belongs to the application'],
+  [`--domain ${other}.apps.example.org`, 'static: .', 'leads to another application by its name'],
   ['--name shop-open', 'command: id, isolation: none', 'Only an administrator'],
 ])('a token takes no domain and weakens no isolation: deploy %s', async (options, settings, reason) => {
   const { code, errors } = await asCi(`deploy ${writeSite('shop-bad', settings)} ${options}`);

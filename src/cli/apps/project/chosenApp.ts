@@ -24,8 +24,8 @@ import {
 import { commitIn } from '../deployedFiles.ts';
 import { domainOptionsIn, withOptions } from './appSetup.ts';
 import { type ComposeFlags, type ComposeHost, composeAppIn } from './composeApp.ts';
-import { checkEnvironment, inEnvironment } from './environment.ts';
 import { prefersCompose } from './composePreference.ts';
+import { checkEnvironment, inEnvironment } from './environment.ts';
 import { LocalProject } from './localProject.ts';
 import { packageAdviceFor } from './packageAdvice.ts';
 
@@ -70,7 +70,7 @@ async function readChosenFormat(folder: string, flags: FormatFlags, host: Compos
   if (mayUseCompose && !hasOwnPlan(folder)) return composeAppIn(folder, flags, host);
   if (hasDockerfile && !hasOwnPlan(folder)) return dockerfileAppIn(folder, flags.name);
 
-  if (mayUseCompose && (await prefersCompose(folder, composeFile, flags.name, host))) {
+  if (mayUseCompose && (await prefersCompose(folder, composeFile, flags, host))) {
     const app = await composeAppIn(folder, flags, host);
     const note = `${composeFile} is used, because it builds an image. To run the folder without containers, add --no-compose`;
     return { ...app, notes: [note, ...app.notes] };

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../../base/index.ts';
 import { appFileIn, nameFrom, textIn } from '../appFolder.ts';
-import type { ComposeHost } from './composeApp.ts';
+import type { ComposeFlags, ComposeHost } from './composeApp.ts';
 
 const buildKey = /^[^#\n]*(?<![\w-])build\s*:/m;
 
@@ -13,7 +13,7 @@ const buildKey = /^[^#\n]*(?<![\w-])build\s*:/m;
 export async function prefersCompose(
   folder: string,
   composeFile: string,
-  givenName: string | undefined,
+  { name: givenName, env }: ComposeFlags,
   host: ComposeHost,
 ): Promise<boolean> {
   const has = (name: string): boolean => existsSync(join(folder, name));
@@ -22,6 +22,12 @@ export async function prefersCompose(
   // An unreadable file must not stop an application that does not use it.
   if (!buildKey.test(attempt(() => textIn(join(folder, composeFile))) ?? '')) return false;
 
-  const { format } = await host.setupOf(givenName ?? nameFrom(folder));
+  // An environment runs as production does, unless its token may not see that.
+  const name = givenName ?? nameFrom(folder);
+  const { format } = await host.setupOf(name).catch((error: Error) => {
+    if (env === undefined) throw error;
+    return host.setupOf(`${name}-${env}`);
+  });
+
   return format === 'none' || format === 'compose';
 }

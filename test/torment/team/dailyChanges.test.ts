@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { HostedApps } from './hostedApps.ts';
+import { HostedApps } from '../../e2e/hostedApps.ts';
 
 /** Of the password `grün:tee`. */
 const hash = '$2y$05$abcdefghijklmnopqrstuuDsb8u2.M3Dg5e4uYYnE3zd1spQBb8Ba';
