@@ -10,6 +10,8 @@ import {
   holdersOfImage,
   isStepIn,
   isUnprepared,
+  type Job,
+  type JobStatus,
   jobStatusesOf,
   keeperOf,
   migrationIn,
@@ -88,15 +90,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
           ...(own && { data: own }),
         };
       }),
-      jobs: (release?.jobs ?? []).map((job) => {
-        const { succeededAtMs, stuck } = statuses.find((one) => one.name === job.name) ?? {};
-        return {
-          name: job.name,
-          schedule: job.schedule,
-          ...(succeededAtMs && { succeededAtMs }),
-          ...(stuck && { stuck }),
-        };
-      }),
+      jobs: (release?.jobs ?? []).map((job) => jobReport(job, statuses)),
       runs: placed.runs.map(({ id, peer, state, atMs, problem }) => ({ id, peer, state, atMs, problem })),
       secrets: Object.keys(secrets),
       ...(conflicts.length > 0 && { conflicts }),
@@ -110,6 +104,12 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
 
 function previewReport({ expiresMs, dataFrom, awaitsData, areJobsHeld }: App): Partial<AppReport> {
   return { expiresMs, dataFrom, awaitsData, areJobsHeld };
+}
+
+function jobReport({ name, schedule }: Job, statuses: readonly JobStatus[]): AppReport['jobs'][number] {
+  const { succeededAtMs, stuck } = statuses.find((one) => one.name === name) ?? {};
+
+  return { name, schedule, ...(succeededAtMs && { succeededAtMs }), ...(stuck && { stuck }) };
 }
 
 function tookMs({ phase, sinceMs, beganMs }: NonNullable<App['rollout']>): number {

@@ -17,27 +17,12 @@ interface LogProps {
 
 /** The log of an application on all peers. It scrolls with new lines while its end is in view. */
 export function AppLog({ app, part, login }: LogProps): JSX.Element {
-  const [log, setLog] = useState<Loaded<readonly string[]>>({});
   const [filter, setFilter] = useState('');
   const [search, setSearch] = useState<string>();
   const box = useRef<HTMLPreElement>(null);
-  const state = useRef({ total: 0, isAtEnd: true }).current;
+  const state = useRef({ isAtEnd: true }).current;
   const path = pathWith(`apps/${encodeURIComponent(app)}/tail`, { part: part || undefined, grep: search });
-
-  useStream<{ readonly total: number; readonly lines: readonly string[] }>(login.mayOperate ? path : undefined, {
-    isPolled: true,
-    onOpen: () => {
-      state.total = 0;
-      setLog({});
-    },
-    onProblem: (problem) => setLog((last) => ({ ...last, problem })),
-    onMessage: ({ total, lines }) => {
-      const skipped = state.total === 0 ? 0 : total - state.total - lines.length;
-      const gap = skipped > 0 ? [`… ${skipped} lines were skipped. selfman logs shows all.`] : [];
-      state.total = total;
-      setLog(({ value = [] }) => ({ value: [...value, ...gap, ...lines].slice(-linesMax) }));
-    },
-  });
+  const log = useLines(login.mayOperate ? path : undefined);
 
   useLayoutEffect(() => {
     if (state.isAtEnd && box.current) box.current.scrollTop = box.current.scrollHeight;
@@ -84,4 +69,27 @@ export function AppLog({ app, part, login }: LogProps): JSX.Element {
       ? [whenLoaded(log, linesBox), note(`Times are in UTC. ${hint}`)]
       : note('Logs need the role operate.'),
   );
+}
+
+/** Returns the last lines of a stream. Another path begins anew. */
+function useLines(path: string | undefined): Loaded<readonly string[]> {
+  const [log, setLog] = useState<Loaded<readonly string[]>>({});
+  const state = useRef({ total: 0 }).current;
+
+  useStream<{ readonly total: number; readonly lines: readonly string[] }>(path, {
+    isPolled: true,
+    onOpen: () => {
+      state.total = 0;
+      setLog({});
+    },
+    onProblem: (problem) => setLog((last) => ({ ...last, problem })),
+    onMessage: ({ total, lines }) => {
+      const skipped = state.total === 0 ? 0 : total - state.total - lines.length;
+      const gap = skipped > 0 ? [`… ${skipped} lines were skipped. selfman logs shows all.`] : [];
+      state.total = total;
+      setLog(({ value = [] }) => ({ value: [...value, ...gap, ...lines].slice(-linesMax) }));
+    },
+  });
+
+  return log;
 }
