@@ -266,7 +266,8 @@ test.each([
   ['start_timeout', '2 min'],
 ])('%s: %s means the same in x-selfman as in selfman.yaml', (name, text) => {
   const own = parseAppFile(web(`${name}: ${text}`)).value.services[0];
-  const { first } = read(web(`ports: ["80:80"], x-selfman: { ${name}: ${text} }`));
+  const hidden = name === 'basic_auth' ? ', tcp: []' : '';
+  const { first } = read(web(`ports: ["80:80"], x-selfman: { ${name}: ${text}${hidden} }`));
 
   for (const field of Object.keys(serviceFields[name]!.stored)) expect(first).toMatchObject({ [field]: own[field] });
 });
