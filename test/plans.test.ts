@@ -31,7 +31,8 @@ const releasedCommits = ['1c2f2605', '5f65bcea', '36fe1ad8'];
 
 async function planIn(folder: string): Promise<AppPlan> {
   const { file } = await chosenAppIn(folder, {}, { shell: {}, setupOf: async () => ({ secrets: [] }) });
-  return planSchema.parse(file);
+  const { commit: _commit, ...plan } = planSchema.parse(file);
+  return plan;
 }
 
 /** Returns the record after a first deployment in which all candidates become managed stores. */

@@ -111,6 +111,21 @@ test.each([
   expect([code, errors]).toEqual([1, expect.stringContaining(reason)]);
 });
 
+test('a token neither changes a release without isolation nor returns to one', async () => {
+  const deploy = (settings: string) => asAdmin(`deploy ${writeSite('shop-was-open', settings)}`);
+  const refusal = { out: '', errors: expect.stringContaining('isolation: none') };
+  writeFileSync(join(folder, 'values'), 'NODE_OPTIONS=--require=/tmp/own.js');
+
+  expect(await deploy('static: . }, open: { command: sleep 600, instances: 1, isolation: none')).toMatchObject({
+    code: 0,
+  });
+  expect(await asCi('secrets set shop-was-open --file values')).toMatchObject(refusal);
+  expect(await asCi('run shop-was-open.open id')).toMatchObject(refusal);
+
+  expect(await deploy('')).toMatchObject({ code: 0 });
+  expect(await asCi('rollback shop-was-open')).toMatchObject(refusal);
+});
+
 test.each(['is revoked', 'expires'])('TOKEN-2: a response ends when its token %s', async (end) => {
   const { login } = await newToken(`short --app shop --expires ${end === 'expires' ? '5s' : '1h'}`);
   const response = await send(login, 'GET', '/apps?watch');
@@ -133,6 +148,8 @@ test('contexts name systems, and a project can name its own', async () => {
   writeFileSync(join(project, '.selfman-context'), 'staging\n');
   for (const outcome of [await selfman('apps', {}, project), await selfman('deploy shop')])
     expect(outcome).toMatchObject({ code: 2, errors: expect.stringContaining('names the context staging') });
+
+  expect((await selfman(`login ${line}`, {}, project)).out).toContain('--context default');
 
   for (const [words, variables] of [
     ['apps --context live', {}],
@@ -166,6 +183,9 @@ test('TOKEN-3: the ingress serves only tokens, while the policy says so, and lim
     interval: 1,
   });
   expect((await send(token, 'GET', '/apps')).status).toBe(200);
+
+  const wrongTokens = (await jsonAt(admin, '/audit')).filter(({ what }) => what === 'wrong token');
+  expect(wrongTokens.reduce((sum, { times }) => sum + times, 0)).toBeLessThanOrEqual(2);
 
   await setPolicy('{}');
   await vi.waitFor(async () => expect(await statusOf(token)).toBe('closed'), wait);

@@ -20,6 +20,8 @@ interface FollowOptions {
   /** Called when a command accepts input, with the URL of its peer. */
   readonly begun?: (line: Begun, url: string) => void;
   readonly output?: Writable;
+  /** Breaks the response off. */
+  readonly stopped?: AbortSignal;
   /** The advice if the response breaks off. */
   readonly afterBreak: string;
 }
@@ -30,12 +32,12 @@ export async function followLines(
   method: 'PUT' | 'POST',
   flags: PeerFlags,
   form: Form | undefined,
-  { begun, output = process.stdout, afterBreak }: FollowOptions,
+  { begun, output = process.stdout, stopped, afterBreak }: FollowOptions,
 ): Promise<Extract<DeployLine, { readonly kind: 'release' | 'exit' | 'error' }>> {
   const { response, url } = await firstResponse(path, method, flags, form);
   if (!response.ok) throw new Exit(response.status === 400 ? 2 : 1, await refusalIn(response));
 
-  for await (const line of linesOf(response)) {
+  for await (const line of linesOf(response, heartbeatMsMax, stopped)) {
     if (line.kind === 'text') process.stdout.write(line.text);
     else if (line.kind === 'output')
       await write(line.isError ? process.stderr : output, Buffer.from(line.bytes, 'base64'));
@@ -43,6 +45,7 @@ export async function followLines(
     else if (line.kind !== 'stream') return line;
   }
 
+  stopped?.throwIfAborted();
   throw new Exit(1, `The peer stopped before it was done: ${afterBreak}.`);
 }
 
@@ -51,11 +54,16 @@ function write(stream: Writable, bytes: Buffer): Promise<unknown> {
 }
 
 /** Yields the lines until the response ends or breaks, or its heartbeats stop for `silentMsMax`. */
-export async function* linesOf(response: Response, silentMsMax = heartbeatMsMax): AsyncGenerator<DeployLine> {
+export async function* linesOf(
+  response: Response,
+  silentMsMax = heartbeatMsMax,
+  stopped?: AbortSignal,
+): AsyncGenerator<DeployLine> {
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
   const cancel = (): void => void reader.cancel().catch(() => undefined);
   let timeout: NodeJS.Timeout | undefined;
   let rest = '';
+  stopped?.addEventListener('abort', cancel);
 
   try {
     for (;;) {

@@ -29,6 +29,8 @@ export async function chooseSystem(command: Command): Promise<void> {
   const { context, http } = command.opts<{ context?: string; http?: string }>();
   const isTyped = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
   const token = process.env[tokenVariable];
+  // It replaces a context, so the folder in which it happens to run must not choose one.
+  const isLogin = command.name() === 'login';
 
   if (isTyped('context')) {
     if (isTyped('data')) throw new Exit(2, '--context and --data each name a system. Give only one of them.');
@@ -38,13 +40,13 @@ export async function chooseSystem(command: Command): Promise<void> {
   }
 
   if (isTyped('data')) return;
-  if (token && command.name() !== 'login') {
+  if (token && !isLogin) {
     const { loginFrom } = await import('../access/login.ts');
     return chooseToken(await loginFrom(token, tokenVariable, http));
   }
 
   if (context) return chooseContext({ name: context, source: contextVariable });
-  if (http !== undefined || command.getOptionValueSource('data') === 'env') return;
+  if (isLogin || http !== undefined || command.getOptionValueSource('data') === 'env') return;
 
   const ofProject = contextOfProject(command.name() === 'deploy' ? command.processedArgs[0] : '.');
   if (ofProject !== undefined) chooseContext(ofProject);

@@ -68,6 +68,9 @@ export function responseTo(sent: ClientRequest): Promise<Response> {
     sent.on('error', reject);
     sent.once('response', (response) => {
       const isEmpty = response.statusCode === 204 || response.statusCode === 304;
+      // Otherwise its connection would never be free for the next request.
+      if (isEmpty) response.resume();
+
       const content = isEmpty ? null : bodyOf(response);
       const names = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
       resolve(new Response(content, { status: response.statusCode ?? 500, headers: names }));

@@ -119,6 +119,8 @@ export const auditWaitingMax = 1_000;
 export const auditShownMax = 500;
 /** How often they are written. */
 export const auditEveryMs = 1_000;
+/** How often a peer adds an entry for wrong tokens at its public port. */
+export const publicAuditEveryMs = 3_600_000;
 
 // Applications.
 /** How often a peer that has just started tries to read the deploy key. */

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exportFiles } from './exportFiles.ts';
 import { FileTree } from './fileTree.ts';
-import { importFiles } from './importFiles.ts';
+import { giveOwnerOfPlace, importFiles } from './importFiles.ts';
 import { keepsOwners } from './owners.ts';
 import { filesName } from './receiving/storedUpdate.ts';
 
@@ -25,13 +25,17 @@ function run([direction, path = '.', state, option]: readonly string[], folder: 
     return tar('-czf', '-', '-C', join(scratch, filesName), '.');
   }
 
-  // The checksum of gzip reveals an archive that has broken off.
+  const into = Buffer.from(path).toString('latin1');
+  const target = new FileTree(folder);
   const hasOwners = option === 'owners' && keepsOwners;
+  if (hasOwners) giveOwnerOfPlace(scratch, target, into);
+
+  // The checksum of gzip reveals an archive that has broken off.
   tar('-xzpf', '-', '-C', scratch, ...(hasOwners ? ['--same-owner', '--numeric-owner'] : ['-o']));
   importFiles({
     source: new FileTree(scratch),
-    target: new FileTree(folder),
-    into: Buffer.from(path).toString('latin1'),
+    target,
+    into,
     mayReplaceDatabases: state === 'stopped',
     hasOwners,
   });

@@ -39,6 +39,16 @@ export function importFiles(request: ImportRequest): void {
   for (const folder of folders) syncPath(target.pathOf(folder));
 }
 
+/** Gives a folder the owner and mode of `into`, or of its nearest parent. An archive without the member `.` keeps them. */
+export function giveOwnerOfPlace(folder: string, target: FileTree, into: string): void {
+  const place = ['.', ...parentsOf(into), into]
+    .map((path) => target.find(path)?.entry)
+    .findLast((entry) => entry?.type === 'folder');
+
+  setOwner(folder, place?.owner);
+  chmodSync(folder, place?.mode ?? ownerBits);
+}
+
 function checkPlace({ target, mayReplaceDatabases }: ImportRequest, path: string, type: Entry['type']): void {
   const present = target.find(path)?.entry.type;
   if (present !== undefined && (present === 'folder') !== (type === 'folder'))

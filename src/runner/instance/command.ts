@@ -19,6 +19,7 @@ export class Command extends Instance<CommandTask> {
   readonly #errorTail = new ErrorTail(this.task.container && []);
   readonly #claim: StorageClaim | undefined;
   #group: ProcessGroup | undefined;
+  #isEvicted = false;
   readonly code: Promise<number>;
 
   constructor(task: CommandTask, folder: string, workloads: Workloads, init: CommandInit) {
@@ -58,13 +59,17 @@ export class Command extends Instance<CommandTask> {
     };
 
     this.#group = workload.start({ kept, print: onOutput, input, terminal, variables });
-    this.#claim?.attach(
-      this.#group,
-      () => void onOutput(Buffer.from('It is stopped, because its folder is restored or moves.\n'), true),
-    );
+    this.#claim?.attach(this.#group, () => {
+      this.#isEvicted = true;
+      void onOutput(Buffer.from('It is stopped, because its folder is restored or moves.\n'), true);
+    });
     this.setState('ready', '', this.sinceMs);
 
     const { code, text } = await exitOf(this.#group, this.task.stopMs, onOutput);
+    // The program that holds a terminal exits with 0 when it is told to end.
+    if (code === 0 && terminal !== undefined && (this.isStopping || this.#isEvicted))
+      return { code: 1, problem: 'it was stopped' };
+
     return { code, problem: code === 0 ? '' : this.#errorTail.explain(text) };
   }
 

@@ -1,6 +1,6 @@
 /** `exec`, `run` and `proxy` from a client with a token, through port 443. */
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, readlinkSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { attempt, shellWord } from '../../../src/base/index.ts';
 import { startWithImages } from '../../containers/containerBed.ts';
@@ -37,7 +37,8 @@ let laptop: Laptop;
 
 const sql = async (url: string, statement: string) =>
   (await bed.clients.run(`psql -XqAtw ${shellWord(url)} -c ${shellWord(statement)}`)).trim();
-const procFile = (pid: number | string, name: string) => attempt(() => readFileSync(`/proc/${pid}/${name}`, 'utf8')) ?? '';
+const procFile = (pid: number | string, name: string) =>
+  attempt(() => readFileSync(`/proc/${pid}/${name}`, 'utf8')) ?? '';
 
 /** The processes with this text in their command lines. Containers have network namespaces of their own. */
 async function processesWith(text: string): Promise<readonly string[]> {
@@ -93,7 +94,7 @@ test('exec enters the running instance, also one without a shell', async () => {
   expect(await laptop.selfman("exec shop.bare -- echo 'a  $b' < /dev/null")).toBe('a  $b\n');
   await expect(laptop.selfman('exec shop.bare < /dev/null')).rejects.toThrow(/"sh": executable file not found/);
 
-  const ownPage = 'exec shop-api sh -c \'busybox wget -qO- 127.0.0.1:$PORT\' < /dev/null';
+  const ownPage = "exec shop-api sh -c 'busybox wget -qO- 127.0.0.1:$PORT' < /dev/null";
   expect(await laptop.selfman(ownPage)).toBe('api');
 
   for (const database of ['shop.db', 'shop-api.db'])
@@ -103,7 +104,9 @@ test('exec enters the running instance, also one without a shell', async () => {
 test.each(['shop.web', 'shop-api.web'])('a broken connection leaves no process in %s', async (service) => {
   const stubborn = `sh -c 'trap "" HUP TERM; sleep 5001 & sleep 5002'`;
   const sleepers = async (count: number) =>
-    eventually(async () => expect((await processesWith('sleep 500')).filter((one) => /^sleep/.test(one))).toHaveLength(count));
+    eventually(async () =>
+      expect((await processesWith('sleep 500')).filter((one) => /^sleep/.test(one))).toHaveLength(count),
+    );
 
   const killed = laptop.spawn(`exec ${service} ${stubborn}`);
   await sleepers(2);
@@ -134,17 +137,19 @@ test('proxy reaches containers, processes and stores', async () => {
 
   expect(replies).toEqual(['hello', '200', 'api', 'PONG', 'shop']);
   await expect(laptop.selfman('proxy shop.bare 82')).rejects.toThrow('listens at 81, not at 82');
-  expect(await bed.first.selfman('audit --limit 200')).toMatch(/token ci .*\/apps\/shop\/connect\?service=bare&port=81/);
+  expect(await bed.first.selfman('audit --limit 200')).toMatch(
+    /token ci .*\/apps\/shop\/connect\?service=bare&port=81/,
+  );
   expect(await bed.first.selfman('audit --limit 200')).toMatch(/token ci .*\/apps\/shop\/exec\?instance=web/);
 });
 
 test('a dump of 1 GB is complete, and adds at most 50 MB to a peer', async () => {
   const { child, url } = await laptop.proxy('shop-api.db');
-  await sql(url, "create table wide as select n, repeat(md5(n::text), 32768) as text from generate_series(1, 1024) n");
+  await sql(url, 'create table wide as select n, repeat(md5(n::text), 32768) as text from generate_series(1, 1024) n');
 
-  const residentBytes = (pid: number) => 1024 * Number(/VmRSS:\s+(\d+)/.exec(procFile(pid, 'status'))![1]);
+  const residentBytes = (pid: number) => 1024 * Number(/VmRSS:\s+(\d+)/.exec(procFile(pid, 'status'))?.[1] ?? 0);
   const own = bed.machines.flatMap(({ namespace }) =>
-    [...processesIn(namespace)].filter((pid) => /cli\/main|runner\/main|^selfman/.test(procFile(pid, 'cmdline'))),
+    [...processesIn(namespace)].filter((pid) => attempt(() => readlinkSync(`/proc/${pid}/exe`)) === process.execPath),
   );
   const before = own.map(residentBytes);
   const grown = own.map(() => 0);

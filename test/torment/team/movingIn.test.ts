@@ -57,6 +57,10 @@ test('the guide brings volumes and PostgreSQL over, with their owners', { timeou
   expect(await sql('shop', listDatabase)).toBe(await sql('old', listDatabase));
   expect(await sql('shop', listDatabase)).toMatch(/^100000\|.*\nclerk\|SCRAM/);
 
+  // Without the member `.`, the volume keeps its owner and mode.
+  await first.selfman("exec old.web sh -c 'cd /volume && tar -cz private' < /dev/null > part.tgz");
+  await first.selfman('files put shop.web - files < part.tgz');
+
   await first.run('truncate --size 1000000 files.tgz');
   await expect(first.selfman('files put shop.web - files/again < files.tgz')).rejects.toThrow('tar has failed');
   expect(await shellOf(first, 'shop', listVolume)).toBe(files);

@@ -56,6 +56,7 @@ export async function attach(
   const at = peer === undefined ? {} : { [atParameter]: peer };
   const query = new URLSearchParams({ ...parameters, input: '', ...terminal?.parameters, ...at });
   const headers = deployKeyIn(flags.data);
+  const broken = new AbortController();
 
   const begun = ({ id, hasTerminal }: Begun, url: string): void => {
     const post = (path: string, more: Record<string, string>, body = new Uint8Array()): Promise<Response> =>
@@ -67,11 +68,11 @@ export async function attach(
 
     if (hasTerminal) terminal?.begin((size) => post('terminal', { size }));
     else if (terminal !== undefined) console.error('The peer cannot open a terminal, so the command gets pipes.');
-    void passInput(input, (body) => post('input', {}, body));
+    passInput(input, (body) => post('input', {}, body)).catch((error: Error) => broken.abort(error));
   };
 
   try {
-    const options = { begun, output, afterBreak: 'the command may have run in part' };
+    const options = { begun, output, stopped: broken.signal, afterBreak: 'the command may have run in part' };
     const ended = await followLines(`/apps/${app}/${operation}?${query}`, 'POST', flags, undefined, options);
     if (ended.kind === 'error') throw new Exit(1, `The command did not run: ${ended.error}.`);
     if (ended.kind === 'exit' && ended.code !== 0) throw new Exit(ended.code, '');
@@ -104,23 +105,26 @@ export async function holderOf(
   return folder.state === 'unavailable' ? undefined : folder.primary;
 }
 
-/** Sends input to a command, until the input or the command ends. */
+/** Sends input to a command, until the input or the command ends. Throws if a piece may have been lost. */
 async function passInput(input: Readable, post: (body: Uint8Array<ArrayBuffer>) => Promise<Response>): Promise<void> {
-  const send = (body: Uint8Array<ArrayBuffer>): Promise<boolean> =>
-    post(body).then(
-      ({ ok }) => ok,
-      // The peer has the input, but the command has not read it for five minutes.
-      ({ cause }: { readonly cause?: NodeJS.ErrnoException }) => cause?.code === 'UND_ERR_HEADERS_TIMEOUT',
-    );
-
   // Each piece takes a round trip, so the next one is gathered meanwhile.
   const gathered = new PassThrough({ readableHighWaterMark: inputPieceBytes });
   pipeline(input, gathered, () => undefined);
 
-  try {
-    for await (const chunk of gathered) if (!(await send(chunk))) return;
-    await send(new Uint8Array());
-  } catch {
-    // The command has ended, and the input was closed.
-  }
+  for await (const chunk of gathered) if (!(await isRunningAfter(post(chunk)))) return;
+  await isRunningAfter(post(new Uint8Array()));
+}
+
+async function isRunningAfter(sent: Promise<Response>): Promise<boolean> {
+  const lost = (reason: string): Exit => new Exit(1, `The command was stopped, because its input was lost: ${reason}`);
+
+  const response = await sent.catch(({ message, cause }: Error & { readonly cause?: NodeJS.ErrnoException }) => {
+    // The peer has the input, but the command has not read it for five minutes.
+    if (cause?.code !== 'UND_ERR_HEADERS_TIMEOUT') throw lost(`${cause?.message ?? message}.`);
+  });
+  if (response === undefined) return true;
+
+  const text = await response.text();
+  if (!response.ok && response.status !== 404) throw lost(text.trim());
+  return response.ok;
 }

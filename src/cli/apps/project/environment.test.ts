@@ -87,9 +87,9 @@ test('ENV-1: a Compose project inherits no domain, no port and no value of .env'
   expect(JSON.stringify([app.values, app.file])).not.toMatch(/production|shop\.example/);
   expect(app.notes.join()).toContain('Put it in .env.staging, or run selfman secrets set shop-staging KEY');
 
-  const overlay = "services: { web: { ports: ['2223:22'], x-selfman: { domains: [test.example.org] } } }";
+  const overlay = "services: { web: { ports: ['2223:22'], x-selfman: { domains: [test.shop.example.org] } } }";
   const own = await read({ 'compose.staging.yaml': overlay, '.env.staging': 'KEY=staging' }, { env: 'staging' });
-  expect(addressesOf(own)).toEqual(['web / test.example.org 2223', 'docs ']);
+  expect(addressesOf(own)).toEqual(['web / test.shop.example.org 2223', 'docs ']);
   expect(Object.values(own.values)).toContain('staging');
   expect(addressesOf(await read({}, {}))[0]).toBe('web / shop.example.org 8080 2222 5353');
 });
@@ -101,8 +101,18 @@ secrets: { key: { file: key.txt } }`;
   await expect(read(files, { env: 'staging' })).rejects.toThrow(/Create (web\.env|key\.txt)\.staging/);
 
   const app = await read({ 'web.env.staging': 'A=one', 'key.txt.staging': 'two' }, { env: 'staging' });
-  expect(Object.values(app.values).sort()).toEqual(['one', 'two']);
+  expect(Object.values(app.values)).toEqual(expect.arrayContaining(['one', 'two']));
+  expect(JSON.stringify(app.values)).not.toContain('production');
   expect(app.files).toEqual(['compose.yaml']);
+});
+
+test('ENV-1: a mounted .env is that of the environment', async () => {
+  const text = "services: { web: { image: a, volumes: ['./.env:/app/.env:ro'] } }";
+  const files = { 'compose.yaml': text, '.env': 'KEY=production' };
+  await expect(read(files, { env: 'staging' })).rejects.toThrow('.env.staging');
+
+  const app = await read({ '.env.staging': 'KEY=staging' }, { env: 'staging' });
+  expect(Object.values(app.values)).toEqual(['KEY=staging']);
 });
 
 test('a release has its commit', async () => {

@@ -4,7 +4,7 @@ import type { DeployedPath } from '../../service/index.ts';
 import { isDatabaseImage } from '../containers/wellKnown.ts';
 import { isBelow } from '../paths.ts';
 import { refuse } from './model/findings.ts';
-import { fileOf, locationOf } from './model/localFiles.ts';
+import { locationOf, privateFileOf } from './model/localFiles.ts';
 import { volumeNameOf } from './names.ts';
 import type { Location } from './projectFolder.ts';
 import type { Bind, Draft } from './service/draft.ts';
@@ -61,7 +61,12 @@ function mount(use: Use, treatment: Treatment): void {
 
   switch (treatment) {
     case 'hidden':
-      return addText(draft, target, { ...source, text: fileOf(source, draft.project).text, isPrivate: true }, 0o644);
+      return addText(
+        draft,
+        target,
+        { ...source, text: privateFileOf(source, draft.project).text, isPrivate: true },
+        0o644,
+      );
     case 'copy':
       return addMount(draft, { kind: 'deployed', target, deployed: deployed(), isReadOnly });
     case 'following':

@@ -1,6 +1,7 @@
 /** ENV-1 for a Compose project. */
 
 import { dropDomains } from '../environment.ts';
+import { listIn } from '../fieldValue.ts';
 import { baseDomainOf, type DomainRequest } from '../givenDomains.ts';
 import { isOfEnvironment } from './model/localFiles.ts';
 import { at, type Setting } from './model/setting.ts';
@@ -11,8 +12,9 @@ export function dropInheritedDomains(drafts: readonly Draft[], { app, setup }: D
   const inheriting: Draft['service'][] = [];
 
   for (const draft of drafts) {
-    const own = ownTextsIn(at(draft.definition, 'x-selfman', 'domains'), draft);
-    const domains = draft.service.domains.filter((domain) => own.some((text) => text.toLowerCase().includes(domain)));
+    const texts = ownTextsIn(at(draft.definition, 'x-selfman', 'domains'), draft);
+    const own = texts.flatMap((text) => listIn({ text: text.toLowerCase(), items: undefined }) ?? []);
+    const domains = draft.service.domains.filter((domain) => own.includes(domain));
 
     if (domains.length > 0) draft.service.domains = domains;
     else inheriting.push(draft.service);

@@ -173,7 +173,12 @@ export class AppAdmin {
   }
 
   /** Returns to an earlier release, with its files, settings and secrets. `rolledBackBy`: the requester. */
-  async rollback(name: string, to: number | undefined, rolledBackBy: string): Promise<Result<Changed, string>> {
+  async rollback(
+    name: string,
+    to: number | undefined,
+    rolledBackBy: string,
+    isByToken: boolean,
+  ): Promise<Result<Changed, string>> {
     const done = await this.#store.change(name, (app) => {
       if (app === undefined) throw new Error(unknown(name));
 
@@ -187,6 +192,7 @@ export class AppAdmin {
             ? `${name} has no earlier release that ran`
             : `${name} has no release v${to}. There are ${app.releases.map(({ number }) => `v${number}`).join(', ')}`,
         );
+      if (isByToken) refuseOpen(target);
 
       const nowMs = Date.now();
       const phase = target.wasLive || target.prepare === '' ? 'replacing' : 'preparing';
@@ -235,6 +241,7 @@ export class AppAdmin {
   async setSecrets(
     name: string,
     values: Readonly<Record<string, string | undefined>>,
+    isByToken = false,
   ): Promise<Result<Changed, string>> {
     const changed = (app: App): App['secrets'] => {
       const sealed = Object.entries(values).map(([secret, value]) => [secret, value && this.#seal.seal(value)]);
@@ -244,6 +251,8 @@ export class AppAdmin {
 
     const done = await this.#store.change(name, (known) => {
       const app = known ?? newApp(name);
+      if (isByToken) refuseOpen(currentRelease(app));
+
       const last = app.releases.at(-1);
       const used = last === undefined || last.hasAllSecrets ? [] : listedSecrets(last);
       const secrets = changed(app);
@@ -255,8 +264,7 @@ export class AppAdmin {
     if (!done.ok) return done;
 
     // A release that does not start may be waiting for just this secret.
-    const app = done.value!;
-    const last = releaseOf(app, isRollingOut(app) ? app.rollout!.to : app.live);
+    const last = currentRelease(done.value!);
     if (last === undefined) return success({});
 
     const { values: variables, overridden } = withSecretsAsVariables(last, values, this.#seal);
@@ -329,6 +337,17 @@ export class AppAdmin {
       files && run.container ? { ...run, container: undefined, environment: {}, secrets: {}, uses: [] } : run,
     );
   }
+}
+
+/** The release that serves, or the one that is replacing it. */
+function currentRelease(app: App): ReturnType<typeof releaseOf> {
+  return releaseOf(app, isRollingOut(app) ? app.rollout!.to : app.live);
+}
+
+/** TOKEN-1: a variable such as `NODE_OPTIONS` is code, and code without isolation reaches all applications. */
+function refuseOpen(release: ReleaseContent | undefined): void {
+  const open = release?.services.find(({ isolation }) => isolation === 'none');
+  if (open !== undefined) throw new Error(`a token may not do this, because ${open.name} has isolation: none`);
 }
 
 function secretsOf({ secrets }: ReleaseContent, owner: 'application' | 'release'): App['secrets'] {

@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { LoopReport } from '../../../autopilot/index.ts';
 import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
+  type Assignment,
   dataNameOf,
   type Host,
   type JobStatus,
@@ -232,21 +233,12 @@ export class HostedApps {
       : failure('the restart of one service needs the current version on all peers. Upgrade them first');
   }
 
-  /** Whether the commands of an application run without isolation. */
-  async isOpen(name: string, request: CommandRequest): Promise<boolean> {
-    const found = await this.admin.commandFor(name, request);
-    return found.ok && found.value.isolation === 'none';
-  }
-
-  /** Runs a command with the files and settings of an application. Returns its exit code. */
-  async run(name: string, request: CommandRequest, client: Client): Promise<Result<number, string>> {
+  /** Runs the command that `admin.commandFor` has made of a request. Returns its exit code. */
+  async run(assignment: Assignment, request: CommandRequest, client: Client): Promise<Result<number, string>> {
+    const { app: name, keeper } = assignment;
     if (this.runner === undefined) return failure('this peer runs no applications: ask another one');
     if (this.conversions?.isConverting(name)) return failure(`a conversion of ${name} is in progress`);
 
-    const assignment = await this.admin.commandFor(name, request);
-    if (!assignment.ok) return assignment;
-
-    const { keeper } = assignment.value;
     const lacksFolder = keeper !== undefined && this.runner.data.folders?.[dataNameOf(name, keeper)] !== 'primary';
     if (lacksFolder) {
       const reason = `this peer does not hold the folder of ${keeper}. See selfman apps data`;
@@ -259,7 +251,7 @@ export class HostedApps {
     }
 
     try {
-      return success(await this.runner.run({ ...assignment.value, ...(lacksFolder && { keep: undefined }) }, client));
+      return success(await this.runner.run({ ...assignment, ...(lacksFolder && { keep: undefined }) }, client));
     } catch (error) {
       return failure((error as Error).message);
     }

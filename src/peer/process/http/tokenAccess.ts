@@ -85,12 +85,16 @@ function appInPath({ route }: Operation, path: string): string {
   return path.split('/')[route.split('/').indexOf(':name')] ?? '';
 }
 
-async function refuseUnknown({ directory }: PeerSecurity, context: Context): Promise<Response> {
+async function refuseUnknown({ directory, services }: PeerSecurity, context: Context): Promise<Response> {
   const { socket } = (context.env as HttpBindings).incoming;
   const host = clientHostOf(socket);
+  const event = { user: '', host, what: 'wrong token' };
+  const publicClient = publicClientOf(socket);
 
-  publicClientOf(socket)?.onFailedLogin();
-  directory.report({ user: '', host, what: 'wrong token' });
+  publicClient?.onFailedLogin();
+  if (publicClient === undefined) directory.report(event);
+  else services.trail.notePublic(event);
+
   await pause(directory.loginDelays.wrong(host, performance.now()));
 
   return reply('The system does not know this token. It may have been revoked.', 401);

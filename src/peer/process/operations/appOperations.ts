@@ -125,7 +125,9 @@ export const appOperations: readonly Operation[] = [
     input: { to: optional('NUMBER') },
     summary: 'Returns to the release before, or to the one with this number',
     run: ({ apps }, { to }, context) =>
-      replyTo(apps.admin.rollback(nameOf(context), to ? Number(to) : undefined, requesterOf(context))),
+      replyTo(
+        apps.admin.rollback(nameOf(context), to ? Number(to) : undefined, requesterOf(context), hasToken(context)),
+      ),
   }),
   operation({
     ...change,
@@ -143,7 +145,7 @@ export const appOperations: readonly Operation[] = [
     route: 'POST /apps/:name/secrets',
     bodyBytesMax: secretsBytesMax,
     summary: 'Sets secrets from JSON with names and values. null removes one',
-    run: async ({ apps }, _, context) => replyTo(setSecrets(apps.admin, nameOf(context), await context.req.text())),
+    run: ({ apps }, _, context) => replyTo(setSecrets(apps.admin, context)),
   }),
   operation({
     ...codeChange,
@@ -187,8 +189,12 @@ async function replyTo(result: Result<Changed, string> | Promise<Result<Changed,
   return jsonOr('Nothing has changed', await result, 400);
 }
 
-async function setSecrets(admin: AppAdmin, name: string, body: string): Promise<Result<Changed, string>> {
-  const values = secretsSchema.safeParse(valueIn(body));
+function hasToken(context: Context): boolean {
+  return tokenOf(context) !== undefined;
+}
+
+async function setSecrets(admin: AppAdmin, context: Context): Promise<Result<Changed, string>> {
+  const values = secretsSchema.safeParse(valueIn(await context.req.text()));
   if (!values.success) return failure('the body is no JSON object with a text or null for each name');
 
   const reserved = Object.keys(values.data).find((secret) => secret.startsWith(releaseValuePrefix));
@@ -197,7 +203,7 @@ async function setSecrets(admin: AppAdmin, name: string, body: string): Promise<
 
   const binary = Object.keys(values.data).find((secret) => values.data[secret]?.includes('\0'));
   return binary === undefined
-    ? admin.setSecrets(name, values.data)
+    ? admin.setSecrets(nameOf(context), values.data, hasToken(context))
     : failure(`${binary} has a zero byte, which no variable can hold`);
 }
 

@@ -59,9 +59,10 @@ export const instanceOperations: readonly Operation[] = [
     async run({ apps }, { command, service, files, ...client }, context) {
       const name = nameOf(context);
       const request = { command, service, files };
-      if (!isAdmin(context) && (await apps.isOpen(name, request))) return refuseOpen(name);
+      const found = await apps.admin.commandFor(name, request);
+      if (found.ok && found.value.isolation === 'none' && !isAdmin(context)) return refuseOpen(name);
 
-      return commandLines(context, client, (given) => apps.run(name, request, given));
+      return commandLines(context, client, async (given) => (found.ok ? apps.run(found.value, request, given) : found));
     },
   }),
   operation({

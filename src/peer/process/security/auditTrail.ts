@@ -3,7 +3,7 @@ import type { AuditEvent } from '../../../gateway/index.ts';
 import type { AuditReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import type { Log } from '../../../world/index.ts';
-import { auditEntriesMax, auditEveryMs, auditWaitingMax } from '../limits.ts';
+import { auditEntriesMax, auditEveryMs, auditWaitingMax, publicAuditEveryMs } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 
 const { auditEvents, auditCount } = systemRecords;
@@ -18,6 +18,7 @@ export class AuditTrail {
   readonly #log: Log;
   readonly #timer: NodeJS.Timeout;
   #waiting = new Map<string, AuditReport>();
+  #nextPublicMs = 0;
 
   constructor(records: RecordStore, peer: string, log: Log) {
     this.#records = records;
@@ -30,10 +31,17 @@ export class AuditTrail {
   note(event: AuditEvent): void {
     const name = JSON.stringify(event);
     const known = this.#waiting.get(name);
-    if (known === undefined)
-      this.#log.note('info', 'audit', () => `${event.what} by ${event.user || 'nobody'} from ${event.host}`);
+    if (known === undefined) this.#print(event);
     if (known === undefined && this.#waiting.size >= auditWaitingMax) return;
     this.#waiting.set(name, { ...event, atMs: Date.now(), peer: this.#peer, times: (known?.times ?? 0) + 1 });
+  }
+
+  /** Anybody can cause these, and must not push the others out. So the trail gets one an hour, and the log all. */
+  notePublic(event: AuditEvent): void {
+    if (performance.now() < this.#nextPublicMs) return this.#print(event);
+
+    this.#nextPublicMs = performance.now() + publicAuditEveryMs;
+    this.note(event);
   }
 
   /** The last entries, the newest first. */
@@ -46,6 +54,10 @@ export class AuditTrail {
 
   close(): void {
     clearInterval(this.#timer);
+  }
+
+  #print({ what, user, host }: AuditEvent): void {
+    this.#log.note('info', 'audit', () => `${what} by ${user || 'nobody'} from ${host}`);
   }
 
   async #write(): Promise<void> {

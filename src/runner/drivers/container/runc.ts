@@ -30,9 +30,11 @@ export class Runc {
   wordsToRun(id: string, network: string, commands: readonly string[], terminal?: Terminal): readonly string[] {
     makePrivate(this.#states);
     const own = [...this.#words, 'run', id];
-    const run = (terminal?.around(own) ?? own).map(shellWord).join(' ');
+    const line = (terminal?.around(own) ?? own).map(shellWord).join(' ');
+    // As the first process, `script` would inherit orphans, and take the exit code of one for that of its command.
+    const run = terminal === undefined ? `exec ${line}` : `${line}; exit`;
     // With a stricter mask, the container could not read the limits in its cgroup.
-    const script = ['umask 022', ...commands, ...cgroupMounts(), 'mount -n -t proc proc /proc', `exec ${run}`];
+    const script = ['umask 022', ...commands, ...cgroupMounts(), 'mount -n -t proc proc /proc', run];
 
     return [
       ...['setpriv', '--pdeathsig', 'KILL', pathOf('nsenter'), `--net=${network}`],
@@ -56,7 +58,9 @@ export class Runc {
       ...(terminal === undefined ? [] : ['--tty', '--env', `TERM=${terminal.type}`]),
     ];
 
-    const own = [pathOf('nsenter'), ...options, ...this.#words, 'exec', ...ofProcess, id, ...words];
+    // With a log elsewhere, it prints an error as plain text.
+    const runc = [...this.#words, '--log', '/dev/null'];
+    const own = [pathOf('nsenter'), ...options, ...runc, 'exec', ...ofProcess, id, ...words];
     return terminal?.around(own) ?? own;
   }
 
