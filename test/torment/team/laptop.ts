@@ -23,7 +23,8 @@ export class Laptop {
     writeFiles(first.home, { 'policy.yaml': `commands: public\n${morePolicy}` });
     await first.selfman('policy set policy.yaml');
 
-    const rules = 'table inet closed { chain input { type filter hook input priority -1; iifname eth0 tcp dport { 6401, 8401 } drop; }; }';
+    const rules =
+      'table inet closed { chain input { type filter hook input priority -1; iifname eth0 tcp dport { 6401, 8401 } drop; }; }';
     for (const { namespace } of machines) configure(namespace, [`nft '${rules}'`]);
   }
 
