@@ -1,11 +1,12 @@
 /** Returns the segments of a request target without the differences in spelling that some framework ignores. */
 export function segmentsOf(target: string): readonly string[] {
-  const path = target.replace(/[?#].*/s, '').replace(/^[a-z][a-z\d+.-]*:\/\/[^/]*/i, '');
+  const path = target.replace(/\?.*/s, '').replace(/^[a-z][a-z\d+.-]*:\/\/[^/]*/i, '');
   const decoded = path.replace(/%(?:25)?([\da-f]{2})/gi, (_all, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
 
+  // Some frameworks end the path at `#`, and others read on.
   return decoded
     .toLowerCase()
-    .split(/[/\\]/)
+    .split(/[/\\#]/)
     .map((segment) => segment.replace(/;.*/s, '').trim())
     .filter((segment) => segment !== '' && segment !== '.');
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { shellWord } from '../../../src/base/index.ts';
 import { startWithImages } from '../../containers/containerBed.ts';
-import { deployFiles, shellOf, writeFiles } from '../../containers/projects.ts';
+import { deployFiles, writeFiles } from '../../containers/projects.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';
 import { root } from '../../testBed/checkout.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
@@ -30,18 +30,23 @@ function withoutDocker(line: string): string {
   return line
     .replace('docker compose stop web', 'selfman apps old')
     .replace('docker compose exec -T db', 'selfman exec old.db')
-    .replace('docker run --rm -v shop_files:/volume:ro busybox', 'selfman exec old.web');
+    .replace('docker run --rm -v shop_files:/volume:ro busybox', 'selfman exec --user root old.web');
 }
 
 test('the guide brings volumes and PostgreSQL over, with their owners', { timeout: testMsMax }, async () => {
   const bed = bedForTest({ machines: 1 });
   const { first } = bed;
+  const asRoot = (app: string, line: string) =>
+    first.selfman(`exec --user root ${app}.web sh -c ${shellWord(line)} < /dev/null`);
   const sql = (app: string, statement: string) =>
     first.selfman(`exec ${app}.db psql -XqAt -U shop -c ${shellWord(statement)} < /dev/null`);
 
   await startWithImages(bed, { busybox: 'busybox', 'pgvector/pgvector:pg17': 'pgvector' });
   await deployFiles(first, 'old', { 'compose.yaml': `${compose}    x-selfman: { store: false }` });
-  await shellOf(first, 'old', fillVolume);
+  expect(await asRoot('old', fillVolume)).toBe('');
+  const files = await asRoot('old', listVolume);
+  expect(files).toContain('./private/note 33 44');
+
   await eventually(() => sql('old', fillDatabase));
   writeFiles(first.home, { 'shop/compose.yaml': compose });
 
@@ -51,17 +56,15 @@ test('the guide brings volumes and PostgreSQL over, with their owners', { timeou
     await first.selfman(`${withoutDocker(line).replace(/^selfman /, '')} ${input}`, commandMsMax);
   }
 
-  const files = await shellOf(first, 'old', listVolume);
-  expect(files).toContain('./private/note 33 44');
-  await eventually(async () => expect(await shellOf(first, 'shop', listVolume)).toBe(files));
+  await eventually(async () => expect(await asRoot('shop', listVolume)).toBe(files));
   expect(await sql('shop', listDatabase)).toBe(await sql('old', listDatabase));
   expect(await sql('shop', listDatabase)).toMatch(/^100000\|.*\nclerk\|SCRAM/);
 
   // Without the member `.`, the volume keeps its owner and mode.
-  await first.selfman("exec old.web sh -c 'cd /volume && tar -cz private' < /dev/null > part.tgz");
+  await first.selfman("exec --user root old.web sh -c 'cd /volume && tar -cz private' < /dev/null > part.tgz");
   await first.selfman('files put shop.web - files < part.tgz');
 
   await first.run('truncate --size 1000000 files.tgz');
   await expect(first.selfman('files put shop.web - files/again < files.tgz')).rejects.toThrow('tar has failed');
-  expect(await shellOf(first, 'shop', listVolume)).toBe(files);
+  expect(await asRoot('shop', listVolume)).toBe(files);
 });

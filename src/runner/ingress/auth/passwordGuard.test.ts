@@ -93,6 +93,7 @@ test.each([
   ['/admin', '/', { '/admin/a': 401, '/admin?a': 401, '/admin.css': 200, '/a/admin': 200, '/a?to=/../admin': 200 }],
   ['/admin', '/', { '//admin': 400, '/%61dmin': 400, '/ADMIN/a': 400, '/a/../admin': 400, '/./admin': 400 }],
   ['/admin', '/', { '/admin;a': 400, '/admin%2fa': 400, '/\\admin': 400 }],
+  ['/admin', '/', { '/a#/../admin': 400, '/admin#a': 401, '//a/admin': 400, '/\\a/admin': 400 }],
   ['/', '/hooks', { '/hooks/a': 200, '/hooksa': 401, '/hooks/../a': 400, '/hooks/%2e%2e/a': 400, '/hooks/..;/a': 400 }],
 ])('with a password at %s, the service at %s is no way around it', async (guarded, open, statuses) => {
   const routes = [

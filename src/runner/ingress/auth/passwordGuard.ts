@@ -59,10 +59,13 @@ export class PasswordGuard {
     const others = this.#guarded.get(route.app)!.filter(({ service }) => service !== route.service);
     if (others.length === 0) return false;
 
-    const path = segmentsOf(request.url ?? '/');
+    const target = request.url ?? '/';
+    const path = segmentsOf(target);
+    // A parser of URLs takes the first segment of `//a/b` for a host.
+    const mayLoseSegments = path.includes('..') || /^\/[/\\]/.test(target);
     const ownDepth = segmentsOf(route.path).length;
     const isMeant = (prefix: readonly string[]): boolean =>
-      path.includes('..') || (prefix.length > ownDepth && prefix.every((segment, at) => segment === path[at]));
+      mayLoseSegments || (prefix.length > ownDepth && prefix.every((segment, at) => segment === path[at]));
 
     return others.some(
       (other) => isMeant(segmentsOf(other.path)) && this.#table.find(hostOf(request), other.path) === other,
