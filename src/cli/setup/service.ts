@@ -12,7 +12,7 @@ import { candidates, fetchFirst, presentPeers } from '../httpClient.ts';
 import { type LocalPeer, localPeers } from '../localPeers.ts';
 import { nodeFlags } from '../nodeFlags.ts';
 import { peerOptions, systemOptions } from '../startOptions.ts';
-import { folderOfUnit, unitFile } from './unitFile.ts';
+import { folderOfUnit, unitFile, unitFolder, unitNameOf } from './unitFile.ts';
 
 interface ServiceFlags {
   readonly data: string;
@@ -20,7 +20,6 @@ interface ServiceFlags {
   readonly uninstall?: boolean;
 }
 
-const unitFolder = '/etc/systemd/system';
 /** Has the link by which the unit starts at boot. */
 const wantsFolder = `${unitFolder}/multi-user.target.wants`;
 
@@ -43,7 +42,7 @@ export async function service(words: readonly string[], { data, install, uninsta
       `This machine does not run systemd. Have its supervisor run: selfman start --data ${resolve(peer.folder)}`,
     );
 
-  const unit = unitNameOf(peer);
+  const unit = unitNameOf(peer.name);
   publishFileSync(`${unitFolder}/${unit}`, text, 0o644);
   systemctl('daemon-reload');
   systemctl('enable', unit);
@@ -78,10 +77,6 @@ export function unitToRemove(folder: string, directory: string): string {
   const others = folders.filter((one) => one !== undefined).sort();
   const advice = others.length === 0 ? 'No other folder has a unit.' : `Folders with a unit: ${others.join(', ')}.`;
   throw new Exit(1, `Nothing was removed: no unit in ${directory} runs ${folder}. ${advice}`);
-}
-
-function unitNameOf({ name }: LocalPeer): string {
-  return `selfman-${name}.service`;
 }
 
 function checkRoot(): void {

@@ -1,7 +1,10 @@
 import { Argument, type Command, Option } from 'commander';
+import { addMachineCommands } from '../machines/machineCommands.ts';
 
 /** Adds the commands that set up a machine. */
 export function addSetupCommands(program: Command, dataOfPeers: Option): void {
+  addMachineCommands(program);
+
   program
     .command('service')
     .description('Print a systemd unit that starts the peer in a folder at boot, and again after a failure.')

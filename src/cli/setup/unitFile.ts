@@ -15,6 +15,12 @@ export interface Unit {
   readonly path: string;
 }
 
+export const unitFolder = '/etc/systemd/system';
+
+export function unitNameOf(peer: string): string {
+  return `selfman-${peer}.service`;
+}
+
 /** The text of the unit. Throws a TypeError for a text with control characters, which a unit cannot hold. */
 export function unitFile({ name, data, command, user, group, path }: Unit): string {
   return `[Unit]

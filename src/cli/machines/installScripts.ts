@@ -1,0 +1,118 @@
+/** The scripts that install and remove software on a machine. Each can be repeated after an interruption. */
+import { shellWord } from '../../base/index.ts';
+import {
+  addedPackagesFile,
+  commandFile,
+  dataFolder,
+  hashFileName,
+  installFolder,
+  nodeFolder,
+  programFolder,
+} from './layout.ts';
+import { aptLockSecondsMax, connectSecondsMax, stalledSecondsMax } from './limits.ts';
+import type { NodeArchive } from './nodeRelease.ts';
+
+const draft = `${installFolder}/draft`;
+const download = `${installFolder}/archive.tar.gz`;
+
+/** While this file exists, the package of PostgreSQL creates and starts no server of its own. */
+const postgresSettings = '/etc/postgresql-common/createcluster.d/selfman.conf';
+
+const command = `#!/bin/sh
+export PATH="${nodeFolder}/bin:$PATH" SELFMAN_DATA="\${SELFMAN_DATA:-${dataFolder}}"
+exec sh ${programFolder}/bin/selfman.js "$@"
+`;
+
+/** Fails instead of removing a package that is in the way. */
+export function packagesScript(names: readonly string[]): string {
+  const options = `-o DPkg::Lock::Timeout=${aptLockSecondsMax} --yes --fix-broken --no-remove --no-install-recommends`;
+  const install = `apt-get install ${options} ${names.join(' ')}`;
+
+  return `
+export DEBIAN_FRONTEND=noninteractive
+mkdir -p ${installFolder} "$(dirname ${postgresSettings})"
+echo 'create_main_cluster = false' > ${postgresSettings}
+trap 'rm -f ${postgresSettings}' EXIT
+
+# After a power loss apt needs this first. It then repairs what dpkg alone cannot.
+[ -z "$(ls /var/lib/dpkg/updates)" ] || dpkg --configure --pending || true
+
+# apt does not wait for the lock of its lists.
+end=$(($(date +%s) + ${aptLockSecondsMax}))
+until said=$(apt-get update 2>&1); do
+  echo "$said"
+  echo "$said" | grep -q 'Could not get lock'
+  [ "$(date +%s)" -lt $end ]
+  sleep 5
+done
+echo "$said"
+
+${install} --simulate | awk '$1 == "Inst" && $3 ~ /^[(]/ { print $2 }' >> ${addedPackagesFile}
+${install}`;
+}
+
+export function nodeScript({ url, sha256 }: NodeArchive): string {
+  const limits = `--connect-timeout ${connectSecondsMax} --speed-limit 1 --speed-time ${stalledSecondsMax} --retry 2`;
+
+  return `
+mkdir -p ${installFolder}
+curl --fail --silent --show-error --location --globoff ${limits} --output ${download} ${shellWord(url)} || {
+  echo ${shellWord(`The machine cannot download ${url}. Name a mirror with --node-mirror.`)}
+  exit 1
+}
+${unpack(sha256)}
+${draft}/bin/node --version
+${publish(nodeFolder, sha256)}`;
+}
+
+/** Reads the package from standard input. The machine gets the dependencies for its own platform from its registry. */
+export function programScript(sha256: string): string {
+  return `
+cat > ${download}
+${unpack(sha256)}
+
+export PATH="${nodeFolder}/bin:$PATH" npm_config_cache=${draft}/.npm npm_config_update_notifier=false
+cd ${draft}
+npm pkg delete devDependencies scripts
+npm install --ignore-scripts --no-audit --no-fund
+rm -r .npm
+node --eval 'require("lmdb")'
+cd /
+
+printf %s ${shellWord(command)} > ${commandFile}.draft
+chmod 755 ${commandFile}.draft
+${publish(programFolder, sha256)}
+mv ${commandFile}.draft ${commandFile}
+sync`;
+}
+
+/** dpkg keeps a package that another one needs, and reports that as a failure. */
+export const removePackagesScript = `
+export DEBIAN_FRONTEND=noninteractive
+[ ! -s ${addedPackagesFile} ] || sort -u ${addedPackagesFile} | xargs dpkg --remove || true
+if grep -qs ${programFolder} ${commandFile}; then rm ${commandFile}; fi
+rm -rf ${installFolder}`;
+
+function unpack(sha256: string): string {
+  return `
+echo '${sha256}  ${download}' | sha256sum --check --status || {
+  rm ${download}
+  echo 'The archive does not have the SHA-256 ${sha256}. It was not installed.'
+  exit 1
+}
+rm -rf ${draft}
+mkdir ${draft}
+tar --extract --gzip --touch --no-same-owner --no-same-permissions --strip-components 1 --file ${download} --directory ${draft}
+chmod -R a+rX ${draft}
+rm ${download}`;
+}
+
+/** The folder is trusted because its hash is there, so its files are synced first, and the old hash goes first. */
+function publish(folder: string, sha256: string): string {
+  return `
+echo ${sha256} > ${draft}/${hashFileName}
+rm -f ${folder}/${hashFileName}
+sync
+rm -rf ${folder}
+mv ${draft} ${folder}`;
+}

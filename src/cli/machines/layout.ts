@@ -1,0 +1,21 @@
+/** The files and ports of a machine that `machine add` has set up. */
+
+export const installFolder = '/opt/selfman';
+export const nodeFolder = `${installFolder}/node`;
+export const programFolder = `${installFolder}/program`;
+/** In each of those two folders: the SHA-256 of the archive from which it was made. */
+export const hashFileName = '.sha256';
+/** The Debian packages that were not there before, one on each line. */
+export const addedPackagesFile = `${installFolder}/debian-packages`;
+export const commandFile = '/usr/local/bin/selfman';
+export const dataFolder = '/var/lib/selfman';
+
+/** The output of the last step. */
+export const logFile = '/var/log/selfman-machine.log';
+/** Locked during each step. */
+export const lockFile = '/run/selfman-machine.lock';
+
+export const peerPort = 7401;
+export const ingressPorts: readonly number[] = [80, 443];
+/** All ports at which the peer listens, with those for Redis clients and for commands. */
+export const usedPorts: readonly number[] = [...ingressPorts, 6401, peerPort, 8401];

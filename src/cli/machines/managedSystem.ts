@@ -1,0 +1,96 @@
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import { splitAddress } from '../../base/index.ts';
+import type { StatusReport } from '../../httpApi/index.ts';
+import { parseLogin } from '../../security/index.ts';
+import { chooseContext, chosenContextName } from '../contexts/chosenContext.ts';
+import { tokenVariable } from '../contexts/contextOption.ts';
+import type { SshRoute } from '../contexts/sshForwarding.ts';
+import { readLogin, type StoredLogin, storeLogin } from '../contexts/storedLogin.ts';
+import { Exit } from '../exit.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { dataDefault } from '../localPeers.ts';
+import { loginScript } from './peerScripts.ts';
+import type { RemoteShell } from './remoteShell.ts';
+
+/** The system of the chosen context, which need not exist yet, and the ways to its machines. */
+export class ManagedSystem {
+  readonly context = chosenContextName();
+  /** The flags with which other commands reach it. */
+  readonly flags: PeerFlags = { data: dataDefault };
+
+  constructor() {
+    if (process.env[tokenVariable])
+      throw new Exit(2, `A token cannot add or remove machines. Unset ${tokenVariable}, and use a login.`);
+
+    // Peers on this machine belong to another system.
+    chooseContext({ name: this.context, source: 'The command' });
+  }
+
+  get hasLogin(): boolean {
+    return readLogin(this.context) !== undefined;
+  }
+
+  status(): Promise<StatusReport> {
+    return fetchJson('/status?all', this.flags);
+  }
+
+  async invitation(): Promise<string> {
+    const response = await fetchText('/invitations', this.flags, 'POST');
+
+    return (await response.text()).trim();
+  }
+
+  /** Adds an admin on the machine of a peer, and stores its login. SSH has authenticated that machine. */
+  async logIn(shell: RemoteShell, http: string): Promise<{ readonly user: string; readonly file: string }> {
+    const output = await shell.read(loginScript(newUserName()));
+    const authority = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n/.exec(output)?.[0];
+    const line = parseLogin(/selfman login (\S+)/.exec(output)?.[1] ?? '');
+    if (authority === undefined || !line.ok) throw new Exit(1, `${shell.label}: Its peer has printed no login.`);
+
+    const { user, password } = line.value;
+    const login = withMachine({ user, password, authority, contacts: [] }, http, shell.route);
+    return { user, file: storeLogin(login, this.context) };
+  }
+
+  /** `http`, here and below: the HTTP address of a peer. */
+  routeTo(http: string): SshRoute | undefined {
+    return new Map(Object.entries(this.#login.ssh ?? {})).get(splitAddress(http).host);
+  }
+
+  addRoute(http: string, route: SshRoute): void {
+    storeLogin(withMachine(this.#login, http, route), this.context);
+  }
+
+  /** `others`: the addresses of the remaining peers, for a login that knows none of them. */
+  removeRoute(http: string, others: readonly string[]): void {
+    const login = this.#login;
+    const contacts = login.contacts.filter((one) => one !== http);
+    const routes = Object.entries(login.ssh ?? {}).filter(([host]) => host !== splitAddress(http).host);
+
+    storeLogin(
+      { ...login, contacts: contacts.length > 0 ? contacts : others, ssh: Object.fromEntries(routes) },
+      this.context,
+    );
+  }
+
+  get #login(): StoredLogin {
+    const login = readLogin(this.context);
+    if (login === undefined) throw new Exit(1, `The login of the context ${this.context} was removed meanwhile.`);
+
+    return login;
+  }
+}
+
+function withMachine(login: StoredLogin, http: string, route: SshRoute): StoredLogin {
+  const contacts = [...new Set([...login.contacts, http])];
+
+  return { ...login, contacts, ssh: { ...login.ssh, [splitAddress(http).host]: route } };
+}
+
+/** An existing user would lose its password, so the name has a random end. */
+function newUserName(): string {
+  const machine = /^[\w-]{1,24}/.exec(hostname())?.[0] ?? 'admin';
+
+  return `${machine}-${randomBytes(3).toString('hex')}`;
+}

@@ -1,0 +1,46 @@
+import { failure, type Result, success } from '../../base/index.ts';
+
+/** One archive of nodejs.org. */
+export interface NodeArchive {
+  readonly version: string;
+  readonly url: string;
+  readonly sha256: string;
+}
+
+/** The origin of Node: a copy of nodejs.org/dist, and the text of the SHASUMS256.txt of one release. */
+export interface NodeSource {
+  readonly mirror: string;
+  readonly checksums: string;
+}
+
+export const officialMirror = 'https://nodejs.org/dist';
+
+/** The release that machines get, with the lines of its SHASUMS256.txt. */
+export const pinnedChecksums = `
+b7e7991d5407815adfa74a2a9cd4db683552c8ce32ff4a295c22e972849c3f5d  node-v24.22.0-linux-arm64.tar.gz
+28ea0a438de9a13bd7891fd758eee6c7819ee8af5442dfd8d45bd65e56d4228c  node-v24.22.0-linux-x64.tar.gz
+`;
+
+/** As `engines` in package.json. */
+const oldestVersion = '20.19.0';
+
+const platforms = new Map([
+  ['x86_64', 'linux-x64'],
+  ['aarch64', 'linux-arm64'],
+]);
+
+/** Returns the archive for an architecture, as `uname -m` prints it. The failure is a sentence. */
+export function nodeArchive({ mirror, checksums }: NodeSource, architecture: string): Result<NodeArchive, string> {
+  const platform = platforms.get(architecture);
+  if (platform === undefined) return failure(`Its architecture is ${architecture}. Use a machine with amd64 or arm64.`);
+
+  const pattern = new RegExp(`^([\\da-f]{64}) +(node-v(\\d+\\.\\d+\\.\\d+)-${platform}\\.tar\\.gz)\\r?$`, 'm');
+  const [, sha256, file, version] = pattern.exec(checksums) ?? [];
+  if (sha256 === undefined || version === undefined)
+    return failure(`--node-checksums has no line for ${platform}.tar.gz. Give the SHASUMS256.txt of a release.`);
+
+  if (version.localeCompare(oldestVersion, 'en', { numeric: true }) < 0)
+    return failure(`--node-checksums is for Node ${version}. Use ${oldestVersion} or later.`);
+
+  return success({ version, url: `${mirror.replace(/\/$/, '')}/v${version}/${file}`, sha256 });
+}
