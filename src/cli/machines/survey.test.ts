@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { parseSurvey } from './survey.ts';
+
+test('a new machine is read among the lines of a profile', () => {
+  const output =
+    'Welcome!\nhostname my+box\narchitecture aarch64\napt yes\ninstalled curl\nunpacked runc\nport 0050\nnote \n';
+  const survey = parseSurvey(output);
+
+  expect(survey).toMatchObject({ name: 'my-box', hasApt: true, hasSystemd: false, busyPorts: [80], note: undefined });
+  expect(survey.missingPackages).toContain('runc');
+  expect(survey.missingPackages).not.toContain('curl');
+});
+
+test('a peer keeps its name, and runs only under its own unit', () => {
+  const output = 'hostname other\nnote { "name": "a" }\nrunning selfman-b.service\n';
+
+  expect(parseSurvey(output)).toMatchObject({ name: 'a', isRunning: false });
+  expect(parseSurvey(`${output}running selfman-a.service\n`).isRunning).toBe(true);
+});
+
+test.each([
+  ['203.0.113.7 203.0.113.8', '203.0.113.7'],
+  ['127.0.0.1 203.0.113.8', '203.0.113.8'],
+  ['fe80::1%eth0 2001:db8::7', '2001:db8::7'],
+  ['::1', undefined],
+])('the address among %s is %s', (addresses, address) => {
+  expect(parseSurvey(`addresses ${addresses}`).address).toBe(address);
+});
