@@ -43,7 +43,7 @@ async function deployChat(bed: TestBed): Promise<void> {
   writeFileSync(join(chat, '.env'), `GREETING=hello "all"\nSTORE_URL=${url}\nSTORE_CA=${ca}\n`);
 
   await bed.first.run(readme('selfman secrets set'));
-  await bed.first.run(readme('selfman deploy'));
+  await bed.first.run(readme('selfman deploy ./chat'));
 }
 
 async function expectStored(machine: Machine, command: string, acknowledged: readonly string[]): Promise<void> {

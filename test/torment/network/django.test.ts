@@ -13,7 +13,7 @@ import type { TestBed } from '../../testBed/testBed.ts';
 
 async function deployAndLoad(bed: TestBed): Promise<Load> {
   cpSync(join(import.meta.dirname, '../dataApps/django'), join(bed.first.home, 'django'), { recursive: true });
-  await bed.first.run(readme('selfman deploy').replace('./chat', './django'));
+  await bed.first.run(readme('selfman deploy ./chat').replace('./chat', './django'));
   await untilCopiesFollow(bed.first);
 
   const load = new Load(bed, 'django');
