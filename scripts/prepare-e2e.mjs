@@ -49,7 +49,7 @@ const needed = [
   { file: '/usr/bin/gunicorn', debian: 'gunicorn' },
 ];
 
-/** With `--torment`: the job queues, the languages, the firewall of the chaos runs, a backup folder that can hang, and the buildah of Debian 13. */
+/** With `--torment`: the job queues, the languages, the firewall of the chaos runs, a backup folder that can hang, the buildah of Debian 13, and a mirror of Debian. */
 const neededForTorments = [
   'ruby-sidekiq',
   'python3-celery',
@@ -68,6 +68,7 @@ const neededForTorments = [
   'iptables',
   'bindfs',
   'patchelf',
+  'dpkg-dev',
 ];
 if (process.argv.includes('--torment'))
   needed.push(...neededForTorments.map((debian) => ({ file: `/var/lib/dpkg/info/${debian}[.:]*list`, debian })));

@@ -41,12 +41,16 @@ export class Guest {
   /** The files that the guest finds in `/mnt`, as they are at its first boot. */
   readonly shared = join(this.folder, 'shared');
   /** Runs commands beside the guest, at `hostAddress`. */
-  readonly host = new Terminal(basename(this.folder), join(this.folder, 'host'));
+  readonly host: Terminal;
+  readonly #ownsNamespace: boolean;
   readonly #memoryMegabytes: number;
   #kernel: ChildProcess | undefined;
   #bootCount = 0;
 
-  constructor(memoryMegabytes = 2_560) {
+  /** `namespace`: an existing one for the other end of its link, such as the hub of a test bed. */
+  constructor(memoryMegabytes = 2_560, namespace?: string) {
+    this.host = new Terminal(namespace ?? basename(this.folder), join(this.folder, 'host'));
+    this.#ownsNamespace = namespace === undefined;
     this.#memoryMegabytes = memoryMegabytes;
     mkdirSync(this.shared);
   }
@@ -57,15 +61,15 @@ export class Guest {
   }
 
   /** Creates the disks and the network, and boots for the first time. */
-  async start(): Promise<void> {
+  async start(image = guestImage): Promise<void> {
     const inFolder = (program: string, ...words: string[]) => run(program, words, commandMsMax, this.folder);
 
-    await inFolder('cp', '--sparse=always', await guestImage(), 'disk');
+    await inFolder('cp', '--sparse=always', await image(), 'disk');
     await inFolder('ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', 'key');
     await inFolder('mv', 'key.pub', this.shared);
     await inFolder('mke2fs', '-q', '-t', 'ext4', '-O', '^has_journal', '-d', this.shared, 'shared-disk', '2G');
 
-    await run('ip', ['netns', 'add', this.host.namespace]);
+    if (this.#ownsNamespace) await run('ip', ['netns', 'add', this.host.namespace]);
     configure(this.host.namespace, [
       'ip link set lo up',
       'ip tuntap add tap0 mode tap',
@@ -141,7 +145,7 @@ export class Guest {
   async remove(): Promise<void> {
     await this.powerOff();
 
-    if (this.#bootCount > 0) {
+    if (this.#ownsNamespace && this.#bootCount > 0) {
       await killProcessesIn(this.host.namespace);
       await run('ip', ['netns', 'delete', this.host.namespace]);
     }

@@ -1,11 +1,8 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { outcomeOf, run } from '../e2e/processes.ts';
+import { barePackages, sharedCache } from '../testBed/bareDebian.ts';
 import { aptOptions, cached, debianWith } from '../testBed/debianArchive.ts';
-
-/** All checkouts share the image, because it takes minutes to build. */
-const guestCache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'selfman/guest');
 
 /** The kernel of Debian 12 panics on processors with AMX. This one is also faster, because it needs no `ptrace`. */
 const kernelSuite = 'forky';
@@ -21,11 +18,17 @@ const guestPackages = [
   ...['postgresql', 'e2fsprogs'],
 ];
 
+const preparation = `
+ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/bin/npm
+ln -s ../lib/node_modules/npm/bin/npx-cli.js /usr/bin/npx
+echo SELFMAN_DATA=/var/lib/selfman >> /etc/environment
+systemctl disable postgresql.service`;
+
 /** Unpacks Debian's `user-mode-linux` with its libraries once, and returns the root folder in which it runs. */
 export async function kernelRoot(): Promise<string> {
   await installHostPackages();
 
-  return cached(guestCache, 'kernel', [kernelSuite], async (_scratch, result) => {
+  return cached(sharedCache, 'kernel', [kernelSuite], async (_scratch, result) => {
     const options = ['--variant=extract', '--include=user-mode-linux,base-files', ...aptOptions()];
     const source = `deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian ${kernelSuite} main`;
 
@@ -33,24 +36,44 @@ export async function kernelRoot(): Promise<string> {
   });
 }
 
-/** Builds the disk of a new server once, and returns its path. It has Debian, systemd and this Node, but no Selfman. */
-export async function guestImage(): Promise<string> {
-  const kernelModules = join(await kernelRoot(), 'usr/lib/uml/modules');
-  const setup = join(import.meta.dirname, 'setup.sh');
-  const inputs = [...guestPackages, process.version, ...readdirSync(kernelModules), readFileSync(setup, 'utf8')];
+/** Builds the disk of a prepared server once, and returns its path. It has Debian, systemd and this Node, but no Selfman. */
+export function guestImage(): Promise<string> {
+  return diskWith(guestPackages, [process.version, preparation], async (root) => {
+    await copyNode(root);
+    await runIn(root, preparation);
+  });
+}
 
-  return cached(guestCache, 'disk', inputs, async (scratch, result) => {
+/** The same for a new server, which has only Debian and sshd. */
+export function bareImage(): Promise<string> {
+  return diskWith(barePackages);
+}
+
+/** `inputs`: all on which the result of `prepare` depends. */
+async function diskWith(
+  packages: readonly string[],
+  inputs: readonly string[] = [],
+  prepare?: (root: string) => Promise<void>,
+): Promise<string> {
+  const kernelModules = join(await kernelRoot(), 'usr/lib/uml/modules');
+  const setup = readFileSync(join(import.meta.dirname, 'setup.sh'), 'utf8');
+  const allInputs = [...packages, ...inputs, ...readdirSync(kernelModules), setup];
+
+  return cached(sharedCache, 'disk', allInputs, async (scratch, result) => {
     const root = join(scratch, 'root');
     mkdirSync(root);
 
-    await run('tar', ['xf', await debianWith(guestCache, guestPackages), '--numeric-owner', '-C', root], buildMsMax);
-    await copyPrograms(root, kernelModules);
-
-    cpSync(setup, join(root, 'tmp/setup.sh'));
-    await run('unshare', ['--net', '--mount', 'chroot', root, 'sh', '-e', '/tmp/setup.sh'], buildMsMax);
+    await run('tar', ['xf', await debianWith(sharedCache, packages), '--numeric-owner', '-C', root], buildMsMax);
+    await run('cp', ['-a', `${kernelModules}/.`, join(root, 'usr/lib/modules')], buildMsMax);
+    await runIn(root, setup);
+    await prepare?.(root);
 
     await run('mke2fs', ['-q', '-t', 'ext4', '-E', 'lazy_itable_init=0', '-d', root, result, diskSize], buildMsMax);
   });
+}
+
+async function runIn(root: string, script: string): Promise<void> {
+  await run('unshare', ['--net', '--mount', 'chroot', root, 'sh', '-ec', script], buildMsMax);
 }
 
 async function installHostPackages(): Promise<void> {
@@ -64,15 +87,14 @@ async function installHostPackages(): Promise<void> {
   if (code !== 0) throw new Error(`The guest needs ${missing.join(', ')}. Run this as root:\n  ${line}\n${errors}`);
 }
 
-/** Copies Node, npm and the modules of the kernel. */
-async function copyPrograms(root: string, kernelModules: string): Promise<void> {
+/** Copies Node and npm. */
+async function copyNode(root: string): Promise<void> {
   const node = realpathSync(process.execPath);
   const npm = join(dirname(node), '../lib/node_modules/npm');
   if (!existsSync(npm)) throw new Error(`The guest gets npm from ${npm}, which is missing.`);
 
-  for (const folder of ['usr/lib/node_modules', 'usr/lib/modules']) mkdirSync(join(root, folder), { recursive: true });
+  mkdirSync(join(root, 'usr/lib/node_modules'), { recursive: true });
 
   await run('cp', [node, join(root, 'usr/bin/node')], buildMsMax);
   await run('cp', ['-a', npm, join(root, 'usr/lib/node_modules')], buildMsMax);
-  await run('cp', ['-a', `${kernelModules}/.`, join(root, 'usr/lib/modules')], buildMsMax);
 }

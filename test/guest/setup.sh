@@ -1,12 +1,8 @@
-# Runs once in the root of the guest's image, before its first boot.
-
-ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/bin/npm
-ln -s ../lib/node_modules/npm/bin/npx-cli.js /usr/bin/npx
+# Runs once in the root of each image of the guest, before its first boot.
 
 echo a > /etc/hostname
 printf '127.0.0.1 localhost\n127.0.1.1 a\n::1 localhost\n' > /etc/hosts
 echo 'nameserver 127.0.0.1' > /etc/resolv.conf
-echo SELFMAN_DATA=/var/lib/selfman >> /etc/environment
 
 # Without udev, systemd would wait for the device of a disk in fstab. The second disk has the public key of the test.
 cat > /etc/systemd/system/guest.service <<'END'
@@ -26,8 +22,5 @@ END
 printf 'AuthorizedKeysFile /mnt/key.pub\nStrictModes no\n' > /etc/ssh/sshd_config.d/guest.conf
 
 systemctl enable guest.service
-systemctl disable postgresql.service
 systemctl mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service fstrim.timer
 systemctl mask getty.target systemd-logind.service systemd-timesyncd.service
-
-rm /tmp/setup.sh

@@ -7,7 +7,6 @@ const buildMsMax = 1_800_000;
 
 /** Returns the path of a tar archive of a minimal Debian with these packages, which is built once. */
 export function debianWith(cache: string, names: readonly string[]): Promise<string> {
-  const sources = ['/etc/apt/sources.list', '/etc/apt/sources.list.d/debian.sources'].filter(existsSync);
   const options = [
     ...['--variant=essential', '--format=tar', `--include=${names.join()}`, '--dpkgopt=force-unsafe-io'],
     ...['doc', 'man', 'locale'].map((folder) => `--dpkgopt=path-exclude=/usr/share/${folder}/*.[gm][zo]`),
@@ -15,8 +14,13 @@ export function debianWith(cache: string, names: readonly string[]): Promise<str
   ];
 
   return cached(cache, 'debian', names, (_scratch, result) =>
-    run('mmdebstrap', [...options, 'bookworm', result, ...sources], buildMsMax),
+    run('mmdebstrap', [...options, 'bookworm', result, ...aptSources()], buildMsMax),
   );
+}
+
+/** Returns the files that name this machine's mirrors of Debian. */
+export function aptSources(): readonly string[] {
+  return ['/etc/apt/sources.list', '/etc/apt/sources.list.d/debian.sources'].filter(existsSync);
 }
 
 /** Returns the options that give `mmdebstrap` the local settings of apt. */

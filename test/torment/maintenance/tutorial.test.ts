@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { builtCommit } from '../../../bench/builtCommit.mjs';
 import { version } from '../../../src/httpApi/index.ts';
@@ -9,12 +8,14 @@ import { readme, root } from '../../testBed/checkout.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
 import type { Machine } from '../../testBed/machine.ts';
 import { packNext } from '../../testBed/nextVersion.ts';
+import { addMsMax, serversForTest, serversMsMax } from '../../testBed/serversForTest.ts';
 import { expectVersion, upgradeMsMax } from './maintainedBed.ts';
+import { blocksOf, tutorialBlocks } from './tutorialBlocks.ts';
 import { startWorld } from './tutorialWorld.ts';
 
-const places = { 'on each server': 'abc', 'on a': 'a', 'on b and c': 'bc', 'on your laptop': 'a' };
+const places = { 'on each server': 'abc', 'on a': 'a', 'on b and c': 'bc' };
 
-/** Returns a function that runs one line of the tutorial. */
+/** Returns a function that runs one line of a guide on a machine that is set up by hand. */
 function reader(world, tarball) {
   const environment = `env SELFMAN_DATA=./a NODE_EXTRA_CA_CERTS=${world.authorityFile}`;
   const invitations: string[] = [];
@@ -40,6 +41,48 @@ function reader(world, tarball) {
 
 const through = ({ address }: Machine) => `--cacert root.pem --resolve guests.example.org:443:${address}`;
 
+test('the tutorial leads from new servers to an application with a domain, backups and alerts', {
+  timeout: serversMsMax,
+}, async () => {
+  const bed = bedForTest();
+  const world = await startWorld(bed);
+  const { laptop, server, mirrorOptions } = await serversForTest(bed, ['a', 'b', 'c']);
+
+  for (const name of 'abc')
+    writeFiles(server(name).root, {
+      'etc/acme.pem': readFileSync(world.authorityFile, 'utf8'),
+      [`etc/systemd/system/selfman-${name}.service.d/acme.conf`]:
+        '[Service]\nEnvironment=NODE_EXTRA_CA_CERTS=/etc/acme.pem\n',
+    });
+
+  const run = (line: string) => {
+    if (line.startsWith('curl')) return eventually(() => bed.clients.run(`${line} ${through(bed.first)}`), 120_000);
+
+    return laptop.run(line.startsWith('selfman machine add') ? `${line} ${mirrorOptions}` : line, addMsMax);
+  };
+
+  for (const { language, heading, body } of tutorialBlocks('2. Form a system', world)) {
+    if (language !== 'sh') writeFiles(laptop.home, { [heading!]: body });
+    else for (const line of body.split('\n')) await run(line);
+  }
+
+  const guestsAt = (name: string) =>
+    bed.clients.run(`curl --fail https://guests.example.org/ ${through(bed.machine(name))}`);
+  expect(await laptop.run('selfman backups')).toContain('guests.web');
+  expect(world.calls()).toContain('/ping');
+
+  await server('b').powerOff();
+  for (const name of 'ac') expect(await guestsAt(name)).toBe('ada\n');
+  await eventually(async () => expect(world.calls()).toMatch(/Peer b is dead/));
+
+  server('b').powerOn();
+  await eventually(async () => expect(world.calls()).toMatch(/resolved.*Peer b/i), 120_000);
+
+  await laptop.run(`selfman upgrade ${await packNext(bed.folder, { version: '9.0.0' })}`, addMsMax);
+  for (const name of 'abc') expect(await laptop.on(name, 'selfman --version')).toBe('9.0.0\n');
+  expect(await guestsAt('a')).toBe('ada\n');
+});
+
 const starts = [
   {
     from: 'this build',
@@ -56,22 +99,20 @@ const starts = [
 ];
 
 test.each(starts)(
-  'the tutorial leads from $from to an application with a domain, backups and alerts',
+  'the tutorial works on machines that were set up by hand from $from',
   { timeout: testMsMax },
   async ({ checkout, to, next }) => {
     const bed = bedForTest();
     const world = await startWorld(bed);
     const run = reader(world, await bed.pack(checkout()));
 
-    const tutorial = readFileSync(join(root, 'docs/operate/tutorial.md'), 'utf8')
-      .replaceAll('203.0.113.7', bed.first.host)
-      .replace(/https:\S+s3\.example\.org\S+/, world.repository)
-      .replaceAll('https://example.org', world.receiver)
-      .replace('--email', `--directory ${world.directory} --email`);
+    const byHand = blocksOf('run.md', 'Set up servers by hand', 'Start');
 
-    for (const [, language, heading, body] of tutorial.matchAll(/^```(\w+)\n\S+ (.*)\n([\s\S]*?)\n```$/gm)) {
-      if (language !== 'sh') writeFiles(bed.first.home, { [heading]: body });
-      else for (const name of places[heading]) for (const line of body.split('\n')) await run(bed.machine(name), line);
+    for (const { language, heading, body } of [...byHand, ...tutorialBlocks('3. Deploy an application', world)]) {
+      const lines = body.replaceAll('203.0.113.7', bed.first.host).split('\n');
+
+      if (language !== 'sh') writeFiles(bed.first.home, { [heading!]: body });
+      else for (const name of places[heading ?? 'on a']) for (const line of lines) await run(bed.machine(name), line);
     }
 
     const guestsAt = (machine: Machine) =>

@@ -1,0 +1,56 @@
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { writeFiles } from '../../containers/projects.ts';
+import { Registry } from '../../containers/registry.ts';
+import { testImage } from '../../containers/testImages.ts';
+import { Guest, guestAddress, hostAddress, retried } from '../../guest/guest.ts';
+import { bareImage } from '../../guest/guestImage.ts';
+import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';
+import { readme, root } from '../../testBed/checkout.ts';
+import { addMsMax, serversForTest, serversMsMax } from '../../testBed/serversForTest.ts';
+
+const shop = {
+  'compose.yaml': 'services:\n  web: { build: ., ports: ["80"], volumes: ["data:/data"] }\nvolumes: { data: {} }\n',
+  Dockerfile: 'FROM busybox\nRUN printf open > /www/index.html\n',
+};
+
+test('the first lines of the README deploy a Compose file on a new guest and two new servers', {
+  timeout: serversMsMax,
+}, async () => {
+  const bed = bedForTest();
+  const registry = await new Registry(bed).start();
+  await registry.push(await testImage('busybox'), 'busybox');
+
+  const { laptop, mirror, mirrorOptions } = await serversForTest(bed, ['b', 'c'], join(root, 'bin/selfman.js'));
+  const guest = new Guest(2_560, bed.network.hub);
+  onTestFinished(() => guest.remove(), testMsMax);
+
+  await guest.start(bareImage);
+  await guest.run(`
+    ip route add default via ${hostAddress}
+    echo 'AuthorizedKeysFile /mnt/key.pub .ssh/authorized_keys' > /etc/ssh/sshd_config.d/0.conf
+    systemctl reload ssh`);
+  await guest.writeFiles('/', mirror.settings);
+  await guest.writeFiles('.ssh', { authorized_keys: laptop.publicKey });
+  await laptop.meet('a', guestAddress);
+
+  const hub = `[[registry]]\nprefix = "docker.io"\nlocation = "${registry.address}"\ninsecure = true`;
+  for (const name of 'abc')
+    await laptop.on(
+      name,
+      `mkdir -p /etc/containers/registries.conf.d; echo '${hub}' > /etc/containers/registries.conf.d/hub.conf`,
+    );
+
+  console.log(await laptop.run(`${readme('selfman machine add')} ${mirrorOptions}`, addMsMax));
+
+  writeFiles(join(laptop.home, 'shop'), shop);
+  await laptop.run(`env --chdir shop ${readme('selfman deploy --domain')}`, addMsMax);
+
+  for (const address of [guestAddress, bed.machine('b').address, bed.machine('c').address]) {
+    const page = await retried(() => laptop.run(`curl --fail --header 'Host: shop.example.org' http://${address}/`));
+    expect(page).toBe('open');
+  }
+
+  // The build may have run on another machine.
+  expect(await laptop.run('selfman status')).not.toMatch(/apt install/);
+});
