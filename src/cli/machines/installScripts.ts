@@ -81,9 +81,10 @@ cd /
 
 printf %s ${shellWord(command)} > ${commandFile}.draft
 chmod 755 ${commandFile}.draft
+sync ${commandFile}.draft
 ${publish(programFolder, sha256)}
 mv ${commandFile}.draft ${commandFile}
-sync`;
+sync --file-system ${installFolder} ${commandFile}`;
 }
 
 /** dpkg keeps a package that another one needs, and reports that as a failure. */
@@ -112,7 +113,7 @@ function publish(folder: string, sha256: string): string {
   return `
 echo ${sha256} > ${draft}/${hashFileName}
 rm -f ${folder}/${hashFileName}
-sync
+sync --file-system ${draft}
 rm -rf ${folder}
 mv ${draft} ${folder}`;
 }

@@ -3,6 +3,7 @@ import { type FolderNote, notePathIn } from '../../peer/folder/index.ts';
 import { unitNameOf } from '../setup/unitFile.ts';
 import { debianPackages } from './debianPackages.ts';
 import { commandFile, dataFolder, hashFileName, lockFile, nodeFolder, programFolder } from './layout.ts';
+import { stepSecondsMax } from './limits.ts';
 import type { RemoteShell } from './remoteShell.ts';
 
 /** The state of a machine, as far as it decides what `machine add` and `machine remove` do. */
@@ -59,7 +60,7 @@ export async function survey(shell: RemoteShell): Promise<Survey> {
   if (!first.isChanging) return first;
 
   console.log(`${shell.label}: waiting for a step of an earlier run`);
-  await shell.change('true');
+  await shell.read(`flock --wait ${stepSecondsMax} ${lockFile} true`);
   return parseSurvey(await shell.read(script));
 }
 
