@@ -29,7 +29,7 @@ const nodePackage = 'nodejs=24';
 export async function startMirror({ clients, network }: TestBed): Promise<Mirror> {
   const url = `http://${network.hubAddress}:${port}`;
   const sites = {
-    debian: await debianRepository(debianPackages),
+    debian: await debianRepository([...debianPackages, 'sudo']),
     npm: await npmSite(`${url}/npm`),
     node: await nodeSite(),
   };
@@ -38,7 +38,9 @@ export async function startMirror({ clients, network }: TestBed): Promise<Mirror
   mkdirSync(folder);
   for (const [name, path] of Object.entries(sites)) symlinkSync(path, join(folder, name));
 
-  clients.spawn(`busybox httpd -f -p ${network.hubAddress}:${port} -h ${folder}`);
+  clients.spawn(
+    `/usr/bin/python3 -m http.server --bind ${network.hubAddress} --directory ${folder} ${port} 2> mirror.log`,
+  );
   await eventually(() => clients.run(`curl --fail --silent --head ${url}/debian/Packages`));
 
   return {

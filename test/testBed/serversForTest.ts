@@ -49,5 +49,7 @@ export async function serversForTest(bed: TestBed, names: readonly string[], pro
 }
 
 function reportOf(laptop: Laptop, name: string): Promise<string> {
-  return laptop.on(name, `echo The journal of ${name}:; journalctl --lines 60 --output cat`).catch(String);
+  return laptop
+    .on(name, `echo The journal of ${name}:; journalctl --unit 'selfman-*' --lines 60 --output cat`)
+    .catch(String);
 }

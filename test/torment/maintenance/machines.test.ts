@@ -8,7 +8,8 @@ import { eventually } from '../../testBed/dataChecks.ts';
 import type { Laptop } from '../../testBed/laptop.ts';
 import { addMsMax, serversForTest, serversMsMax } from '../../testBed/serversForTest.ts';
 
-const all = 'root@a.example.org root@b.example.org root@c.example.org';
+const addAda = 'useradd --create-home --password "*" ada; cp -r .ssh ~ada; chown -R ada ~ada';
+const installSudo = 'apt-get update; apt-get install --yes sudo';
 
 /** Returns the output of a command that must fail. */
 function failureOf(laptop: Laptop, line: string): Promise<string> {
@@ -49,8 +50,10 @@ test('a machine that does not qualify stops the command before any machine chang
     expect(output).toContain('Nothing was changed on any machine.');
   };
 
-  await laptop.on('b', 'useradd --create-home --password "*" ada; cp -r .ssh ~ada; chown -R ada ~ada');
+  await laptop.on('b', addAda);
   await expectRefusal('ada@b.example.org', /ada@b.example.org: The user is not root, and the machine has no sudo/);
+  await laptop.on('b', installSudo);
+  await expectRefusal('ada@b.example.org', /sudo asks this user for a password/);
 
   await laptop.on('b', 'systemd-run --socket-property ListenStream=80 --unit web /bin/true');
   await expectRefusal('root@b.example.org', /root@b.example.org: Port 80 is in use/);
@@ -73,7 +76,8 @@ test('machine add completes after interruptions, and machine remove keeps the da
 }, async () => {
   const bed = bedForTest();
   const { laptop, server, mirror, mirrorOptions } = await serversForTest(bed, ['a', 'b', 'c']);
-  const add = `selfman machine add ${all} ${mirrorOptions}`;
+  const add = `selfman machine add root@a.example.org ada@b.example.org:22 root@c.example.org -i key ${mirrorOptions}`;
+  await laptop.on('b', `${addAda}; ${installSudo}; echo 'ada ALL=NOPASSWD: ALL' > /etc/sudoers.d/ada`);
 
   // The laptop goes away while dpkg works, and one server loses its power.
   await interrupt(laptop, add, () => server('b').has('usr/bin/bwrap'));
