@@ -86,6 +86,8 @@ export class Guest {
     const options = [
       ...[`mem=${this.#memoryMegabytes}M`, 'seccomp=on', 'uml_dir=/tmp', 'ubd0=/run/disk', 'ubd1r=/run/shared-disk'],
       ...['root=/dev/ubda', 'rw'],
+      // This kernel corrupts its memory when a process with an io_uring forks, as Node 24 does.
+      'sysctl.kernel.io_uring_disabled=2',
       ...['vec0:transport=tap,ifname=tap0', 'con=null', 'con0=null,fd:1', 'fstab=no'],
     ];
 
