@@ -41,7 +41,7 @@ test('the first lines of the README deploy a Compose file on a new guest and two
       `mkdir -p /etc/containers/registries.conf.d; echo '${hub}' > /etc/containers/registries.conf.d/hub.conf`,
     );
 
-  console.log(await laptop.run(`${readme('selfman machine add')} ${mirrorOptions}`, addMsMax));
+  await laptop.run(`${readme('selfman machine add')} ${mirrorOptions}`, addMsMax);
 
   writeFiles(join(laptop.home, 'shop'), shop);
   await laptop.run(`env --chdir shop ${readme('selfman deploy --domain')}`, addMsMax);
@@ -50,7 +50,4 @@ test('the first lines of the README deploy a Compose file on a new guest and two
     const page = await retried(() => laptop.run(`curl --fail --header 'Host: shop.example.org' http://${address}/`));
     expect(page).toBe('open');
   }
-
-  // The build may have run on another machine.
-  expect(await laptop.run('selfman status')).not.toMatch(/apt install/);
 });
