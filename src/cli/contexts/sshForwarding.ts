@@ -29,6 +29,8 @@ const forwards = new Map<string, Promise<HostAndPort>>();
 export function sshOptions({ destination, port, identity }: SshRoute): readonly string[] {
   return [
     ...['-o', `ConnectTimeout=${sshConnectSecondsMax}`, '-o', `ServerAliveInterval=${sshAliveSeconds}`],
+    // A command in the user's settings would be in the way of ours.
+    ...['-o', 'RemoteCommand=none'],
     ...(port === undefined ? [] : ['-p', String(port)]),
     ...(identity === undefined ? [] : ['-i', identity]),
     ...['--', destination],

@@ -64,7 +64,9 @@ async function surveyAll(shells: readonly RemoteShell[]): Promise<{ machines: Su
     console.log(`Checking ${shell.label} ...`);
 
     try {
-      machines.push({ label: shell.label, survey: await survey(shell) });
+      const found = await survey(shell);
+      await shell.checkForwarding();
+      machines.push({ label: shell.label, survey: found });
     } catch (error) {
       failures.push(messageOf(error));
     }

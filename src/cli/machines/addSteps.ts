@@ -39,7 +39,9 @@ export function peerSteps(shell: RemoteShell, plan: MachinePlan, system: Managed
 
   switch (plan.peer) {
     case 'create':
-      return [{ text: `create a system, and ${start}`, run: () => shell.change(createScript(plan)) }];
+      return [
+        { text: `create a system at ${plan.address}, and ${start}`, run: () => shell.change(createScript(plan)) },
+      ];
     case 'join':
       return [{ text: `join the system, and ${start}`, run: () => join(shell, plan, system) }];
     case 'start':

@@ -18,6 +18,11 @@ const download = `${installFolder}/archive.tar.gz`;
 /** While this file exists, the package of PostgreSQL creates and starts no server of its own. */
 const postgresSettings = '/etc/postgresql-common/createcluster.d/selfman.conf';
 
+/** Ubuntu's `needrestart` would restart services after the upgrade of a library, also a running peer. */
+const unattended = 'export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1';
+/** dpkg keeps an edited file of settings, and does not ask. */
+const keepSettings = ['--force-confdef', '--force-confold'];
+
 const command = `#!/bin/sh
 export PATH="${nodeFolder}/bin:$PATH" SELFMAN_DATA="\${SELFMAN_DATA:-${dataFolder}}"
 exec sh ${programFolder}/bin/selfman.js "$@"
@@ -25,17 +30,25 @@ exec sh ${programFolder}/bin/selfman.js "$@"
 
 /** Fails instead of removing a package that is in the way. */
 export function packagesScript(names: readonly string[]): string {
-  const options = `-o DPkg::Lock::Timeout=${aptLockSecondsMax} --yes --fix-broken --no-remove --no-install-recommends`;
-  const install = `apt-get install ${options} ${names.join(' ')}`;
+  const options = [
+    `-o DPkg::Lock::Timeout=${aptLockSecondsMax}`,
+    ...keepSettings.map((option) => `-o DPkg::Options::=${option}`),
+    '--yes --fix-broken --no-remove --no-install-recommends',
+  ].join(' ');
 
   return `
-export DEBIAN_FRONTEND=noninteractive
+${unattended}
+add() {
+  apt-get install ${options} --simulate "$@" | awk '$1 == "Inst" && $3 ~ /^[(]/ { print $2 }' >> ${addedPackagesFile}
+  apt-get install ${options} "$@"
+}
+
 mkdir -p ${installFolder} "$(dirname ${postgresSettings})"
 echo 'create_main_cluster = false' > ${postgresSettings}
 trap 'rm -f ${postgresSettings}' EXIT
 
 # After a power loss apt needs this first. It then repairs what dpkg alone cannot.
-[ -z "$(ls /var/lib/dpkg/updates)" ] || dpkg --configure --pending || true
+[ -z "$(ls /var/lib/dpkg/updates)" ] || dpkg ${keepSettings.join(' ')} --configure --pending || true
 
 # apt does not wait for the lock of its lists.
 end=$(($(date +%s) + ${aptLockSecondsMax}))
@@ -47,8 +60,12 @@ until said=$(apt-get update 2>&1); do
 done
 echo "$said"
 
-${install} --simulate | awk '$1 == "Inst" && $3 ~ /^[(]/ { print $2 }' >> ${addedPackagesFile}
-${install}`;
+# apt adds missing dependencies only if no package is named, and unpacks a torn package again only if it is named.
+add || true
+torn=$(dpkg-query --show --showformat '\${db:Status-Abbrev} \${binary:Package}\\n' | awk '$1 ~ /^i(H|.R)/ { print $2 }')
+[ -z "$torn" ] || add --reinstall $torn
+
+add ${names.join(' ')}`;
 }
 
 export function nodeScript({ url, sha256 }: NodeArchive): string {
@@ -87,10 +104,18 @@ mv ${commandFile}.draft ${commandFile}
 sync --file-system ${installFolder} ${commandFile}`;
 }
 
-/** dpkg keeps a package that another one needs, and reports that as a failure. */
+/** dpkg keeps a package that another one needs, and reports that as a failure. It does not wait for its lock. */
 export const removePackagesScript = `
-export DEBIAN_FRONTEND=noninteractive
-[ ! -s ${addedPackagesFile} ] || sort -u ${addedPackagesFile} | xargs dpkg --remove || true
+${unattended}
+end=$(($(date +%s) + ${aptLockSecondsMax}))
+until [ ! -s ${addedPackagesFile} ] || said=$(sort -u ${addedPackagesFile} | xargs dpkg --remove 2>&1); do
+  echo "$said"
+  if echo "$said" | grep -q 'dependency problems - not removing'; then break; fi
+  echo "$said" | grep -q 'locked by another process'
+  [ "$(date +%s)" -lt $end ]
+  sleep 5
+done
+
 if grep -qs ${programFolder} ${commandFile}; then rm ${commandFile}; fi
 rm -rf ${installFolder}`;
 

@@ -8,6 +8,7 @@ test.each([
   [loginCodes.ssh, 'ada@a.example.org: Permission denied (publickey).\r\n', /\(publickey\)\. Check the user/],
   [loginCodes.ssh, 'ssh: connect to host a port 2222: Connection refused\r\n', /Connection refused\. Check that/],
   [loginCodes.ssh, '', /the connection has ended/],
+  [loginCodes.otherUser, '', /does not let root log in/],
   [loginCodes.sudoRefuses, '', /NOPASSWD/],
 ])('exit code %i with %j is explained', (code, errors, explanation) => {
   expect(loginFailure(route, code, errors)).toMatch(explanation);

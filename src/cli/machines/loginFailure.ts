@@ -1,14 +1,16 @@
 import { shellWord } from '../../base/index.ts';
 import type { SshRoute } from '../contexts/sshForwarding.ts';
 
-/** The exit codes that mean that a command has not run as root. The first is that of `ssh` itself. */
-export const loginCodes = { ssh: 255, noSudo: 90, sudoRefuses: 91 } as const;
+/** The exit codes that mean that a command has not run as root. The first two are those of `ssh` and of cloud-init. */
+export const loginCodes = { ssh: 255, otherUser: 142, noSudo: 90, sudoRefuses: 91 } as const;
 
 /** Explains why a command has not run as root on a machine. Undefined if the exit code is that of the command. */
 export function loginFailure(route: SshRoute, code: number, errors: string): string | undefined {
   switch (code) {
     case loginCodes.ssh:
       return sshFailure(route, errors);
+    case loginCodes.otherUser:
+      return 'Its image does not let root log in. Name the user of that image, such as admin, debian or ubuntu.';
     case loginCodes.noSudo:
       return 'The user is not root, and the machine has no sudo. Log in as root, or install sudo for this user.';
     case loginCodes.sudoRefuses:

@@ -62,16 +62,15 @@ export class ManagedSystem {
     storeLogin(withMachine(this.#login, http, route), this.context);
   }
 
-  /** `others`: the addresses of the remaining peers, for a login that knows none of them. */
-  removeRoute(http: string, others: readonly string[]): void {
+  /**
+   * `others`: the addresses of the remaining peers, for a login that knows none of them. The route stays, so that a
+   * later command can delete what is left on the machine.
+   */
+  removeContact(http: string, others: readonly string[]): void {
     const login = this.#login;
     const contacts = login.contacts.filter((one) => one !== http);
-    const routes = Object.entries(login.ssh ?? {}).filter(([host]) => host !== splitAddress(http).host);
 
-    storeLogin(
-      { ...login, contacts: contacts.length > 0 ? contacts : others, ssh: Object.fromEntries(routes) },
-      this.context,
-    );
+    storeLogin({ ...login, contacts: contacts.length > 0 ? contacts : others }, this.context);
   }
 
   get #login(): StoredLogin {

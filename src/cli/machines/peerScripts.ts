@@ -8,6 +8,7 @@ import { connectSecondsMax, startSecondsMax } from './limits.ts';
 export interface PeerPlace {
   readonly name: string;
   readonly address: string;
+  readonly hasIpv6: boolean;
 }
 
 export function createScript(peer: PeerPlace): string {
@@ -36,7 +37,10 @@ export function uninstallScript(name: string): string {
   return `[ ! -e ${unitFolder}/${shellWord(unitNameOf(name))} ] || selfman service --data ${dataFolder} --uninstall`;
 }
 
-export const deleteDataScript = `rm -rf --one-file-system ${dataFolder}`;
+/** The folder may be a mount point, or a link to one. */
+export const deleteDataScript = `
+[ ! -d ${dataFolder} ] || find ${dataFolder}/ -xdev -mindepth 1 -delete
+rmdir ${dataFolder} 2> /dev/null || true`;
 
 /** Prints the certificate of the system, and the line with which a new admin logs in. */
 export function loginScript(user: string): string {
@@ -87,8 +91,8 @@ done`;
 }
 
 /** A listener for IPv6 accepts IPv4 too, but fails on a machine without IPv6. */
-function ingressOption({ address }: PeerPlace): string {
-  const host = address.includes(':') ? '::' : '0.0.0.0';
+function ingressOption({ hasIpv6 }: PeerPlace): string {
+  const host = hasIpv6 ? '::' : '0.0.0.0';
 
   return `--ingress ${shellWord(ingressPorts.map((port) => formatAddress({ host, port })).join())}`;
 }

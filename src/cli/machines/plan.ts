@@ -67,7 +67,7 @@ function systemOf({ note }: Survey): string | undefined {
 
 /** A member keeps its software: only `selfman upgrade` replaces that safely. */
 function machinePlan(survey: Survey, role: 'create' | 'join', node: NodeArchive, programHash: string): MachinePlan {
-  const { name, address, command, missingPackages, isRunning } = survey;
+  const { name, address, hasIpv6, command, missingPackages, isRunning } = survey;
   const isMember = systemOf(survey) !== undefined;
   const keepsSoftware = isMember && command !== 'missing';
   const ofMember = isRunning ? 'keep' : 'start';
@@ -75,6 +75,7 @@ function machinePlan(survey: Survey, role: 'create' | 'join', node: NodeArchive,
   return {
     name,
     address: address!,
+    hasIpv6,
     packages: missingPackages,
     node: keepsSoftware || survey.nodeHash === node.sha256 ? undefined : node,
     needsProgram: !keepsSoftware && (survey.programHash !== programHash || command === 'missing'),

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { shellWord } from '../../base/index.ts';
 import { type SshRoute, sshOptions } from '../contexts/sshForwarding.ts';
 import { Exit } from '../exit.ts';
-import { lockFile, logFile } from './layout.ts';
+import { lockFile, logFile, peerPort } from './layout.ts';
 import { logLinesMax, outputLengthMax, stepSecondsMax } from './limits.ts';
 import { loginCodes, loginFailure } from './loginFailure.ts';
 import { textOfTarget } from './target.ts';
@@ -52,6 +52,22 @@ export class RemoteShell {
     const locked = ['flock', '--close', '--wait', String(stepSecondsMax), lockFile];
 
     await this.#run([...locked, 'sh', '-c', logged, 'sh', ...wordsOf(script)], input);
+  }
+
+  /** Later commands need forwarded ports. The server tells a refusal from a port without a listener. */
+  async checkForwarding(): Promise<void> {
+    const ssh = spawn('ssh', ['-o', 'ControlPath=none', '-W', `localhost:${peerPort}`, ...sshOptions(this.route)], {
+      stdio: ['ignore', 'ignore', 'pipe'],
+      timeout: commandMsMax,
+    });
+    const errors = tailOf(ssh.stderr);
+    await once(ssh, 'close');
+
+    if (errors().includes('administratively prohibited'))
+      throw new Exit(
+        1,
+        `${this.label}: Its SSH forwards no ports. Set AllowTcpForwarding yes, and use a key without restrict.`,
+      );
   }
 
   async #run(words: readonly string[], input?: string | Uint8Array): Promise<string> {

@@ -33,7 +33,7 @@ export async function removeMachine(name: string, flags: RemoveFlags): Promise<v
   await runSteps(name, [...cleanUpSteps(shell, name, flags)]);
 
   const others = status.peers.filter((one) => one.name !== name && one.status === 'alive');
-  system.removeRoute(
+  system.removeContact(
     peer.http,
     others.map(({ http }) => http),
   );

@@ -18,6 +18,11 @@ test('a peer keeps its name, and runs only under its own unit', () => {
   expect(parseSurvey(`${output}running selfman-a.service\n`).isRunning).toBe(true);
 });
 
+test('a machine has IPv6 by any address for other machines', () => {
+  expect(parseSurvey('addresses 203.0.113.7 2001:db8::7').hasIpv6).toBe(true);
+  expect(parseSurvey('addresses 203.0.113.7 fe80::7').hasIpv6).toBe(false);
+});
+
 test.each([
   ['203.0.113.7 203.0.113.8', '203.0.113.7'],
   ['127.0.0.1 203.0.113.8', '203.0.113.8'],

@@ -14,6 +14,8 @@ export interface Survey {
   readonly architecture: string;
   /** The address of its own at which SSH has reached it, or another one if that is local. */
   readonly address: string | undefined;
+  /** It has an address of IPv6 that other machines may reach. */
+  readonly hasIpv6: boolean;
   readonly hasApt: boolean;
   readonly hasSystemd: boolean;
   readonly missingPackages: readonly string[];
@@ -73,11 +75,13 @@ export function parseSurvey(output: string): Survey {
 
   const note = attempt(() => JSON.parse(last('note') ?? '') as FolderNote);
   const name = note?.name ?? (last('hostname') ?? '').replaceAll(/[^A-Za-z0-9._-]/g, '-');
+  const addresses = last('addresses')?.split(/\s+/).filter(isForOtherMachines) ?? [];
 
   return {
     name,
     architecture: last('architecture') ?? 'unknown',
-    address: last('addresses')?.split(/\s+/).find(isForOtherMachines),
+    address: addresses[0],
+    hasIpv6: addresses.some((address) => address.includes(':')),
     hasApt: last('apt') === 'yes',
     hasSystemd: last('systemd') === 'yes',
     missingPackages: debianPackages.filter((one) => !all('installed').includes(one)),

@@ -59,6 +59,9 @@ test('a machine that does not qualify stops the command before any machine chang
   await expectRefusal('root@b.example.org', /root@b.example.org: Port 80 is in use/);
   await expectRefusal('root@a.example.org:22', /Name each machine once/);
 
+  await laptop.on('c', 'echo AllowTcpForwarding no > /etc/ssh/sshd_config.d/closed.conf; systemctl restart ssh');
+  await expectRefusal('root@c.example.org', /root@c.example.org: Its SSH forwards no ports/);
+
   await laptop.on('c', 'rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh');
   await expectRefusal('root@c.example.org', /root@c.example.org: Its host key differs .* ssh-keygen -f /);
 
@@ -124,6 +127,7 @@ test('machine add completes after interruptions, and machine remove keeps the da
   expect(parts.map((path) => server('a').has(path))).toEqual([false, true, true, true]);
   expect(await failureOf(laptop, add)).toContain('belongs to a peer that has left');
 
+  await laptop.run('selfman machine remove b');
   await laptop.run('selfman machine remove b --delete-data --remove-packages');
   expect(parts.map((path) => server('b').has(path.replace('-a.', '-b.')))).toEqual([false, false, false, false]);
   await laptop.on('b', 'systemctl is-active ssh');
