@@ -10,16 +10,20 @@ import { readme, root } from '../../testBed/checkout.ts';
 import { addMsMax, serversForTest, serversMsMax } from '../../testBed/serversForTest.ts';
 
 const shop = {
-  'compose.yaml': 'services:\n  web: { build: ., ports: ["80"], volumes: ["data:/data"] }\nvolumes: { data: {} }\n',
+  'compose.yaml': `services:
+  web: { build: ., ports: ['80'], volumes: [data:/data] }
+  db: { image: 'pgvector/pgvector:pg17', environment: { POSTGRES_USER: shop, POSTGRES_PASSWORD: top } }
+volumes: { data: {} }`,
   Dockerfile: 'FROM busybox\nRUN printf open > /www/index.html\n',
 };
 
-test('the first lines of the README deploy a Compose file on a new guest and two new servers', {
+test('the first lines of the README deploy a Compose file on a new guest and two new servers, and a laptop enters it', {
   timeout: serversMsMax,
 }, async () => {
   const bed = bedForTest();
   const registry = await new Registry(bed).start();
   await registry.push(await testImage('busybox'), 'busybox');
+  await registry.push(await testImage('pgvector'), 'pgvector/pgvector:pg17');
 
   const { laptop, mirror, mirrorOptions } = await serversForTest(bed, ['b', 'c'], join(root, 'bin/selfman.js'));
   const guest = new Guest(2_560, bed.network.hub);
@@ -50,4 +54,14 @@ test('the first lines of the README deploy a Compose file on a new guest and two
     const page = await retried(() => laptop.run(`curl --fail --header 'Host: shop.example.org' http://${address}/`));
     expect(page).toBe('open');
   }
+
+  expect(await laptop.run('selfman exec shop.web <<END\ncat /www/index.html\nEND')).toBe('open');
+
+  const proxy = laptop.spawn('selfman proxy shop.db');
+  onTestFinished(() => void proxy.kill());
+  let output = '';
+  for (const stream of [proxy.stdout, proxy.stderr]) stream.on('data', (chunk) => (output += chunk));
+
+  await expect.poll(() => output, { timeout: testMsMax }).toMatch(/^postgres.*\n/m);
+  expect(await laptop.run(`psql -XAtw ${/^postgres.*/m.exec(output)![0]} -c 'select user'`)).toBe('shop\n');
 });

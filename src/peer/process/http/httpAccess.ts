@@ -10,6 +10,7 @@ import { type Operation, reply } from '../operations/operation.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
 import { clientHostOf, isFromPeer, publicClientOf } from './connectionOrigin.ts';
 import { keyOfText } from './keyText.ts';
+import { takeTurn } from './requestTurns.ts';
 import { admitToken, tokenLoginIn, tokenOf } from './tokenAccess.ts';
 
 type Accessed = Context<{ Variables: { rights: Rights | undefined } }>;
@@ -101,8 +102,7 @@ async function refusalOfToken(
   const { incoming, outgoing } = context.env as HttpBindings;
   const client = publicClientOf(incoming.socket);
 
-  // A pipelined request has no socket yet. Many of them would be checked before the first failure counts.
-  if (client !== undefined && (client.isBlocked || outgoing.socket === null)) {
+  if (client !== undefined && (!(await takeTurn(incoming.socket, outgoing)) || client.isBlocked)) {
     const headers = { 'retry-after': String(loginWindowMs / 1_000), connection: 'close' };
     return context.text('Too many logins from this address have failed. Try again in a minute.\n', 429, headers);
   }
