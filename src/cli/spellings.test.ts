@@ -52,7 +52,7 @@ test.each([
   ['lead?peer=b&lose-commits', ['apps promote shop.db b --lose-commits', 'apps lead shop db b --lose-commits']],
   ['DELETE /app-data/shop/db', ['apps delete-data shop.db', 'apps delete-data shop db']],
   ['/shop/scale?service=web&instances=2-3', ['scale shop.web=2-3', 'scale shop.web 2-3', 'scale shop web=2-3']],
-  ['/shop/run?command=ls&input=&service=web', ['run shop.web -- ls', 'run --service web shop -- ls']],
+  ['/shop/run?command=ls&service=web&input=', ['run shop.web -- ls', 'run --service web shop -- ls']],
   ['shop has no logs of web.3', ['logs shop.web.3', 'logs shop web.3']],
   ['/shop/db/restore?at=', ['backups restore --database shop.db --at 1m', 'restore --database shop.db --at 1m']],
   ['/shop/web/restore-folder?', ['backups restore --folder shop.web --at 1m', 'restore --folder shop.web --at 1m']],

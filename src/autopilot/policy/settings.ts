@@ -35,8 +35,8 @@ export interface Settings {
   readonly authority: Readonly<Record<Axis, Authority>>;
   /** Public services without a domain get a name below this one. */
   readonly baseDomain?: string;
-  /** `public`: the ingress passes commands with a token on to its peer. Missing: private. */
-  readonly commands?: 'private' | 'public';
+  /** `public`: the ingress passes commands with a token on to its peer. */
+  readonly commands: 'private' | 'public';
   /** Regular backups; undefined: none. */
   readonly backup: BackupPolicy | undefined;
   /** The URL that is called when an alert fires or is resolved; undefined: none. */
@@ -90,6 +90,7 @@ export const defaultSettings: Settings = {
   instancesMax: 100,
   instanceBytesMax: 1024 * 1024 * mebibyte,
   scriptBudgetMs: 1_000,
+  commands: 'private',
   authority: { configure: 'act', heal: 'act', tune: 'act', protect: 'act' },
   backup: undefined,
   alertWebhook: undefined,
