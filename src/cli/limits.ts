@@ -129,3 +129,5 @@ export const proxyConnectionsMax = 1_000;
 export const proxyConnectMsMax = 5_000;
 /** The input of a command is sent in pieces of about this size at most. Peers accept twice as much. */
 export const inputPieceBytes = 512 * 1024;
+/** After the loss of input, the time in which the end of the command or of its peer may still give the reason. */
+export const lostInputWaitMs = 2_000;

@@ -124,18 +124,18 @@ test('systemd accepts the unit, whose command starts the peer, also with odd cha
 test.each([
   [
     'bash',
-    'source <(selfman completion bash); at() { COMP_WORDS=(selfman "$@"); COMP_CWORD=$#; _selfman; echo $COMPREPLY; }; at user a; at ca rotate --c',
+    'source <(selfman completion bash); at() { COMP_WORDS=(selfman "$@"); COMP_CWORD=$#; _selfman; echo $COMPREPLY; }; at user a; at ca rotate --con',
   ],
   [
     'zsh',
-    `selfman completion zsh > z; zsh -c 'source ./z; _selfman_choices user a; _selfman_choices ca rotate --c' | grep -oE '\\<add|--ca'`,
+    `selfman completion zsh > z; zsh -c 'source ./z; _selfman_choices user a; _selfman_choices ca rotate --con' | grep -oE '\\<add|--context'`,
   ],
   [
     'fish',
-    `selfman completion fish > f; fish -c 'source f; function selfman; end; complete -C "selfman user a"; complete -C "selfman ca rotate --c"'`,
+    `selfman completion fish > f; fish -c 'source f; function selfman; end; complete -C "selfman user a"; complete -C "selfman ca rotate --con"'`,
   ],
 ])('%s completes commands and options', async (_, line) => {
-  expect(await shell(line)).toMatchObject({ code: 0, out: 'add\n--ca\n' });
+  expect(await shell(line)).toMatchObject({ code: 0, out: 'add\n--context\n' });
 });
 
 test.each(['status', 'ring', 'replicas', 'loops', 'policy', 'apps', 'user list', 'certificate list'])(

@@ -2,7 +2,7 @@ import { PassThrough, pipeline, type Readable, type Writable } from 'node:stream
 import { type AppReport, atParameter } from '../../../httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import { fetchJson, type PeerFlags } from '../../httpClient.ts';
-import { inputPieceBytes } from '../../limits.ts';
+import { inputPieceBytes, lostInputWaitMs } from '../../limits.ts';
 import { fetchPeer } from '../../peerLogin.ts';
 import { deployKeyIn } from '../deployKey.ts';
 import { type Begun, followLines } from '../deployLines.ts';
@@ -68,7 +68,9 @@ export async function attach(
 
     if (hasTerminal) terminal?.begin((size) => post('terminal', { size }));
     else if (terminal !== undefined) console.error('The peer cannot open a terminal, so the command gets pipes.');
-    passInput(input, (body) => post('input', {}, body)).catch((error: Error) => broken.abort(error));
+    passInput(input, (body) => post('input', {}, body)).catch((error: Error) =>
+      setTimeout(() => broken.abort(error), lostInputWaitMs).unref(),
+    );
   };
 
   try {
