@@ -51,7 +51,7 @@ async function authorityOf(
     else if (typeof found === 'string') return { authority: found, contact };
   }
 
-  // The address of a machine that has left may belong to somebody else by now.
+  // The address of a machine that has left may have been reassigned.
   if (foreign !== undefined)
     throw new Exit(1, `Another system answers at ${foreign}. Nothing was sent. Copy the line again.`);
   throw new Exit(3, `No peer answers at ${contacts.join(' or ')}.`);

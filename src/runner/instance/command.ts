@@ -66,7 +66,7 @@ export class Command extends Instance<CommandTask> {
     this.setState('ready', '', this.sinceMs);
 
     const { code, text } = await exitOf(this.#group, this.task.stopMs, onOutput);
-    // The program that holds a terminal exits with 0 when it is told to end.
+    // `script`, which holds the terminal, exits with 0 on SIGTERM.
     if (code === 0 && terminal !== undefined && (this.isStopping || this.#isEvicted))
       return { code: 1, problem: 'it was stopped' };
 

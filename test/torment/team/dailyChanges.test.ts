@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { HostedApps } from '../../e2e/hostedApps.ts';
 
-/** Of the password `grün:tee`. */
+/** The hash of the password `grün:tee`. */
 const hash = '$2y$05$abcdefghijklmnopqrstuuDsb8u2.M3Dg5e4uYYnE3zd1spQBb8Ba';
 const patience = { timeout: 30_000, interval: 200 };
 

@@ -5,7 +5,7 @@ import { card, table } from '../parts/layout.ts';
 const titles = ['Service', 'Image', 'Public ports', 'Variables'];
 const digestLength = 'sha256:'.length + 12;
 
-/** The images, ports and names of variables; nothing if no service has any. */
+/** Shows the images, ports and variable names. Returns false if no service has any. */
 export function settingsCard({ services }: AppReport): JSX.Element | false {
   const shown = services.filter(({ image, publicPorts, variables = [] }) => image ?? publicPorts ?? variables[0]);
   const rows = table('Settings', titles, shown, ({ name, image, imageName, publicPorts = [], variables = [] }) => {
