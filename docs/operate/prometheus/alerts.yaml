@@ -329,7 +329,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.subject }}: after the loss of one machine, the others would lack the memory or the disk space for an instance."
-          description: selfman status has the cause. Add memory, disk space or a machine, or let idle applications sleep. priority decides what runs first.
+          description: selfman status has the cause. Add memory, disk space or a machine, or let idle applications sleep. Those with a higher priority run first.
       - alert: SelfmanServiceCrashing
         expr: max by (job, subject, app) (selfman_condition{kind="crashing"} or (ALERTS{alertname="SelfmanServiceCrashing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 180s

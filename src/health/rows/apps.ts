@@ -39,7 +39,7 @@ export const appRows: readonly Row[] = [
     alert: { name: 'NoSpareCapacity', afterMs: 15 * minuteMs },
     when: 'after the loss of one machine, the others would lack the memory or the disk space for an instance',
     nextStep:
-      'Add memory, disk space or a machine, or let idle applications sleep. `priority` decides what runs first.',
+      'Add memory, disk space or a machine, or let idle applications sleep. Those with a higher priority run first.',
     source: 'apps',
     *find(apps) {
       for (const { app, name, shortage } of liveServices(apps)) {
