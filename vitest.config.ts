@@ -11,6 +11,7 @@ const isolated = [
   'src/backup/cycle/backupCycle.test.ts',
   'src/cli/switches.test.ts',
   'src/client/transactions/transactionScope.test.ts',
+  'src/peer/process/dns/managedNames.test.ts',
   'src/runner/folders/folderSync.test.ts',
   // These set a flag of V8 to collect garbage.
   'src/client/watch.test.ts',

@@ -6,6 +6,7 @@ import { networkMutants } from './networkMutants.ts';
 import { overloadMutants } from './overloadMutants.ts';
 import { pubsubMutants } from './pubsubMutants.ts';
 import { quarantineMutants } from './quarantineMutants.ts';
+import { resourceMutants } from './resourceMutants.ts';
 import { videoMutants } from './videoMutants.ts';
 import type { Mutation } from './workshop.ts';
 
@@ -27,6 +28,7 @@ export const storyMutants: readonly StoryMutant[] = [
   ...backupMutants,
   ...networkMutants,
   ...overloadMutants,
+  ...resourceMutants,
   {
     name: 'serve before caught up',
     about: 'A new leader answers reads before what it took over is applied (CELL-8).',
