@@ -226,6 +226,8 @@ export class DatabaseCopy {
       return dataRetryMsMax;
     }
 
+    if (this.#startsLast(record)) return dataRetryMsMax;
+
     await this.#restartIfDue();
 
     const phase = this.#phase;
@@ -252,6 +254,11 @@ export class DatabaseCopy {
   #mayRest(order: DatabaseOrder): boolean {
     const phase = this.#phase;
     return isResting(order) && !(phase.kind === 'standby' && phase.timeline !== undefined);
+  }
+
+  /** A waking database opens without its other copies, which leave the processor to the application until then. */
+  #startsLast({ sleep, primary, sync }: Database): boolean {
+    return sleep !== undefined && this.#phase.kind === 'stopped' && primary !== this.#self && sync !== this.#self;
   }
 
   async #restartIfDue(): Promise<void> {
@@ -412,7 +419,7 @@ export class DatabaseCopy {
 
     if (this.#isCutOff(control)) this.#closeClients();
     if (control.state.isOpen && run.server.ending === undefined) this.#onHealthy(run, record);
-    if (control.isBusy(order)) return busyServerPollMs;
+    if (control.isBusy(order)) return control.hasAdvanced ? noPause : busyServerPollMs;
 
     return control.isIdle ? msUntilPoll() : serverPollMs;
   }

@@ -87,6 +87,8 @@ export class PrimaryControl {
   sessionsMax = Number.POSITIVE_INFINITY;
   /** No commit has happened since the last poll, none waits, and the named standby has replied. */
   isIdle = false;
+  /** The last step has finished a stage of the confirmation, so the next one need not wait. */
+  hasAdvanced = false;
   /** When the named standby last replied. */
   syncSeenMs = Number.NEGATIVE_INFINITY;
 
@@ -120,6 +122,7 @@ export class PrimaryControl {
 
     const [status] = (await this.#server.query<Status>(statusQuery)) ?? [];
     this.isIdle = false;
+    this.hasAdvanced = false;
     if (status === undefined) return;
     this.sessionsMax = status.sessionsMax;
 
@@ -183,6 +186,8 @@ export class PrimaryControl {
     if (!this.#isInEffect) {
       this.#isInEffect = isInEffect(this.#names, status);
       if (this.#isInEffect) await this.#server.query(nudge);
+
+      this.hasAdvanced = this.#isInEffect;
       return false;
     }
 
@@ -197,6 +202,7 @@ export class PrimaryControl {
     if (this.#mark?.version !== version) {
       const [row] = (await this.#server.query<Status>(statusQuery)) ?? [];
       this.#mark = row && { version, position: row.position };
+      this.hasAdvanced = row !== undefined;
       return false;
     }
 

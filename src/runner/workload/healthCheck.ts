@@ -1,7 +1,17 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { listeningPorts, type ProcessGroup } from '../machine/index.ts';
 import { HealthProbe, isClientError, noResponse, type ProbeTarget, resultOf } from './healthProbe.ts';
-import { failuresMax, faultyMsMax, healthCheckMs, refusedMsMax, startupCheckMs, workerMs } from './limits.ts';
+import {
+  failuresMax,
+  faultyMsMax,
+  firstCheckMs,
+  healthCheckMs,
+  portScanMs,
+  quickStartMs,
+  refusedMsMax,
+  startupCheckMs,
+  workerMs,
+} from './limits.ts';
 
 export interface HealthCheck extends ProbeTarget {
   /** Empty for a worker, which serves no requests. */
@@ -50,7 +60,9 @@ export async function runHealthChecks(
 
     const isHung = wasReady && failures >= failuresMax && performance.now() - respondedMs > hungMsMax;
     if (isHung) return `it did not answer ${path} for ${hungMsMax / 1_000} s`;
-    await pause(wasReady ? healthCheckMs : startupCheckMs);
+
+    const isQuick = status === noResponse && performance.now() - beganMs < quickStartMs;
+    await pause(wasReady ? healthCheckMs : isQuick ? firstCheckMs : startupCheckMs);
   }
 
   // The exit of its processes gives a better reason.
@@ -65,6 +77,7 @@ class StartupCheck {
   readonly #msMax: number;
   readonly #beganMs = performance.now();
   #faultyMs = Number.POSITIVE_INFINITY;
+  #scanned: { readonly ports: readonly number[]; readonly atMs: number } = { ports: [], atMs: this.#beganMs };
 
   constructor(path: string, port: number, group: ProcessGroup, msMax: number) {
     this.#msMax = msMax;
@@ -79,7 +92,9 @@ class StartupCheck {
    */
   problem(status: number): string | undefined {
     const nowMs = performance.now();
-    const others = listeningPorts(this.#group);
+    if (nowMs - this.#scanned.atMs >= portScanMs) this.#scanned = { ports: listeningPorts(this.#group), atMs: nowMs };
+
+    const others = this.#scanned.ports;
     const isFaulty = status === 0 ? others.length > 0 && !others.includes(this.#port) : status !== 503;
     this.#faultyMs = isFaulty ? Math.min(this.#faultyMs, nowMs) : Number.POSITIVE_INFINITY;
 
