@@ -137,6 +137,7 @@ export {
   type AddressPlan,
   AddressRules,
   type AddressType,
+  canLeave,
   changeOf,
   type DnsPeer,
   type PeerAddress,
@@ -253,7 +254,7 @@ export {
   volumeNamePattern,
 } from './service/index.ts';
 export { previewSleepAfterMs, wakeMsMax } from './sleep/limits.ts';
-export type { AppUse, Sleeper } from './sleep/sleepers.ts';
+export { type AppUse, type Sleeper, sleepWarningOf } from './sleep/sleepers.ts';
 export {
   type AddressPart,
   addressPartsOf,

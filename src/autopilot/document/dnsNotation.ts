@@ -1,4 +1,4 @@
-import { canonicalAddress } from '../../base/index.ts';
+import { canonicalAddress, isLoopback } from '../../base/index.ts';
 import { dnsAccessOf, dnsProviderForms, entriesOfList } from '../index.ts';
 import { dnsAddressesMax, dnsNamesMax } from './limits.ts';
 import { domainPattern, type Notation } from './notation.ts';
@@ -11,6 +11,10 @@ export const dnsProvider: Notation = {
   parse: (text) => (dnsAccessOf(text) === undefined ? undefined : text),
   print: String,
   guess: () => undefined,
+  excerpt(text) {
+    const [, scheme = '', server = ''] = /^(\w+:\/\/)?.*?(@[^@]*)?$/s.exec(text)!;
+    return `${scheme}(hidden)${server}`;
+  },
 };
 
 export const dnsNames = listOf(
@@ -26,13 +30,14 @@ export const dnsNames = listOf(
 );
 
 export const dnsAddresses = listOf(
-  'peers with their addresses, such as a=203.0.113.7, a=2001:db8::7',
+  'peers with their public addresses, such as a=203.0.113.7, a=2001:db8::7',
   dnsAddressesMax,
   (entry) => {
     const [, peer, given = ''] = /^([\w.-]+)=(.+)$/.exec(entry) ?? [];
     const address = canonicalAddress(given);
+    const isUsable = address !== undefined && !isLoopback(address) && !['0.0.0.0', '::'].includes(address);
 
-    return address && `${peer}=${address}`;
+    return isUsable ? `${peer}=${address}` : undefined;
   },
 );
 
@@ -49,5 +54,10 @@ function listOf(allowed: string, countMax: number, parseEntry: (entry: string) =
     // YAML takes a leading star for an alias.
     print: (value) => (String(value).startsWith('*') ? `"${value}"` : String(value)),
     guess: () => undefined,
+    excerpt(text) {
+      const entries = entriesOfList(text);
+      const isTooLong = entries.length > countMax;
+      return isTooLong ? `${entries.length} entries` : (entries.find((one) => parseEntry(one) === undefined) ?? text);
+    },
   };
 }

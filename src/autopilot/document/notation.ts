@@ -13,6 +13,8 @@ export interface Notation {
   print(value: SettingValue): string;
   /** The valid text that was probably meant, for a text that is invalid. */
   guess(text: string): string | undefined;
+  /** Returns what a message quotes of a text, if that is not all: the invalid entry of a list, or a URL without its key. */
+  excerpt?(text: string): string;
 }
 
 interface Unit {

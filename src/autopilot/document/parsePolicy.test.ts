@@ -199,3 +199,25 @@ test.each([
   'https://',
   `https://example.org/${'a'.repeat(2_048)}`,
 ])('an invalid webhook is refused (%#)', (url) => expect(parsePolicy(`alerts.webhook: "${url}"`).ok).toBe(false));
+
+describe('the problems of dns', () => {
+  const problemOf = (settings) => {
+    const lines = Object.entries({ provider: 'cloudflare://token', names: 'example.org', ...settings });
+    return textOfProblem(parsePolicy(lines.map(([name, value]) => `dns.${name}: ${value}`).join('\n')).error[0]);
+  };
+
+  test.each([
+    [{ names: '[example.org, bad_name, www.example.org]' }, 'Invalid dns.names: bad_name.'],
+    [{ names: '[*.example.org]' }, 'YAML needs quotes around "*.example.org"'],
+    [{ names: Array.from({ length: 251 }, (_, i) => `n${i}.example.org`).join() }, '251 entries'],
+    [{ addresses: '[a=203.0.113.7, b=127.0.0.1]' }, 'Invalid dns.addresses: b=127.0.0.1.'],
+    [{ addresses: 'a=0.0.0.0' }, 'Invalid dns.addresses: a=0.0.0.0.'],
+    [{ provider: 'rfc2136://key:se@cret@ns.example.org' }, 'Invalid dns.provider: rfc2136://(hidden)@ns.example.org.'],
+  ])('name what is wrong: %#', (settings, text) => expect(problemOf(settings)).toContain(text));
+
+  test('a change does not show the key', () => {
+    expect(changesBetween({ dnsProvider: 'cloudflare://old' }, { dnsProvider: 'cloudflare://new' })).toEqual([
+      'dns.provider: cloudflare://(hidden) -> cloudflare://(hidden)',
+    ]);
+  });
+});

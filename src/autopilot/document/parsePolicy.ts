@@ -164,6 +164,10 @@ function invalidValue({ name, notation }: Field, node: Node | null): string {
   const text = ((notation.isList && joinedList(node)) ?? textOf(node)).trim();
   if (text === '') return `${name} has no value. Use ${notation.allowed}, or remove the line.`;
 
+  const starred = isSeq<Node>(node) && notation.isList ? node.items.find(isAlias) : undefined;
+  if (starred !== undefined) return `Invalid ${name}: YAML needs quotes around "${textOf(starred)}".`;
+  if (notation.excerpt) return `Invalid ${name}: ${quoted(notation.excerpt(text))}. Use ${notation.allowed}.`;
+
   const plain = text.replace(/(?<=\d),(?=\d{3}(?!\d))/g, '').replace(/(?<=\d),(?=\d)/g, '.');
   const comma = plain === text ? '' : 'A number has no comma: the decimal separator is a point. ';
   const guess = notation.parse(plain) === undefined ? notation.guess(plain) : plain;

@@ -7,6 +7,7 @@ import {
   type SettingPath,
   type SettingValue,
 } from '../index.ts';
+import { dnsProvider } from './dnsNotation.ts';
 import { fields } from './fields.ts';
 
 /** All settings of a peer, in the order of the manual, with their values as a document writes them. */
@@ -27,10 +28,16 @@ export function changesBetween(before: GivenSettings, after: GivenSettings): rea
     const path = key as SettingPath;
     if (old.get(path) === next.get(path)) return [];
     const [from, to] = [old, next].map((values) =>
-      values.has(path) ? textOf(path, values.get(path)) : `${textOf(path, defaults.get(path))} (default)`,
+      values.has(path) ? shown(path, values.get(path)) : `${textOf(path, defaults.get(path))} (default)`,
     );
     return [`${name}: ${from} -> ${to}`];
   });
+}
+
+/** Changes end up in the logs of pipelines, which must not have the key of a zone. */
+function shown(path: SettingPath, value: SettingValue | undefined): string {
+  const text = textOf(path, value);
+  return path === 'dnsProvider' ? dnsProvider.excerpt!(text) : text;
 }
 
 function textOf(path: SettingPath, value: SettingValue | undefined): string {

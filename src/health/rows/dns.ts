@@ -7,7 +7,7 @@ export const dnsRows: readonly Row[] = [
     severity: 'warning',
     alert: { name: 'DnsFailing', afterMs: 30 * secondMs },
     when: 'the records of `dns.names` cannot be read or changed',
-    nextStep: 'Check `dns.provider` in the policy, and what its key may do.',
+    nextStep: 'Check `dns.names` and `dns.provider` in the policy, and what the key may do.',
     source: 'dns',
     *find({ problem }) {
       if (problem !== undefined) yield { cause: `DNS does not follow the peers: ${problem}` };

@@ -119,17 +119,28 @@ export interface AddressChange {
 
 /**
  * DNS-1: only addresses of peers are removed. DNS-2: and only by an update that also sets one that serves, so none can
- * remove the last, however outdated it is. Returns undefined if no peer of this type serves.
+ * remove the last, however outdated it is. A name with an IPv4 address keeps one for ever, so it needs none of IPv6.
+ * Returns undefined if nothing may change.
  */
-export function changeOf(plan: AddressPlan, type: AddressType, present: readonly string[]): AddressChange | undefined {
+export function changeOf(
+  plan: AddressPlan,
+  type: AddressType,
+  present: readonly string[],
+  hasIpv4 = false,
+): AddressChange | undefined {
   const kept = plan.serving.filter(({ address }) => typeOf(address) === type);
-  if (kept.length === 0) return undefined;
+  if (kept.length === 0 && !(type === 'AAAA' && hasIpv4)) return undefined;
 
   return {
     kept,
     added: kept.filter(({ address }) => !present.includes(address)),
     removed: plan.withdrawn.filter(({ address }) => present.includes(address)),
   };
+}
+
+/** Whether an address would leave DNS if its peer stopped serving. */
+export function canLeave({ serving }: AddressPlan, address: string): boolean {
+  return serving.some((other) => other.address !== address && ['A', typeOf(address)].includes(typeOf(other.address)));
 }
 
 export function typeOf(address: string): AddressType {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { attempt, canonicalAddress } from '../../../base/index.ts';
 import { dnsRequestMsMax, dnsResponseBytesMax } from './limits.ts';
 import {
-  aliasError,
+  AliasError,
   type DnsProvider,
   type FoundRecords,
   RateLimitError,
@@ -85,7 +85,8 @@ export class CloudflareProvider implements DnsProvider {
     });
 
     const own = all.filter((record) => record.name.toLowerCase() === name);
-    if (own.some((record) => record.type === 'CNAME')) throw aliasError(name);
+    const alias = own.find((record) => record.type === 'CNAME');
+    if (alias !== undefined) throw new AliasError(name, contentOf(alias));
 
     return own.filter((record) => record.type === type);
   }

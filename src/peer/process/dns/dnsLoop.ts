@@ -4,10 +4,10 @@ import { type DnsState, parseMachineReport } from '../../../health/index.ts';
 import {
   type AddressPlan,
   AddressRules,
+  canLeave,
   type DnsPeer,
   isAlive,
   type PeerAddress,
-  typeOf,
 } from '../../../hosting/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import type { PeerState } from '../../index.ts';
@@ -94,14 +94,18 @@ export class DnsLoop {
 
   async #pass(): Promise<void> {
     this.#control.followPolicy();
+
+    // The policy may change during the pass, whose names and addresses must come from the same one.
     const { names } = this;
+    const given = entriesOfList(this.#control.settings.dnsAddresses);
+    const settings = `${this.#names?.settings} ${this.#control.mayAct('dns')}`;
+
     const state = names && (await this.#root.state());
     const fenced = state && state.versions.level >= levelFor.resourceLoops ? await this.#manager.acquire() : undefined;
-    this.#term = fenced && (await this.#continueTerm(fenced));
+    this.#term = fenced && (await this.#continueTerm(fenced, settings));
     if (names === undefined || state === undefined || fenced === undefined || this.#term === undefined) return;
 
     const term = this.#term;
-    const given = entriesOfList(this.#control.settings.dnsAddresses);
     const input = { nowMs: performance.now(), peers: await this.#peersIn(state), given, owners: term.record.owners };
     const plan = term.rules.plan(input);
     this.#passes++;
@@ -113,8 +117,7 @@ export class DnsLoop {
   }
 
   /** Another policy or a hold begins anew, so a corrected key is tried at once. */
-  async #continueTerm(records: RecordStore): Promise<Term | undefined> {
-    const settings = `${this.#names?.settings} ${this.#control.mayAct('dns')}`;
+  async #continueTerm(records: RecordStore, settings: string): Promise<Term | undefined> {
     if (this.#term?.settings === settings) return this.#term;
 
     const stored = await records.get(systemRecords.dns);
@@ -204,9 +207,7 @@ export class DnsLoop {
       plan.withdrawn.some((one) => one.address === address);
     const owners = Object.fromEntries(Object.entries(plan.owners).filter(([address]) => !isForgotten(address)));
 
-    const canLeave = (address: string): boolean =>
-      plan.serving.some((other) => other.address !== address && typeOf(other.address) === typeOf(address));
-    const awaited = this.#control.mayAct('dns') ? [...cachedUntilMs.keys()].filter(canLeave) : [];
+    const awaited = this.#control.mayAct('dns') ? [...cachedUntilMs.keys()].filter((one) => canLeave(plan, one)) : [];
     const resolved = [...new Set(awaited.flatMap((address) => owners[address] ?? []))].sort();
 
     return { owners, resolved, problem: term.error, unknownPeers: plan.unknown };

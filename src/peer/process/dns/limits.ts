@@ -18,3 +18,5 @@ export const tsigFudgeSeconds = 300;
 export const dnsSpreadMsMax = 60_000;
 /** Cloudflare refuses a shorter time to live. */
 export const cloudflareTtlMsMin = 60_000;
+/** The aliases in a row through which a challenge may be delegated. */
+export const challengeAliasesMax = 4;

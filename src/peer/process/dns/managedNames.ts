@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { dnsAccessOf, dnsTtlMsDefault, entriesOfList, type Settings } from '../../../autopilot/index.ts';
 import { type AddressPlan, type AddressType, changeOf, type PeerAddress, typeOf } from '../../../hosting/index.ts';
-import { cloudflareTtlMsMin, dnsNamesAtOnce, dnsSpreadMsMax } from './limits.ts';
-import { type DnsProvider, RateLimitError } from './provider.ts';
+import { challengeAliasesMax, cloudflareTtlMsMin, dnsNamesAtOnce, dnsSpreadMsMax } from './limits.ts';
+import { AliasError, type DnsProvider, RateLimitError, type RecordSet } from './provider.ts';
 
 export type DnsSettings = Pick<Settings, 'dnsProvider' | 'dnsNames' | 'dnsTtlMs'>;
 
@@ -18,8 +18,6 @@ export interface Comparison {
 }
 
 type Outcome = Pick<Comparison, 'added' | 'removed'> & { readonly present: readonly string[] };
-
-const types: readonly AddressType[] = ['A', 'AAAA'];
 
 /** The names of `dns.names` at their provider. DNS-1: no other record is touched, apart from their ACME challenges. */
 export class ManagedNames {
@@ -42,13 +40,19 @@ export class ManagedNames {
     const outcomes: Outcome[] = [];
     const errors: Error[] = [];
 
-    const queue = this.#names.flatMap((name) => types.map((type) => ({ name, type })));
+    const queue = [...this.#names];
     const work = async (): Promise<void> => {
-      for (let set = queue.shift(); set !== undefined; set = queue.shift()) {
-        const outcome = await this.#compareSet(set.name, set.type, plan, mayUpdate).catch(
-          (error: Error) => void errors.push(error),
-        );
-        if (outcome !== undefined) outcomes.push(outcome);
+      for (let name = queue.shift(); name !== undefined; name = queue.shift()) {
+        try {
+          const ipv4 = await this.#compareSet({ name, type: 'A' }, plan, mayUpdate);
+          outcomes.push(ipv4);
+
+          const hasIpv4 = plan.serving.some(({ address }) => ipv4.present.includes(address));
+          outcomes.push(await this.#compareSet({ name, type: 'AAAA' }, plan, mayUpdate, hasIpv4));
+        } catch (error) {
+          errors.push(error as Error);
+        }
+
         if (errors.some((error) => error instanceof RateLimitError)) return;
       }
     };
@@ -58,14 +62,14 @@ export class ManagedNames {
       added: [...new Set(outcomes.flatMap(({ added }) => added))],
       removed: [...new Set(outcomes.flatMap(({ removed }) => removed))],
       present: new Set(outcomes.flatMap(({ present }) => present)),
-      error: errors.find((error) => error instanceof RateLimitError) ?? errors[0],
+      error: summaryOf(errors),
     };
   }
 
   /** Publishes the response to a challenge for a wildcard (DNS-01). Resolves with the function that removes it. */
   async publishChallenge(wildcard: string, response: string): Promise<() => Promise<void>> {
     const provider = await this.#provider;
-    const set = { name: wildcard.replace('*', '_acme-challenge'), type: 'TXT' } as const;
+    const set = await behindAliases(provider, { name: wildcard.replace('*', '_acme-challenge'), type: 'TXT' });
     const ttlSeconds = this.#ttlSeconds;
 
     await provider.update(set, { kept: [response], ttlSeconds, removed: [] });
@@ -79,17 +83,17 @@ export class ManagedNames {
   }
 
   async #compareSet(
-    name: string,
-    type: AddressType,
+    { name, type }: RecordSet & { readonly type: AddressType },
     plan: AddressPlan,
     mayUpdate: () => Promise<boolean>,
+    hasIpv4 = false,
   ): Promise<Outcome> {
     const unchanged = { added: [], removed: [] };
     if (!Object.keys(plan.owners).some((address) => typeOf(address) === type)) return { ...unchanged, present: [] };
 
     const provider = await this.#provider;
     const { values, isKeptLongerThan } = await provider.read({ name, type });
-    const { kept = [], added = [], removed = [] } = changeOf(plan, type, values) ?? {};
+    const { kept = [], added = [], removed = [] } = changeOf(plan, type, values, hasIpv4) ?? {};
     const isDue = added.length + removed.length > 0 || (kept.length > 0 && isKeptLongerThan(this.#ttlSeconds));
     if (!isDue || !(await mayUpdate())) return { added, removed, present: values };
 
@@ -99,6 +103,30 @@ export class ManagedNames {
 
     return { added, removed, present: [...keptValues, ...values.filter((value) => !removedValues.includes(value))] };
   }
+}
+
+/** A challenge is often delegated to another zone, whose key can do less harm. */
+async function behindAliases(provider: DnsProvider, set: RecordSet, left = challengeAliasesMax): Promise<RecordSet> {
+  try {
+    await provider.read(set);
+    return set;
+  } catch (error) {
+    if (!(error instanceof AliasError)) throw error;
+    if (left === 0) throw new Error(`${set.name} is one of more than ${challengeAliasesMax} aliases (CNAME) in a row`);
+
+    return behindAliases(provider, { ...set, name: error.target }, left - 1);
+  }
+}
+
+/** Returns a rate limit, or else the first failure with the number of different ones. */
+function summaryOf(errors: readonly Error[]): Error | undefined {
+  const [first, ...others] = new Set(errors.map(({ message }) => message));
+  if (first === undefined) return undefined;
+
+  const limit = errors.find((error) => error instanceof RateLimitError);
+  return (
+    limit ?? (others.length === 0 ? errors[0] : new Error(`${first} (the first of ${others.length + 1} problems)`))
+  );
 }
 
 /** The code of a provider is loaded when the policy names it. */

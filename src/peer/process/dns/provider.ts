@@ -37,6 +37,12 @@ export class RateLimitError extends Error {
   }
 }
 
-export function aliasError(name: string): Error {
-  return new Error(`${name} is an alias (CNAME). Name its target in dns.names instead`);
+/** A name has a CNAME record, and so can have no other. */
+export class AliasError extends Error {
+  readonly target: string;
+
+  constructor(name: string, target: string) {
+    super(`${name} is an alias (CNAME). Name its target in dns.names instead`);
+    this.target = target.toLowerCase();
+  }
 }

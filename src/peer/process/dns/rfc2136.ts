@@ -4,7 +4,7 @@ import packets, { type Answer, type Packet } from 'dns-packet';
 import type { DnsAccess } from '../../../autopilot/index.ts';
 import { attempt, canonicalAddress, splitAddress } from '../../../base/index.ts';
 import { dnsRequestMsMax } from './limits.ts';
-import { aliasError, type DnsProvider, type FoundRecords, type RecordSet, type RecordUpdate } from './provider.ts';
+import { AliasError, type DnsProvider, type FoundRecords, type RecordSet, type RecordUpdate } from './provider.ts';
 import { sign, signatureProblem } from './tsig.ts';
 
 const updateOpcode = 5 << 11;
@@ -31,7 +31,6 @@ export class Rfc2136Provider implements DnsProvider {
   async read({ name, type }: RecordSet): Promise<FoundRecords> {
     const { answers = [], flag_aa: isAuthoritative } = await this.#ask(name, type);
     if (!isAuthoritative) throw new Error(`${this.#access.server} does not have the zone of ${name}`);
-    if (answers.some((one) => one.type === 'CNAME')) throw aliasError(name);
 
     const own = answers.flatMap((one) => (one.type === type ? one : []));
     return {
@@ -56,8 +55,6 @@ export class Rfc2136Provider implements DnsProvider {
   /** The server names the zone in its answer, or else beside it. */
   async #zoneOf(name: string): Promise<string> {
     const { answers = [], authorities = [] } = await this.#ask(name, 'SOA');
-    if (answers.some(({ type }) => type === 'CNAME')) throw aliasError(name);
-
     const zone = [...answers, ...authorities].find(({ type }) => type === 'SOA');
     if (zone === undefined) throw new Error(`${this.#access.server} does not have the zone of ${name}`);
 
@@ -66,8 +63,12 @@ export class Rfc2136Provider implements DnsProvider {
 
   async #ask(name: string, type: RecordSet['type'] | 'SOA'): Promise<packets.DecodedPacket> {
     const query: Packet = { type: 'query', id: newId(), questions: [{ name, type }] };
+    const response = packets.decode(await this.#exchange(packets.encode(query), `the query for ${name}`));
 
-    return packets.decode(await this.#exchange(packets.encode(query), `the query for ${name}`));
+    const alias = response.answers?.find((one) => one.type === 'CNAME');
+    if (alias !== undefined && 'data' in alias) throw new AliasError(name, String(alias.data));
+
+    return response;
   }
 
   async #exchange(message: Buffer, subject: string): Promise<Buffer> {
