@@ -179,3 +179,13 @@ test('a file with too many domains is refused, as a peer would refuse it', () =>
       .join(),
   ).toContain('Too many domains');
 });
+
+test('sleep gets a warning if no visitor could end it, and advice inside a service', () => {
+  const warningsOf = (services) => parseAppFile(`sleep: 5 min\nservices: ${services}`).value.warnings;
+
+  expect(warningsOf('{ mailer: { command: node mail.js }, sorter: { command: node sort.js } }')).toMatchObject([
+    { line: 1, text: expect.stringContaining('no visitor wakes') },
+  ]);
+  expect(warningsOf('{ web: { command: node server.js } }')).toEqual([]);
+  expect(parseAppFile('services: { web: { command: a, sleep: 5 min } }').error[0].text).toContain('top of the file');
+});

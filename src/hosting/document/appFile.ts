@@ -1,6 +1,6 @@
 import { type Problem, readYaml, YamlSource } from '../../autopilot/document/index.ts';
 import { failure, type Result, success } from '../../base/index.ts';
-import type { AppPlan, Job } from '../index.ts';
+import { type AppPlan, type Job, sleepWarningOf } from '../index.ts';
 import type { StoredService } from '../service/index.ts';
 import { AppDocument, fieldsFor, type Value } from './appDocument.ts';
 import { newJob } from './defaults.ts';
@@ -32,6 +32,9 @@ export function parseAppFile(text: string, files = noFiles): Result<ParsedAppFil
     const document = new AppDocument(source);
     const file = readApp(document, files);
     if (document.problems.length === 0) checkPlan(file, document.root);
+
+    const warning = sleepWarningOf(file);
+    if (warning !== undefined) document.warn(document.root.get('sleep')!.at, warning);
 
     return { value: { ...file, warnings: document.warnings }, problems: document.problems };
   });

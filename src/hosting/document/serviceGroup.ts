@@ -3,7 +3,7 @@ import { isWorker, kindOf, type ServiceKind, type StoredService } from '../servi
 import { fieldsFor, type Value } from './appDocument.ts';
 import { newService } from './defaults.ts';
 import type { OpenService, Reading } from './fieldRow.ts';
-import { serviceFields } from './fields.ts';
+import { resourceFields, serviceFields } from './fields.ts';
 import { isWithin } from './paths.ts';
 import { basicAuthProblem } from './readers/basicAuthField.ts';
 import { portVariableAdvice } from './readers/containerFields.ts';
@@ -20,6 +20,7 @@ const hints: Readonly<Record<string, string>> = {
   restart: 'Instances are always restarted. Remove the line.',
   env_file: 'Use environment, and selfman secrets set for what is secret.',
   networks: 'Services find each other with depends_on. Remove the line.',
+  ...Object.fromEntries(Object.keys(resourceFields).map((name) => [name, 'Move it to the top of the file.'])),
 };
 
 const containerHints = {

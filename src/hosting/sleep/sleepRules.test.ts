@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { web } from '../../../test/rigs/appCluster.ts';
+import { Durations } from '../durations.ts';
 import { newApp, noPlacements, withRelease } from '../index.ts';
 import { wakeLeadMs } from './limits.ts';
 import { withoutSleepingInstances } from './sleepers.ts';
@@ -67,4 +68,32 @@ test('a held loop lets nothing fall asleep, and still wakes for a client', () =>
   expect(phaseAfter(appIn(undefined), ['unused'], held)).toBeUndefined();
   expect(phaseAfter(appIn('closing'), ['held'], held)).toBeUndefined();
   expect(phaseAfter(appIn('asleep'), ['wanted'], held)).toBe('waking');
+});
+
+/** Returns the phase of a waking application after each pass. A pass has the states of web and api, and the restarts of web. */
+function phasesDuring(passes) {
+  const durations = new Durations();
+  const ageMs = durations.ageMs.bind(durations);
+  const input = { policyMs: 0, maySleep: true, nextTimerMs: () => Infinity };
+
+  return passes.map(([webState, apiState, restarts], index) => {
+    const api = { ...instance, id: '2.1', service: 'api', state: apiState, restarts: 0 };
+    const instances = [{ ...instance, state: webState, restarts }, api];
+    durations.beginPass(1_000 * index, true);
+
+    const snapshot = { app: appIn('waking'), placed: { ...noPlacements, instances }, hosts: [{ instances }], ageMs };
+    return new SleepRules().decide(snapshot, input).app.sleep?.phase ?? 'awake';
+  });
+}
+
+test('clients wait for a program that exits until another service is up, and not for one that exits after that', () => {
+  const early = [
+    ['failing', 'starting', 4],
+    ['failing', 'ready', 4],
+    ['starting', 'ready', 5],
+  ];
+
+  expect(phasesDuring([...early, ['ready', 'ready', 5]])).toEqual(['waking', 'waking', 'waking', 'awake']);
+  expect(phasesDuring([...early, ['failing', 'ready', 5]]).at(-1)).toBe('awake');
+  expect(phasesDuring([1, 2].map((restarts) => ['failing', 'ready', restarts]))).toEqual(['waking', 'awake']);
 });

@@ -1,10 +1,10 @@
 import type { LoopAction } from '../../autopilot/index.ts';
 import { type App, baseOf, isRollingOut, releaseOf, wantedOf } from '../app.ts';
+import type { InstanceReport } from '../instance.ts';
 import { hasEnded } from '../jobs/jobStatus.ts';
 import { lastDue, parseSchedule } from '../jobs/schedule.ts';
-import { containerRetriesMax } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
-import { briefWakeMs, sleepRecordMs, wakeLeadMs, wakeMsMax } from './limits.ts';
+import { briefWakeMs, sleepRecordMs, wakeLeadMs, wakeMsMax, wakeRetriesMax } from './limits.ts';
 import { isAtRest, type SleepPhase, sleepAfterMsOf } from './sleepers.ts';
 
 export interface SleepInput {
@@ -125,12 +125,27 @@ function hasJobDue({ app, placed, wallMs }: AppSnapshot): boolean {
 
 function hasWoken(snapshot: AppSnapshot): boolean {
   const { app, ageMs } = snapshot;
-  const hasFailed = reportsOf(snapshot).some(({ state, isolation, restarts }) =>
-    // Containers often exit until their database is up.
-    isolation === 'container' ? restarts > containerRetriesMax : state === 'failing',
-  );
 
-  return ageMs(`waking ${app.sleep?.sinceMs}`) >= wakeMsMax || hasFailed || isWhole(snapshot);
+  return ageMs(`waking ${app.sleep?.sinceMs}`) >= wakeMsMax || hasFailed(snapshot) || isWhole(snapshot);
+}
+
+/** Programs often exit until another service is up. So only a failure counts that began after the others had started. */
+function hasFailed(snapshot: AppSnapshot): boolean {
+  const { ageMs } = snapshot;
+  const reports = reportsOf(snapshot);
+  const failuresMs = reports.filter(isFailing).map(({ id, restarts }) => ageMs(`failing ${id} ${restarts}`));
+  if (reports.some(isInFirstStart)) return false;
+
+  const startedMs = ageMs('all have started');
+  return failuresMs.some((ms) => ms <= startedMs);
+}
+
+function isFailing({ state, restarts }: InstanceReport): boolean {
+  return state === 'failing' && restarts >= wakeRetriesMax;
+}
+
+function isInFirstStart({ state, restarts, problem }: InstanceReport): boolean {
+  return restarts === 0 && (state === 'starting' || (state === 'preparing' && problem === ''));
 }
 
 function isWhole(snapshot: AppSnapshot): boolean {
@@ -144,7 +159,7 @@ function isWhole(snapshot: AppSnapshot): boolean {
   return services.every((one) => working.filter(({ service }) => service === one.name).length >= wantedOf(app, one));
 }
 
-function reportsOf({ app, placed, hosts }: AppSnapshot) {
+function reportsOf({ app, placed, hosts }: AppSnapshot): readonly InstanceReport[] {
   const all = hosts.flatMap(({ instances }) => instances);
 
   return all.filter((one) => one.app === app.name && placed.instances.some(({ id }) => id === one.id));

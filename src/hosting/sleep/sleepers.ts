@@ -1,5 +1,5 @@
 import { neverSleeps } from '../../autopilot/index.ts';
-import { type App, releaseOf } from '../app.ts';
+import { type App, type AppPlan, releaseOf } from '../app.ts';
 import type { Host } from '../instance.ts';
 import type { PlacedApp } from '../order.ts';
 import { isPublic, publicPortsOf } from '../service/index.ts';
@@ -37,12 +37,23 @@ export function sleepAfterMsOf(app: App, policyMs: number): number | undefined {
   if (release === undefined || app.isStopped) return undefined;
 
   // No client could wake one without an entrance, so only its own file can make it sleep.
-  const hasEntrance = release.services.some((one) => isPublic(one) || publicPortsOf(one).length > 0);
   const previewMs = app.expiresMs === undefined ? neverSleeps : previewSleepAfterMs;
-  const defaultMs = hasEntrance ? policyMs || previewMs : neverSleeps;
+  const defaultMs = hasEntrance(release) ? policyMs || previewMs : neverSleeps;
 
   const afterMs = release.sleepAfterMs ?? defaultMs;
   return afterMs === neverSleeps ? undefined : afterMs;
+}
+
+function hasEntrance({ services }: AppPlan): boolean {
+  return services.some((one) => isPublic(one) || publicPortsOf(one).length > 0);
+}
+
+/** Returns a warning if the application would fall asleep, and neither a visitor nor a job could wake it. */
+export function sleepWarningOf(plan: AppPlan): string | undefined {
+  const sleeps = (plan.sleepAfterMs ?? neverSleeps) !== neverSleeps;
+  if (!sleeps || hasEntrance(plan) || plan.jobs.length > 0) return undefined;
+
+  return 'no service is public, so no visitor wakes the application from its sleep. Its workers stop until selfman apps start';
 }
 
 export function sleepersIn(apps: readonly PlacedApp[], policyMs: number): readonly Sleeper[] {

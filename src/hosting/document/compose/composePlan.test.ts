@@ -315,3 +315,11 @@ test.each([
 
   expect(notes.filter((note) => note.includes('POSTGRES_PASSWORD of db is empty'))).toHaveLength(count);
 });
+
+test.each([
+  ['x-selfman: { slep: 30 s }\nservices: { web: { image: a } }', 'Did you mean sleep?'],
+  ['x-selfman: { port: 80 }\nservices: { web: { image: a } }', 'port belongs in x-selfman of a service.'],
+  ['services: { web: { image: a, x-selfman: { sleep: 30 s } } }', 'sleep belongs in x-selfman at the top of the file.'],
+])('a misplaced key of x-selfman gets advice: %j', (text, advice) => {
+  expect(JSON.stringify(outcomeOf(text).plan.error)).toContain(advice);
+});

@@ -1,5 +1,5 @@
 import { failure, type Result, success } from '../../../base/index.ts';
-import { partsMax } from '../../index.ts';
+import { partsMax, sleepWarningOf } from '../../index.ts';
 import type { StoredService } from '../../service/index.ts';
 import type { AppFile } from '../appFile.ts';
 import { localValuesMax, mountsMax, planBytesMax } from '../limits.ts';
@@ -72,6 +72,9 @@ function readWith(request: ComposeRequest, earlier?: EarlierReading) {
   const { unnamedSites } = supplied;
   if (unnamedSites.size > 0)
     warnings.push(`warning: without --domain, these variables name localhost: ${[...unnamedSites].join(', ')}`);
+
+  const sleepWarning = plan && sleepWarningOf(plan.file);
+  if (sleepWarning !== undefined) warnings.push(`warning: ${sleepWarning}`);
 
   const { problems, notes } = findings;
   const outcome: ComposeOutcome = {

@@ -18,7 +18,7 @@ export function dataCard(reports: readonly DataReport[], login: LoginReport): JS
       h('span', { class: 'text flexible' }, copiesOf(report)),
       size(bytes),
       h('span', { class: 'text flexible' }, backupAtMs === undefined ? 'none' : moment(backupAtMs)),
-      h('span', { class: 'text flexible' }, toned(severity, problem || state)),
+      h('span', { class: 'text flexible' }, toned(severity, problem || (report.isAsleep ? 'asleep' : state))),
       primaryButton(report, login),
     ];
   });

@@ -11,6 +11,8 @@ export interface Keys {
   readonly ignored?: string;
   /** Keys by the reason for which they are refused. */
   readonly refused?: Readonly<Record<string, string>>;
+  /** Keys that are valid in another place. */
+  readonly misplaced?: { readonly keys: string; readonly place: string };
 }
 
 /** The values of refused keys that ask for nothing but the default. */
@@ -27,7 +29,7 @@ const defaults: Readonly<Record<string, RegExp>> = {
 };
 
 export function checkKeys(group: Setting | undefined, keys: Keys, findings: Findings): void {
-  const { honoured, ignored = '', refused = {} } = keys;
+  const { honoured, ignored = '', refused = {}, misplaced } = keys;
 
   for (const setting of findings.attempt(() => entriesOf(group)) ?? []) {
     const { key } = setting;
@@ -38,6 +40,7 @@ export function checkKeys(group: Setting | undefined, keys: Keys, findings: Find
 
     const [reason] = Object.entries(refused).find(([, list]) => isIn(list)) ?? [];
     if (isIn(ignored)) findings.note(setting, `${key} is ignored`);
+    else if (misplaced && isIn(misplaced.keys)) findings.report(setting, `${key} belongs ${misplaced.place}.`);
     else if (reason === undefined) findings.report(setting, `Unknown key ${quoted(key)}. ${adviceFor(key, honoured)}`);
     else if (!isDefault(setting)) findings.report(setting, `${key} is not supported: ${reason}. Remove it.`);
   }

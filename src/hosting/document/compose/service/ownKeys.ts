@@ -5,15 +5,16 @@ import { type FieldValue, listIn } from '../../fieldValue.ts';
 import type { Findings } from '../model/findings.ts';
 import { checkKeys } from '../model/keys.ts';
 import { at, membersOf, type Setting } from '../model/setting.ts';
-import { entriesOf, invalid, textOf } from '../model/values.ts';
+import { invalid, textOf } from '../model/values.ts';
 import type { Draft } from './draft.ts';
 
 const rows = Object.entries(serviceFields).flatMap(([key, row]) => (row.isInCompose ? { key, read: row.read } : []));
 const honoured = [...rows.map(({ key }) => key), ...Object.keys(composeFields)].join(' ');
+const topKeys = Object.keys(resourceFields).join(' ');
 
 /** Reads `x-selfman` with the rows of `selfman.yaml`. */
 export function readOwnKeys(group: Setting, { service, findings }: Draft): void {
-  checkKeys(group, { honoured }, findings);
+  checkKeys(group, { honoured, misplaced: { keys: topKeys, place: 'in x-selfman at the top of the file' } }, findings);
 
   if (['port', 'domains', 'check'].some((key) => at(group, key))) service.path = '/';
 
@@ -29,14 +30,8 @@ export function readOwnKeys(group: Setting, { service, findings }: Draft): void 
 /** Reads `x-selfman` at the top of a file. */
 export function readApplicationKeys(group: Setting | undefined, findings: Findings): Partial<AppPlan> {
   const plan = {};
-  const keys = Object.keys(resourceFields);
 
-  for (const setting of findings.attempt(() => entriesOf(group)) ?? [])
-    if (!keys.includes(setting.key))
-      findings.report(
-        setting,
-        `${quoted(setting.key)} belongs to a service. At the top, x-selfman takes ${keys.join(' and ')}.`,
-      );
+  checkKeys(group, { honoured: topKeys, misplaced: { keys: honoured, place: 'in x-selfman of a service' } }, findings);
 
   findings.each(Object.entries(resourceFields), ([key, { read }]) => {
     const setting = at(group, key);
