@@ -7,6 +7,7 @@ import { readAuthorityFile } from '../authorityFile.ts';
 import { Exit, ignoreBrokenPipe, ignoreHangUps, interruptedCode } from '../exit.ts';
 import type { Restart } from '../maintenance/launch.ts';
 import { Launcher } from '../maintenance/launcher.ts';
+import { becomeLeanLauncher } from '../maintenance/leanLauncher.ts';
 import { ParentProcess } from '../maintenance/parentProcess.ts';
 import { compileAtFirstCall, growHeapUnderLoad, holdYoungHeap, releaseHeap } from '../nodeFlags.ts';
 
@@ -135,14 +136,11 @@ async function continueWith(restart: Restart, flags: StartFlags, parent: ParentP
   const { launch, stopping } = parent;
   if (launch.hasLauncher) return 0;
 
-  const launcher = new Launcher({
-    data: flags.data,
-    words: restartWords(flags),
-    globalVersion: launch.globalVersion,
-    stopping,
-    onReport: (report) => parent.tell(report),
-  });
+  const { globalVersion } = launch;
+  const settings = { data: flags.data, words: restartWords(flags), globalEntry: process.argv[1]!, globalVersion };
+  if (!parent.isStopping) becomeLeanLauncher({ settings, restart });
 
+  const launcher = new Launcher({ ...settings, stopping, onReport: (report) => parent.tell(report) });
   const code = launcher.run(restart);
   await releaseHeap();
   return code;

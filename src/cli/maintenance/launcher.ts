@@ -12,11 +12,16 @@ import {
 } from './launch.ts';
 import { errorTailLength, lastOutputMs, trialSilenceMsMax } from './limits.ts';
 
-export interface LauncherHost {
+export interface LauncherSettings {
   readonly data: string;
   /** The command line that starts the peer again. */
   readonly words: readonly string[];
+  /** The program and the version of the global installation. */
+  readonly globalEntry: string;
   readonly globalVersion: string;
+}
+
+export interface LauncherHost extends LauncherSettings {
   /** Resolves when this process is told to stop. */
   readonly stopping: Promise<unknown>;
   onReport(report: StartReport): void;
@@ -96,8 +101,8 @@ export class Launcher {
   }
 
   #fork({ hash, failure }: Restart): ChildProcess {
-    const { words, globalVersion } = this.#host;
-    const entry = hash === undefined ? process.argv[1]! : this.#folder.pathOf(hash, packageEntry);
+    const { words, globalEntry, globalVersion } = this.#host;
+    const entry = hash === undefined ? globalEntry : this.#folder.pathOf(hash, packageEntry);
     const launch: Launch = { running: hash, globalVersion, hasLauncher: true, failure };
 
     this.#child = fork(entry, words, {

@@ -8,6 +8,7 @@ export class ParentProcess {
   readonly launch: Launch;
   /** Resolves when the peer is to stop gracefully. A second signal ends the process at once. */
   readonly stopping: Promise<'signal'>;
+  isStopping = false;
   #heartbeat: NodeJS.Timeout | undefined;
 
   constructor() {
@@ -16,7 +17,10 @@ export class ParentProcess {
     delete process.env[launchVariable];
 
     this.stopping = new Promise((resolve) => this.#listen(() => resolve('signal')));
-    void this.stopping.then(() => this.tellLauncher({ kind: 'stopping' }));
+    void this.stopping.then(() => {
+      this.isStopping = true;
+      return this.tellLauncher({ kind: 'stopping' });
+    });
   }
 
   tell(report: StartReport): void {
