@@ -56,6 +56,18 @@ export class LoopControl {
     this.#governor.read(onChange);
   }
 
+  /** Reads the policy and the holds now, before an action outside the system. `done` gets true if they are as known. */
+  confirmPolicy(done: (isCurrent: boolean) => void): void {
+    let hasChanged = false;
+
+    this.#governor.read(
+      () => {
+        hasChanged = true;
+      },
+      (isRead) => done(isRead && !hasChanged),
+    );
+  }
+
   mayAct(loop: HostingLoopName): boolean {
     return this.isInformed && this.#restraintOf(loop) === undefined;
   }

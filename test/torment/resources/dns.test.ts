@@ -80,6 +80,7 @@ test(
 
     await lost.powerOn();
     await expectOnly(machines);
+    console.log(`It has returned ${Date.now() - lost.readyAtMs} ms after the peer was ready.`);
 
     // The minority still reaches the DNS server, and takes the others for dead.
     await first.selfman('status --wait');
@@ -94,6 +95,13 @@ test(
     await expectOnly(machines);
 
     await first.selfman('status --wait');
+    await first.selfman('hold dns');
+    await first.selfman('drain c');
+    await expectOnly(machines);
+    await first.selfman('drain c --undo');
+    await first.selfman('resume dns');
+
+    await first.selfman('status --wait');
     const drained = bed.machine('b');
     const drain = first.selfman('drain b');
     await expectOnly(machines.filter((one) => one !== drained));
@@ -101,6 +109,12 @@ test(
     await drain;
     expect(performance.now() - leftMs).toBeGreaterThan(1_000 * (ttlSeconds - 1));
     expect(await dig('mail.example.org')).toEqual([drained.address]);
+
+    // A name that is removed does not get the addresses of the next policy.
+    const before = await dig('shop.example.org');
+    await setProvider(first, providerWith(), 'new.example.org\n  addresses: [a=203.0.113.81]');
+    await eventually(async () => expect(await dig('new.example.org')).toContain('203.0.113.81'));
+    expect(await dig('shop.example.org')).toEqual(before);
   },
 );
 

@@ -110,7 +110,11 @@ export class DnsLoop {
     const plan = term.rules.plan(input);
     this.#passes++;
 
-    const comparison = this.#isDue(term, plan) ? await this.#compare(names, plan, term, fenced) : undefined;
+    const isDue = this.#isDue(term, plan);
+    const isOutdated = isDue && !(await new Promise<boolean>((done) => this.#control.confirmPolicy(done)));
+    if (isOutdated || this.names !== names) return;
+
+    const comparison = isDue ? await this.#compare(names, plan, term, fenced) : undefined;
     const record = this.#recordOf(term, plan, comparison, names.ttlMs);
     const isNews = JSON.stringify(record) !== JSON.stringify(term.record);
     if (isNews && (await fenced.put(systemRecords.dns, record)).ok) term.record = record;
