@@ -81,6 +81,8 @@ export interface Assignment {
   /** The service whose folder that is; missing: its own. */
   readonly keeper?: string;
   readonly memoryBytes: number;
+  /** That of its release. When memory runs out, the kernel kills low ones first. */
+  readonly priority?: number | undefined;
   readonly stopMs: number;
   readonly startMs?: StoredService['startMs'];
   /** Replaces `startMs` until the instance was ready once. */
@@ -351,6 +353,7 @@ function assignmentOf(app: App, release: Release, service: StoredService, id: st
     ...(isStepIn(release, service) && { isStep: true }),
     awaitedPorts: awaitedPortsIn(release, service),
     memoryBytes: memoryOf(app, service),
+    priority: release.priority,
     check: isWorker(service, release.services) ? '' : check,
     checkRules: checkRulesOf(release, service),
     ...surroundings(release, service),

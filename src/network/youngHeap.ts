@@ -1,8 +1,9 @@
+import { freemem } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
-import { busyCoreShare, loadCheckMs } from './limits.ts';
+import { busyCoreShare, heapGrowthRoomBytes, loadCheckMs, tightCgroupBytes } from './limits.ts';
 
 /**
- * Lets the young generation of the heap grow only while the process is busy. V8 doubles it whenever enough objects have
+ * Lets the young generation of the heap grow only while the process is busy and memory is free. V8 doubles it whenever enough objects have
  * survived, however long that took, so an idle process would end with the largest one. `onCheck` is called each second.
  */
 export function growYoungHeapUnderLoad(onCheck: (isBusy: boolean) => void = () => undefined): void {
@@ -18,9 +19,17 @@ export function growYoungHeapUnderLoad(onCheck: (isBusy: boolean) => void = () =
   const check = (): void => {
     const { user, system } = process.cpuUsage(before);
     before = process.cpuUsage();
-    follow((user + system) / 1_000 > busyCoreShare * loadCheckMs);
+    follow((user + system) / 1_000 > busyCoreShare * loadCheckMs && hasRoomToGrow());
   };
 
   follow(false);
   setInterval(check, loadCheckMs).unref();
+}
+
+/** On a full machine, the growth would make the kernel kill instances. Node counts the caches of a cgroup as used. */
+function hasRoomToGrow(): boolean {
+  const limitBytes = process.constrainedMemory();
+  const isTight = limitBytes > 0 && limitBytes < tightCgroupBytes;
+
+  return (isTight ? process.availableMemory() : freemem()) >= heapGrowthRoomBytes;
 }

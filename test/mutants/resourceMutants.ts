@@ -53,7 +53,7 @@ export const resourceMutants: readonly StoryMutant[] = [
   {
     name: 'the last address is removed',
     about: 'An update removes an address and sets none (DNS-2).',
-    find: 'if (kept.length === 0) return undefined;',
+    find: "if (kept.length === 0 && !(type === 'AAAA' && hasIpv4)) return undefined;",
     replace: '',
     ...addresses,
   },

@@ -25,6 +25,7 @@ export interface ModelApp {
 interface Instance {
   readonly app: ModelApp;
   readonly id: string;
+  readonly release: number;
   startedMs: number;
   restarts: number;
 }
@@ -67,11 +68,14 @@ export class MemoryWorld {
     };
     const plan: AppPlan = { services: [service], jobs: [], prepare: '', priority };
 
-    this.#models.set(name, model);
-    this.apps.push({
-      app: withRelease(newApp(name), { ...plan, files: '', bytes: 0, secrets: {} }, 0),
+    const { app, placed } = this.apps.find((one) => one.app.name === name) ?? {
+      app: newApp(name),
       placed: noPlacements,
-    });
+    };
+    const release = { ...plan, files: `files ${this.nowMs}`, bytes: 0, secrets: {} };
+
+    this.#models.set(name, model);
+    this.apps = [...this.apps.filter((one) => one.app !== app), { app: withRelease(app, release, this.nowMs), placed }];
   }
 
   join(peer: string, megabytes: number): void {
@@ -105,9 +109,9 @@ export class MemoryWorld {
     const running = this.apps.flatMap(({ app, placed }) =>
       placed.instances
         .filter((one) => one.peer === peer)
-        .map(({ id }) => {
+        .map(({ id, release }) => {
           const known = before.find((one) => one.app.name === app.name && one.id === id);
-          return known ?? { app: this.#models.get(app.name)!, id, startedMs: this.nowMs, restarts: 0 };
+          return known ?? { app: this.#models.get(app.name)!, id, release, startedMs: this.nowMs, restarts: 0 };
         }),
     );
     this.#running.set(peer, running);
@@ -133,13 +137,13 @@ export class MemoryWorld {
   /** As on a real peer, figures are written with each change of state, and otherwise from time to time. */
   #reportOf(peer: string): Host {
     const running = this.#running.get(peer)!;
-    const instances = running.map(({ app, id, startedMs, restarts }) => {
+    const instances = running.map(({ app, id, release, startedMs, restarts }) => {
       const state = this.nowMs < startedMs ? 'failing' : this.nowMs < startedMs + startMs ? 'starting' : 'ready';
       return {
         app: app.name,
         id,
         service: 'web',
-        release: 1,
+        release,
         state,
         restarts,
         sinceMs: startedMs + startMs,

@@ -545,7 +545,7 @@ groups:
           severity: warning
         annotations:
           summary: "Selfman: the records of dns.names cannot be read or changed."
-          description: selfman status has the cause. Check dns.provider in the policy, and what its key may do.
+          description: selfman status has the cause. Check dns.names and dns.provider in the policy, and what the key may do.
       - alert: SelfmanDnsAddressUnknown
         expr: max by (job, subject, app) (selfman_condition{kind="dns-address"})
         for: 300s

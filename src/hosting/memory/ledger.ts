@@ -82,6 +82,14 @@ export class MemoryLedger {
     return roomBytes >= claimedBytes(need) || (need.isDeclared && canReserve && roomBytes >= need.expectedBytes);
   }
 
+  /** The same when the instances that are ending have ended. */
+  canSoonTake(host: Host, need: MemoryNeed): boolean {
+    const endingBytes = this.accountOf(host)?.endingBytes ?? 0;
+    const isFreeing = endingBytes > 0 && this.roomOn(host)! + endingBytes >= claimedBytes(need);
+
+    return isFreeing || this.canTake(host, need);
+  }
+
   /** Ranks a peer for a new instance: 0 while half of its memory stays free, and higher as it gets fuller. */
   crowdingOn(host: Host, { expectedBytes }: MemoryNeed): number {
     const { totalBytes = 1 } = this.accountOf(host) ?? {};

@@ -48,3 +48,38 @@ test('an equal priority stops nothing', () => {
   expect(world).toMatchObject({ kills: 0, evictions: [] });
   expect(world.peersOf('shop')).toEqual([]);
 });
+
+test.each(['shop wiki blog', 'shop blog wiki'])('only the lowest priority gives way, in the order %s', (order) => {
+  const priorities = { shop: 10, blog: 5, wiki: 0 };
+  const world = worldWith(Object.fromEntries(order.split(' ').map((name) => [name, priorities[name]])));
+
+  world.lose(world.peersOf('shop')[0]);
+  world.run(120);
+
+  expect(world.evictions).toEqual(['wiki']);
+});
+
+test('a small instance stays if a large one has to go anyway', () => {
+  const world = new MemoryWorld({ a: 1_024 });
+  world.deploy({ name: 'tiny', priority: 0, instances: 1, bytesAt: () => 30 * megabyte });
+  world.deploy({ name: 'blog', priority: 1, instances: 1, bytesAt: () => 450 * megabyte });
+  world.run(30);
+  world.join('b', 1_024);
+  world.deploy({ name: 'shop', priority: 10, instances: 1, bytesAt: () => 450 * megabyte });
+  world.run(30);
+
+  world.lose('b');
+  world.run(120);
+
+  expect(world.evictions).toEqual(['blog']);
+});
+
+test('on a full system, a lower priority gives way for a release', () => {
+  const world = worldWith({ shop: 10, blog: 5, wiki: 0 });
+
+  world.deploy({ name: 'shop', priority: 10, instances: 1, bytesAt: () => 450 * megabyte });
+  world.run(30);
+
+  expect(world).toMatchObject({ kills: 0, evictions: ['wiki'] });
+  expect(world.peersOf('shop')).toHaveLength(2);
+});

@@ -1,11 +1,13 @@
 import type { LoopAction } from '../../autopilot/index.ts';
-import { type App, baseOf, releaseOf, wantedOf } from '../app.ts';
+import { type App, baseOf, isSameIn, releaseOf, wantedOf } from '../app.ts';
 import { canRunOn } from '../containers/requirements.ts';
 import { dataNameOf } from '../data/dataOrder.ts';
 import type { AppPlacements, Host, Placement } from '../instance.ts';
 import type { PlacedApp } from '../order.ts';
+import { isOnceIn } from '../placement.ts';
 import { keeperOf, type StoredService } from '../service/index.ts';
 import { type MemoryLedger, machineOf } from './ledger.ts';
+import { priorityMax } from './limits.ts';
 import { claimedBytes, needOf, serviceOfPlacement } from './need.ts';
 
 export function priorityOf(app: App): number {
@@ -25,13 +27,35 @@ export function starvedServicesOf(
 ): readonly StoredService[] {
   const { app, placed } = owner;
   const services = app.live === 0 ? [] : (releaseOf(app, baseOf(app))?.services ?? []);
+  const missing = services.filter(({ name }) => placed.instances.every((one) => one.service !== name));
 
-  return services.filter((service) => {
-    if (wantedOf(app, service) === 0 || placed.instances.some((one) => one.service === service.name)) return false;
+  return missing.filter((service) => lacksMemory(owner, service, hosts, memory));
+}
 
-    const able = hostsFor(owner, service, hosts);
-    return able.length > 0 && !able.some((host) => memory.canTake(host, needOf(owner, service)));
-  });
+/** The same for the first instances of a new release, which start beside the old ones. */
+function starvedNewServicesOf(
+  owner: PlacedApp,
+  hosts: readonly Host[],
+  memory: MemoryLedger,
+): readonly StoredService[] {
+  const { app, placed } = owner;
+  const isStarting = app.rollout?.phase === 'first' || app.rollout?.phase === 'replacing';
+  const release = isStarting ? releaseOf(app, app.rollout.to) : undefined;
+  if (release === undefined) return [];
+
+  const isMissing = (service: StoredService): boolean => {
+    const own = placed.instances.filter((one) => one.service === service.name);
+    const startsBeside = own.length === 0 || !isOnceIn(release, service);
+    return startsBeside && !own.some((one) => isSameIn(app, service.name, one.release, release.number));
+  };
+
+  return release.services.filter((service) => isMissing(service) && lacksMemory(owner, service, hosts, memory));
+}
+
+function lacksMemory(owner: PlacedApp, service: StoredService, hosts: readonly Host[], memory: MemoryLedger): boolean {
+  const able = wantedOf(owner.app, service) === 0 ? [] : hostsFor(owner, service, hosts);
+
+  return able.length > 0 && !able.some((host) => memory.canTake(host, needOf(owner, service)));
 }
 
 /** A pinned folder, or one that another service uses, leaves only one peer. */
@@ -52,6 +76,22 @@ interface Victim {
   readonly app: App;
   readonly placement: Placement;
   readonly bytes: number;
+}
+
+function highestPriorityOf(victims: readonly Victim[]): number {
+  return Math.max(-priorityMax - 1, ...victims.map(({ app }) => priorityOf(app)));
+}
+
+/** A large victim may make smaller ones before it unnecessary. The last of those are spared first. */
+function withoutSurplus(victims: readonly Victim[], surplusBytes: number): readonly Victim[] {
+  const needed: Victim[] = [];
+  let leftBytes = surplusBytes;
+
+  for (const victim of victims.toReversed())
+    if (victim.bytes <= leftBytes) leftBytes -= victim.bytes;
+    else needed.unshift(victim);
+
+  return needed;
 }
 
 /**
@@ -81,12 +121,18 @@ export class Evictions {
 
   /** Called for each application after its placement, the highest priority first. */
   makeRoomFor(owner: PlacedApp): void {
-    for (const service of starvedServicesOf(owner, this.#hosts, this.#memory)) {
+    const starved = [starvedServicesOf, starvedNewServicesOf].flatMap((find) => find(owner, this.#hosts, this.#memory));
+
+    for (const service of new Map(starved.map((one) => [one.name, one])).values()) {
       const need = needOf(owner, service);
       const options = hostsFor(owner, service, this.#hosts).flatMap(
         (host) => this.#optionOn(host, claimedBytes(need), priorityOf(owner.app)) ?? [],
       );
-      const [best] = options.sort((a, b) => a.victims.length - b.victims.length);
+
+      // A victim with a higher priority than necessary would displace another one in turn.
+      const [best] = options.sort(
+        (a, b) => highestPriorityOf(a.victims) - highestPriorityOf(b.victims) || a.victims.length - b.victims.length,
+      );
       if (best === undefined) continue;
 
       // The booking keeps the others from taking the memory back.
@@ -110,7 +156,7 @@ export class Evictions {
       lackingBytes -= victim.bytes;
     }
 
-    return lackingBytes <= 0 ? { host, victims } : undefined;
+    return lackingBytes <= 0 ? { host, victims: withoutSurplus(victims, -lackingBytes) } : undefined;
   }
 
   /** The lowest priority comes first, and within it the largest instance. */

@@ -143,7 +143,7 @@ function capacityFault(snapshot: AppSnapshot, { services, number }: Release): st
     (service) =>
       hasInstances(service) &&
       !isPlaced(service) &&
-      !hosts.some((host) => canRunOn(service, host) && memory.canTake(host, needOf(snapshot, service))),
+      !hosts.some((host) => canRunOn(service, host) && memory.canSoonTake(host, needOf(snapshot, service))),
   );
   if (without === undefined) return undefined;
 

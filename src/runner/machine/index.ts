@@ -47,6 +47,7 @@ export {
 export { Machine, type Owner, type StartRequest } from './machine.ts';
 export { machineMemory } from './machineMemory.ts';
 export { memoryProblem, memoryUseOf } from './memoryUse.ts';
+export { oomScoreOf } from './oomScore.ts';
 export { connectTo, freePort, listeningPorts, loopbackHosts, portsInNetworkOf, portsOfProcesses } from './ports.ts';
 export { type Exit, type Print, ProcessGroup } from './processGroup.ts';
 export { ProcessSurvey } from './processSurvey.ts';

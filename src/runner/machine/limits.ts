@@ -38,6 +38,8 @@ export const peerMemoryBytes = 512 * 1024 * 1024;
 export const peerMemoryShareMax = 0.25;
 /** The values of `oom_score_adj`. When memory runs out, the kernel kills builds first, and the peer, with 0, last. */
 export const oomScores = { build: 1_000, instance: 500, data: 250 } as const;
+/** A point counts like a thousandth of the memory. All priorities stay between builds and data. */
+export const oomPointsPerPriority = 2;
 /** The interval at which stopping processes are polled, and how often SIGKILL is repeated for processes that fork. */
 export const exitPollMs = 50;
 export const killRoundsMax = 20;

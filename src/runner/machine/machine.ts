@@ -19,7 +19,7 @@ import {
   takeBack,
 } from './isolation/permissions.ts';
 import { logName } from './keptLogs.ts';
-import { oomScores } from './limits.ts';
+import { oomScoreOf } from './oomScore.ts';
 import { PackageCaches } from './packageCaches.ts';
 import { type Print, ProcessGroup, type StartOptions } from './processGroup.ts';
 
@@ -52,11 +52,6 @@ const registryFiles = [
   ['.npmrc', join(homedir(), '.npmrc')],
   [authoritiesName, process.env['NODE_EXTRA_CA_CERTS'] ?? ''],
 ] as const;
-
-function oomScoreOf({ isBuilding, isForData }: StartRequest): number {
-  if (isBuilding) return oomScores.build;
-  return isForData ? oomScores.data : oomScores.instance;
-}
 
 /** The services of this machine that instances use: folders, isolation and processes. */
 export class Machine {
@@ -147,9 +142,13 @@ export class Machine {
   }
 
   /** Throws if a system with TLS cannot isolate the task, unless its application file allows that. */
-  start(task: Owner & Pick<Assignment, 'command' | 'shell'>, request: StartRequest, print: Print): ProcessGroup {
+  start(
+    task: Owner & Pick<Assignment, 'command' | 'shell' | 'priority'>,
+    request: StartRequest,
+    print: Print,
+  ): ProcessGroup {
     const { release, home, env, input, terminal, isBuilding, isNobody, readOnly = [], kept, mounts, network } = request;
-    const { app, command, shell } = task;
+    const { app, command, shell, priority } = task;
     const isolation = this.shownIsolation(task);
     if (isolation === 'none' && task.isolation !== 'none' && this.#isSecured)
       throw new Error(
@@ -168,7 +167,7 @@ export class Machine {
       shell,
       terminal,
       memoryGroup: request.memoryGroup ?? share,
-      oomScore: request.oomScore ?? oomScoreOf(request),
+      oomScore: request.oomScore ?? oomScoreOf({ ...request, priority }),
       isNobody,
       ignoresModes: request.ignoresModes,
       places: {

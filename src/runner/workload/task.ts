@@ -12,7 +12,7 @@ interface ReleaseTask extends PackedRelease, Pick<Assignment, 'id' | 'release' |
 /** A task that starts a process or a container. */
 interface RunnableTask
   extends ReleaseTask,
-    Pick<Assignment, 'command' | 'shell' | 'stopMs' | 'container' | 'memoryLimitBytes'>,
+    Pick<Assignment, 'command' | 'shell' | 'stopMs' | 'container' | 'memoryLimitBytes' | 'priority'>,
     Pick<Assignment, 'environment' | 'references' | 'uses' | 'hasCopiedData'> {
   /** The opened values. */
   readonly secrets: Readonly<Record<string, string>>;

@@ -1,9 +1,10 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { deployFiles, instanceOf, reportOf } from '../../containers/projects.ts';
+import { deployFiles, instanceOf, reportOf, writeFiles } from '../../containers/projects.ts';
 import { pause } from '../../e2e/processes.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
 import type { Machine } from '../../testBed/machine.ts';
+import { commandMsMax } from '../../testBed/terminal.ts';
 import { LimitedMemory } from './limitedMemory.ts';
 
 const options = { timeout: testMsMax };
@@ -18,10 +19,12 @@ require('node:http').createServer(({ url }, response) => {
   response.end('ok');
 }).listen(process.env.PORT, process.env.HOST);`;
 
-function deployTaking(machine: Machine, app: string, megabytes: number, more = ''): Promise<string> {
-  const appFile = `services: { web: { command: node server.cjs ${megabytes}, instances: 1 } }\n${more}`;
+function appFileOf(megabytes: number, more: string): string {
+  return `services: { web: { command: node server.cjs ${megabytes}, instances: 1 } }\n${more}`;
+}
 
-  return deployFiles(machine, app, { 'selfman.yaml': appFile, 'server.cjs': server });
+function deployTaking(machine: Machine, app: string, megabytes: number, more = ''): Promise<string> {
+  return deployFiles(machine, app, { 'selfman.yaml': appFileOf(megabytes, more), 'server.cjs': server });
 }
 
 async function startLimited(megabytes: number) {
@@ -76,8 +79,32 @@ test('a full system says so, and after a loss the higher priority runs', options
   await eventually(() => survivor.request('shop', '/0'), 120_000);
   expect(await survivor.selfman('decisions')).toContain('is stopped, because shop.web has a higher priority');
 
+  // A release needs room beside the old instance.
+  await deployTaking(survivor, 'shop', 301, 'priority: 10');
+  expect(await survivor.selfman('exec shop.web -- cat /proc/self/oom_score_adj < /dev/null')).toBe('480\n');
+
   await bed.machine(peer).powerOn();
   for (const app of ['shop', 'blog', 'wiki'])
     await eventually(async () => expect((await reportOf(survivor, app)).instances).toMatchObject([{ state: 'ready' }]));
   expect(kills()).toEqual([0, 0, 0]);
+});
+
+test('a token keeps a priority, and cannot raise it', options, async () => {
+  const bed = bedForTest({ machines: 1 });
+  const { first, clients } = bed;
+  await bed.startSystem();
+  await deployTaking(first, 'shop', 0, 'priority: 10');
+
+  const token = (await first.selfman('token create ci --app shop')).trim();
+  const deployWith = (priority: number): Promise<string> => {
+    writeFiles(clients.home, {
+      'shop/selfman.yaml': appFileOf(priority, `priority: ${priority}`),
+      'shop/server.cjs': server,
+    });
+    return clients.run(`env SELFMAN_TOKEN=${token} ${first.home}/bin/selfman deploy ./shop 2>&1`, commandMsMax);
+  };
+
+  expect(await deployWith(100)).toContain('The priority stays 10, because a token cannot raise it.');
+  expect(await first.selfman('exec shop.web -- cat /proc/self/oom_score_adj < /dev/null')).toBe('480\n');
+  expect(await deployWith(10)).not.toContain('priority');
 });

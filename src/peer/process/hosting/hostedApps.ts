@@ -39,7 +39,7 @@ import { DomainAdmin } from './domainAdmin.ts';
 import { GeneratedSecrets } from './generatedSecrets.ts';
 import type { HostRunner } from './hostRunner.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
-import { completePlan } from './planCompletion.ts';
+import { completePlan, withKeptPriority } from './planCompletion.ts';
 import { PreviewRemoval } from './previews/previewRemoval.ts';
 import { type PreviewRequest, Previews } from './previews/previews.ts';
 import { buildRelease } from './releaseBuild.ts';
@@ -50,6 +50,8 @@ export interface DeployOptions {
   readonly build: string;
   readonly mayLeaveData: boolean;
   readonly preview?: PreviewRequest;
+  /** The login is only for some applications, so it must not displace others. */
+  readonly keepsPriority?: boolean;
 }
 
 /** The applications, as one peer runs them and shows them to operators. */
@@ -183,7 +185,7 @@ export class HostedApps {
   /** Builds the files, if `build` says how, and deploys them. Returns the number of the release. */
   async deploy(
     name: string,
-    { build, mayLeaveData, preview = {}, ...sent }: Deployment & DeployOptions,
+    { build, mayLeaveData, preview = {}, keepsPriority, ...sent }: Deployment & DeployOptions,
     client: Client,
   ): Promise<Result<number, string>> {
     const unused = await this.admin.check(name, sent.plan);
@@ -205,7 +207,8 @@ export class HostedApps {
     const plan = await completePlan({ ...parts, app: name, deployment: sent, mayLeaveData, client });
     if (!plan.ok) return plan;
 
-    const deployment = { ...sent, plan: plan.value, before };
+    const allowed = keepsPriority ? await withKeptPriority(plan.value, before, client) : plan.value;
+    const deployment = { ...sent, plan: allowed, before };
     const left = await this.#data.admin.checkLeft(name, deployment.plan, mayLeaveData);
     if (!left.ok) return left;
 

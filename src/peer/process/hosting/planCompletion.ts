@@ -1,6 +1,7 @@
 import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import { basicAuthProblem } from '../../../hosting/document/index.ts';
 import {
+  type App,
   type AppPlan,
   type Container,
   hasRequestLimits,
@@ -8,6 +9,7 @@ import {
   lostFolderProblem,
   needsContainerLevel,
   needsNetworkLevel,
+  releaseOf,
   renamedVolumeProblem,
   withImageVolumes,
   withKeepHistory,
@@ -71,6 +73,18 @@ export async function completePlan(completion: Completion): Promise<Result<AppPl
   }
 
   return checkedPlan({ ...plan, services });
+}
+
+/** Lowers the priority of a plan to that of the live release, or to the default. */
+export async function withKeptPriority(plan: AppPlan, before: App | undefined, client: Client): Promise<AppPlan> {
+  const priority = Math.max(0, (before && releaseOf(before, before.live)?.priority) ?? 0);
+  if ((plan.priority ?? 0) <= priority) return plan;
+
+  await printLine(
+    client,
+    `The priority stays ${priority}, because a token cannot raise it. Deploy once as an operator.`,
+  );
+  return { ...plan, priority };
 }
 
 /** Only now is the HTTP port of each container known. */

@@ -78,8 +78,9 @@ export const appOperations: readonly Operation[] = [
       const { expires, 'data-from': dataFrom, 'with-jobs': runsJobs, 'leave-data': mayLeaveData } = input;
       const preview = { lifeMs: expires && expires * 1_000, dataFrom, runsJobs };
       const refusal = dataFrom === undefined ? undefined : refusalOfApp(context, dataFrom);
+      const keepsPriority = tokenOf(context) !== undefined;
 
-      return refusal ?? deploy(apps, { mayLeaveData, preview }, context);
+      return refusal ?? deploy(apps, { mayLeaveData, preview, keepsPriority }, context);
     },
   }),
   operation({

@@ -349,6 +349,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
         workingFolder: settings.workingFolder ?? config.WorkingDir ?? '/',
         mounts: this.#bundle.mounts,
         memoryLimitBytes: this.task.memoryLimitBytes,
+        priority: this.task.priority,
       }),
     );
   }

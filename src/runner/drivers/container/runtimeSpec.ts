@@ -5,7 +5,7 @@ import {
   containerIdCount,
   containerRoot,
   memoryShare,
-  oomScores,
+  oomScoreOf,
   taskShare,
   tasksMaxDefault,
 } from '../../machine/index.ts';
@@ -34,6 +34,7 @@ export interface SpecInput {
   readonly memoryLimitBytes: number | undefined;
   /** It serves a database, so the kernel kills instances first. */
   readonly isForData?: true;
+  readonly priority?: number | undefined;
   readonly hasOnlyPlainFiles?: boolean;
   readonly hasTerminal?: boolean;
 }
@@ -81,6 +82,7 @@ function processOf({
   user: { home: _home, ...user },
   workingFolder,
   isForData,
+  priority,
   hasTerminal = false,
 }: SpecInput): object {
   const granted = defaultCapabilities.filter((name) => settings.capabilities?.includes(name) ?? true);
@@ -94,7 +96,7 @@ function processOf({
     user: { ...user, umask: 0o022 },
     capabilities: { bounding: capabilities, effective: capabilities, permitted: capabilities },
     noNewPrivileges: settings.hasNoNewPrivileges ?? false,
-    oomScoreAdj: isForData ? oomScores.data : oomScores.instance,
+    oomScoreAdj: oomScoreOf({ isForData, priority }),
     rlimits: processLimitsOf(settings).limits,
   };
 }
