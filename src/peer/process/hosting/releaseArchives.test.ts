@@ -21,3 +21,16 @@ test.each([0, 3])('an archive that a power loss has cut to %d bytes is fetched a
   await archives.keep(hash, packed);
   expect(readFileSync(archives.find(hash)!)).toEqual(packed);
 });
+
+test('a clean-up spares an archive that is being written', async () => {
+  const apps = mkdtempSync(join(tmpdir(), 'selfman-archives-'));
+  const archives = new ReleaseArchives(join(apps, 'releases'));
+  const cleanUps = setInterval(() => archives.removeUnused(new Set(), 0), 1);
+  onTestFinished(() => rmSync(apps, { recursive: true }));
+
+  const packed = Buffer.alloc(4 * 1024 * 1024);
+  const hash = createHash('sha256').update(packed).digest('hex');
+  await archives.keep(hash, packed).finally(() => clearInterval(cleanUps));
+
+  expect(archives.find(hash)).toBeDefined();
+});

@@ -12,6 +12,8 @@ export class ReleaseArchives {
   readonly #folder: string;
   /** The results of the checks, by hash. */
   readonly #isWhole = new Map<string, boolean>();
+  /** The archives that are being written. A deployment fetches its files before a record names them. */
+  readonly #writing = new Set<string>();
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -29,14 +31,16 @@ export class ReleaseArchives {
   async keep(hash: string, packed: Uint8Array): Promise<void> {
     for (const path of [dirname(this.#folder), this.#folder]) makePassage(path);
 
-    await publishFile(this.#archiveOf(hash), packed, privateFileMode);
+    this.#writing.add(hash);
+    await publishFile(this.#archiveOf(hash), packed, privateFileMode).finally(() => this.#writing.delete(hash));
     this.#isWhole.set(hash, true);
   }
 
   /** Removes the releases that nothing here uses, except the last `spares`: a rollback may need them. */
   removeUnused(used: ReadonlySet<string>, spares: number): void {
     const names = existsSync(this.#folder) ? readdirSync(this.#folder) : [];
-    const unused = new Set(names.flatMap((name) => hashPattern.exec(name) ?? []).filter((hash) => !used.has(hash)));
+    const hashes = names.flatMap((name) => hashPattern.exec(name) ?? []);
+    const unused = new Set(hashes.filter((hash) => !used.has(hash) && !this.#writing.has(hash)));
     const old = [...unused].sort((a, b) => this.#fetchedMs(b) - this.#fetchedMs(a)).slice(spares);
     for (const name of names) if (old.some((hash) => name.startsWith(hash))) void remove(join(this.#folder, name));
     for (const hash of old) this.#isWhole.delete(hash);
