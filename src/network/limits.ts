@@ -69,6 +69,10 @@ export const busyIdleMs = 10_000;
 /** A process counts as busy while it uses this share of a core, measured at this interval. */
 export const busyCoreShare = 0.4;
 export const loadCheckMs = 1_000;
+/** A young generation above this size shrinks after so many checks in a row below this share. */
+export const idleYoungBytesMax = 20 * 1024 * 1024;
+export const idleChecksMin = 10;
+export const idleCoreShare = 0.2;
 /** The heap of a busy process grows ahead of its needs only while this much is free. A small cgroup must have that too. */
 export const heapGrowthRoomBytes = 384 * 1024 * 1024;
 export const tightCgroupBytes = 4 * 1024 * 1024 * 1024;

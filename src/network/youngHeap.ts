@@ -1,6 +1,14 @@
 import { freemem } from 'node:os';
-import { setFlagsFromString } from 'node:v8';
-import { busyCoreShare, heapGrowthRoomBytes, loadCheckMs, tightCgroupBytes } from './limits.ts';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import {
+  busyCoreShare,
+  heapGrowthRoomBytes,
+  idleChecksMin,
+  idleCoreShare,
+  idleYoungBytesMax,
+  loadCheckMs,
+  tightCgroupBytes,
+} from './limits.ts';
 
 /**
  * Lets the young generation of the heap grow only while the process is busy and memory is free. V8 doubles it whenever enough objects have
@@ -9,6 +17,7 @@ import { busyCoreShare, heapGrowthRoomBytes, loadCheckMs, tightCgroupBytes } fro
 export function growYoungHeapUnderLoad(onCheck: (isBusy: boolean) => void = () => undefined): void {
   let wasBusy: boolean | undefined;
   let before = process.cpuUsage();
+  const shrinker = new Shrinker();
 
   const follow = (isBusy: boolean): void => {
     if (isBusy !== wasBusy) setFlagsFromString(`--semi-space-growth-factor=${isBusy ? 2 : 1}`);
@@ -19,11 +28,32 @@ export function growYoungHeapUnderLoad(onCheck: (isBusy: boolean) => void = () =
   const check = (): void => {
     const { user, system } = process.cpuUsage(before);
     before = process.cpuUsage();
-    follow((user + system) / 1_000 > busyCoreShare * loadCheckMs && hasRoomToGrow());
+
+    const share = (user + system) / 1_000 / loadCheckMs;
+    shrinker.follow(share < idleCoreShare);
+    follow(share > busyCoreShare && hasRoomToGrow());
   };
 
   follow(false);
   setInterval(check, loadCheckMs).unref();
+}
+
+/** V8 returns a grown young generation only after minutes, because heartbeats keep allocating. This makes it do so soon. */
+class Shrinker {
+  #idleChecks = 0;
+  #isShrinking = false;
+
+  follow(isIdle: boolean): void {
+    this.#idleChecks = isIdle ? this.#idleChecks + 1 : 0;
+
+    const mustShrink = this.#idleChecks >= idleChecksMin && youngBytes() > idleYoungBytesMax;
+    if (mustShrink !== this.#isShrinking) setFlagsFromString(`--${mustShrink ? '' : 'no-'}optimize-for-size`);
+    this.#isShrinking = mustShrink;
+  }
+}
+
+function youngBytes(): number {
+  return getHeapSpaceStatistics().find((space) => space.space_name === 'new_space')?.physical_space_size ?? 0;
 }
 
 /** On a full machine, the growth would make the kernel kill instances. Node counts the caches of a cgroup as used. */

@@ -7,7 +7,7 @@ export const responseHeaderBytesMax = 128 * 1024;
 export const readyMsMax = 10_000;
 /** The same while the only instance moves to another peer as planned. */
 export const movingMsMax = 60_000;
-export const readyPollMs = 50;
+export const readyPollMs = 20;
 /** How long another runner may take to answer on an open stream. */
 export const connectMsMax = 2_000;
 /** The streams to one peer that are being opened at once, and those that wait for their turn. */

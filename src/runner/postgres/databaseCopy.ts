@@ -295,7 +295,7 @@ export class DatabaseCopy {
     // PG-1: a copy starts as a standby, unless it was promoted in this very term. So each term has its own timeline.
     const wasPromoted = isPrimary && this.#promotion.isOf(record);
     const standbySignal = join(home.pathOf(lineage), 'standby.signal');
-    if (!wasPromoted) await replaceFile(standbySignal, '', home.uid);
+    if (!wasPromoted && !existsSync(standbySignal)) await replaceFile(standbySignal, '', home.uid);
 
     // PG-5: a standby has this setting from its start, so no commit slips through after its promotion.
     const names = wasPromoted ? namesOf(record) : blockAllCommits;
