@@ -86,10 +86,21 @@ export class DnsLoop {
     return this.names === undefined ? [] : [this.#control.reportOf('dns', this.#passes, this.#actions)];
   }
 
-  /** A record from an earlier policy does not count while the policy names no provider. */
+  /** A record from an earlier policy does not count. No address leaves DNS while the loop may not act. */
   async read(): Promise<Result<DnsRecord, string>> {
-    const stored = this.names === undefined ? success(undefined) : await this.#root.records.get(systemRecords.dns);
-    return stored.ok ? success(stored.value ?? noDnsRecord) : stored;
+    if (this.names === undefined) return success(noDnsRecord);
+
+    // A drain may follow `resume` at once.
+    await this.#isPolicyCurrent();
+    const stored = await this.#root.records.get(systemRecords.dns);
+    if (!stored.ok) return stored;
+
+    const record = stored.value ?? noDnsRecord;
+    return success(this.#control.mayAct('dns') ? record : { ...record, resolved: [] });
+  }
+
+  #isPolicyCurrent(): Promise<boolean> {
+    return new Promise((done) => this.#control.confirmPolicy(done));
   }
 
   async #pass(): Promise<void> {
@@ -111,7 +122,7 @@ export class DnsLoop {
     this.#passes++;
 
     const isDue = this.#isDue(term, plan);
-    const isOutdated = isDue && !(await new Promise<boolean>((done) => this.#control.confirmPolicy(done)));
+    const isOutdated = isDue && !(await this.#isPolicyCurrent());
     if (isOutdated || this.names !== names) return;
 
     const comparison = isDue ? await this.#compare(names, plan, term, fenced) : undefined;
@@ -196,7 +207,8 @@ export class DnsLoop {
     const { cachedUntilMs } = term;
 
     for (const address of Object.keys(plan.owners)) {
-      const untilMs = cachedUntilMs.get(address) ?? 0;
+      const isRemoved = comparison?.removed.some((one) => one.address === address) ?? false;
+      const untilMs = isRemoved ? Number.POSITIVE_INFINITY : (cachedUntilMs.get(address) ?? 0);
       if (comparison?.present.has(address)) cachedUntilMs.set(address, Number.POSITIVE_INFINITY);
       else if (comparison !== undefined && comparison.error === undefined)
         cachedUntilMs.set(address, Math.min(untilMs, nowMs + ttlMs));
@@ -211,7 +223,7 @@ export class DnsLoop {
       plan.withdrawn.some((one) => one.address === address);
     const owners = Object.fromEntries(Object.entries(plan.owners).filter(([address]) => !isForgotten(address)));
 
-    const awaited = this.#control.mayAct('dns') ? [...cachedUntilMs.keys()].filter((one) => canLeave(plan, one)) : [];
+    const awaited = [...cachedUntilMs.keys()].filter((one) => canLeave(plan, one));
     const resolved = [...new Set(awaited.flatMap((address) => owners[address] ?? []))].sort();
 
     return { owners, resolved, problem: term.error, unknownPeers: plan.unknown };
