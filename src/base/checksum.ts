@@ -21,3 +21,10 @@ export function checksum(bytes: Bytes, seed = 0): number {
   for (let i = 0; i < bytes.length; i++) c = (c >>> 8) ^ table[(c ^ bytes[i]!) & 0xff]!;
   return ~c >>> 0;
 }
+
+/** The same for a string with one character for each byte. */
+export function checksumOfKey(key: string): number {
+  let c = ~0;
+  for (let i = 0; i < key.length; i++) c = (c >>> 8) ^ table[(c ^ key.charCodeAt(i)) & 0xff]!;
+  return ~c >>> 0;
+}

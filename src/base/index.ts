@@ -24,7 +24,7 @@ export {
   utf8Length,
 } from './bytes.ts';
 export { dateOf, minuteText } from './calendar.ts';
-export { checksum } from './checksum.ts';
+export { checksum, checksumOfKey } from './checksum.ts';
 export { type DiskSpace, usableSpaceIn } from './diskSpace.ts';
 export { IntMap } from './intMap.ts';
 export {
@@ -73,6 +73,7 @@ export {
   type Schema,
   sharedBytes,
   text,
+  trailing,
   u8,
   u16,
   u32,

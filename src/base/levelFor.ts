@@ -87,4 +87,7 @@ export const levelFor = {
 
   /** Priorities and sleep, and the decisions about memory, sleep and DNS. */
   resourceLoops: 13,
+
+  /** An entry has the net change of its scripts in place of their commands. */
+  netChanges: 14,
 } as const;

@@ -127,6 +127,16 @@ export function optional<T>(inner: Schema<T>): Schema<T | undefined> {
   };
 }
 
+/** An optional last field of a whole message. It takes no byte if it is missing, so earlier messages stay valid. */
+export function trailing<T>(inner: Schema<T>): Schema<T | undefined> {
+  return {
+    write: (w, value) => {
+      if (value !== undefined) inner.write(w, value);
+    },
+    read: (r) => (r.remaining > 0 ? inner.read(r) : undefined),
+  };
+}
+
 /** A list: its length, then its items. */
 export function list<T>(inner: Schema<T>): Schema<readonly T[]> {
   return {

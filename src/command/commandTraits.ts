@@ -33,6 +33,7 @@ export interface Work {
 
 /** A command in memory has a kind and no tag, so the kind is the index. A Map is faster here than an object. */
 const derivedByKind = new Map(Object.entries(commandRows).map(([kind, row]) => [kind, row.derived]));
+const simpleKinds = new Set(Object.keys(simpleRows));
 
 function derivedOf({ kind }: Command): Derived {
   return derivedByKind.get(kind)!;
@@ -45,7 +46,7 @@ export function isRead(command: Command): boolean {
 
 /** Whether a command is allowed inside a transaction. */
 export function isSimple(command: Command): command is SimpleCommand {
-  return command.kind in simpleRows;
+  return simpleKinds.has(command.kind);
 }
 
 export function isFeed(command: Command): command is CommandOf<'changes' | 'events'> {

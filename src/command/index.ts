@@ -76,10 +76,12 @@ export { elementKeyBytes, elementPrefix, elementsOf, namesIn, rowOf, spelled, sp
 export { expiryEntry, timeLength, timeOf } from './expiryEntry.ts';
 export { addIntegers, type Integer, isInteger, parseInteger } from './integer.ts';
 export { commandBytesMax, groupBytesMax, highestCommandLevel, partBytesMax } from './limits.ts';
+export { type NetChange, netChange } from './netChange.ts';
 export {
   type AppliedOperation,
   appliedBatch,
   appliedGroup,
+  type Batch,
   batch,
   type Operation,
   type OperationId,

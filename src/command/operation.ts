@@ -1,4 +1,15 @@
-import { byteSlice, f64, type Infer, list, record, type Schema, sharedBytes, text, varint } from '../base/index.ts';
+import {
+  byteSlice,
+  f64,
+  type Infer,
+  list,
+  record,
+  type Schema,
+  sharedBytes,
+  text,
+  trailing,
+  varint,
+} from '../base/index.ts';
 
 /**
  * Identifies an operation permanently: the session of the peer that accepted it, and its number in that session. A
@@ -43,6 +54,8 @@ function batchOf<B>(inner: Schema<B>) {
     /** Log time: max(previous log time, leader's clock), in milliseconds since 1970. Keys expire by log time only. */
     timeMs: f64,
     groups: list(inner),
+    /** An encoded `NetChange`, from feature level 14 on. */
+    change: trailing(inner),
   });
 }
 

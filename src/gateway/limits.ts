@@ -282,3 +282,5 @@ export const monitorBacklogBytesMax = 4 * 1024 * 1024;
 export const monitorLineBytesMin = 64;
 /** INFO computes the current rate of commands over one to two periods of this length. */
 export const ratePeriodMs = 1_000;
+/** The spellings of command names that a peer remembers for its scripts. */
+export const calledNamesMax = 1_024;

@@ -70,7 +70,7 @@ export interface CellState {
 
   /** Applies an encoded batch (see operation.ts). Malformed bytes are a bug of the leader and fail an assertion. */
   apply(position: LogPosition, batch: Bytes): readonly AppliedGroup[];
-  /** On the leader: runs the scripts of the next entry, and changes nothing. */
+  /** On the leader: runs the scripts of the next entry. Only `size` shows their writes before the entry is applied. */
   draftEntry(entry: NextEntry): DraftedEntry;
   /** Skips an entry that changes no row: a stop-sign. `now` is the merge stage after it. */
   skip(position: LogPosition, now?: MergeStage): void;

@@ -58,6 +58,11 @@ export class Item {
     return this.#bytes.subarray(this.#at, this.#at + this.rowLength);
   }
 
+  /** The same without a view. */
+  get slice(): ByteSlice {
+    return { bytes: this.#bytes, at: this.#at, end: this.#at + this.rowLength };
+  }
+
   /** True for a plain value, false for a collection. */
   get isPlain(): boolean {
     return this.kind === 'plain';
@@ -114,14 +119,19 @@ export const itemCodec: RowCodec<Item> = {
 };
 
 function decodeItem(bytes: Bytes): Item | undefined {
-  const flags = bytes[0] ?? 0xff;
+  return itemIn({ bytes: retainBytes(bytes), at: 0, end: bytes.length });
+}
+
+/** Returns the item of a row without a copy; undefined if the row is invalid. */
+export function itemIn(row: ByteSlice): Item | undefined {
+  const { bytes, at, end } = row;
+  const flags = bytes[at] ?? 0xff;
   const expires = (flags & hasExpiryFlag) !== 0;
-  const isWhole = bytes.length >= (expires ? expiringHeaderBytes : plainHeaderBytes);
+  const isWhole = end - at >= (expires ? expiringHeaderBytes : plainHeaderBytes);
   const kind = valueKinds[flags >>> 1];
   if (!isWhole || kind === undefined) return undefined;
 
-  const row = { bytes: retainBytes(bytes), at: 0, end: bytes.length };
-  return new Item(row, integerAt(bytes, 1), expires ? integerAt(bytes, plainHeaderBytes) : noExpiry, kind);
+  return new Item(row, integerAt(bytes, at + 1), expires ? integerAt(bytes, at + plainHeaderBytes) : noExpiry, kind);
 }
 
 function headerBytes(expiresAtMs: number): number {

@@ -143,6 +143,14 @@ export const claimMs = 500;
 export const searchedGroupBytesMax = 8 * 1024;
 /** Effects that close an entry. Larger ones of a single script get an entry of their own. */
 export const effectsBytesMax = 256 * 1024;
+/** The largest net change. It may take so much for each script, and this multiple of their requests. */
+export const changeBytesMax = 512 * 1024;
+export const changeBytesPerScript = 4 * 1024;
+export const changeGrowthMax = 4;
+/** The entries in flight that may write one key with their net changes. More would only make each smaller. */
+export const stackedTrialsMax = 2;
+/** After a net change has failed, entries get commands for this long. */
+export const netChangePauseMs = 1_000;
 /** The steps of scripts that close an entry: those of about 20 ms. */
 export const entryStepsMax = 1_000_000;
 /** A script that touches more keys runs with nothing before it, and so needs no further checks. */
@@ -188,6 +196,9 @@ export const residentOverheadBytes = 256;
 export const loadedByScanMax = 64;
 export const loadedByMissMax = 16;
 export const loadedBytesMax = 16 * 1024;
+/** The names of fields whose row keys a peer remembers, and the longest of them. */
+export const recentNamesMax = 256;
+export const recentNameBytesMax = 12;
 /** Approximate memory of a row besides its key and value. */
 export const rowOverheadBytes = 96;
 /** How much a table reads from the engine at once. */

@@ -45,7 +45,9 @@ import { entryResultBytesMax } from './limits.ts';
 import { LoadSampler } from './loadSampler.ts';
 import type { MergeStage } from './mergeStage.ts';
 import { readByScript, type ScriptCell } from './scripts/cellStore.ts';
+import { ChangeApplier, type ParsedGroup } from './scripts/changeApplier.ts';
 import { type DraftedEntry, EntryDraft, type NextEntry } from './scripts/entryDraft.ts';
+import { KeptTrials } from './scripts/keptTrials.ts';
 import { ScriptClock } from './scripts/scriptClock.ts';
 import { EffectsApplier } from './scripts/scriptEffects.ts';
 import type { ScriptRunner } from './scripts/scriptRunner.ts';
@@ -68,6 +70,8 @@ import {
   conversionKey,
   conversionRows,
   emptyMeta,
+  lastChangeRows,
+  lastChangeSuffix,
   levelKey,
   levelRows,
   metaRow,
@@ -109,6 +113,7 @@ class State implements CellState {
   readonly #effects = new EffectsApplier(this.loadSampler.scriptSpans);
   readonly scriptClock = new ScriptClock();
   readonly #withheld = new WithheldResult();
+  readonly #trials = new KeptTrials();
   #onSettled: (() => void) | undefined;
   #applied: LogPosition = { epoch: 0, index: 0 };
   /** The engine may contain the row about uncounted keys. */
@@ -202,14 +207,22 @@ class State implements CellState {
 
     const isConversionDue = parsed.value.timeMs >= nextConversionMs(this.#data);
     this.#data.timeMs = Math.max(this.#data.timeMs, parsed.value.timeMs);
+    this.#trials.yieldToTime(this.#data.timeMs);
     endLeases(this.#data);
     this.#data.waiters.endClaims(this.#data.timeMs);
     this.#effects.beginEntry();
     this.#entryResultBytes = 0;
 
+    const { change } = parsed.value;
+    const parsedGroups = parsed.value.groups.map(parsedGroupOf);
+    const ofScripts = change && this.#changeApplier.apply(change, parsedGroups);
+
     const groups: AppliedGroup[] = [];
-    for (const group of parsed.value.groups) groups.push(this.#applyGroup(group));
+    for (const group of parsedGroups) groups.push(this.#applyGroup(group, ofScripts));
+
+    this.#trials.yieldToPurge(this.#data.timeMs);
     this.#data.purge();
+    if (this.#data.unconvertedFrom !== undefined) this.#trials.revert();
     if (isConversionDue) convertSome(this.#data);
 
     // Answers that depend on a damaged row are invalid and must not be sent.
@@ -220,6 +233,10 @@ class State implements CellState {
     return new EntryDraft(this.#scriptCell, this.#sessions, entry).draft();
   }
 
+  get #changeApplier(): ChangeApplier {
+    return new ChangeApplier(this.#cell, this.#scriptCell, this.#sessions, this.loadSampler);
+  }
+
   get #scriptCell(): ScriptCell {
     return {
       data: this.#data,
@@ -227,6 +244,7 @@ class State implements CellState {
       clock: this.scriptClock,
       spans: this.loadSampler.scriptSpans,
       withheld: this.#withheld,
+      trials: this.#trials,
       runner: this.#scripts,
     };
   }
@@ -238,6 +256,8 @@ class State implements CellState {
 
   raise(position: LogPosition, level: number): void {
     this.#moveTo(position);
+    this.#trials.revert();
+
     const beginsConversion = this.#data.level < levelFor.largeCollections && level >= levelFor.largeCollections;
     this.#data.level = Math.max(this.#data.level, level);
     if (!beginsConversion) return;
@@ -257,6 +277,8 @@ class State implements CellState {
 
   #side({ itself }: CellState): MergeSide {
     assert(itself instanceof State, 'CELL-18: cells of different kinds are merged');
+    itself.#trials.revert();
+
     const freeze = () => itself.freeze();
     return { data: itself.#data, sessions: itself.#sessions, range: itself.#range, level: itself.#data.level, freeze };
   }
@@ -268,6 +290,8 @@ class State implements CellState {
 
   split(position: LogPosition, upper: SplitOff): { clear: Range[]; rows: CellRow[]; past: History } {
     this.#moveTo(position);
+    this.#trials.revert();
+
     const clear: Range[] = [];
     const rows: CellRow[] = [];
     const past = this.history.partOf({ from: upper.from, to: this.#range.to });
@@ -305,6 +329,7 @@ class State implements CellState {
     const obstruction = readConflictOf(this.#data, parsed.value, nowMs, waitedMs);
     if (obstruction !== undefined) return obstruction;
 
+    this.#trials.yieldTo(parsed.value);
     this.#data.beginRead(nowMs);
     const encoded =
       parsed.value.kind === 'readScript'
@@ -320,6 +345,7 @@ class State implements CellState {
   find(command: Get, nowMs: () => number): Answer | undefined {
     if (!contains(this.#served, command.key) || lockConflictOf(this.#data, command) !== undefined) return undefined;
     this.loadSampler.note(command);
+    this.#trials.yieldTo(command);
     const item = this.#data.find(command.key);
     this.#data.beginRead((item?.expiresAtMs ?? noExpiry) === noExpiry ? 0 : nowMs());
     const answer = valueOrMissing(this.#data, item !== undefined && this.#data.isLive(item) ? item : undefined);
@@ -343,6 +369,7 @@ class State implements CellState {
   }
 
   countSome(keysMax: number): void {
+    this.#trials.revert();
     this.#data.countSome(keysMax);
   }
 
@@ -369,6 +396,8 @@ class State implements CellState {
 
   freeze(): { readonly clear: readonly Range[]; readonly rows: readonly CellRow[] } {
     assert(!this.isDamaged, 'a damaged state is about to become a checkpoint');
+    this.#trials.revert();
+
     const clear: Range[] = [];
     const rows: CellRow[] = [];
     this.#data.freeze(clear, rows);
@@ -382,6 +411,7 @@ class State implements CellState {
 
     const [meta, uncounted] = metaRows(this.#cell, this.#applied, this.#data.figures());
     rows.push(meta, ...aheadRows(this.#cell, this.history.offset), ...levelRows(this.#cell, this.#data.level));
+    rows.push(...lastChangeRows(this.#cell, this.#data.lastChange));
     if (this.#stage !== undefined || this.#hasStage) rows.push(stageRow(this.#cell, this.#stage));
     this.#hasStage = this.#stage !== undefined;
     if (this.#hasUncounted) rows.push(uncounted);
@@ -394,6 +424,7 @@ class State implements CellState {
   }
 
   load(range: Range): void {
+    this.#trials.clear();
     this.#range = range;
     this.#served = servedRange(range);
 
@@ -420,8 +451,16 @@ class State implements CellState {
       restoreRows(this.#storage, reservationPrefix(this.#cell), (key, row) => reservations.restore(key, row)),
       restoreRows(this.#storage, waiterPrefix(this.#cell), (key, row) => waiters.restore(key, row)),
       this.#loadCollections(),
+      this.#loadLastChange(),
     ];
     if (!areWhole.every(Boolean) || !this.#loadCourse(meta.index)) this.#data.isDamaged = true;
+  }
+
+  #loadLastChange(): boolean {
+    const version = numberIn(this.#storage.get(metaPrefix(this.#cell) + lastChangeSuffix));
+    this.#data.lastChange = version === 'damaged' ? 0 : version;
+
+    return version !== 'damaged';
   }
 
   /** Loads the homes of renamed collections and the progress of the conversion. Returns false if a row is damaged. */
@@ -464,13 +503,9 @@ class State implements CellState {
     this.history.begin(position.index);
   }
 
-  #applyGroup({ bytes, at, end }: ByteSlice): AppliedGroup {
-    const parsed = parse(appliedGroup, bytes, at, end);
-    // A malformed group must not fail an assertion: all members would stop at it, again at each start. No client waits
-    // for the answer to a group that cannot be decoded.
-    if (!parsed.ok) return { session: '', results: [] };
-
-    const { session: id, acknowledgedBelow, operations } = parsed.value;
+  /** `ofScripts`: the results of the operations that the net change of the entry has executed. */
+  #applyGroup(group: ParsedGroup, ofScripts: ReadonlyMap<AppliedOperation, Bytes> | undefined): AppliedGroup {
+    const { session: id, acknowledgedBelow, operations } = group;
     const isOwn = cellOfSession(id) === this.#cell;
     const results: { sequence: number; result: Bytes }[] = [];
     let session = this.#sessions.get(id);
@@ -481,7 +516,8 @@ class State implements CellState {
     }
 
     for (const operation of operations) {
-      results.push({ sequence: operation.sequence, result: this.#applyOperation(id, isOwn, session, operation) });
+      const result = ofScripts?.get(operation) ?? this.#applyOperation(id, isOwn, session, operation);
+      results.push({ sequence: operation.sequence, result });
       session ??= this.#sessions.get(id);
     }
 
@@ -516,6 +552,8 @@ class State implements CellState {
 
     // The client retries with the same id while it is blocked, or until the cell has reached the system's level.
     if (parsed.ok && this.#data.level < highestCommandLevel && levelOf(parsed.value) > this.#data.level) return locked;
+
+    if (parsed.ok) this.#trials.yieldTo(parsed.value);
 
     const obstruction = parsed.ok && !isMoved ? lockConflictOf(this.#data, parsed.value) : undefined;
     if (obstruction !== undefined) return obstruction;
@@ -568,6 +606,15 @@ class State implements CellState {
     const { timeMs, level } = this.#data;
     return isWithinClockSkew(opening, timeMs) ? this.#sessions.open(id, timeMs, level) : undefined;
   }
+}
+
+/**
+ * A malformed group must not fail an assertion: all members would stop at it, again at each start. No client waits for
+ * the answer to a group that cannot be decoded.
+ */
+function parsedGroupOf({ bytes, at, end }: ByteSlice): ParsedGroup {
+  const parsed = parse(appliedGroup, bytes, at, end);
+  return parsed.ok ? parsed.value : { session: '', acknowledgedBelow: 0, operations: [] };
 }
 
 function servedRange({ from, to }: Range): Range {

@@ -23,7 +23,7 @@ import {
 import type { SplitOff } from './cellState.ts';
 import type { ChangeKind } from './changeRing.ts';
 import { hasLegacyRows } from './collections/collection.ts';
-import { Elements } from './collections/elements.ts';
+import { Elements, type ElementTrial } from './collections/elements.ts';
 import { Waiters } from './collections/waiters.ts';
 import { AnswerRoom } from './commands/answerRoom.ts';
 import { type Cause, causeOf, causeOfRows, replacedCause } from './commands/causes.ts';
@@ -41,7 +41,7 @@ import { itemPrefix } from './storage/slotLayout.ts';
 import { Table } from './storage/table.ts';
 import { Intents } from './transactions/intents.ts';
 import { Reservations } from './transactions/reservations.ts';
-import { type RunChanges, reportChanges } from './transactions/runChanges.ts';
+import { reportChanges } from './transactions/runChanges.ts';
 
 /**
  * Up to this many operations in one millisecond of log time have versions within that millisecond. Further ones run
@@ -56,9 +56,33 @@ export function timeOfVersion(version: number): number {
   return Math.floor(version / versionsPerMs);
 }
 
+export function firstVersionAt(timeMs: number): number {
+  return Math.floor(timeMs) * versionsPerMs;
+}
+
 /** A time in microseconds that is later than that of the operation with that version, and rises with the version. */
 export function microsAfterVersion(version: number): number {
   return timeOfVersion(version) * 1000 + (version % versionsPerMs) + 1;
+}
+
+/** Takes the changes of a trial in place of the change feeds. Without `item` the key was deleted. */
+export interface ChangeRecorder {
+  add(key: Key, item: Item | undefined, cause: Cause, isNew: boolean): void;
+}
+
+/** The writes of a trial that has ended, and that are still in place. */
+export interface Trial {
+  /** The keys that it has written, with their items before it. */
+  readonly oldItems: ReadonlyMap<Key, Item | undefined>;
+  readonly elements: ElementTrial;
+  revert(): void;
+}
+
+/** The log time of a trial, a version below all that it gives, and the receiver of its changes. */
+interface Speculation {
+  readonly timeMs: number;
+  readonly afterVersion: number;
+  readonly recorder: ChangeRecorder;
 }
 
 /**
@@ -70,6 +94,8 @@ export class StateData {
   timeMs = 0;
   /** The version that the current operation gives to its writes. The highest one so far. */
   version = 0;
+  /** The first version of the last net change that took effect; 0 before the first. */
+  lastChange = 0;
   level = 0;
   keys = 0;
   bytes = 0;
@@ -95,8 +121,8 @@ export class StateData {
   #isUnreported = false;
   /** The recent changes. */
   history = new History();
-  /** Set during the vote for a run. */
-  runChanges: RunChanges | undefined;
+  /** Set during the vote for a run, and while a leader runs scripts. */
+  recorder: ChangeRecorder | undefined;
   /** No removed item had a higher version. */
   newestRemoved = 0;
   /** Keys whose changes are reported from the record of the run that is being executed. */
@@ -150,7 +176,7 @@ export class StateData {
 
   /** Starts an operation of the log. It uses log time only, and its version is higher than all before. */
   beginOperation(): void {
-    const version = Math.max(this.version + 1, Math.floor(this.timeMs) * versionsPerMs);
+    const version = Math.max(this.version + 1, firstVersionAt(this.timeMs));
     assert(version > this.version, 'TX-5: a version does not grow');
     this.version = version;
     this.holders = nobody;
@@ -269,18 +295,36 @@ export class StateData {
 
     this.#beginWrite(key, old);
     assert(old === undefined || old.version <= this.version, 'TX-5: what is written is older than what it replaces');
+    this.#store(key, old, item, this.isInTrial);
+    this.#note(kind === 'plain' ? 'put' : 'edit', key, item, old === undefined);
+    if (kind === 'sortedSet') this.#checkConverted(key, item);
+  }
+
+  /** `mayBeBrief`: scripts often delete a new key before the next checkpoint, which then need not know of it. */
+  #store(key: Key, old: Item | undefined, item: Item, mayBeBrief: boolean): void {
     if (old !== undefined) this.#count(key, old.weight, -1);
     this.#count(key, item.weight, 1);
 
     const oldExpiry = old?.expiresAtMs ?? noExpiry;
-    if (oldExpiry !== expiresAtMs) {
+    if (oldExpiry !== item.expiresAtMs) {
       if (oldExpiry !== noExpiry) this.#expiries.remove(oldExpiry, key);
-      if (expiresAtMs !== noExpiry) this.#expiries.add(expiresAtMs, key);
+      if (item.expiresAtMs !== noExpiry) this.#expiries.add(item.expiresAtMs, key);
     }
 
-    this.#items.set(key, item);
-    this.#note(kind === 'plain' ? 'put' : 'edit', key, item, old === undefined);
-    if (kind === 'sortedSet') this.#checkConverted(key, item);
+    this.#items.set(key, item, mayBeBrief && old === undefined);
+  }
+
+  /** Replaces or removes an item, and leaves the elements, the change feeds and the limit of the next purge alone. */
+  exchange(key: Key, old: Item | undefined, item: Item | undefined): void {
+    const { added } = this.#expiries;
+    if (item !== undefined) this.#store(key, old, item, true);
+    else if (old !== undefined) this.#drop(key, old);
+    this.#expiries.added = added;
+  }
+
+  /** Lets the next purge keep up with keys that got an expiry from `exchange`, or from a trial that stays. */
+  noteExpiries(count: number): void {
+    this.#expiries.added += count;
   }
 
   /** Rows that were computed before the cell was raised may arrive after the conversion has passed their key (COL-4). */
@@ -332,10 +376,10 @@ export class StateData {
 
   /** Writes of a trial are not reported, because they are reverted. */
   #note(kind: ChangeKind, key: Key, item?: Item, isNew = false): void {
-    if (this.#isUnreported || (this.#trial !== undefined && this.runChanges === undefined)) return;
+    if (this.#isUnreported || (this.#trial !== undefined && this.recorder === undefined)) return;
 
     const cause = this.cause ?? (this.command === undefined ? causeOfRows(kind === 'put') : causeOf(this.command, key));
-    if (this.runChanges !== undefined) return this.runChanges.add(key, item, cause, isNew);
+    if (this.recorder !== undefined) return this.recorder.add(key, item, cause, isNew);
 
     if (!this.#recordedKeys?.has(key))
       this.history.add(kind, key, this.version, item, kind === 'clear' ? '' : cause, isNew);
@@ -406,20 +450,22 @@ export class StateData {
     this.elements.beginTrial(this.level >= levelFor.bulkRemoval);
   }
 
-  /** Runs a trial at a later log time that other replicas do not run, so nothing of it may remain (SCRIPT-2). */
-  speculate<T>(atMs: number, run: () => T): T {
+  /** Runs a trial that other replicas do not run. Nothing of it remains but its writes, until they are reverted (SCRIPT-2). */
+  speculate(speculation: Speculation, run: () => void): Trial {
     const { timeMs, version } = this;
     const { added } = this.#expiries;
-    this.timeMs = Math.max(timeMs, atMs);
+    this.timeMs = Math.max(timeMs, speculation.timeMs);
+    this.version = Math.max(version, speculation.afterVersion);
+    this.recorder = speculation.recorder;
     this.beginTrial();
     this.elements.allowSwaps();
 
-    const result = run();
-    this.#revertTrial();
+    run();
+    this.recorder = undefined;
     this.timeMs = timeMs;
     this.version = version;
     this.#expiries.added = added;
-    return result;
+    return this.#closeTrial();
   }
 
   /**
@@ -444,20 +490,27 @@ export class StateData {
       writes.push({ key, value: now?.value, expiresAtMs: now?.expiresAtMs ?? noExpiry, kind: now?.kind ?? 'plain' });
     }
 
-    this.#revertTrial();
+    const { oldItems, revert } = this.#closeTrial();
+    revert();
+
+    // Released versions count the expiries that return, and all must purge alike (UP-3).
+    for (const old of oldItems.values()) if (old !== undefined && old.expiresAtMs !== noExpiry) this.noteExpiries(1);
     return { writes, elements };
   }
 
-  #revertTrial(): void {
-    this.elements.revertTrial();
-    for (const [key, old] of must(this.#trial, 'a trial ends that did not begin')) {
-      const now = this.#items.get(key);
-      if (now !== undefined) this.#drop(key, now);
-      if (old !== undefined) this.#putBack(key, old);
-    }
-
+  #closeTrial(): Trial {
+    const oldItems = must(this.#trial, 'a trial ends that did not begin');
+    const elements = this.elements.endTrial();
     this.#step = undefined;
     this.#trial = undefined;
+
+    const revert = (): void => {
+      const { newestRemoved } = this;
+      elements.revert();
+      for (const [key, old] of oldItems) this.exchange(key, this.#items.get(key), old);
+      this.newestRemoved = newestRemoved;
+    };
+    return { oldItems, elements, revert };
   }
 
   /** Executes write intents with the given version. */
@@ -483,12 +536,6 @@ export class StateData {
     this.version = highest;
     this.#recordedKeys = undefined;
     if (changes !== undefined) reportChanges(changes, version, this.history, (key) => this.find(key) !== undefined);
-  }
-
-  #putBack(key: Key, item: Item): void {
-    this.#count(key, item.weight, 1);
-    if (item.expiresAtMs !== noExpiry) this.#expiries.add(item.expiresAtMs, key);
-    this.#items.set(key, item);
   }
 
   /** When the next key expires, or the next lease or claim may end. */

@@ -288,8 +288,8 @@ class TestCell {
   #apply(request: Bytes): Bytes {
     const operations = [{ sequence: this.#sequence++, after: 0, command: request }];
     const group = encode(operationGroup, { session, acknowledgedBelow: 0, operations });
-    const { groups } = this.#state.draftEntry({ timeMs: startMs, groups: [group], inFlight: [] });
-    const bytes = encode(batch, { timeMs: startMs, groups });
+    const { groups, change } = this.#state.draftEntry({ timeMs: startMs, groups: [group], inFlight: [] });
+    const bytes = encode(batch, { timeMs: startMs, groups, change });
     return this.#state.apply({ epoch: 1, index: ++this.#index }, bytes)[0]!.results[0]!.result;
   }
 }

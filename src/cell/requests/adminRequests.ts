@@ -133,7 +133,7 @@ export class AdminRequests {
 
     this.#probeIndex = leadership.propose({
       kind: 'batch',
-      batch: encode(batch, { timeMs: leadership.clock.nowMs, groups: [] }),
+      batch: encode(batch, { timeMs: leadership.clock.nowMs, groups: [], change: undefined }),
     });
   }
 

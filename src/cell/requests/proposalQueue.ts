@@ -1,5 +1,5 @@
 import { type Bytes, encodeLasting, IntMap, must, retainBytes } from '../../base/index.ts';
-import { batch } from '../../command/index.ts';
+import { type Batch, batch } from '../../command/index.ts';
 import { type AppliedGroup, type CellState, earlyResult, hasScript, lockedResult } from '../../state/index.ts';
 import { type Address, patientClockOf } from '../../world/index.ts';
 import type { Acceptor } from '../consensus/acceptor.ts';
@@ -195,7 +195,7 @@ export class ProposalQueue {
 
     if (drafted !== undefined && groups.length > 0) {
       this.#progressMs = this.#context.nowMs();
-      const index = this.#propose(leadership, next.slice(0, groups.length), groups, timeMs);
+      const index = this.#propose(leadership, next.slice(0, groups.length), { timeMs, groups, change: drafted.change });
       if (index > acceptor.chosen) this.#scripts.onProposed(acceptor.log.get(index), drafted);
     }
 
@@ -205,14 +205,18 @@ export class ProposalQueue {
   #propose(
     leadership: Leadership,
     waiting: readonly Waiting[],
-    groups = groupsOf(waiting),
-    timeMs = leadership.clock.nowMs,
+    { timeMs, groups, change }: Batch = {
+      timeMs: leadership.clock.nowMs,
+      groups: groupsOf(waiting),
+      change: undefined,
+    },
   ): number {
     const isDeclining =
       this.declinesUntilMs !== undefined && this.#context.world.clock.monotonicMs() < this.declinesUntilMs;
     const bytes = encodeLasting(batch, {
       timeMs,
       groups: isDeclining ? groups.map((group) => withDeclinedVotes(group)) : groups,
+      change,
     });
     const index = leadership.propose({ kind: 'batch', batch: bytes });
     this.#origins.set(

@@ -206,7 +206,7 @@ export class Scrubber {
     this.#tellAll({ kind: 'pin', round: number, index });
 
     const timeMs = leadership.clock.nowMs;
-    leadership.propose({ kind: 'batch', batch: encode(batch, { timeMs, groups: [] }) });
+    leadership.propose({ kind: 'batch', batch: encode(batch, { timeMs, groups: [], change: undefined }) });
   }
 
   #go(round: Round): void {

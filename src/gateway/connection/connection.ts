@@ -21,8 +21,9 @@ import {
 } from '../limits.ts';
 import { type ClientCall, fail, otherPlanAfter } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
-import { Request } from '../protocol/request.ts';
+import type { Request } from '../protocol/request.ts';
 import { type Parsed, RequestParser } from '../protocol/requestParser.ts';
+import { WordRequest } from '../protocol/wordRequest.ts';
 import { Arrivals } from './arrivals.ts';
 import { errorReplyFor } from './errorReply.ts';
 import { BusyReplies, busyText, type ParsedCommand, Pushes, ReplySlot } from './replySlot.ts';
@@ -537,7 +538,7 @@ export class Connection {
     if ('plan' in planned)
       return planned.plan.kind === 'fail' && isOfBrowser(request) ? this.#refuseBrowser() : planned;
 
-    const copy = Request.of(request.keys(0));
+    const copy = new WordRequest(request.keys(0));
     const resume = (): void => {
       if (this.isClosed) return;
       this.client.hasWaited = !('isPause' in planned);

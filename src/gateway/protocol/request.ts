@@ -12,24 +12,6 @@ export class Request {
   /** A pipeline often repeats its command. The same string need not be built and hashed again. */
   #lastName = '';
 
-  /** A request of byte strings. */
-  static of(words: readonly Key[]): Request {
-    let length = 0;
-    for (const word of words) length += word.length;
-
-    const bytes = allocate(length);
-    const spans: number[] = [];
-    let at = 0;
-    for (const word of words) {
-      spans.push(at, at + word.length);
-      for (let i = 0; i < word.length; i++) bytes[at++] = word.charCodeAt(i);
-    }
-
-    const request = new Request();
-    request.fill(bytes, spans);
-    return request;
-  }
-
   /** @internal */
   fill(bytes: Bytes, spans: readonly number[]): void {
     this.#bytes = bytes;
@@ -82,7 +64,7 @@ export class Request {
   excerpt(index: number, bytesMax: number): Key {
     const from = this.#spans[2 * index]!;
     const rest = this.#spans[2 * index + 1]! - from - bytesMax;
-    return rest <= 0 ? this.key(index) : `${keyIn(this.#bytes, from, from + bytesMax)}... (${rest} more bytes)`;
+    return excerptOf(keyIn(this.#bytes, from, from + bytesMax + Math.min(0, rest)), rest);
   }
 
   keys(first: number): Key[] {
@@ -118,6 +100,10 @@ export class Request {
     for (let i = 0; i < word.length; i++) if (lowerCase(this.#bytes[from + i]!) !== word.charCodeAt(i)) return false;
     return true;
   }
+}
+
+export function excerptOf(start: Key, restBytes: number): Key {
+  return restBytes <= 0 ? start : `${start}... (${restBytes} more bytes)`;
 }
 
 function lowerCase(code: number): number {

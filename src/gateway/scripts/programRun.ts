@@ -36,10 +36,13 @@ import {
 } from '../limits.ts';
 import { type Ask, fail, noCommand, type Plan, type Procedure, type ProcedureStore, replyWith } from '../plan.ts';
 import { ReplyWriter } from '../protocol/replyWriter.ts';
-import { Request } from '../protocol/request.ts';
+import type { Request } from '../protocol/request.ts';
+import { WordRequest } from '../protocol/wordRequest.ts';
 import { Abort, type Budget } from './budget.ts';
+import type { CalledCommands } from './calledCommands.ts';
 import type { CallFailure, Message, Program, ProgramResult, Step, StepResult } from './program.ts';
-import { respOf, writeResp } from './resp.ts';
+import { writeResp } from './resp.ts';
+import { RespWriter } from './respWriter.ts';
 
 const notAllowed = fail('ERR This Redis command is not allowed from script');
 const unknownCommand = 'ERR Unknown Redis command called from script';
@@ -49,13 +52,18 @@ const logLevels = ['debug', 'debug', 'info', 'warn'] as const;
 
 type LuaStep = Step & { readonly kind: 'lua' };
 
-/** Runs never overlap, so they share one. */
+export interface ScriptContext extends CommandContext {
+  readonly calledCommands: CalledCommands;
+}
+
+/** Runs never overlap, so they share these: for the replies to the client, and for those to a script. */
 let writer = new ReplyWriter();
+const callWriter = new RespWriter();
 
 /** One run of a program: plans its Redis commands as a connection would, and executes them at once. */
 export class ProgramRun {
   readonly #client: Client;
-  readonly #context: CommandContext;
+  readonly #context: ScriptContext;
   readonly #store: ScriptStore;
   readonly #budget: Budget;
   readonly #changedBytesMax: number;
@@ -68,7 +76,7 @@ export class ProgramRun {
   /** The reply of TIME in the current script; undefined before its first call. */
   #micros: number | undefined;
 
-  constructor(client: Client, context: CommandContext, store: ScriptStore, budget: Budget) {
+  constructor(client: Client, context: ScriptContext, store: ScriptStore, budget: Budget) {
     this.#client = client;
     this.#context = context;
     this.#store = store;
@@ -104,9 +112,9 @@ export class ProgramRun {
     this.#client.database = step.database;
     if (step.kind === 'request') {
       this.#client.protocol = protocol;
-      const request = Request.of(step.words);
+      const request = new WordRequest(step.words);
       const plan = this.#context.commands.get(request.word(0))?.plan(request, this.#client, this.#context);
-      this.#reply(plan ?? fail(unknownCommand));
+      this.#reply(plan ?? fail(unknownCommand), writer);
     } else {
       const { keys, args } = step;
       this.#micros = undefined;
@@ -127,16 +135,16 @@ export class ProgramRun {
     return {
       call: (words, protocol) => {
         this.#client.protocol = protocol;
-        const request = Request.of(words);
+        const request = new WordRequest(words);
         const plan = this.#plan(request, step);
-        this.#reply(plan);
+        this.#reply(plan, callWriter);
 
-        const reply = respOf(writer.peek());
+        const reply = callWriter.takeReply();
         if (reply.kind === 'error') this.#noteFailure(request.word(0), reply.text, plan);
         return reply;
       },
       mayCall: (words) => {
-        const request = Request.of(words);
+        const request = new WordRequest(words);
         const entry = this.#entryOf(request);
         if (typeof entry === 'string')
           return entry === wrongArity
@@ -181,8 +189,8 @@ export class ProgramRun {
   }
 
   #denial(entry: CommandEntry, request: Request): string | undefined {
-    const part = subcommandOf(entry, request);
-    return this.#isChecked ? refuseCommand(entry, part, this.#client, undefined)?.error : undefined;
+    if (!this.#isChecked) return undefined;
+    return refuseCommand(entry, subcommandOf(entry, request), this.#client, undefined)?.error;
   }
 
   /** Channels, and keys without a fixed position. Planning these commands has no effect. */
@@ -194,16 +202,16 @@ export class ProgramRun {
 
   /** The plan of a `redis.call`. */
   #plan(request: Request, { isReadOnly, isOutOfMemory }: LuaStep): Plan {
-    if (request.word(0) === 'cluster') return notAllowed;
+    const called = this.#context.calledCommands.find(request);
+    if (called === undefined) return request.word(0) === 'cluster' ? notAllowed : fail(unknownCommand);
 
-    const entry = this.#entryOf(request);
-    if (typeof entry === 'string') return fail(entry);
-    if (entry.flags.includes('noscript') || entry.name === 'selfman') return notAllowed;
+    const { entry, isForbidden, isWrite } = called;
+    if (!isFitting(entry.arity, request.count)) return fail(wrongArity);
+    if (isForbidden) return notAllowed;
 
     const denial = this.#denial(entry, request);
     if (denial !== undefined) return aclFailure(denial);
 
-    const isWrite = entry.flags.includes('write') || entry.name.endsWith('publish');
     if (isWrite && isReadOnly) return readOnly;
 
     // As in Redis, a script that has written may go on.
@@ -230,28 +238,28 @@ export class ProgramRun {
     return replyWith((reply) => reply.integer(this.#context.broker.estimate(topic)));
   }
 
-  /** Executes a plan, and leaves its reply in the writer. */
-  #reply(planned: Plan): void {
+  /** Executes a plan, and writes its reply. */
+  #reply(planned: Plan, reply: ReplyWriter): void {
     const plan = confined(planned, this.#client);
-    writer.reset(this.#client.protocol);
-    if (plan.kind === 'fail') writer.error(plan.error);
-    else if (plan.kind === 'say') plan.say(writer);
-    else if (plan.kind === 'procedure') this.#runProcedure(plan);
-    else if (plan.kind === 'ask' && plan.isRecord !== true) this.#ask(plan);
-    else writer.error(notAllowed.error);
+    reply.reset(this.#client.protocol);
+    if (plan.kind === 'fail') reply.error(plan.error);
+    else if (plan.kind === 'say') plan.say(reply);
+    else if (plan.kind === 'procedure') this.#runProcedure(plan, reply);
+    else if (plan.kind === 'ask' && plan.isRecord !== true) this.#ask(plan, reply);
+    else reply.error(notAllowed.error);
   }
 
-  #ask({ command, next, renderReply }: Ask): void {
+  #ask({ command, next, renderReply }: Ask, reply: ReplyWriter): void {
     let answer: Answer | undefined;
     for (let one: Command | undefined = command; one !== undefined; one = next?.(answer)) {
       if (isSimple(one)) answer = this.#execute(one);
-      else if (one.kind !== 'transaction') return writer.error(notAllowed.error);
+      else if (one.kind !== 'transaction') return reply.error(notAllowed.error);
       else answer = { kind: 'executed', answers: one.commands.map((part) => this.#execute(part)), version: 0 };
     }
-    renderReply(writer, answer!);
+    renderReply(reply, answer!);
   }
 
-  #runProcedure({ run }: Procedure): void {
+  #runProcedure({ run }: Procedure, reply: ReplyWriter): void {
     const client = this.#client;
     const { prefix } = client;
     const store: ProcedureStore = {
@@ -265,7 +273,7 @@ export class ProgramRun {
         throw new Abort(error);
       },
     };
-    run(store, writer);
+    run(store, reply);
   }
 
   #execute(command: SimpleCommand): SimpleAnswer {

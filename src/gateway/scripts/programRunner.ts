@@ -8,8 +8,9 @@ import { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { longScriptSteps, scriptPauseMs, usersMax } from '../limits.ts';
 import { Budget } from './budget.ts';
+import { CalledCommands } from './calledCommands.ts';
 import { type Program, type ProgramResult, programResult, program as programSchema } from './program.ts';
-import { ProgramRun } from './programRun.ts';
+import { ProgramRun, type ScriptContext } from './programRun.ts';
 import { ScriptCache } from './scriptCache.ts';
 
 /**
@@ -19,7 +20,7 @@ import { ScriptCache } from './scriptCache.ts';
 export class ProgramRunner implements ScriptRunner {
   readonly cache = new ScriptCache();
   readonly #rights = new Map<string, Rights>();
-  #context: CommandContext | undefined;
+  #context: ScriptContext | undefined;
   readonly #heap: Heap | undefined;
   #pauseUntilMs = Number.NEGATIVE_INFINITY;
   /** The setting `guardrails.script-budget`. */
@@ -32,7 +33,8 @@ export class ProgramRunner implements ScriptRunner {
   /** Called by the gateway when it starts. */
   serve(context: CommandContext): void {
     // A peer that has just started may not know the level yet, but a cell runs scripts only from that level on.
-    this.#context = { ...context, level: () => Math.max(context.level(), levelFor.scripts) };
+    const level = (): number => Math.max(context.level(), levelFor.scripts);
+    this.#context = { ...context, level, calledCommands: new CalledCommands(context.commands) };
   }
 
   get isPausing(): boolean {
@@ -53,7 +55,7 @@ export class ProgramRunner implements ScriptRunner {
     }
   }
 
-  #run(request: ScriptRequest, store: ScriptStore, context: CommandContext, budget: Budget): ProgramResult | undefined {
+  #run(request: ScriptRequest, store: ScriptStore, context: ScriptContext, budget: Budget): ProgramResult | undefined {
     const parsed = parse(programSchema, request.program);
     if (!parsed.ok) return { kind: 'aborted', error: `ERR the script cannot be read: ${parsed.error}` };
 

@@ -4,11 +4,21 @@ import { bulkRemovalRowsMin } from '../limits.ts';
 import type { CellRow } from '../storage/cellRow.ts';
 import { ElementTable } from '../storage/elementTable.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
-import { UndoLog } from '../storage/undoLog.ts';
+import { type OverwrittenRow, UndoLog } from '../storage/undoLog.ts';
 import { Homes } from './homes.ts';
 
 /** In a write intent, the deletion of this name removes all elements. No element has it. */
 const allElements: Key = '';
+
+/** The writes of a trial that has ended, and that are still in place. */
+export interface ElementTrial {
+  readonly rows: readonly OverwrittenRow[];
+  /** The homes that it has cleared in bulk. */
+  readonly emptied: readonly Key[];
+  readonly hasSwaps: boolean;
+  /** Nothing else may have written the same collections, and no checkpoint may have begun. */
+  revert(): void;
+}
 
 /**
  * The elements of all collections in a cell: one row for each, stored after the home of its collection and in the order
@@ -65,8 +75,7 @@ export class Elements {
   }
 
   #write(home: Key, name: Key, value: Bytes | undefined, isNew: boolean): void {
-    if (this.#trial?.has(home, name) === false)
-      this.#trial.add(home, name, isNew ? undefined : this.#rows.get(home, name));
+    if (this.#trial?.claim(home, name)) this.#trial.add(home, name, isNew ? undefined : this.#rows.get(home, name));
     this.#rows.set(home, name, value, isNew);
   }
 
@@ -147,7 +156,7 @@ export class Elements {
     this.#bulkRemovals = mayBulk ? new Map() : undefined;
   }
 
-  /** Declares that the writes of the running trial will not be used. */
+  /** Declares that the running trial will not become write intents. */
   allowSwaps(): void {
     this.#swaps = [];
   }
@@ -162,15 +171,20 @@ export class Elements {
     return writes;
   }
 
-  revertTrial(): void {
+  endTrial(): ElementTrial {
     const { rows } = must(this.#trial, 'a trial ends that did not begin');
-    for (const { home, name, old } of rows) this.#rows.set(home, name, old);
-    for (const revert of this.#bulkRemovals?.values() ?? []) revert();
-    for (const [one, other] of this.#swaps?.reverse() ?? []) this.homes.swap(one, other);
-
+    const bulkRemovals = this.#bulkRemovals;
+    const swaps = this.#swaps ?? [];
     this.#trial = undefined;
     this.#bulkRemovals = undefined;
     this.#swaps = undefined;
+
+    const revert = (): void => {
+      for (const { home, name, old } of rows) this.#rows.set(home, name, old);
+      for (const revertRemoval of bulkRemovals?.values() ?? []) revertRemoval();
+      for (const [one, other] of swaps.reverse()) this.homes.swap(one, other);
+    };
+    return { rows, emptied: [...(bulkRemovals?.keys() ?? [])], hasSwaps: swaps.length > 0, revert };
   }
 
   splitAt(from: Key, clear: Range[], rows: CellRow[]): void {

@@ -3,6 +3,7 @@ import {
   type Bytes,
   bytesOfKey,
   checksum,
+  checksumOfKey,
   copyBytes,
   emptyBytes,
   type Key,
@@ -12,6 +13,7 @@ import {
   sha256,
 } from '../../base/index.ts';
 import { type Element, streamRowPrefixes, type ValueKind } from '../../command/index.ts';
+import { recentNameBytesMax, recentNamesMax } from '../limits.ts';
 
 /** A row key begins with a checksum of the name. So the order looks random, and positions in it are numbers. */
 const placeLength = 4;
@@ -20,6 +22,9 @@ const digestRowLength = placeLength + 32 + 1;
 const nameLengthBytes = 4;
 /** Rows of members of a sorted set begin with this. The others define the order. */
 const memberPrefix: Key = 'm';
+
+/** Hashes have the same few fields again and again. One string for each need not be joined and hashed again. */
+const recentRows = Array.from({ length: recentNamesMax }, () => ({ name: '', row: spelledPlace(0) }));
 
 /** Whether the elements of a type are found by their names. */
 export function isNamed(kind: ValueKind): boolean {
@@ -33,7 +38,16 @@ export function prefixOf(kind: ValueKind): Key {
 
 /** The key of an inline row. `contents` and `replace` use this form for names of any length. */
 export function rowOfName(name: Key): Key {
-  return spelledPlace(checksum(bytesOfKey(name))) + name;
+  if (name.length > recentNameBytesMax) return spelledPlace(checksumOfKey(name)) + name;
+
+  const place = checksumOfKey(name);
+  const recent = recentRows[place % recentRows.length]!;
+  if (recent.name !== name) {
+    recent.name = name;
+    recent.row = spelledPlace(place) + name;
+  }
+
+  return recent.row;
 }
 
 /** The name in the key of an inline row. */

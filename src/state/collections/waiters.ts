@@ -62,15 +62,12 @@ export class Waiters {
   blocks(command: Command): boolean {
     // A command of a run might see an element that an earlier one has added.
     const kept = command.kind === 'prepare' && command.how.isRun ? this.#rows : this.#claimed;
-    if (kept.size === 0) return false;
+    return kept.size > 0 && meetsClaim(command, (key) => kept.has(key));
+  }
 
-    const parts: readonly Command[] = 'commands' in command ? command.commands : [command];
-    if (parts.some(({ kind }) => kind === 'wait')) return false;
-    return parts.some((part) => {
-      if (part.kind === 'collectionEdit' && (part.does.kind === 'push' || part.does.kind === 'score')) return false;
-      const { reads, writes } = footprintOf(part);
-      return [reads, writes].some((keys) => keys.some((key) => kept.has(key)));
-    });
+  /** Whether it might have to wait after the writes of a trial, which claim nothing yet. */
+  mayBlock(command: Command, isWritten: (key: Key) => boolean): boolean {
+    return this.#rows.size > 0 && meetsClaim(command, (key) => this.#rows.has(key) && isWritten(key));
   }
 
   /** Adds, renews or ends a registration. `kind` is what the key holds. False if there is no room. */
@@ -157,6 +154,18 @@ export class Waiters {
     for (const [key, { waiters }] of this.#rows)
       if (waiters.every(({ untilMs }) => untilMs <= timeMs)) this.#set(key, undefined);
   }
+}
+
+function meetsClaim(command: Command, isClaimed: (key: Key) => boolean): boolean {
+  const parts: readonly Command[] = 'commands' in command ? command.commands : [command];
+  if (parts.some(({ kind }) => kind === 'wait')) return false;
+
+  return parts.some((part) => {
+    if (part.kind === 'collectionEdit' && (part.does.kind === 'push' || part.does.kind === 'score')) return false;
+
+    const { reads, writes } = footprintOf(part);
+    return reads.some(isClaimed) || writes.some(isClaimed);
+  });
 }
 
 /**

@@ -1,11 +1,11 @@
-import { assert, type Bytes, type Key, levelFor, type Range } from '../../base/index.ts';
+import { assert, type Bytes, levelFor, type Range } from '../../base/index.ts';
 import {
   databaseOfKey,
   databaseOfRange,
+  type Footprint,
   footprintOf,
   isRead,
   movedResult,
-  reachesDatabases,
   type SimpleAnswer,
   type SimpleCommand,
 } from '../../command/index.ts';
@@ -15,6 +15,7 @@ import { executeWrite } from '../commands/writes.ts';
 import { answerBytesMax, scriptReadBytesMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import { lockConflictOf } from '../transactions/lockConflicts.ts';
+import type { KeptTrials } from './keptTrials.ts';
 import type { ScriptClock } from './scriptClock.ts';
 import { runUntilStop, type ScriptRequest, type ScriptRunner, ScriptStop, type ScriptStore } from './scriptRunner.ts';
 import type { ScriptSpans } from './scriptSpans.ts';
@@ -30,6 +31,7 @@ export interface ScriptCell {
   readonly clock: ScriptClock;
   readonly spans: ScriptSpans;
   readonly withheld: WithheldResult;
+  readonly trials: KeptTrials;
   readonly runner: ScriptRunner | undefined;
 }
 
@@ -45,11 +47,17 @@ export function storeOf({ data, clock }: ScriptCell, execute: ScriptStore['execu
 }
 
 /** The result of a command that a script cannot execute in this cell now; undefined if it can. */
-export function obstacleOf(data: StateData, range: Range, command: SimpleCommand): Bytes | undefined {
+export function obstacleOf(
+  data: StateData,
+  range: Range,
+  command: SimpleCommand,
+  { writes }: Footprint,
+): Bytes | undefined {
   if (!coversKeys(command, range)) return movedResult;
+
   // The router gives a database its cells before the first write (DB-1).
-  const isForeign = (key: Key): boolean => databaseOfKey(key) > 0 && databaseOfRange(range) === 0;
-  if (reachesDatabases(range) && footprintOf(command).writes.some(isForeign)) return movedResult;
+  for (const key of writes) if (databaseOfKey(key) > 0 && databaseOfRange(range) === 0) return movedResult;
+
   return lockConflictOf(data, command);
 }
 
@@ -64,8 +72,10 @@ export function readByScript(cell: ScriptCell, request: ScriptRequest): Bytes {
   const { data, range, runner } = cell;
   const execute = (command: SimpleCommand): SimpleAnswer => {
     assert(isRead(command), 'SCRIPT-2: a script writes outside a trial');
-    const obstacle = obstacleOf(data, range, command);
+    const obstacle = obstacleOf(data, range, command, footprintOf(command));
     if (obstacle !== undefined) throw new ScriptStop(obstacle);
+
+    cell.trials.yieldTo(command);
     return executeInScript(data, command);
   };
 

@@ -4,6 +4,7 @@ import { command, operationGroup } from '../../command/index.ts';
 import { Sessions } from '../sessions.ts';
 import { StateData } from '../stateData.ts';
 import { EntryDraft } from './entryDraft.ts';
+import { KeptTrials } from './keptTrials.ts';
 import { ScriptClock } from './scriptClock.ts';
 import type { ScriptRunner } from './scriptRunner.ts';
 import { ScriptSpans } from './scriptSpans.ts';
@@ -25,6 +26,7 @@ function runsOf(entries: readonly (readonly number[])[], withoutSource?: number)
     range: fullRange,
     clock: new ScriptClock(),
     spans: new ScriptSpans(),
+    trials: new KeptTrials(),
     runner: { isPausing: false, run },
   };
   const inFlight: WrittenKeys[] = [];

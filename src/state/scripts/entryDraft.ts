@@ -1,30 +1,23 @@
-import { type Bytes, encode, type Key, levelFor, parse } from '../../base/index.ts';
-import {
-  appliedGroup,
-  command,
-  commandBytesMax,
-  footprintOf,
-  isRead,
-  movedResult,
-  type Operation,
-  operationGroup,
-  type SimpleAnswer,
-  type SimpleCommand,
-  scriptTag,
-} from '../../command/index.ts';
+import { type Bytes, bytesEqual, type Key, levelFor, parse } from '../../base/index.ts';
+import { appliedGroup, command, movedResult, type Operation, operationGroup, scriptTag } from '../../command/index.ts';
 import { coversKeys } from '../commands/rangeCheck.ts';
 import {
-  checkedKeysMax,
-  effectsBytesMax,
+  changeBytesMax,
+  changeBytesPerScript,
+  changeGrowthMax,
   entryChangeBytesMax,
   entryStepsMax,
   searchedGroupBytesMax,
+  stackedTrialsMax,
 } from '../limits.ts';
 import type { Sessions } from '../sessions.ts';
-import type { StateData } from '../stateData.ts';
-import { executeInScript, obstacleOf, type ScriptCell, storeOf } from './cellStore.ts';
-import { type ScriptEffects, versionOf, versionOfPlace } from './scriptEffects.ts';
-import { runUntilStop, type ScriptRequest, ScriptStop } from './scriptRunner.ts';
+import { firstVersionAt, type StateData, type Trial } from '../stateData.ts';
+import type { ScriptCell } from './cellStore.ts';
+import { ChangeBuilder } from './changeBuilder.ts';
+import { type DraftedGroup, type DraftedOperation, EntryEncoder } from './entryEncoder.ts';
+import type { KeptTrial } from './keptTrials.ts';
+import type { ScriptRequest } from './scriptRunner.ts';
+import { ScriptTrial } from './scriptTrial.ts';
 import { WrittenKeys } from './writtenKeys.ts';
 
 /** The entry that a leader is about to propose. */
@@ -37,10 +30,12 @@ export interface NextEntry {
 }
 
 export interface DraftedEntry {
-  /** The first groups, with effects in place of scripts. The others wait for a later entry. */
+  /** The first groups, without their scripts. The others wait for a later entry. */
   readonly groups: readonly Bytes[];
   /** The operations that are left of the last of these groups. */
   readonly rest: Bytes | undefined;
+  /** The net change of the scripts. Without it the groups have their commands. */
+  readonly change: Bytes | undefined;
   /** The keys that the entry writes. */
   readonly written: WrittenKeys;
 }
@@ -55,12 +50,6 @@ export function hasScript(group: Bytes): boolean {
   );
 }
 
-type Checks = ScriptEffects['checks'];
-type Commands = ScriptEffects['commands'];
-
-/** `wait`: an earlier operation that is not applied yet writes one of its keys, or it has too many keys to check. */
-type Stop = 'wait' | 'apart' | SimpleCommand;
-
 /**
  * Runs the scripts of the next entry one after the other in a single trial, so that each sees the writes of those before
  * it. The result is a proposal: the replicas check it (SCRIPT-1).
@@ -70,86 +59,106 @@ export class EntryDraft {
   readonly #sessions: Sessions;
   readonly #cell: ScriptCell;
   readonly #entry: NextEntry;
-  /** The writes of the other operations of this entry, which the trial does not contain. */
-  readonly #unapplied = new WrittenKeys();
-  /** The place of the last script that wrote each key. */
-  readonly #writers = new Map<Key, number>();
+  readonly #builder: ChangeBuilder;
+  /** The operations of this entry, with the writes of those that the trial does not contain. */
+  readonly #written = new WrittenKeys();
+  /** Its operations that come after its net change. */
+  readonly #later = new WrittenKeys();
+  readonly #groups: DraftedGroup[] = [];
+  readonly #afterVersion: number;
   readonly #pendingBytesMax: number;
+  /** The trial cannot become a net change. */
+  #needsCommands: boolean;
+  /** A script has touched a key that a kept trial has written. */
+  #isStacked = false;
   #place = 0;
-  #operations = 0;
-  #bytes = 0;
+  #requestBytes = 0;
   #steps = 0;
   #isClosed = false;
 
   constructor(cell: ScriptCell, sessions: Sessions, entry: NextEntry) {
-    this.#data = cell.data;
+    const { data, trials } = cell;
+    const { timeMs, inFlight } = entry;
+
+    // The entry of any other trial was replaced in the log, or was never proposed.
+    const proposed = inFlight.filter(({ change }) => change?.kept !== undefined && trials.includes(change.kept));
+    if (proposed.length < trials.count) trials.revert();
+
+    this.#data = data;
     this.#sessions = sessions;
     this.#cell = cell;
     this.#entry = entry;
-    this.#pendingBytesMax = cell.data.pendingBytes + entryChangeBytesMax;
+    this.#pendingBytesMax = data.pendingBytes + entryChangeBytesMax;
+    this.#needsCommands =
+      data.level < levelFor.netChanges || data.unconvertedFrom !== undefined || timeMs < trials.pausedUntilMs;
+
+    const lastVersions = inFlight.map(({ change }) => change?.lastVersion ?? 0);
+    const operations = inFlight.reduce((sum, { operationCount }) => sum + operationCount, 0);
+    this.#afterVersion =
+      Math.max(data.version, firstVersionAt(Math.max(timeMs, data.timeMs)), ...lastVersions) + operations;
+    this.#builder = new ChangeBuilder(data, this.#afterVersion + 1);
   }
 
   draft(): DraftedEntry {
-    const { groups, rest } = this.#data.speculate(this.#entry.timeMs, () => {
-      const groups: Bytes[] = [];
-      for (const bytes of this.#entry.groups) {
-        const parsed = parse(operationGroup, bytes);
-        if (!parsed.ok) {
-          groups.push(bytes);
-          continue;
-        }
+    const timeMs = Math.max(this.#entry.timeMs, this.#data.timeMs);
+    const speculation = { timeMs, afterVersion: this.#afterVersion, recorder: this.#builder };
+    const trial = this.#data.speculate(speculation, () => this.#takeGroups());
 
-        const group = parsed.value;
-        const operations = this.#take(group.session, group.operations);
-        const left = group.operations.slice(operations.length);
-        if (operations.length === 0 && left.length > 0) break;
+    const kept = this.#keep(trial, timeMs);
+    const encoder = new EntryEncoder(this.#cell, this.#builder, this.#written);
+    if (kept !== undefined) return encoder.withChange(this.#groups, kept);
 
-        const { session, acknowledgedBelow } = group;
-        groups.push(encode(operationGroup, { session, acknowledgedBelow, operations }));
-        if (left.length > 0) return { groups, rest: encode(operationGroup, { ...group, operations: left }) };
+    trial.revert();
+    if (this.#isStacked) this.#cell.trials.pauseAfter(timeMs);
+    this.#written.addKeys(trial.oldItems.keys());
+    return encoder.withCommands(this.#groups);
+  }
+
+  /** Rows can be far larger than the commands that wrote them, as for one bit of a long value. */
+  #keep(trial: Trial, timeMs: number): KeptTrial | undefined {
+    const { scriptCount } = this.#builder;
+    if (this.#needsCommands || scriptCount === 0 || trial.elements.hasSwaps || this.#data.isDamaged) return undefined;
+
+    const fairBytes = scriptCount * changeBytesPerScript + this.#requestBytes * changeGrowthMax;
+    const follows = this.#isStacked ? this.#cell.trials.last!.change.firstVersion : undefined;
+    const kept = this.#builder.build(trial, timeMs, follows, Math.min(changeBytesMax, fairBytes));
+    if (kept !== undefined) this.#cell.trials.add(kept);
+
+    return kept;
+  }
+
+  #takeGroups(): void {
+    for (const bytes of this.#entry.groups) {
+      const parsed = parse(operationGroup, bytes);
+      const group = parsed.ok ? parsed.value : undefined;
+      const taken: DraftedOperation[] = [];
+      this.#groups.push({ bytes, group, taken });
+
+      for (const operation of group?.operations ?? []) {
+        const drafted = this.#isClosed ? undefined : this.#take(group!.session, operation);
+        if (drafted === undefined) return;
+
+        taken.push(drafted);
+        this.#place++;
       }
-      return { groups, rest: undefined };
-    });
-    this.#unapplied.addKeys(this.#writers.keys());
-    return { groups, rest, written: this.#unapplied };
-  }
-
-  /** Returns the first operations, as many as fit this entry. */
-  #take(session: string, operations: readonly Operation[]): Operation[] {
-    const taken: Operation[] = [];
-    for (const operation of operations) {
-      const logged = this.#isClosed ? undefined : this.#loggedFor(session, operation);
-      if (logged === undefined) break;
-      taken.push({ sequence: operation.sequence, after: operation.after, command: logged });
-      this.#operations++;
     }
-    return taken;
   }
 
-  #loggedFor(session: string, operation: Operation): Bytes | undefined {
+  /** Returns undefined if the operation must wait for a later entry. */
+  #take(session: string, operation: Operation): DraftedOperation | undefined {
     const parsed = parse(command, operation.command);
-    if (!parsed.ok) return operation.command;
+    if (!parsed.ok) return { operation, isDue: false };
 
     const isDue = this.#isDue(session, operation);
-    if (parsed.value.kind !== 'script') {
-      this.#unapplied.add(parsed.value);
-      if (isDue) this.#unapplied.addOperation(session, operation.sequence);
-      return operation.command;
-    }
+    const request = parsed.value.kind === 'script' ? parsed.value : undefined;
+    if (request === undefined) this.#written.add(parsed.value);
 
-    const effects = isDue ? this.#run(parsed.value) : this.#effectsOf(parsed.value);
-    const logged = effects && this.#encoded(effects);
-    if (logged !== undefined && effects?.result !== undefined)
-      this.#unapplied.addOperation(session, operation.sequence);
+    const drafted = request && isDue ? this.#takeScript(session, operation, request) : { operation, request, isDue };
+    if (!drafted?.isDue) return drafted;
 
-    this.#isClosed ||= logged === undefined || this.#isFull;
-    this.#place++;
-    return logged;
-  }
-
-  get #isFull(): boolean {
-    if (this.#data.pendingBytes > this.#pendingBytesMax) return true;
-    return this.#steps > entryStepsMax || this.#cell.clock.entryMsMin > this.#entry.timeMs;
+    this.#written.addOperation(session, operation.sequence);
+    if (drafted.run === undefined || drafted.run.isAborted) this.#later.addOperation(session, operation.sequence);
+    return drafted;
   }
 
   /**
@@ -157,110 +166,79 @@ export class EntryDraft {
    * follow. The writes of any other script would invalidate the later ones of the trial (SCRIPT-7).
    */
   #isDue(session: string, { sequence, after }: Operation): boolean {
+    const followed = this.#sessions.get(session)?.results.get(after);
+    if (followed !== undefined && bytesEqual(followed, movedResult)) return false;
+
     return !this.#comesEarlier(session, sequence) && (after === 0 || this.#comesEarlier(session, after));
   }
 
   #comesEarlier(session: string, sequence: number): boolean {
     const known = this.#sessions.get(session);
     const isApplied = known !== undefined && (sequence < known.floor || known.results.has(sequence));
-    return isApplied || this.#isAwaited((written) => written.hasOperation(session, sequence));
+    const hasIt = (written: WrittenKeys): boolean => written.hasOperation(session, sequence);
+
+    return isApplied || hasIt(this.#written) || this.#entry.inFlight.some(hasIt);
   }
 
-  /** Large effects get an entry of their own with nothing in flight, so that a new leader can receive the log's end. */
-  #encoded(effects: ScriptEffects): Bytes | undefined {
-    const bytes = encode(command, effects);
-    this.#bytes += bytes.length;
-    this.#isClosed ||= this.#bytes > effectsBytesMax;
-    if (bytes.length > commandBytesMax) return this.#encodedWithoutResult(effects);
+  #takeScript(session: string, operation: Operation, request: ScriptRequest): DraftedOperation | undefined {
+    const { runner, range, trials } = this.#cell;
+    if (runner === undefined) return { operation, request, isDue: false };
+    if (!coversKeys(request, range)) return { operation, request, isDue: false, isApart: true };
 
-    return bytes.length <= effectsBytesMax || this.#isAlone ? bytes : undefined;
+    // A net change is applied first, so it can neither follow an operation of its entry nor the opening of its session.
+    const mustFollow = this.#later.hasOperation(session, operation.after) || this.#sessions.get(session) === undefined;
+    if (mustFollow && this.#isStacked) return undefined;
+    this.#needsCommands ||= mustFollow;
+
+    const awaited = this.#awaitedWrites();
+    if (runner.isPausing || request.keys.some((key) => awaited.some((written) => written.has(key)))) return undefined;
+
+    const isAlone = this.#place === 0 && this.#entry.inFlight.length === 0;
+    const hasWritten = (key: Key): boolean => this.#builder.hasWritten(key) || trials.hasWritten(key);
+    const run = new ScriptTrial({ cell: this.#cell, builder: this.#builder, awaited, isAlone, hasWritten });
+    run.run(runner, request);
+
+    const isStacked = trials.count > 0 && [...run.touched].some((key) => trials.hasWritten(this.#builder.keyAt(key)));
+    this.#isStacked ||= isStacked;
+    this.#note(run, request);
+
+    const isDue = run.result !== undefined;
+    return run.stop === 'wait' ? undefined : { operation, request, isDue, run, isAlone, isStacked };
   }
 
-  #encodedWithoutResult(effects: ScriptEffects): Bytes | undefined {
-    const { result, stop } = effects;
-    if (result === undefined || stop === 'withheld' || this.#data.level < levelFor.largeAnswers)
-      return encode(command, { ...effects, checks: [], commands: [], result: undefined, stop: 'tooLarge' });
+  /** A kept trial is part of the state that the scripts see. They wait for it if they cannot build on it. */
+  #awaitedWrites(): readonly WrittenKeys[] {
+    const { trials } = this.#cell;
+    const mayStack = !this.#needsCommands && trials.count < stackedTrialsMax;
+    const awaited = [this.#written];
 
-    if (!this.#isAlone) return undefined;
-    return this.#encoded({ ...effects, result: this.#cell.withheld.keep(result), stop: 'withheld' });
-  }
+    for (const written of this.#entry.inFlight) {
+      const { change } = written;
+      const isSeen = mayStack && change?.kept !== undefined && trials.includes(change.kept);
 
-  /** Whether the next operation will be applied to exactly the state that the trial began with. */
-  get #isAlone(): boolean {
-    return this.#operations === 0 && this.#entry.inFlight.length === 0;
-  }
-
-  /** Every field is named, because this runs for each script and spreading costs ten times as much. */
-  #effectsOf(request: ScriptRequest, checks: Checks = [], commands: Commands = [], result?: Bytes): ScriptEffects {
-    const at = request.keys[0] ?? '';
-    return { kind: 'scriptEffects', at, place: this.#place, checks, commands, result, stop: 'none' };
-  }
-
-  /** Undefined if the script must wait for a later entry. */
-  #run(request: ScriptRequest): ScriptEffects | undefined {
-    const { runner, range } = this.#cell;
-    if (runner === undefined) return this.#effectsOf(request);
-    if (!coversKeys(request, range)) return { ...this.#effectsOf(request), stop: 'apart' };
-    if (runner.isPausing || request.keys.some((key) => this.#isAwaited((keys) => keys.has(key)))) return undefined;
-
-    const checks = new Map<Key, number>();
-    const commands: SimpleCommand[] = [];
-    const execute = (one: SimpleCommand): SimpleAnswer => this.#execute(one, checks, commands);
-    this.#data.beginOperation();
-
-    const end = runUntilStop<Stop>(runner, request, storeOf(this.#cell, execute));
-    const hasEnded = end !== undefined && !(end instanceof ScriptStop) && !this.#data.isDamaged;
-    if (hasEnded) this.#steps += end.steps;
-    if (hasEnded && !end.isAborted) {
-      for (const one of commands) for (const key of footprintOf(one).writes) this.#writers.set(key, this.#place);
-      const checked: Checks[number][] = [];
-      for (const [key, version] of checks) checked.push({ key, version });
-      return this.#effectsOf(request, checked, commands, end.result);
+      awaited.push(written);
+      if (change !== undefined && !isSeen) awaited.push(change.keys);
     }
 
-    const none = this.#effectsOf(request);
-    // The trial contains writes that will not be applied.
-    this.#isClosed ||= commands.length > 0;
-    if (!(end instanceof ScriptStop)) return hasEnded ? { ...none, result: end.result } : none;
-    if (end.reason === 'wait') return undefined;
-    // A command that met a lock meets it in the log too. Then the script is sent again when the lock has ended.
-    return end.reason === 'apart' ? { ...none, stop: 'apart' } : { ...none, commands: [end.reason] };
+    return awaited.filter(({ hasKeys }) => hasKeys);
   }
 
-  #execute(one: SimpleCommand, checks: Map<Key, number>, commands: SimpleCommand[]): SimpleAnswer {
-    const obstacle = obstacleOf(this.#data, this.#cell.range, one);
-    if (obstacle !== undefined) throw new ScriptStop<Stop>(obstacle === movedResult ? 'apart' : one);
+  #note(run: ScriptTrial, request: ScriptRequest): void {
+    const { result, isAborted, commands, touched } = run;
+    const isWhole = result !== undefined && !isAborted;
+    this.#steps += run.steps;
+    this.#requestBytes += request.program.length;
 
-    const footprint = footprintOf(one);
-    if (this.#isAwaited((keys) => keys.meets(footprint))) throw new ScriptStop<Stop>('wait');
+    if (isWhole) this.#builder.addScript(this.#place, result, touched);
 
-    for (const keys of [footprint.reads, footprint.writes]) {
-      for (const key of keys) {
-        if (checks.has(key)) continue;
-        if (checks.size >= checkedKeysMax) {
-          if (this.#isAlone) break;
-          throw new ScriptStop<Stop>('wait');
-        }
-
-        const writer = this.#writers.get(key);
-        checks.set(key, writer === undefined ? versionOf(this.#data, key) : versionOfPlace(writer));
-      }
-    }
-
-    const logged = isRead(one) ? undefined : this.#withoutMissingKeys(one);
-    if (logged !== undefined) commands.push(logged);
-    return executeInScript(this.#data, one);
+    // Then the trial contains writes that will not be applied.
+    const hasSurplus = !isWhole && commands.length > 0;
+    this.#needsCommands ||= hasSurplus || !run.isChecked;
+    this.#isClosed ||= hasSurplus || this.#isFull;
   }
 
-  /** Job queues delete several keys for each job, most of which do not exist. Undefined if nothing is left to log. */
-  #withoutMissingKeys(write: SimpleCommand): SimpleCommand | undefined {
-    if (write.kind !== 'delete') return write;
-
-    const keys = write.keys.filter((key) => this.#data.find(key) !== undefined);
-    return keys.length === 0 ? undefined : { kind: 'delete', keys };
-  }
-
-  #isAwaited(isAffected: (keys: WrittenKeys) => boolean): boolean {
-    return isAffected(this.#unapplied) || this.#entry.inFlight.some(isAffected);
+  get #isFull(): boolean {
+    if (this.#data.pendingBytes > this.#pendingBytesMax || this.#builder.bytes > changeBytesMax / 4) return true;
+    return this.#steps > entryStepsMax || this.#cell.clock.entryMsMin > this.#entry.timeMs;
   }
 }

@@ -1,11 +1,27 @@
 import { type Bytes, contains, type Key, parse } from '../../base/index.ts';
-import { appliedBatch, appliedGroup, type Command, command, type Footprint, footprintOf } from '../../command/index.ts';
+import {
+  appliedBatch,
+  appliedGroup,
+  type Command,
+  command,
+  type Footprint,
+  footprintOf,
+  type NetChange,
+  netChange,
+} from '../../command/index.ts';
+import type { KeptTrial } from './keptTrials.ts';
 
 /** The operations of an entry that are expected to be executed, and the keys that they may write. */
 export class WrittenKeys {
   readonly #keys = new Set<Key>();
   readonly #sequences = new Map<string, Set<number>>();
   #clears = false;
+  /** No more of its operations than these take a version of their own. */
+  operationCount = 0;
+  /** Its net change. `has` and `meets` ignore that. */
+  change:
+    | { readonly keys: WrittenKeys; readonly lastVersion: number; readonly kept: KeptTrial | undefined }
+    | undefined;
 
   /** The keys of an encoded batch. */
   static of(batch: Bytes): WrittenKeys {
@@ -19,9 +35,25 @@ export class WrittenKeys {
         written.addOperation(group.value.session, sequence);
         const one = parse(command, slice.bytes, slice.at, slice.end);
         if (one.ok) written.add(one.value);
+        written.operationCount++;
       }
     }
+
+    const slice = parsed.ok ? parsed.value.change : undefined;
+    const change = slice && parse(netChange, slice.bytes, slice.at, slice.end);
+    if (change?.ok) written.addChange(change.value, undefined);
     return written;
+  }
+
+  addChange({ firstVersion, keys, writes, scripts }: NetChange, kept: KeptTrial | undefined): void {
+    const written = new WrittenKeys();
+    for (const { key } of writes) written.#keys.add(keys[key]!.key);
+
+    this.change = { keys: written, lastVersion: firstVersion + scripts.at(-1)!.step, kept };
+  }
+
+  removeOperation(session: string, sequence: number): void {
+    this.#sequences.get(session)?.delete(sequence);
   }
 
   addOperation(session: string, sequence: number): void {
@@ -41,6 +73,10 @@ export class WrittenKeys {
 
   addKeys(keys: Iterable<Key>): void {
     for (const key of keys) this.#keys.add(key);
+  }
+
+  get hasKeys(): boolean {
+    return this.#clears || this.#keys.size > 0;
   }
 
   has(key: Key): boolean {

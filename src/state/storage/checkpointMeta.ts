@@ -24,6 +24,8 @@ export const uncountedSuffix = 'u';
 export const aheadSuffix = 'p';
 /** Suffix of the row with the merge stage. */
 export const stageSuffix = 'm';
+/** Suffix of the row with the first version of the last net change that took effect. */
+export const lastChangeSuffix = 'n';
 /** Suffix of the row with the feature level of the cell. The row is missing at level 0. */
 const levelSuffix = 'l';
 
@@ -41,6 +43,10 @@ export function metaRows(cell: string, position: LogPosition, figures: StateFigu
 /** The row with the offset of positions, or none if it is 0. */
 export function aheadRows(cell: string, ahead: number): CellRow[] {
   return ahead === 0 ? [] : [{ key: metaPrefix(cell) + aheadSuffix, value: encode(varint, ahead) }];
+}
+
+export function lastChangeRows(cell: string, version: number): CellRow[] {
+  return version === 0 ? [] : [{ key: metaPrefix(cell) + lastChangeSuffix, value: encode(varint, version) }];
 }
 
 /** The row with the feature level of the cell, or none at level 0. */

@@ -1,6 +1,6 @@
 import type { Bytes, Key } from '../../base/index.ts';
 
-interface OverwrittenRow {
+export interface OverwrittenRow {
   readonly home: Key;
   readonly name: Key;
   readonly old: Bytes | undefined;
@@ -12,16 +12,20 @@ export class UndoLog {
   rows: OverwrittenRow[] = [];
   readonly #names = new Map<Key, Set<Key>>();
 
-  has(home: Key, name: Key): boolean {
-    return this.#names.get(home)?.has(name) ?? false;
+  /** Returns true if a row is written for the first time. The caller must then add it. */
+  claim(home: Key, name: Key): boolean {
+    let names = this.#names.get(home);
+    if (names === undefined) {
+      names = new Set();
+      this.#names.set(home, names);
+    }
+
+    const { size } = names;
+    return names.add(name).size > size;
   }
 
   add(home: Key, name: Key, old: Bytes | undefined): void {
     this.rows.push({ home, name, old });
-
-    const names = this.#names.get(home);
-    if (names === undefined) this.#names.set(home, new Set<Key>().add(name));
-    else names.add(name);
   }
 
   /** Removes and returns the rows of a home. */

@@ -42,7 +42,8 @@ export function readConflictOf(data: StateData, command: Command, nowMs: number,
   return mustWait ? locked : lockConflictOf(data, command);
 }
 
-function countsKeys(command: Command): boolean {
+/** Such a command reads all keys, although its footprint names none. */
+export function countsKeys(command: Command): boolean {
   if (command.kind === 'transaction') return command.commands.some(countsKeys);
   return command.kind === 'count' || command.kind === 'countCell' || command.kind === 'countLowest';
 }

@@ -118,9 +118,9 @@ function trialOf(data: StateData, command: CommandOf<'prepare'>): Trial | undefi
 /** Undefined if the commands reach a limit together, which none may reach alone (TX-27). */
 function triedAsRun(data: StateData, commands: readonly SimpleCommand[]): Trial | undefined {
   const changes = new RunChanges();
-  data.runChanges = changes;
+  data.recorder = changes;
   const { answers, writes, elements } = tried(data, commands);
-  data.runChanges = undefined;
+  data.recorder = undefined;
 
   const isTooLarge =
     answerBytesMax - data.answerRoom.bytesLeft > runAnswerBytesMax ||
