@@ -18,11 +18,11 @@ export interface Range {
 
 export const lowestKey: Key = '';
 export const fullRange: Range = { from: lowestKey, to: undefined };
-/** The longest key of a user. */
+/** The longest border of a cell, and the longest key of a user that may have any bytes. */
 export const userKeyBytesMax = 1024;
 /**
- * The keys from here on are reserved for the system's own records. They are longer than any key of a user and sort above
- * all of them. They have a cell of their own.
+ * The keys from here on are reserved for the system's own records. They sort above all keys of
+ * users. They have a cell of their own.
  */
 export const reservedFrom: Key = `${'\xff'.repeat(userKeyBytesMax)}\0`;
 

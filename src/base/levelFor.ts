@@ -90,4 +90,12 @@ export const levelFor = {
 
   /** An entry has the net change of its scripts in place of their commands. */
   netChanges: 14,
+  /** Keys above 1,024 bytes. */
+  longKeys: 14,
+  /** Fields of hashes that expire. */
+  fieldExpiries: 14,
+  /** Libraries of Lua functions. */
+  functions: 14,
+  /** A large collection goes to another cell page by page. */
+  stagedCopies: 14,
 } as const;

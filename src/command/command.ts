@@ -106,6 +106,8 @@ export const simpleRows = {
   versions: query(8, { keys: list(key) }, { keys: 'read' }, { split: 'byKey', isBrief: true }),
   /** Answers `ok`. A transaction that contains it waits until the cell of the key can store long members. */
   awaitLongNames: query(160, { key }, { key: 'read' }, { isBrief: true, level: levelFor.largeCollections }),
+  /** The same for a long key. */
+  awaitLongKey: query(161, { key }, { key: 'read' }, { isBrief: true, level: levelFor.longKeys }),
   /**
    * Answers `integer`: the number of keys in the cell, including expired ones that are not removed yet. It ignores
    * undecided transactions.

@@ -72,7 +72,7 @@ export {
   reachesDatabases,
 } from './databases.ts';
 export { addDecimals, digitsMax, isDecimal } from './decimal.ts';
-export { elementKeyBytes, elementPrefix, elementsOf, namesIn, rowOf, spelled, spelledRange } from './elementRow.ts';
+export { abridged, elementKeyBytes, elementPrefix, elementsOf, namesIn, rowOf, spelled, spelledRange } from './elementRow.ts';
 export { expiryEntry, timeLength, timeOf } from './expiryEntry.ts';
 export { addIntegers, type Integer, isInteger, parseInteger } from './integer.ts';
 export { commandBytesMax, groupBytesMax, highestCommandLevel, partBytesMax } from './limits.ts';

@@ -15,4 +15,4 @@ export const partBytesMax = 13 * 1024 * 1024;
 export const groupBytesMax = 4 * 1024 * 1024;
 
 /** No command needs a higher feature level, so from this one on none is checked. */
-export const highestCommandLevel = levelFor.lowestCell;
+export const highestCommandLevel = levelFor.longKeys;

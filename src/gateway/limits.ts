@@ -139,8 +139,9 @@ export const reviewMs = 50;
 // Listing keys.
 /** Bytes of keys and values in one reply for a range. */
 export const rangeBytesMax = 8 * 1024 * 1024;
-/** Scan positions that are remembered. */
+/** Scan positions that are remembered, and their size. */
 export const cursorsMax = 16_384;
+export const cursorBytesMax = 32 * 1024 * 1024;
 /** Keys that one step of a scan examines. */
 export const scanRowsMax = 10_000;
 /** Bytes of keys that KEYS collects. */

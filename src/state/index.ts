@@ -11,6 +11,7 @@ export {
   keyBytesMax,
   largeResultBytesMax,
   leaseMsMax,
+  longKeyBytesMax,
   rangeRowsMax,
   reservedKeyBytesMax,
   resultBytesMax,

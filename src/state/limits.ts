@@ -1,9 +1,11 @@
 import { userKeyBytesMax } from '../base/index.ts';
 
 // Limits for data.
-/** The longest key of a user, and the longest key of a record of the system. */
+/** The longest key of the client library and of older peers, and that of a record of the system. */
 export const keyBytesMax = userKeyBytesMax;
 export const reservedKeyBytesMax = userKeyBytesMax + 256;
+/** The longest key at the Redis port: 64 KiB, and room for the prefixes of a database and a store. */
+export const longKeyBytesMax = 65 * 1024;
 /** The longest value. */
 export const valueBytesMax = 8 * 1024 * 1024;
 /** Total size of the values in the answer to one command. It must fit into a message between peers. */

@@ -1,11 +1,11 @@
-import type { Key } from '../base/index.ts';
-import { levelFor } from '../base/index.ts';
+import { type Key, levelFor, reservedFrom } from '../base/index.ts';
 import {
   type Combination,
   type Command,
   type Edit,
   type Element,
   elementKeyBytes,
+  footprintOf,
   type SimpleAnswer,
   type SimpleCommand,
   spelledScore,
@@ -19,6 +19,7 @@ import {
   elementsMax,
   inlineNameBytesMax,
   keyBytesMax,
+  longKeyBytesMax,
   reservedKeyBytesMax,
   streamNameBytesMax,
   valueBytesMax,
@@ -31,7 +32,7 @@ export function validateEdit(
   { key, of, does }: SimpleCommand & { readonly kind: 'collectionEdit' },
   level: number,
 ): SimpleAnswer | undefined {
-  const refused = validateKey(key);
+  const refused = validateKey(key, level);
   if (refused !== undefined) return refused;
   if (does.kind === 'add')
     return firstProblem(does.elements, ({ name, value }) => validateNamed(key, of, name, value.length, level));
@@ -42,8 +43,11 @@ export function validateEdit(
   return firstProblem(values, (value) => validateElement(key, '', value.length));
 }
 
-/** The feature level that the members or field names of a command need. */
+/** The feature level that the keys, members or field names of a command need. */
 export function levelOfNames(command: Command): number {
+  const needsLevel = (key: Key): boolean => key.length > keyBytesMax && !validateKey(key, levelFor.longKeys);
+  if (footprintOf(command).writes.some(needsLevel)) return levelFor.longKeys;
+
   if (command.kind !== 'collectionEdit' || validateEdit(command, 0) === undefined) return 0;
   return validateEdit(command, levelFor.largeCollections) === undefined ? levelFor.largeCollections : 0;
 }
@@ -141,26 +145,35 @@ export function validateContents(
   to: Key,
   of: ValueKind,
   rows: readonly Element[],
-  level: number = levelFor.largeCollections,
+  level: number,
 ): SimpleAnswer | undefined {
-  const refused = validateKey(to);
+  const refused = validateKey(to, level);
   if (refused !== undefined || of === 'plain') return refused;
   return firstProblem(rows, ({ name: row, value }) =>
     isNamed(of) ? validateNamed(to, of, nameOfRow(row), value.length, level) : validateElement(to, row, value.length),
   );
 }
 
-export function validateKey(key: Key): SimpleAnswer | undefined {
+export function validateKey(key: Key, level: number): SimpleAnswer | undefined {
   if (key.length <= keyBytesMax) return undefined;
-  return { kind: 'error', problem: 'tooLarge', text: `the key is longer than ${keyBytesMax} bytes` };
+
+  const bytesMax = level >= levelFor.longKeys && key < reservedFrom ? longKeyBytesMax : keyBytesMax;
+  if (key.length <= bytesMax) return undefined;
+
+  return { kind: 'error', problem: 'tooLarge', text: `the key is longer than ${bytesMax} bytes` };
 }
 
 /**
  * An error if a key cannot hold a value of that length. With `isReserved` the key is one of the system's own records,
- * which are longer.
+ * which have their own limit.
  */
-export function validateEntry(key: Key, valueLength: number, isReserved = false): SimpleAnswer | undefined {
-  const refused = isReserved && key.length <= reservedKeyBytesMax ? undefined : validateKey(key);
+export function validateEntry(
+  key: Key,
+  valueLength: number,
+  level: number,
+  isReserved = false,
+): SimpleAnswer | undefined {
+  const refused = isReserved && key.length <= reservedKeyBytesMax ? undefined : validateKey(key, level);
   return refused ?? (valueLength <= valueBytesMax ? undefined : tooLongValue);
 }
 

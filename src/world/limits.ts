@@ -16,7 +16,7 @@ export const outboundBytesMax = 64 * 1024 * 1024;
 /** Maximum length of a record in the journal. */
 export const recordBytesMax = 32 * 1024 * 1024;
 /** Maximum length of a row's key in the engine. */
-export const rowKeyBytesMax = 1800;
+export const rowKeyBytesMax = 68 * 1024;
 /** A client is congested if more than this number of bytes waits to be sent to it. */
 export const outputHighBytes = 1024 * 1024;
 /** Maximum number of client connections at the same time. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Bytes, bytesOfText, fullRange, keyAfter, prefixRange, textOfBytes } from '../../src/base/index.ts';
+import { contains, Random, type Bytes, bytesOfText, fullRange, keyAfter, prefixRange, textOfBytes } from '../../src/base/index.ts';
 import { component } from '../../src/component/index.ts';
 import { Durability, recordBytesMax, rowKeyBytesMax, type Scan, type Storage } from '../../src/world/index.ts';
 import { type Arena, type ArenaPeer, type Run, until, within } from './arena.ts';
@@ -129,6 +129,37 @@ export function engineContract(make: () => Promise<Arena>): void {
   );
 
   test(
+    'long keys with common beginnings keep their order, under random writes, deletions and scans',
+    within(make, async (arena) => {
+      const { told, storage } = await startListener(arena);
+      const random = new Random(7);
+      const lengths = [0, 1_798, 1_799, 1_800, 3_598, 3_599, 3_600, 66_000];
+      const letters = () => Array.from({ length: random.below(3) }, () => random.pick(['\0', 'a', 'k', '\xff'])).join('');
+      const anyKey = () => letters().slice(1) + 'k'.repeat(random.pick(lengths)) + letters();
+      const anyRange = () => ({ from: anyKey(), to: random.chance(0.9) ? anyKey() : undefined });
+      const stored = new Set<string>();
+
+      for (let round = 1; round <= 25; round++) {
+        const clear = random.chance(0.3) ? [anyRange()] : [];
+        const keys = Array.from({ length: 20 }, anyKey);
+        const rows = keys.map((key) => ({ key, value: random.chance(0.6) ? new Uint8Array([round]) : undefined }));
+        storage().commit({ clear, rows });
+        await until(arena, () => told.committed === round);
+
+        for (const key of stored) if (clear.some((range) => contains(range, key))) stored.delete(key);
+        for (const { key, value } of rows) stored[value === undefined ? 'delete' : 'add'](key);
+
+        for (const key of keys) expect(storage().get(key) !== undefined).toBe(stored.has(key));
+        for (const range of [fullRange, anyRange(), anyRange(), anyRange()]) {
+          const expected = [...stored].filter((key) => contains(range, key)).sort();
+          expect(keysOf(storage().scan(range, all)).join() === expected.join()).toBe(true);
+          expect(keysOf(storage().scanDown(range, all)).join() === expected.reverse().join()).toBe(true);
+        }
+      }
+    }),
+  );
+
+  test(
     'keys and bounds that nobody could have written are looked for like any others',
     within(make, async (arena) => {
       const { told, storage } = await startListener(arena);
@@ -136,7 +167,7 @@ export function engineContract(make: () => Promise<Arena>): void {
       storage().commit({ clear: [], rows: rowsOf(['a', longest, 'l']) });
       await until(arena, () => told.committed === 1);
       const s = storage();
-      const beyond = 'k'.repeat(5_000);
+      const beyond = 'k'.repeat(2 * rowKeyBytesMax);
       expect(s.get(beyond)).toBeUndefined();
       expect(keysOf(s.scan({ from: '', to: beyond }, all))).toEqual(['a', longest]);
       expect(keysOf(s.scan({ from: beyond, to: undefined }, all))).toEqual(['l']);

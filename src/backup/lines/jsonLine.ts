@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { failure, type Result, success } from '../../base/index.ts';
 import { databaseCount, prefixOfDatabase } from '../../command/index.ts';
-import { keyBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
+import { longKeyBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { bytesOfElements, type CollectionRow } from './collectionRow.ts';
 import { elementFields, isBase64, isWhole, parseElements, spelledElements, textOfJson } from './jsonElements.ts';
 import { jsonDepthMax } from './limits.ts';
@@ -93,7 +93,7 @@ export function parseRow(parsed: unknown): Result<Row, string> {
   if (typeof database !== 'number' || !Number.isInteger(database) || database < 0 || database >= databaseCount)
     return failure(`db must be a whole number from 0 to ${databaseCount - 1}`);
 
-  const key = bytesOf(named, 'key', keyBytesMax - prefixOfDatabase(database).length);
+  const key = bytesOf(named, 'key', longKeyBytesMax - prefixOfDatabase(database).length);
   if (!key.ok) return key;
 
   const content = contentOf(named);

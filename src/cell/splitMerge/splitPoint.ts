@@ -1,4 +1,4 @@
-import { compareKeys, type Key, type Range } from '../../base/index.ts';
+import { compareKeys, type Key, type Range, userKeyBytesMax } from '../../base/index.ts';
 import { demandDriftMax, demandKeysMin, demandShareMin, middleMarks, partShareMin, sharedShareMax } from '../limits.ts';
 
 /** A key, and the total size of all keys before it. */
@@ -26,6 +26,7 @@ export class SplitPoint {
   readonly #edges: { readonly key: Key; readonly isStart: boolean }[];
   #openSpans = 0;
   #bytes = 0;
+  #lastBorder: Key | undefined;
 
   /** `bytes` is the approximate size of the cell. `spans`: the ranges of keys that should stay together. */
   constructor(bytes: number, spans: readonly Range[] = []) {
@@ -41,7 +42,11 @@ export class SplitPoint {
       this.#passEdges(key);
 
       const last = this.#marks.at(-1)?.before ?? 0;
-      if (this.#bytes - last >= this.#stepBytes) this.#mark(key);
+      // Long keys with the same beginning stay together.
+      const border = key.slice(0, userKeyBytesMax);
+      if (this.#bytes - last >= this.#stepBytes && border !== this.#lastBorder) this.#mark(border);
+
+      this.#lastBorder = border;
       this.#bytes += bytes;
     }
   }
@@ -51,7 +56,7 @@ export class SplitPoint {
     while (this.#edges.length > 0 && this.#edges.at(-1)!.key <= key) {
       const edge = this.#edges.pop()!;
       if (!edge.isStart) this.#openSpans--;
-      this.#mark(edge.key);
+      if (edge.key.length <= userKeyBytesMax) this.#mark(edge.key);
       if (edge.isStart) this.#openSpans++;
     }
   }

@@ -12,7 +12,7 @@ import {
 import { textOfBytes } from '../../base/index.ts';
 import { type BasicCollectionKind, bytesOfScore, databaseCount, prefixOfDatabase } from '../../command/index.ts';
 import { foreignReply, type RedisReply } from '../../resp/index.ts';
-import { keyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
+import { keyBytesMax, longKeyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { Exit } from '../exit.ts';
 import { aheadBytesMax, collectionsAheadMax, commandBytesGoal, scanElementsMax, scanKeys } from '../limits.ts';
 import type { Words } from './redisConnection.ts';
@@ -169,7 +169,7 @@ export class RedisSource {
     const nowMs = Date.now();
     const strings: Head[] = [];
     const collections: AsyncGenerator<Row>[] = [];
-    const bytesMax = keyBytesMax - prefixOfDatabase(this.#database).length;
+    const bytesMax = longKeyBytesMax - prefixOfDatabase(this.#database).length;
 
     for (const [i, key] of keys.entries()) {
       const type = textOf(facts[2 * i]);

@@ -32,10 +32,10 @@ export function keysOf(command: Command): readonly Range[] {
 export function tooLongIn(command: Command, prefix: Key, level: number): SimpleAnswer | undefined {
   if (command.kind !== 'transaction' || (prefix === '' && level >= levelFor.largeCollections)) return undefined;
   const errors = command.commands.flatMap((one) => {
-    if (one.kind === 'put' || one.kind === 'increment') return [validateKey(prefix + one.key)];
+    if (one.kind === 'put' || one.kind === 'increment') return [validateKey(prefix + one.key, level)];
     if (one.kind !== 'collectionEdit' || one.does.kind !== 'add') return [];
     const key = prefix + one.key;
-    return [validateKey(key), ...one.does.elements.map(({ name }) => validateNamed(key, 'set', name, 0, level))];
+    return [validateKey(key, level), ...one.does.elements.map(({ name }) => validateNamed(key, 'set', name, 0, level))];
   });
   const error = errors.find((one) => one?.kind === 'error');
   if (prefix === '') return error;

@@ -1,6 +1,6 @@
 import type { Key } from '../../base/index.ts';
 import type { Entropy } from '../../world/index.ts';
-import { cursorsMax } from '../limits.ts';
+import { cursorBytesMax, cursorsMax } from '../limits.ts';
 
 /** Cursors per random number, so that two positions never share a cursor. */
 const numbersPerDraw = 0x1_0000;
@@ -13,6 +13,7 @@ export class Cursors {
   readonly #positions = new Map<number, Key>();
   readonly #entropy: Entropy;
   #count = 0;
+  #bytes = 0;
 
   constructor(entropy: Entropy) {
     this.#entropy = entropy;
@@ -25,12 +26,15 @@ export class Cursors {
   keep(position: Key): number {
     const cursor = (this.#entropy.u32() + 1) * numbersPerDraw + (this.#count++ % numbersPerDraw);
     this.#positions.set(cursor, position);
-    if (this.#positions.size > cursorsMax) {
-      for (const oldest of this.#positions.keys()) {
-        this.#positions.delete(oldest);
-        break;
-      }
+    this.#bytes += position.length;
+
+    for (const [oldest, { length }] of this.#positions) {
+      if (this.#positions.size <= cursorsMax && this.#bytes <= cursorBytesMax) break;
+
+      this.#positions.delete(oldest);
+      this.#bytes -= length;
     }
+
     return cursor;
   }
 

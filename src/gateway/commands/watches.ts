@@ -1,6 +1,6 @@
 import { assert, contains, type Key, keyAfter, type Range } from '../../base/index.ts';
 import { type Answer, type ChangePosition, type Command, isBefore } from '../../command/index.ts';
-import { keyBytesMax } from '../../state/index.ts';
+import { longKeyBytesMax } from '../../state/index.ts';
 import { noKey, usableKeys } from '../access/accessCheck.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
@@ -16,7 +16,7 @@ export function planWatch(request: Request, client: Client, { users }: CommandCo
   if (client.transaction !== undefined) return fail('ERR WATCH inside MULTI is not allowed');
 
   const keys = request.keys(1);
-  if (keys.some((key) => key.length > keyBytesMax)) return fail(`ERR the key is longer than ${keyBytesMax} bytes`);
+  if (keys.some((key) => key.length > longKeyBytesMax)) return fail(`ERR the key is longer than ${longKeyBytesMax} bytes`);
   if (client.watches.size + keys.length > watchesMax) return fail('ERR too many watched keys');
   if (!keys.every(usableKeys(client, users))) return noKey;
 

@@ -1,6 +1,6 @@
 import type { Key } from '../../base/index.ts';
 import type { CommandOf } from '../../command/index.ts';
-import { keyBytesMax } from '../../state/index.ts';
+import { validateKey } from '../../state/index.ts';
 import { keysReservedMax, reservationLeaseMs } from '../limits.ts';
 import type { Preparation, PreparationHost } from './preparation.ts';
 
@@ -31,7 +31,7 @@ export class ReservedKeys {
   reserve(keys: readonly Key[], then: (reserved: readonly Key[]) => void): void {
     this.release();
     this.#holder = this.#host.newId();
-    this.#keys = keys.filter(({ length }) => length <= keyBytesMax).slice(0, keysReservedMax);
+    this.#keys = keys.filter((key) => validateKey(key, this.#host.level) === undefined).slice(0, keysReservedMax);
     this.#ask(this.#keys, then);
   }
 

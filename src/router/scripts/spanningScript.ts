@@ -5,10 +5,9 @@ import { Preparation, type PreparationHost } from '../contention/preparation.ts'
 import { ReservedKeys } from '../contention/reservedKeys.ts';
 import { scriptConflictsMax } from '../limits.ts';
 import type { ReplyBody } from '../storePort.ts';
-import type { TransactionsHost } from '../transactions/fanOut.ts';
 
 /** Here `ask` takes commands over several cells too. */
-export type ScriptHost = PreparationHost & Pick<TransactionsHost, 'level'>;
+export type ScriptHost = PreparationHost;
 
 const contested: ReplyBody = {
   kind: 'refused',

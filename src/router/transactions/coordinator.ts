@@ -64,7 +64,7 @@ export class Coordinator {
   begin(command: Command): void {
     const multiCellCommand = planMultiCell(command, this.#host.level);
     if (multiCellCommand === undefined) return this.#refuse(indivisible, 'apart');
-    const problem = problemOf(multiCellCommand.work);
+    const problem = problemOf(multiCellCommand.work, this.#host.level);
     if (problem !== undefined) return this.#answer(problem);
     this.#try(multiCellCommand);
   }

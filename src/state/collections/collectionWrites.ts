@@ -97,7 +97,7 @@ export function moveMember(data: StateData, { key, to, member }: CommandOf<'move
   if (target === undefined || from.get(row) === undefined) return { kind: 'integer', value: 0 };
   if (key === to) return { kind: 'integer', value: 1 };
 
-  const refused = validateKey(to) ?? validateNamed(to, 'set', member, 0, data.level);
+  const refused = validateKey(to, data.level) ?? validateNamed(to, 'set', member, 0, data.level);
   if (refused !== undefined) return refused;
 
   from.delete(row);

@@ -19,7 +19,7 @@ import { firstOfRows } from './listEdits.ts';
 import { isNamed, nameOfRow } from './namedRows.ts';
 
 export function copy(data: StateData, { key, to, replaces }: CommandOf<'copy'>): SimpleAnswer {
-  const refused = validateKey(to);
+  const refused = validateKey(to, data.level);
   if (refused !== undefined) return refused;
 
   const item = data.live(key);
@@ -91,7 +91,7 @@ function readForCopy(data: StateData, key: Key, item: Item): (to: Key) => void {
 
 /** Replaces the value of a key by the result of a combination or selection. Answers its number of elements. */
 export function storeResult(data: StateData, to: Key, kind: CollectionKind, result: Iterable<Element>): SimpleAnswer {
-  const invalidKey = validateKey(to);
+  const invalidKey = validateKey(to, data.level);
   if (invalidKey !== undefined) return invalidKey;
 
   const elements: Element[] = [];

@@ -15,7 +15,7 @@ export function moveElement(data: StateData, { key, to, fromEnd, toEnd }: Comman
   const target = key === to ? from : Collection.of(data, to, 'list');
   if (target === undefined) return wrongType;
 
-  const refused = validateKey(to) ?? validateElement(to, '', 0);
+  const refused = validateKey(to, data.level) ?? validateElement(to, '', 0);
   if (refused !== undefined) return refused;
 
   const taken = editList(data, from, { kind: 'pop', count: 1, atEnd: fromEnd });

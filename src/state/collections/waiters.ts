@@ -173,7 +173,7 @@ function meetsClaim(command: Command, isClaimed: (key: Key) => boolean): boolean
  * wait for the client's own claim.
  */
 export function wait(data: StateData, { key, of, waiter: id, leaseMs, target }: Wait): SimpleAnswer {
-  const isValid = id.length <= waiterNameMax && leaseMs >= 0 && validateKey(key) === undefined;
+  const isValid = id.length <= waiterNameMax && leaseMs >= 0 && validateKey(key, data.level) === undefined;
   const isLocal = !data.isInTrial && (target === undefined || data.holds(target));
   if (data.level < levelFor.waiters || !isValid || !isLocal) return { kind: 'notDone' };
 

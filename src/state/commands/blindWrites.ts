@@ -1,7 +1,7 @@
 import type { IntendedWrite, SimpleCommand } from '../../command/index.ts';
 import type { Row } from '../../world/index.ts';
 import { noExpiry } from '../item.ts';
-import { validateEntry } from '../validation.ts';
+import { keyBytesMax, valueBytesMax } from '../limits.ts';
 import { isBlind } from './writes.ts';
 
 /**
@@ -31,8 +31,9 @@ function putsOf(one: SimpleCommand): readonly IntendedWrite[] | undefined {
     : undefined;
 }
 
+/** At every feature level. */
 function isAllowed({ key, value }: Row): boolean {
-  return validateEntry(key, value.length) === undefined;
+  return key.length <= keyBytesMax && value.length <= valueBytesMax;
 }
 
 function putOf({ key, value }: Row): IntendedWrite {

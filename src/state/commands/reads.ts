@@ -10,7 +10,7 @@ import { queryStream } from '../streams/streamReads.ts';
 
 type ReadKind = 'get' | 'getMany' | 'range' | 'exists' | 'length' | 'part' | 'lifetime' | 'versions' | 'count';
 type ReadCommand =
-  | CommandOf<ReadKind | 'countLowest' | 'awaitLongNames' | 'readStored' | 'streamRead' | 'readStreams'>
+  | CommandOf<ReadKind | 'countLowest' | 'awaitLongNames' | 'awaitLongKey' | 'readStored' | 'streamRead' | 'readStreams'>
   | CollectionRead;
 
 const missing: PlainAnswer = { kind: 'missing' };
@@ -37,6 +37,7 @@ export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer
     case 'versions':
       return { kind: 'versions', versions: command.keys.map((key) => data.live(key)?.version ?? 0) };
     case 'awaitLongNames':
+    case 'awaitLongKey':
       return { kind: 'ok', version: 0 };
     case 'count':
     case 'countLowest':

@@ -104,7 +104,7 @@ function clear(data: StateData): SimpleAnswer {
 
 function put(data: StateData, command: CommandOf<'put'>): SimpleAnswer {
   const { key, value } = command;
-  const refused = validateEntry(key, value.length, data.isReserved);
+  const refused = validateEntry(key, value.length, data.level, data.isReserved);
   if (refused !== undefined) return refused;
   if (isBlind(command) && data.putUnseen(key, value)) return done(data);
 
@@ -128,7 +128,7 @@ export function isBlind({ when, expiry, returnPrevious }: CommandOf<'put'>): boo
 
 function putMany(data: StateData, command: CommandOf<'putMany'>): SimpleAnswer {
   for (const { key, value } of command.entries) {
-    const refused = validateEntry(key, value.length, data.isReserved);
+    const refused = validateEntry(key, value.length, data.level, data.isReserved);
     if (refused !== undefined) return refused;
   }
   if (command.whenAllAbsent) {
@@ -157,7 +157,7 @@ function take(data: StateData, key: Key): SimpleAnswer {
 }
 
 function increment(data: StateData, command: CommandOf<'increment'>): SimpleAnswer {
-  const refused = validateEntry(command.key, 0, data.isReserved);
+  const refused = validateEntry(command.key, 0, data.level, data.isReserved);
   if (refused !== undefined) return refused;
 
   const old = data.find(command.key);
@@ -175,7 +175,7 @@ function increment(data: StateData, command: CommandOf<'increment'>): SimpleAnsw
 }
 
 function incrementDecimal(data: StateData, { key, by }: CommandOf<'incrementDecimal'>): SimpleAnswer {
-  const refused = validateEntry(key, 0);
+  const refused = validateEntry(key, 0, data.level);
   if (refused !== undefined) return refused;
 
   const old = data.find(key);
@@ -205,7 +205,7 @@ function writeAt(data: StateData, key: Key, offset: number, value: Bytes): Simpl
   const current = old !== undefined && data.isLive(old) ? old : undefined;
   const before = current?.value ?? noBytes;
   const length = Math.max(before.length, offset + value.length);
-  const refused = validateEntry(key, length, data.isReserved);
+  const refused = validateEntry(key, length, data.level, data.isReserved);
   if (refused !== undefined) return refused;
 
   const whole = new Uint8Array(length);
@@ -234,7 +234,7 @@ function getAndExpire(data: StateData, command: CommandOf<'getAndExpire'>): Simp
 }
 
 function rename(data: StateData, command: CommandOf<'rename'>): SimpleAnswer {
-  const refused = validateEntry(command.to, 0);
+  const refused = validateEntry(command.to, 0, data.level);
   if (refused !== undefined) return refused;
 
   const item = data.live(command.key);

@@ -1,7 +1,7 @@
 import { copyBytes, emptyBytes, type Key } from '../../base/index.ts';
 import type { Answer, CollectionKind, CommandOf, Expiry, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
 import { rowOfName } from '../collections/namedRows.ts';
-import { validateContents, validateNamed } from '../validation.ts';
+import { validateContents, validateKey, validateNamed } from '../validation.ts';
 import { combinationTask } from './combinationTasks.ts';
 import { levelCheck, type MultiCellCommand, reading } from './multiCellCommand.ts';
 
@@ -106,7 +106,7 @@ export function moveMemberTask(command: CommandOf<'moveMember'>, level: number):
       if (target?.kind === 'error') return target;
       if (!held.flags[0]) return none;
 
-      const refused = validateNamed(to, 'set', member, 0, level);
+      const refused = validateKey(to, level) ?? validateNamed(to, 'set', member, 0, level);
       if (refused !== undefined) return refused;
 
       const [ofKey, ofTarget] = versions.versions;

@@ -1,10 +1,10 @@
 import { copyBytes } from '../../base/index.ts';
 import type { Answer, CommandOf, SimpleCommand } from '../../command/index.ts';
 import { validateContents } from '../validation.ts';
-import { type MultiCellCommand, reading } from './multiCellCommand.ts';
+import { longKeyCheck, type MultiCellCommand, reading } from './multiCellCommand.ts';
 
 /** Moves an element from one cell to another: it is read first, and must be unchanged when it is written. */
-export function moveElementTask(command: CommandOf<'moveElement'>): MultiCellCommand {
+export function moveElementTask(command: CommandOf<'moveElement'>, level: number): MultiCellCommand {
   const { key, to, fromEnd, toEnd } = command;
   const at = fromEnd ? -1 : 0;
   const commands: SimpleCommand[] = [
@@ -12,7 +12,7 @@ export function moveElementTask(command: CommandOf<'moveElement'>): MultiCellCom
     { kind: 'collectionRead', key, of: 'list', at: { kind: 'slice', first: at, last: at } },
     { kind: 'collectionRead', key: to, of: 'list', at: { kind: 'size' } },
   ];
-  const again = (): MultiCellCommand => moveElementTask(command);
+  const again = (): MultiCellCommand => moveElementTask(command, level);
 
   return reading(commands, again, ([versions, found, target]) => {
     if (versions?.kind !== 'versions' || found?.kind !== 'elements') return found ?? missing;
@@ -21,7 +21,7 @@ export function moveElementTask(command: CommandOf<'moveElement'>): MultiCellCom
     if (first === undefined) return missing;
     if (target?.kind === 'error') return target;
 
-    const refused = validateContents(to, 'list', [first]);
+    const refused = validateContents(to, 'list', [first], level);
     if (refused !== undefined) return refused;
 
     // The answer is valid during this turn only, so the value is copied.
@@ -34,8 +34,9 @@ export function moveElementTask(command: CommandOf<'moveElement'>): MultiCellCom
     };
     const push = { kind: 'push', values: [value], atEnd: toEnd, whenPresent: false } as const;
     const checks = [key, to].map((one, i) => ({ key: one, version: versions.versions[i]! }));
+    const edits: SimpleCommand[] = [pop, { kind: 'collectionEdit', key: to, of: 'list', does: push }];
     return {
-      work: { checks, ranges: [], commands: [pop, { kind: 'collectionEdit', key: to, of: 'list', does: push }] },
+      work: { checks, ranges: [], commands: [...edits, ...longKeyCheck(to, level)] },
       isRead: false,
       answer: ([, pushed], version) =>
         pushed?.kind === 'error' ? pushed : { kind: 'value', value, version, expiresAtMs: undefined },

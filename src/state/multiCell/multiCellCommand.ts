@@ -1,6 +1,7 @@
 import type { Key } from '../../base/index.ts';
 import { levelFor } from '../../base/index.ts';
 import type { Answer, SimpleAnswer, SimpleCommand, Work } from '../../command/index.ts';
+import { keyBytesMax } from '../limits.ts';
 
 /** A command over several cells, converted to a transaction: what to execute, and how to compute the answer. */
 export interface MultiCellCommand {
@@ -23,5 +24,12 @@ export function reading(
 
 /** A cell may be raised later than the system. This makes a transaction wait that writes new rows of a collection there. */
 export function levelCheck(key: Key, level: number): SimpleCommand[] {
+  if (key.length > keyBytesMax) return longKeyCheck(key, level);
+
   return level >= levelFor.largeCollections ? [{ kind: 'awaitLongNames', key }] : [];
+}
+
+/** The same for a transaction that writes a key of any type. */
+export function longKeyCheck(key: Key, level: number): SimpleCommand[] {
+  return key.length > keyBytesMax && level >= levelFor.longKeys ? [{ kind: 'awaitLongKey', key }] : [];
 }

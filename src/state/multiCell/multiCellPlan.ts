@@ -10,7 +10,7 @@ import {
 } from './collectionTasks.ts';
 import { combinationTask } from './combinationTasks.ts';
 import { moveElementTask, popFirstTask } from './moveTasks.ts';
-import type { MultiCellCommand } from './multiCellCommand.ts';
+import { longKeyCheck, type MultiCellCommand } from './multiCellCommand.ts';
 import { readGroupTask } from './streamTasks.ts';
 
 /** Undefined for a command that only a single cell can execute. `level` is the feature level of the system. */
@@ -19,7 +19,7 @@ export function planMultiCell(request: Command, level: number): MultiCellCommand
     case 'transaction':
       // The attempt of a blocked client to move an element to another cell. Such a client is not registered.
       if (request.commands[0]?.kind === 'wait' && request.commands[1]?.kind === 'moveElement')
-        return moveElementTask(request.commands[1]);
+        return moveElementTask(request.commands[1], level);
       return {
         work: request,
         isRead: isRead(request),
@@ -29,7 +29,8 @@ export function planMultiCell(request: Command, level: number): MultiCellCommand
     case 'putMany': {
       const absent = request.whenAllAbsent ? request.entries.map(({ key }) => ({ key, version: 0 })) : [];
       const command = request.whenAllAbsent ? { ...request, whenAllAbsent: false } : request;
-      const work = { checks: absent, ranges: [], commands: [command] };
+      const levelChecks = request.entries.flatMap(({ key }) => longKeyCheck(key, level));
+      const work = { checks: absent, ranges: [], commands: [command, ...levelChecks] };
       return { work, isRead: false, answer: firstOf, conflict: notDone };
     }
     case 'rename':
@@ -46,7 +47,7 @@ export function planMultiCell(request: Command, level: number): MultiCellCommand
     case 'keepSelected':
       return keepSelectedTask(request);
     case 'moveElement':
-      return moveElementTask(request);
+      return moveElementTask(request, level);
     case 'popFirst':
       return popFirstTask(request);
     case 'moveMember':
@@ -65,11 +66,11 @@ export function planMultiCell(request: Command, level: number): MultiCellCommand
 }
 
 /** An error for values that no cell accepts. It must be found before any part of the transaction is executed. */
-export function problemOf({ commands }: Work): Answer | undefined {
+export function problemOf({ commands }: Work, level: number): Answer | undefined {
   for (const command of commands) {
     if (command.kind !== 'putMany') continue;
     for (const { key, value } of command.entries) {
-      const refused = validateEntry(key, value.length);
+      const refused = validateEntry(key, value.length, level);
       if (refused !== undefined) return refused;
     }
   }

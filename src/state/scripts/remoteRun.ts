@@ -12,6 +12,7 @@ import {
 } from '../../base/index.ts';
 import {
   type Answer,
+  abridged,
   type CommandOf,
   command,
   databaseOfKey,
@@ -28,7 +29,7 @@ import {
 } from '../../command/index.ts';
 import type { Scan } from '../../world/index.ts';
 import { fetchedBytesMax, fetchesMax, guessedReadsMax, rangeRowsMax } from '../limits.ts';
-import { levelCheck } from '../multiCell/multiCellCommand.ts';
+import { levelCheck, longKeyCheck } from '../multiCell/multiCellCommand.ts';
 import { microsAfterVersion, StateData } from '../stateData.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
 import { itemPrefix } from '../storage/slotLayout.ts';
@@ -56,6 +57,8 @@ export class RemoteRun {
   readonly #request: ScriptRequest;
   readonly #level: number;
   readonly #keys = new Map<Key, FetchedKey>();
+  /** The same by the form that a key has in the rows of its elements. */
+  readonly #owners = new Map<Key, FetchedKey>();
   readonly #listings = new Map<Key, SimpleAnswer & { readonly kind: 'rows' }>();
   #bytes = 0;
   /** The earliest time of any answer, so that no key expires here which is live in its cell. */
@@ -98,6 +101,7 @@ export class RemoteRun {
     if (fetched.version !== versionIn(answer)) return false;
 
     this.#keys.set(read.key, fetched);
+    this.#owners.set(abridged(read.key), fetched);
     fetched.add(read, answer);
     this.#nowMs = Math.min(this.#nowMs, answer.nowMs);
     this.#newestVersion = Math.max(this.#newestVersion, fetched.version);
@@ -210,7 +214,7 @@ export class RemoteRun {
     const { owner, name } = namesIn(from.slice(elementPrefix.length));
     const prefix = from.slice(0, from.length - name.length);
     const names = { from: name, to: to?.startsWith(prefix) ? to.slice(prefix.length) : undefined };
-    const page = this.#keys.get(owner)?.scan(names, isDown, rowsMax);
+    const page = this.#owners.get(owner)?.scan(names, isDown, rowsMax);
     if (page === undefined) return noRows;
     if ('kind' in page) return this.#stop(page);
     return { rows: page.rows.map(([key, value]) => ({ key: prefix + key, value })), more: page.more };
@@ -231,7 +235,7 @@ function commandsOf({ writes, elements }: Intended, level: number): SimpleComman
   return writes.flatMap(({ key, value, kind, expiresAtMs }): SimpleCommand[] => {
     const write = { kind: 'writeStored', key, value, of: kind, expiresAtMs } as const;
     return kind === 'plain'
-      ? [{ ...write, rows: [] }]
+      ? [{ ...write, rows: [] }, ...longKeyCheck(key, level)]
       : [{ ...write, rows: rows.get(key)! }, ...levelCheck(key, level)];
   });
 }

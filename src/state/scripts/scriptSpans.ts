@@ -1,5 +1,5 @@
 import { type Key, keyAfter, prefixRange, type Range } from '../../base/index.ts';
-import { scriptSpanKeptMs, scriptSpansMax } from '../limits.ts';
+import { keyBytesMax, scriptSpanKeptMs, scriptSpansMax } from '../limits.ts';
 
 interface Span {
   readonly range: Range;
@@ -20,7 +20,7 @@ export class ScriptSpans {
   /** A span has all keys with the common prefix of `keys`, because the next script of a queue uses other jobs. */
   note(keys: readonly Key[], nowMs: number): void {
     // Libraries pass the empty key for one that they do not need.
-    const used = keys.filter((key) => key !== '');
+    const used = keys.filter((key) => key !== '').map((key) => key.slice(0, keyBytesMax));
     if (used.length < 2) return;
 
     const first = used.reduce((a, b) => (a < b ? a : b));

@@ -31,7 +31,7 @@ const full = refusal(
 );
 
 export function editStream(data: StateData, { key, does }: CommandOf<'streamEdit'>): SimpleAnswer {
-  const refused = validateKey(key);
+  const refused = validateKey(key, data.level);
   if (refused !== undefined) return refused;
 
   const stream = Stream.of(data, key);

@@ -21,7 +21,7 @@ type Renew = CommandOf<'renew'>;
  */
 export function reserve(data: StateData, command: Reserve): Answer {
   const { key, holder, label, isExclusive, leaseMs } = command;
-  const refused = refuse(command);
+  const refused = validateKey(key, data.level) ?? refuse(command);
   if (refused !== undefined) return refused;
 
   const sinceMs = command.sinceMs ?? data.timeMs;
@@ -94,10 +94,7 @@ function free(data: StateData, key: Key, wasExclusive: boolean): void {
   if (wasExclusive) data.noteRelease(key);
 }
 
-function refuse({ key, label, holder, leaseMs }: Reserve): Answer | undefined {
-  const refused = validateKey(key);
-  if (refused !== undefined) return refused;
-
+function refuse({ label, holder, leaseMs }: Reserve): Answer | undefined {
   const isNamed = holder.length <= reservationLabelMax && label.length <= reservationLabelMax;
   if (!isNamed || !(leaseMs > 0 && leaseMs <= leaseMsMax)) {
     const text = `a lease lasts for up to ${leaseMsMax} ms, and names of holders are of up to ${reservationLabelMax} characters`;

@@ -5,7 +5,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { bytesOfText } from '../../base/index.ts';
 import type { DiskReport } from '../index.ts';
 import { Committer } from './committer.ts';
-import { type Database, EngineView, openDatabase } from './engine.ts';
+import { EngineView, openDatabase } from './engine.ts';
+import type { Database } from './rowTree.ts';
 import { freeSpaceIn } from './freeSpace.ts';
 
 let folder: string;

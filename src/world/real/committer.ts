@@ -1,7 +1,8 @@
-import type { Range } from '../../base/index.ts';
+import { keyAfter, type Range } from '../../base/index.ts';
 import type { Batch, DiskReport } from '../index.ts';
 import { Pacer } from './disk/pacer.ts';
-import { checkBatch, type Database, EngineView, rowPrefix, sealRow } from './engine.ts';
+import { checkBatch, EngineView, sealRow } from './engine.ts';
+import { type Database, putRow, removeRow } from './rowTree.ts';
 import { type FreeSpace, isDiskFullError } from './freeSpace.ts';
 import { commitSliceRows, diskRetryMs } from './limits.ts';
 
@@ -133,8 +134,8 @@ export class Committer {
       let next: string | undefined = from;
       while (next !== undefined) {
         const keys = view.keys({ from: next, to }, commitSliceRows);
-        for (const key of keys) this.#writer.remove(key);
-        next = keys.length < commitSliceRows ? undefined : `${keys.at(-1)!.slice(rowPrefix.length)}\0`;
+        for (const key of keys) removeRow(this.#writer, key);
+        next = keys.length < commitSliceRows ? undefined : keyAfter(keys.at(-1)!);
         sliceRows += keys.length;
         if (sliceRows < commitSliceRows) continue;
 
@@ -146,8 +147,8 @@ export class Committer {
   }
 
   #put({ key, value }: Batch['rows'][number]): void {
-    if (value === undefined) this.#writer.remove(rowPrefix + key);
-    else this.#writer.putSync(rowPrefix + key, sealRow(value));
+    if (value === undefined) removeRow(this.#writer, key);
+    else putRow(this.#writer, key, sealRow(value));
   }
 }
 

@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { openDatabase, rowPrefix } from './engine.ts';
+import { openDatabase } from './engine.ts';
+import { rootPrefix } from './rowTree.ts';
 
 test('freed memory of the process does not reach the disk', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'selfman-engine-'));
@@ -12,7 +13,7 @@ test('freed memory of the process does not reach the disk', async () => {
     for (let batch = 0; batch < 5; batch++) {
       for (let i = 0; i < 20_000; i++) Buffer.from(secret.repeat(120));
       await database.transaction(() => {
-        for (let i = 0; i < 500; i++) database.put(`${rowPrefix}${batch} ${i}`, Buffer.alloc(3000, 'v'));
+        for (let i = 0; i < 500; i++) database.put(`${rootPrefix}${batch} ${i}`, Buffer.alloc(3000, 'v'));
       });
     }
     await database.close();

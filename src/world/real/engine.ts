@@ -1,15 +1,10 @@
 import { crc32 } from 'node:zlib';
-import { open, type RootDatabase } from 'lmdb';
+import { open } from 'lmdb';
 import { assert, type Bytes, bytesIn, checksum, heapBytesMax, type Key, type Range } from '../../base/index.ts';
 import { type Batch, type Row, rowKeyBytesMax, type Scan, type ScanLimit, type Snapshot } from '../index.ts';
 import { snapshotsOpenMax } from './limits.ts';
+import { type Database, engineKeyOf, rowsIn, type SealedRow, type Transaction } from './rowTree.ts';
 
-export type Database = RootDatabase<Bytes, string>;
-type Transaction = ReturnType<Database['useReadTransaction']>;
-
-/** The engine does not accept empty keys, so all keys of rows begin with this. */
-export const rowPrefix = '\x01';
-const endOfRows = '\x02';
 const checksumBytes = 4;
 
 /** The engine gets the bytes of a key, one for each character. */
@@ -115,7 +110,7 @@ export class EngineView implements Snapshot {
 
   get(key: Key): Bytes | undefined | 'damaged' {
     if (key.length > rowKeyBytesMax) return undefined;
-    const sealed = this.#database.get(rowPrefix + key, { transaction: this.#pin.transaction });
+    const sealed = this.#database.get(engineKeyOf(key), { transaction: this.#pin.transaction });
     return sealed === undefined ? undefined : openRow(sealed as Buffer);
   }
 
@@ -129,14 +124,15 @@ export class EngineView implements Snapshot {
 
   /** Returns the rows one by one, including those whose checksum does not match. */
   *rows(range: Range): Generator<{ readonly key: Key; readonly value: Bytes | 'damaged' }> {
-    for (const { key, value } of this.#database.getRange({ ...boundsOf(range), transaction: this.#pin.transaction })) {
-      yield { key: key.slice(rowPrefix.length), value: openRow(value as Buffer) };
-    }
+    for (const { key, sealed } of this.#walk(range, false, true)) yield { key, value: openRow(sealed) };
   }
 
-  /** The keys of the rows in a range, with `rowPrefix`. */
-  keys(range: Range, countMax: number): readonly string[] {
-    return [...this.#database.getKeys({ ...boundsOf(range), limit: countMax, transaction: this.#pin.transaction })];
+  /** The first keys of a range. */
+  keys(range: Range, countMax: number): readonly Key[] {
+    const keys: Key[] = [];
+    for (const { key } of this.#walk(range, false, false)) if (keys.push(key) === countMax) break;
+
+    return keys;
   }
 
   close(): void {
@@ -146,42 +142,23 @@ export class EngineView implements Snapshot {
 
   #take(range: Range, isDown: boolean, limit: ScanLimit): Scan | 'damaged' {
     assert(this.#isOpen, 'a snapshot is read after it was closed');
-    if (range.to !== undefined && range.to <= range.from) return { rows: [], more: false };
-
-    const { start, end } = boundsOf(range);
-    const cursor = this.#database.getRange({
-      start: isDown ? end : start,
-      end: isDown ? start : end,
-      reverse: isDown,
-      exclusiveStart: isDown,
-      inclusiveEnd: isDown,
-      transaction: this.#pin.transaction,
-    });
 
     const rows: Row[] = [];
     let bytes = 0;
-    for (const { key, value: sealed } of cursor) {
-      bytes += key.length - rowPrefix.length + sealed.length - checksumBytes;
+    for (const { key, sealed } of this.#walk(range, isDown, true)) {
+      bytes += key.length + sealed.length - checksumBytes;
       if (rows.length > 0 && (rows.length >= limit.rowsMax || bytes > limit.bytesMax)) return { rows, more: true };
-      const value = openRow(sealed as Buffer);
+      const value = openRow(sealed);
       if (value === 'damaged') return 'damaged';
-      rows.push({ key: key.slice(rowPrefix.length), value });
+      rows.push({ key, value });
     }
 
     return { rows, more: false };
   }
-}
 
-/**
- * The engine accepts no bounds that are much longer than the longest key, but callers may pass any bound. A bound that
- * is too long is cut; no row lies between it and the cut one.
- */
-function boundsOf({ from, to }: Range): { readonly start: string; readonly end: string } {
-  return { start: rowPrefix + cut(from), end: to === undefined ? endOfRows : rowPrefix + cut(to) };
-}
-
-function cut(bound: Key): Key {
-  return bound.length > rowKeyBytesMax ? `${bound.slice(0, rowKeyBytesMax)}\0` : bound;
+  #walk(range: Range, isDown: boolean, hasValues: boolean): Iterable<SealedRow> {
+    return rowsIn({ database: this.#database, transaction: this.#pin.transaction, isDown, hasValues }, range);
+  }
 }
 
 /** Throws if the engine cannot store the batch. */

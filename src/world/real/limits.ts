@@ -14,6 +14,8 @@ export const diskRetryMs = 250;
  * for them.
  */
 export const commitSliceRows = 1000;
+/** The part of a row's key that one key of the engine holds. It is part of the stored format. */
+export const keyPartBytes = 1800;
 /** Longest time for which a commit writes slice after slice while the peer is busy. */
 export const commitTurnMsMax = 40;
 /** Timeout for a connection to a peer. The platform tries twice in this time. */

@@ -17,7 +17,8 @@ import type {
 import { Committer } from './committer.ts';
 import { DiskReserve, type EngineSpace } from './disk/diskReserve.ts';
 import { type DiskFiles, platformFiles } from './diskFiles.ts';
-import { type Database, EngineView, engineMissing, openDatabase, usedBytesOf } from './engine.ts';
+import { EngineView, engineMissing, openDatabase, usedBytesOf } from './engine.ts';
+import type { Database } from './rowTree.ts';
 import { freeSpaceIn } from './freeSpace.ts';
 import { Journal } from './journal.ts';
 

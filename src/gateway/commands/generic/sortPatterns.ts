@@ -1,6 +1,6 @@
 import { type Key, keyOfBytes } from '../../../base/index.ts';
 import type { SimpleAnswer } from '../../../command/index.ts';
-import { keyBytesMax } from '../../../state/index.ts';
+import { longKeyBytesMax } from '../../../state/index.ts';
 import { sortedBatchKeys, sortedBytesMax, sortedValueOverheadBytes } from '../../limits.ts';
 import type { ProcedureStore } from '../../plan.ts';
 import { executeOrRefuse, Refusal } from '../procedures/procedure.ts';
@@ -61,7 +61,7 @@ export class SortPatterns {
 
 /** Longer keys are reserved for the system. */
 function isUserKey(key: Key): boolean {
-  return key.length <= keyBytesMax;
+  return key.length <= longKeyBytesMax;
 }
 
 function partsOf(answer: SimpleAnswer): readonly SimpleAnswer[] {
