@@ -4,6 +4,7 @@ export { FolderTimer } from './folderTimer.ts';
 export {
   archiveMagic,
   archiveMagics,
+  archiveMagicWithFieldExpiries,
   archiveMagicWithRecords,
   archiveMagicWithStreams,
   folderKeepFactorMax,

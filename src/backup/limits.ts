@@ -9,12 +9,15 @@ export const archiveMagic = 'selfman backup 2\n';
 export const archiveMagicWithRecords = 'selfman backup 3\n';
 /** A backup of a system whose feature level allows streams, with or without `records`. */
 export const archiveMagicWithStreams = 'selfman backup 4\n';
+/** The same for a level that allows long keys, fields that expire, and functions. */
+export const archiveMagicWithFieldExpiries = 'selfman backup 5\n';
 /** The formats that this version reads. The first one had no collections. */
 export const archiveMagics = [
   'selfman backup 1\n',
   archiveMagic,
   archiveMagicWithRecords,
   archiveMagicWithStreams,
+  archiveMagicWithFieldExpiries,
 ] as const;
 /** Approximate size of a piece. A single larger value gets a piece of its own. */
 export const pieceBytesGoal = 256 * 1024;

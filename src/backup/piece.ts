@@ -11,6 +11,7 @@ import {
   optional,
   record,
   text,
+  trailing,
   union,
   variant,
   varint,
@@ -49,6 +50,8 @@ export const piece = union({
     at: varint,
     elements: list(record({ name: key, value: bytes })),
     expiresAtMs: optional(f64),
+    /** The expiry of each element, if any has one. */
+    fieldExpiries: trailing(list(optional(f64))),
   }),
   /** Some of the system's own records. They do not count as keys. */
   records: variant(7, { records: list(systemRecord) }),

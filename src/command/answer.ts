@@ -18,7 +18,7 @@ import { historyPlace } from './changePosition.ts';
 import { element } from './collections/collectionCommand.ts';
 import { integer } from './integer.ts';
 import { reservationAnswers } from './reservationCommand.ts';
-import { scriptAnswers, storedAnswers } from './scriptCommand.ts';
+import { scriptAnswers, storedAnswers } from './scripts/scriptCommand.ts';
 import { streamAnswers } from './streams/streamAnswer.ts';
 import { transactionName } from './transactionName.ts';
 import { collectionKind, valueKind } from './valueKind.ts';

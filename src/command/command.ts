@@ -25,6 +25,7 @@ import {
   collectionRead,
   combination,
   combinationIn,
+  type Element,
   element,
   removals,
   scoreCombinationIn,
@@ -32,23 +33,14 @@ import {
 import { scoreCombination, selection } from './collections/sortedSetCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
 import { belowDatabases, partOfRange } from './databases.ts';
+import { expiry, expiryCondition } from './expiry.ts';
+import { fieldRows } from './collections/fieldCommand.ts';
 import { integer } from './integer.ts';
 import { preparation } from './preparation.ts';
-import { scriptRows, storedKeyRows } from './scriptCommand.ts';
+import { scriptRows, storedKeyRows } from './scripts/scriptCommand.ts';
 import { streamRows } from './streams/streamCommand.ts';
 import { keyRange, transactionName } from './transactionName.ts';
 import { basicCollectionKind, collectionKind } from './valueKind.ts';
-
-/** When a key expires. Relative times count from the log time at which the command is applied. */
-export const expiry = union({
-  never: variant(0, {}),
-  /** Keeps the previous expiry. */
-  keep: variant(1, {}),
-  /** Milliseconds since 1970. A time at or before log time expires the key at once. */
-  at: variant(2, { atMs: f64 }),
-  after: variant(3, { afterMs: f64 }),
-});
-export type Expiry = Infer<typeof expiry>;
 
 export const condition = union({
   always: variant(0, {}),
@@ -58,10 +50,6 @@ export const condition = union({
   version: variant(3, { version: f64 }),
 });
 export type Condition = Infer<typeof condition>;
-
-/** The condition on the old expiry for setting a new one. No expiry counts as infinitely late. */
-const expiryCondition = oneOf(['always', 'absent', 'present', 'later', 'earlier', 'earlierIfPresent']);
-export type ExpiryCondition = Infer<typeof expiryCondition>;
 
 const lowestCell = { range: () => belowDatabases, split: 'never', level: levelFor.lowestCell } as const;
 
@@ -181,12 +169,12 @@ export const simpleRows = {
     { key: 'write', does: 'data' },
     { needsNoSpace: (edit) => removals.has(edit.does.kind) },
   ),
-  /** Replaces whatever the key holds by a collection. `rows` are those of `contents`, in any order. Answers `ok`. */
+  /** Replaces whatever the key holds by a collection. `rows` are those of `contents`. Answers `ok`. */
   replace: mutation(
     71,
     { key, of: collectionKind, rows: list(element), expiresAtMs: optional(f64) },
     { key: 'write', rows: 'data' },
-    { level: ({ of }) => (of === 'stream' ? levelFor.scripts : 0) },
+    { level: levelOfContents },
   ),
   /** Stores the combination of sets as a set. Answers `integer`: the number of members. */
   combineInto: mutation(72, { keys: list(key), how: combination, to: key }, { keys: 'read', to: 'write' }),
@@ -245,6 +233,7 @@ export const simpleRows = {
     { needsNoSpace: true },
   ),
   ...streamRows,
+  ...fieldRows,
 };
 
 /** A command that is allowed inside a transaction. */
@@ -424,4 +413,9 @@ function rangeIn<C extends Range>(command: C, span: Range): C | undefined {
 
 function rangeOfPieces({ pieces }: { readonly pieces: readonly Range[] }): Range | undefined {
   return pieces.length === 0 ? undefined : pieces.reduce(enclosingRange);
+}
+
+function levelOfContents({ of, rows }: { readonly of: string; readonly rows: readonly Element[] }): number {
+  if (of === 'hash' && rows.some(({ name }) => name === '')) return levelFor.fieldExpiries;
+  return of === 'stream' ? levelFor.scripts : 0;
 }

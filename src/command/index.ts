@@ -32,8 +32,6 @@ export {
   type CommandOf,
   type Condition,
   command,
-  type Expiry,
-  type ExpiryCondition,
   type Get,
   type SimpleCommand,
   simpleCommand,
@@ -73,10 +71,11 @@ export {
 } from './databases.ts';
 export { addDecimals, digitsMax, isDecimal } from './decimal.ts';
 export { abridged, elementKeyBytes, elementPrefix, elementsOf, namesIn, rowOf, spelled, spelledRange } from './elementRow.ts';
-export { expiryEntry, timeLength, timeOf } from './expiryEntry.ts';
+export { type Expiry, type ExpiryCondition, expiryEntry, timeLength, timeOf } from './expiry.ts';
+export { type Field, fieldsOfRows, rowsOfFields } from './collections/fieldCommand.ts';
 export { addIntegers, type Integer, isInteger, parseInteger } from './integer.ts';
-export { commandBytesMax, groupBytesMax, highestCommandLevel, partBytesMax } from './limits.ts';
-export { type NetChange, netChange } from './netChange.ts';
+export { commandBytesMax, fieldExpiryMsMax, groupBytesMax, highestCommandLevel, partBytesMax } from './limits.ts';
+export { type NetChange, netChange } from './scripts/netChange.ts';
 export {
   type AppliedOperation,
   appliedBatch,
@@ -91,7 +90,7 @@ export {
 export { accessMessage, accessProtocol, type RequestMessage } from './requestMessages.ts';
 export { type Obstacle, type ReservationHolder, type ReservationRow, reservationRow } from './reservationCommand.ts';
 export { behindScore, bytesOfScore, scoreBefore, scoreLength, scoreOf, spelledScore } from './score.ts';
-export { scriptTag } from './scriptCommand.ts';
+export { scriptTag } from './scripts/scriptCommand.ts';
 export { cellOfSession, sessionNameOf } from './sessionName.ts';
 export { splitMessage } from './splitMessage.ts';
 export type { ConsumerInfo, GroupInfo, PendingEntry, StreamEntry, StreamResult } from './streams/streamAnswer.ts';
@@ -142,6 +141,7 @@ export {
   bytesOfHead,
   type CollectionHead,
   type CollectionKind,
+  type ExpiringFields,
   headOf,
   type ValueKind,
   valueKinds,

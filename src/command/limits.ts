@@ -16,3 +16,6 @@ export const groupBytesMax = 4 * 1024 * 1024;
 
 /** No command needs a higher feature level, so from this one on none is checked. */
 export const highestCommandLevel = levelFor.longKeys;
+
+/** The latest expiry of a field that Redis accepts, in milliseconds since 1970: in the year 4199. */
+export const fieldExpiryMsMax = 2 ** 46 - 1;

@@ -157,6 +157,9 @@ export function deferred<T>(
 export const sayOk: Say = replyWith((reply) => reply.ok());
 
 export const noRecords = 'CLUSTERDOWN the records of the system are unavailable. Try again';
+export const tooOld = noCommand(
+  'ERR this command is available when all peers run the version of this one. Upgrade the others: selfman status shows their versions',
+);
 export const syntaxError = fail('ERR syntax error');
 export const tooLongValue = fail('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
 export const notAnInteger = fail('ERR value is not an integer or out of range');

@@ -8,6 +8,7 @@ import {
   type SlabAllocator,
 } from '../base/index.ts';
 import { type CollectionHead, headOf, type ValueKind, valueKinds } from '../command/index.ts';
+import { fieldPurgeEveryMs } from './limits.ts';
 import type { RowCodec } from './storage/table.ts';
 
 /** The expiry of an item that does not expire. */
@@ -66,6 +67,22 @@ export class Item {
   /** True for a plain value, false for a collection. */
   get isPlain(): boolean {
     return this.kind === 'plain';
+  }
+
+  /** When it stops to exist: at its expiry, or when the last field of a hash expires. */
+  get endsAtMs(): number {
+    if (this.kind !== 'hash') return this.expiresAtMs;
+
+    const { count, expiring } = this.collectionHeader;
+    return expiring?.count === count ? Math.min(this.expiresAtMs, expiring.lastMs) : this.expiresAtMs;
+  }
+
+  /** Its time in the index of expiries: when it must be removed, or some of its fields. */
+  get dueAtMs(): number {
+    const expiring = this.kind === 'hash' ? this.collectionHeader.expiring : undefined;
+    if (expiring === undefined || expiring.count === 0) return this.expiresAtMs;
+
+    return Math.min(this.expiresAtMs, Math.ceil(expiring.firstMs / fieldPurgeEveryMs) * fieldPurgeEveryMs);
   }
 
   get collectionHeader(): CollectionHead {

@@ -43,6 +43,11 @@ export const rehomedBytesMin = 64 * 1024;
 export const displacedKeysMax = 4_096;
 /** The rows that a command writes again after it has removed all rows of a collection in bulk. */
 export const rewrittenBytesMax = 4 * 1024 * 1024;
+/** Expired fields of a hash are removed at the multiples of this time. It is part of the stored format. */
+export const fieldPurgeEveryMs = 100;
+/** Expired fields that one entry removes, and that a command removes for each field that it gives an expiry. */
+export const purgedFieldsMax = 1_024;
+export const purgedPerExpiry = 2;
 /** Up to this many elements of a list are read one by one, which is cheaper than a scan. */
 export const pointReadsMax = 4;
 /** Elements of one collection. A full collection accepts no new ones. */

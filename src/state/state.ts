@@ -44,6 +44,7 @@ import { noExpiry } from './item.ts';
 import { entryResultBytesMax } from './limits.ts';
 import { LoadSampler } from './loadSampler.ts';
 import type { MergeStage } from './mergeStage.ts';
+import { purge } from './purge.ts';
 import { readByScript, type ScriptCell } from './scripts/cellStore.ts';
 import { ChangeApplier, type ParsedGroup } from './scripts/changeApplier.ts';
 import { type DraftedEntry, EntryDraft, type NextEntry } from './scripts/entryDraft.ts';
@@ -56,22 +57,14 @@ import { type Session, Sessions } from './sessions.ts';
 import { convertSome, nextConversionMs } from './sortedSets/conversion.ts';
 import { StateData } from './stateData.ts';
 import {
-  homePrefix,
   metaPrefix,
-  reservationPrefix,
   sessionPrefix,
-  transactionPrefix,
-  waiterPrefix,
 } from './stateRanges.ts';
 import type { CellRow } from './storage/cellRow.ts';
 import {
   aheadRows,
   aheadSuffix,
-  conversionKey,
-  conversionRows,
   emptyMeta,
-  lastChangeRows,
-  lastChangeSuffix,
   levelKey,
   levelRows,
   metaRow,
@@ -82,6 +75,7 @@ import {
   stageSuffix,
   uncountedSuffix,
 } from './storage/checkpointMeta.ts';
+import { freezeParts, loadParts } from './storage/checkpointParts.ts';
 import { examineForUnion, type MergeSide, mergeStates } from './storage/mergeStates.ts';
 import { restoreRows } from './storage/restoreRows.ts';
 import type { RowReader } from './storage/rowSlots.ts';
@@ -221,7 +215,7 @@ class State implements CellState {
     for (const group of parsedGroups) groups.push(this.#applyGroup(group, ofScripts));
 
     this.#trials.yieldToPurge(this.#data.timeMs);
-    this.#data.purge();
+    purge(this.#data);
     if (this.#data.unconvertedFrom !== undefined) this.#trials.revert();
     if (isConversionDue) convertSome(this.#data);
 
@@ -347,7 +341,7 @@ class State implements CellState {
     this.loadSampler.note(command);
     this.#trials.yieldTo(command);
     const item = this.#data.find(command.key);
-    this.#data.beginRead((item?.expiresAtMs ?? noExpiry) === noExpiry ? 0 : nowMs());
+    this.#data.beginRead((item?.dueAtMs ?? noExpiry) === noExpiry ? 0 : nowMs());
     const answer = valueOrMissing(this.#data, item !== undefined && this.#data.isLive(item) ? item : undefined);
     return this.isDamaged || this.#data.needsTime ? undefined : answer;
   }
@@ -401,17 +395,11 @@ class State implements CellState {
     const clear: Range[] = [];
     const rows: CellRow[] = [];
     this.#data.freeze(clear, rows);
-    this.#data.intents.freeze(transactionPrefix(this.#cell), rows);
-    this.#data.reservations.freeze(reservationPrefix(this.#cell), rows);
-    this.#data.waiters.freeze(waiterPrefix(this.#cell), rows);
     this.#sessions.freeze(sessionPrefix(this.#cell), rows);
-
-    this.#data.elements.homes.freeze(homePrefix(this.#cell), rows);
-    rows.push(...conversionRows(this.#cell, this.#data.level, this.#data.unconvertedFrom));
+    freezeParts(this.#cell, this.#data, rows);
 
     const [meta, uncounted] = metaRows(this.#cell, this.#applied, this.#data.figures());
     rows.push(meta, ...aheadRows(this.#cell, this.history.offset), ...levelRows(this.#cell, this.#data.level));
-    rows.push(...lastChangeRows(this.#cell, this.#data.lastChange));
     if (this.#stage !== undefined || this.#hasStage) rows.push(stageRow(this.#cell, this.#stage));
     this.#hasStage = this.#stage !== undefined;
     if (this.#hasUncounted) rows.push(uncounted);
@@ -442,36 +430,11 @@ class State implements CellState {
     if (parsed !== undefined && !parsed.ok) this.#data.isDamaged = true;
     this.#sessions.clear();
 
-    const { intents, reservations, waiters } = this.#data;
-    for (const part of [intents, reservations, waiters]) part.clear();
-
     const areWhole = [
       restoreRows(this.#storage, sessionPrefix(this.#cell), (id, row) => this.#sessions.restore(id, row)),
-      restoreRows(this.#storage, transactionPrefix(this.#cell), (id, row) => intents.restore(id, row)),
-      restoreRows(this.#storage, reservationPrefix(this.#cell), (key, row) => reservations.restore(key, row)),
-      restoreRows(this.#storage, waiterPrefix(this.#cell), (key, row) => waiters.restore(key, row)),
-      this.#loadCollections(),
-      this.#loadLastChange(),
+      loadParts(this.#storage, this.#cell, this.#data),
     ];
     if (!areWhole.every(Boolean) || !this.#loadCourse(meta.index)) this.#data.isDamaged = true;
-  }
-
-  #loadLastChange(): boolean {
-    const version = numberIn(this.#storage.get(metaPrefix(this.#cell) + lastChangeSuffix));
-    this.#data.lastChange = version === 'damaged' ? 0 : version;
-
-    return version !== 'damaged';
-  }
-
-  /** Loads the homes of renamed collections and the progress of the conversion. Returns false if a row is damaged. */
-  #loadCollections(): boolean {
-    const from = this.#storage.get(conversionKey(this.#cell));
-    if (from === 'damaged') return false;
-    this.#data.unconvertedFrom = from && keyOfBytes(from);
-
-    const { homes } = this.#data.elements;
-    homes.clear();
-    return restoreRows(this.#storage, homePrefix(this.#cell), (key, row) => homes.restore(key, row));
   }
 
   /**

@@ -23,7 +23,7 @@ import {
 import type { SplitOff } from './cellState.ts';
 import type { ChangeKind } from './changeRing.ts';
 import { hasLegacyRows } from './collections/collection.ts';
-import { Elements, type ElementTrial } from './collections/elements.ts';
+import { Elements } from './collections/elements.ts';
 import { Waiters } from './collections/waiters.ts';
 import { AnswerRoom } from './commands/answerRoom.ts';
 import { type Cause, causeOf, causeOfRows, replacedCause } from './commands/causes.ts';
@@ -42,48 +42,10 @@ import { Table } from './storage/table.ts';
 import { Intents } from './transactions/intents.ts';
 import { Reservations } from './transactions/reservations.ts';
 import { reportChanges } from './transactions/runChanges.ts';
-
-/**
- * Up to this many operations in one millisecond of log time have versions within that millisecond. Further ones run
- * ahead.
- */
-const versionsPerMs = 2048;
+import type { ChangeRecorder, Speculation, Trial } from './trial.ts';
+import { firstVersionAt } from './versions.ts';
 
 const nobody: readonly string[] = [];
-
-/** The log time of the operation with that version, in whole milliseconds since 1970. */
-export function timeOfVersion(version: number): number {
-  return Math.floor(version / versionsPerMs);
-}
-
-export function firstVersionAt(timeMs: number): number {
-  return Math.floor(timeMs) * versionsPerMs;
-}
-
-/** A time in microseconds that is later than that of the operation with that version, and rises with the version. */
-export function microsAfterVersion(version: number): number {
-  return timeOfVersion(version) * 1000 + (version % versionsPerMs) + 1;
-}
-
-/** Takes the changes of a trial in place of the change feeds. Without `item` the key was deleted. */
-export interface ChangeRecorder {
-  add(key: Key, item: Item | undefined, cause: Cause, isNew: boolean): void;
-}
-
-/** The writes of a trial that has ended, and that are still in place. */
-export interface Trial {
-  /** The keys that it has written, with their items before it. */
-  readonly oldItems: ReadonlyMap<Key, Item | undefined>;
-  readonly elements: ElementTrial;
-  revert(): void;
-}
-
-/** The log time of a trial, a version below all that it gives, and the receiver of its changes. */
-interface Speculation {
-  readonly timeMs: number;
-  readonly afterVersion: number;
-  readonly recorder: ChangeRecorder;
-}
 
 /**
  * The keys of a cell with their values and the index of their expiries, as commands see them: a key that has expired by
@@ -201,9 +163,14 @@ export class StateData {
   }
 
   isLive(item: Item): boolean {
-    if (item.expiresAtMs <= this.timeMs) return false;
-    if (item.expiresAtMs <= this.#readerMs) this.needsTime = true;
-    return true;
+    return !this.hasPassed(item.endsAtMs);
+  }
+
+  /** Whether log time has reached an expiry. */
+  hasPassed(expiresAtMs: number): boolean {
+    if (expiresAtMs <= this.timeMs) return true;
+    if (expiresAtMs <= this.#readerMs) this.needsTime = true;
+    return false;
   }
 
   /** The item of a key, if it has not expired. */
@@ -260,7 +227,7 @@ export class StateData {
     const old = this.#items.beneath(key);
     if (old === undefined) return;
     this.#count(key, old.weight, -1);
-    if (old.expiresAtMs !== noExpiry) this.#expiries.remove(old.expiresAtMs, key);
+    if (old.dueAtMs !== noExpiry) this.#expiries.remove(old.dueAtMs, key);
     if (!old.isPlain) this.elements.clearOf(key);
   }
 
@@ -305,10 +272,11 @@ export class StateData {
     if (old !== undefined) this.#count(key, old.weight, -1);
     this.#count(key, item.weight, 1);
 
-    const oldExpiry = old?.expiresAtMs ?? noExpiry;
-    if (oldExpiry !== item.expiresAtMs) {
-      if (oldExpiry !== noExpiry) this.#expiries.remove(oldExpiry, key);
-      if (item.expiresAtMs !== noExpiry) this.#expiries.add(item.expiresAtMs, key);
+    const oldDueMs = old?.dueAtMs ?? noExpiry;
+    const { dueAtMs } = item;
+    if (oldDueMs !== dueAtMs) {
+      if (oldDueMs !== noExpiry) this.#expiries.remove(oldDueMs, key);
+      if (dueAtMs !== noExpiry) this.#expiries.add(dueAtMs, key);
     }
 
     this.#items.set(key, item, mayBeBrief && old === undefined);
@@ -402,7 +370,7 @@ export class StateData {
   #drop(key: Key, old: Item): void {
     if (!this.isInTrial) this.newestRemoved = Math.max(this.newestRemoved, old.version);
     this.#count(key, old.weight, -1);
-    if (old.expiresAtMs !== noExpiry) this.#expiries.remove(old.expiresAtMs, key);
+    if (old.dueAtMs !== noExpiry) this.#expiries.remove(old.dueAtMs, key);
     this.#items.delete(key);
   }
 
@@ -420,11 +388,8 @@ export class StateData {
     this.#uncountedFrom = undefined;
   }
 
-  /** Removes a limited number of items that have expired by log time, the earliest first. */
-  purge(): void {
-    this.command = undefined;
-    // If the key is locked, the transaction finds out when it is decided. A locked collection is kept until then,
-    // because the vote covers only its changes, and they need its elements.
+  /** Returns a limited number of the keys that a purge must visit, the earliest first. */
+  dueKeys(): readonly Key[] {
     const keysMax = Math.max(purgedPerBatchMin, 2 * this.#expiries.added);
     this.#expiries.added = 0;
 
@@ -433,13 +398,13 @@ export class StateData {
     // the same keys.
     while (this.deferredLookups.seeAny(due)) due = this.#expiries.due(this.timeMs, keysMax);
 
-    for (const key of due) {
-      const item = this.#items.get(key);
-      if (item === undefined || (!item.isPlain && !this.intents.admits(key))) continue;
-      if (!item.isPlain) this.elements.clearOf(key);
-      this.#drop(key, item);
-      this.#note('expire', key);
-    }
+    return due;
+  }
+
+  removeExpired(key: Key, item: Item): void {
+    if (!item.isPlain) this.elements.clearOf(key);
+    this.#drop(key, item);
+    this.#note('expire', key);
   }
 
   /** Starts a trial: the following writes will be reverted. */
@@ -494,7 +459,7 @@ export class StateData {
     revert();
 
     // Released versions count the expiries that return, and all must purge alike (UP-3).
-    for (const old of oldItems.values()) if (old !== undefined && old.expiresAtMs !== noExpiry) this.noteExpiries(1);
+    for (const old of oldItems.values()) if (old !== undefined && old.dueAtMs !== noExpiry) this.noteExpiries(1);
     return { writes, elements };
   }
 

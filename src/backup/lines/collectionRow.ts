@@ -4,14 +4,14 @@ import { type CollectionKind, scoreOf } from '../../command/index.ts';
 
 /**
  * Some elements of a collection. `name` is a member or a field, `value` is the value of a field or of a list element,
- * or an encoded score. The elements of a stream are its rows.
+ * or an encoded score. The elements of a stream are its rows. Only fields of a hash expire.
  */
 export interface CollectionRow {
   readonly key: Buffer;
   readonly of: CollectionKind;
   /** Number of elements of the collection before these. */
   readonly at: number;
-  readonly elements: readonly { readonly name: Buffer; readonly value: Buffer }[];
+  readonly elements: readonly { readonly name: Buffer; readonly value: Buffer; readonly expiresAtMs?: number }[];
   readonly expiresAtMs: number | undefined;
 }
 

@@ -1,7 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { failure, type Result, success } from '../../base/index.ts';
-import { bytesOfScore, type CollectionKind } from '../../command/index.ts';
+import { bytesOfScore, type CollectionKind, fieldExpiryMsMax } from '../../command/index.ts';
 import { type CollectionRow, isSequence, textOfScore } from './collectionRow.ts';
+import { earliestExpiryMs } from './limits.ts';
 import { elementOfJson, isOrdered, jsonOfStream } from './streamJson.ts';
 
 const kinds = ['set', 'hash', 'list', 'sortedSet', 'stream'] as const;
@@ -26,7 +27,7 @@ const infinite = /^-?inf$/;
 
 /**
  * The JSON fields for a collection. Sets and lists are arrays of values; a list also has `at`, the index of its first
- * element here. Hashes and sorted sets are arrays of pairs; scores are strings. Streams are arrays of objects, with `at`.
+ * element here. Hashes and sorted sets are arrays of pairs; scores are strings, and a field may have its expiry as a third item. Streams are arrays of objects, with `at`.
  */
 export function spelledElements({ of, at, elements }: CollectionRow): object {
   if (of === 'stream') {
@@ -36,7 +37,8 @@ export function spelledElements({ of, at, elements }: CollectionRow): object {
 
   const isText = elements.every(({ name, value }) => isUtf8(name) && (of === 'sortedSet' || isUtf8(value)));
   const spell = (bytes: Buffer): string => bytes.toString(isText ? 'utf8' : 'base64');
-  const spellOne = ({ name, value }: One): unknown => {
+  const spellOne = ({ name, value, expiresAtMs }: One): unknown => {
+    if (expiresAtMs !== undefined) return [spell(name), spell(value), expiresAtMs];
     if (of === 'sortedSet') return [spell(name), textOfScore(value)];
     return of === 'hash' ? [spell(name), spell(value)] : spell(of === 'set' ? name : value);
   };
@@ -79,7 +81,7 @@ function listOf(given: unknown, of: CollectionKind): unknown {
 const forms: Readonly<Record<CollectionKind, string>> = {
   set: 'values',
   list: 'values',
-  hash: 'pairs of a field and a value',
+  hash: 'pairs of a field and a value, each with an optional expiry in milliseconds since 1970',
   sortedSet: 'pairs of a member and a score',
   stream: 'entries such as {"id":"1-0","fields":["name","value"]}',
 };
@@ -88,12 +90,18 @@ function elementOf(one: unknown, of: CollectionKind, encoding: 'base64' | 'utf8'
   if (of === 'stream') return elementOfJson(one, (value) => bytesOfJson(value, encoding));
 
   const pair: unknown[] = of === 'set' ? [one, ''] : of === 'list' ? ['', one] : Array.isArray(one) ? one : [];
-  if (pair.length !== 2) return undefined;
+  const [, , expiresAtMs] = pair;
+  const expires = of === 'hash' && pair.length === 3 && isExpiry(expiresAtMs);
+  if (pair.length !== 2 && !expires) return undefined;
 
   const name = bytesOfJson(pair[0], encoding);
   const value = bytesOfJson(pair[1], encoding);
   const given = of === 'sortedSet' ? scoreBytes(pair[1]) : value;
-  return name === undefined || given === undefined ? undefined : { name, value: given };
+  return name === undefined || given === undefined ? undefined : { name, value: given, ...(expires && { expiresAtMs }) };
+}
+
+function isExpiry(given: unknown): given is number {
+  return Number.isSafeInteger(given) && Number(given) >= earliestExpiryMs && Number(given) <= fieldExpiryMsMax;
 }
 
 function bytesOfJson(value: unknown, encoding: 'base64' | 'utf8'): Buffer | undefined {

@@ -4,7 +4,7 @@ import { databaseCount, prefixOfDatabase } from '../../command/index.ts';
 import { longKeyBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { bytesOfElements, type CollectionRow } from './collectionRow.ts';
 import { elementFields, isBase64, isWhole, parseElements, spelledElements, textOfJson } from './jsonElements.ts';
-import { jsonDepthMax } from './limits.ts';
+import { earliestExpiryMs, jsonDepthMax } from './limits.ts';
 
 /**
  * A key with its value or some of its elements. `expiresAtMs` is the expiry in milliseconds since 1970, if the key has
@@ -29,8 +29,6 @@ export const rowFields: readonly string[] = [
   ...elementFields,
   ...['at', 'expiresAtMs'],
 ];
-/** Smaller numbers are taken for seconds: as milliseconds they are before March 1973. */
-const earliestExpiryMs = 1e11;
 /** The shell command that converts a file. Its encoding cannot be told from its bytes, and a wrong guess garbles them. */
 export const toUtf8 = 'iconv -f ENCODING -t UTF-8';
 export const encodingAdvice =

@@ -4,7 +4,10 @@ import type { Row } from './jsonLine.ts';
 
 export function rowsIn(piece: BackupRecord): readonly Row[] {
   if (piece.kind === 'elements') {
-    const elements = piece.elements.map(({ name, value }) => ({ name: bytesOf(name), value: Buffer.from(value) }));
+    const elements = piece.elements.map(({ name, value }, i) => {
+      const expiresAtMs = piece.fieldExpiries?.[i];
+      return { name: bytesOf(name), value: Buffer.from(value), ...(expiresAtMs !== undefined && { expiresAtMs }) };
+    });
     return [{ ...placeOf(piece.key), of: piece.of, at: piece.at, elements, expiresAtMs: piece.expiresAtMs }];
   }
   if (piece.kind !== 'rows') return [];

@@ -4,6 +4,7 @@ import {
   type Amount,
   amountIn,
   archiveMagic,
+  archiveMagicWithFieldExpiries,
   archiveMagicWithRecords,
   archiveMagicWithStreams,
   type BackupRecord,
@@ -40,12 +41,12 @@ export async function writeBackup(
     const source = await openSource(entry);
     streams.push(...source.cells);
 
-    // The level is read after the cells are pinned, so no stream can be older than it.
-    const mayHaveStreams = (await entry.status()).featureLevel >= levelFor.scripts;
+    // The level is read after the cells are pinned, so they have nothing of a higher one.
+    const { featureLevel } = await entry.status();
     const writer = new PieceWriter();
     const put: Put = (piece) => sink.write(writer.write(piece));
     const begin = async (magic: string): Promise<void> => {
-      await sink.write(bytesOfText(mayHaveStreams ? archiveMagicWithStreams : magic));
+      await sink.write(bytesOfText(magicOfLevel(featureLevel) ?? magic));
       await put({ kind: 'system', systemId, createdMs: Date.now(), version });
     };
 
@@ -94,4 +95,10 @@ async function writeCells(source: Source, put: Put, onAmount: (amount: Amount) =
 
   await put({ kind: 'end', cells: source.cells.length, keys, bytes });
   return { keys, bytes };
+}
+
+/** Returns undefined if the format depends on the records alone. */
+function magicOfLevel(level: number): string | undefined {
+  if (level >= levelFor.fieldExpiries) return archiveMagicWithFieldExpiries;
+  return level >= levelFor.scripts ? archiveMagicWithStreams : undefined;
 }

@@ -1,7 +1,10 @@
 import { type Bytes, type Key, keyAfter, keyOfBytes, levelFor, type Range } from '../../base/index.ts';
-import { type Element, elementPrefix, elementsOf, namesIn, type ValueKind } from '../../command/index.ts';
+import { elementPrefix, type Field, rowOf, elementsOf, namesIn, type ValueKind } from '../../command/index.ts';
 import {
   elementIn,
+  expiryInRow,
+  expiryRowOf,
+  expiryRowsFrom,
   homePrefix,
   itemCodec,
   itemPrefix,
@@ -35,6 +38,8 @@ export interface PinnedRow {
   /** A view: encode or copy it before the next read. */
   readonly value: Bytes;
   readonly expiresAtMs: number | undefined;
+  /** It is a hash with rows for the expiries of fields. */
+  readonly hasExpiryRows: boolean;
 }
 
 /** One page of a pinned cell. If there is more, continue after `last`. */
@@ -46,7 +51,7 @@ interface PinnedPage {
 
 /** One page of the elements of a pinned collection. Values are views. */
 interface PinnedElements {
-  readonly elements: readonly Element[];
+  readonly elements: readonly Field[];
   /** If there is more, continue after this key. */
   readonly last: Key | undefined;
   readonly more: boolean;
@@ -98,9 +103,10 @@ export class PinnedSnapshot {
     for (const { key, value } of page.rows) {
       const item = itemCodec.decode(value);
       if (item === undefined) return 'damaged';
-      if (item.expiresAtMs <= this.at.timeMs) continue;
+      if (item.endsAtMs <= this.at.timeMs) continue;
       const expiresAtMs = item.expiresAtMs === noExpiry ? undefined : item.expiresAtMs;
-      rows.push({ key: key.slice(itemPrefix.length), kind: item.kind, value: item.value, expiresAtMs });
+      const hasExpiryRows = item.kind === 'hash' && item.collectionHeader.expiring !== undefined;
+      rows.push({ key: key.slice(itemPrefix.length), kind: item.kind, value: item.value, expiresAtMs, hasExpiryRows });
     }
 
     reachFailpoint(this.#world.log, 'backup/3 a page is read');
@@ -109,25 +115,41 @@ export class PinnedSnapshot {
 
   /** The elements of a collection after one of them, or the first ones. */
   readElements(
-    key: Key,
-    kind: ValueKind,
+    { key, kind, hasExpiryRows }: Pick<PinnedRow, 'key' | 'kind' | 'hasExpiryRows'>,
     after: Key | undefined,
     limit: ScanLimit,
   ): PinnedElements | 'damaged' | 'closed' {
     if (!this.#isOpen) return 'closed';
 
     this.#usedMs = this.#world.clock.monotonicMs();
-    const homeRow = homePrefix(this.at.cell) + key;
-    const homes = scanSlot(this.#slot, this.#snapshot, { from: homeRow, to: keyAfter(homeRow) }, limit);
-    if (homes === 'damaged') return 'damaged';
+    const homeRow = this.#get(homePrefix(this.at.cell) + key);
+    if (homeRow === 'damaged') return 'damaged';
 
-    const home = homes.rows[0] === undefined ? key : keyOfBytes(homes.rows[0].value);
-    const page = scanSlot(this.#slot, this.#snapshot, rowRange(elementPrefix, elementsOf(home, after)), limit);
+    const home = homeRow === undefined ? key : keyOfBytes(homeRow);
+    const { from, to } = elementsOf(home, after);
+    const range = rowRange(elementPrefix, { from, to: hasExpiryRows ? rowOf(home, expiryRowsFrom) : to });
+    const page = scanSlot(this.#slot, this.#snapshot, range, limit);
     if (page === 'damaged') return 'damaged';
 
     const rows = page.rows.map((row) => ({ row: namesIn(row.key.slice(elementPrefix.length)).name, value: row.value }));
-    const elements = rows.flatMap(({ row, value }) => elementIn(kind, row, value) ?? []);
+    const elements: Field[] = [];
+
+    for (const { row, value } of rows) {
+      const element = elementIn(kind, row, value);
+      const expiry = hasExpiryRows ? this.#get(elementPrefix + rowOf(home, expiryRowOf(row))) : undefined;
+      if (expiry === 'damaged') return 'damaged';
+      if (element === undefined) continue;
+
+      if (expiry === undefined) elements.push(element);
+      else if (expiryInRow(expiry) > this.at.timeMs) elements.push({ ...element, expiresAtMs: expiryInRow(expiry) });
+    }
+
     return { elements, last: rows.at(-1)?.row, more: page.more };
+  }
+
+  #get(key: Key): Bytes | undefined | 'damaged' {
+    const page = scanSlot(this.#slot, this.#snapshot, { from: key, to: keyAfter(key) }, { rowsMax: 1, bytesMax: 0 });
+    return page === 'damaged' ? page : page.rows[0]?.value;
   }
 
   close(): void {

@@ -12,7 +12,7 @@ type Elements = CollectionRow['elements'];
 export function commandsOf({ key, of, at, elements, expiresAtMs }: CollectionRow): readonly Words[] {
   const commands = isSequence(of)
     ? (of === 'list' ? listCommands : streamCommands)(key, at, elements)
-    : [unordered(key, of, elements)];
+    : [unordered(key, of, elements), ...fieldExpiries(key, elements)];
   // The key may already exist with another expiry.
   commands.push(expiresAtMs === undefined ? ['PERSIST', key] : ['PEXPIREAT', key, String(expiresAtMs)]);
   return commands;
@@ -54,4 +54,10 @@ function unordered(key: Buffer, of: CollectionKind, elements: Elements): Words {
   if (of === 'set') return ['SADD', key, ...names];
   if (of === 'hash') return ['HSET', key, ...fields];
   return ['ZADD', key, ...elements.flatMap(({ name, value }) => [textOfScore(value), name])];
+}
+
+function fieldExpiries(key: Buffer, elements: Elements): Words[] {
+  return elements.flatMap(({ name, expiresAtMs }) =>
+    expiresAtMs === undefined ? [] : [['HPEXPIREAT', key, String(expiresAtMs), 'FIELDS', '1', name]],
+  );
 }

@@ -10,7 +10,7 @@ import {
   storedKeyOf,
 } from '../../backup/lines/index.ts';
 import { textOfBytes } from '../../base/index.ts';
-import { type BasicCollectionKind, bytesOfScore, databaseCount, prefixOfDatabase } from '../../command/index.ts';
+import { type BasicCollectionKind, bytesOfScore, databaseCount, fieldExpiryMsMax, prefixOfDatabase } from '../../command/index.ts';
 import { foreignReply, type RedisReply } from '../../resp/index.ts';
 import { keyBytesMax, longKeyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { Exit } from '../exit.ts';
@@ -213,7 +213,6 @@ export class RedisSource {
   async *#rowsOfCollection(head: Head, of: BasicCollectionKind): AsyncGenerator<Row> {
     let at = 0;
     let tooLarge = 0;
-    let expiring = 0;
     for await (const page of this.#pagesOf(head.key, of)) {
       const key = storedKeyOf(head);
       const elements = page.filter(
@@ -222,14 +221,11 @@ export class RedisSource {
       tooLarge += page.length - elements.length;
       if (elements.length === 0) continue;
 
-      if (of === 'hash') expiring += await this.#countExpiring(head.key, elements);
-      yield { ...head, of, at, elements };
+      yield { ...head, of, at, elements: of === 'hash' ? await this.#withExpiries(head.key, elements) : elements };
       at += elements.length;
     }
 
     if (tooLarge > 0) this.#lose(head.key, `lacks ${tooLarge} of its elements: they are too large`);
-    if (expiring > 0)
-      this.#lose(head.key, `has ${expiring} fields with an expiry: they were copied, and do not expire here`);
   }
 
   async *#rowsOfStream(head: Head): AsyncGenerator<Row> {
@@ -270,19 +266,19 @@ export class RedisSource {
     }
   }
 
-  async #countExpiring(key: Buffer, elements: Elements): Promise<number> {
-    if (!this.#hasFieldExpiries) return 0;
+  async #withExpiries(key: Buffer, elements: Elements): Promise<Elements> {
+    if (!this.#hasFieldExpiries) return elements;
 
     const [reply] = await this.#send([
       ['HPTTL', key, 'FIELDS', String(elements.length), ...elements.map(({ name }) => name)],
     ]);
-    if (reply?.kind === 'list') return reply.items.filter((item) => Number(textOf(item)) >= 0).length;
+    if (reply?.kind === 'list') return elements.map((field, i) => withLifetime(field, Number(textOf(reply.items[i]))));
 
     const isFirst = this.#hasFieldExpiries;
     this.#hasFieldExpiries = false;
     if (isFirst && !textOf(reply).startsWith('ERR unknown command'))
       this.#onLoss(`Expiries of hash fields cannot be read, and are not copied: ${textOf(reply)}.`);
-    return 0;
+    return elements;
   }
 
   #lose(key: Buffer, what: string): void {
@@ -340,6 +336,12 @@ function loginIn(address: string, { username, password }: URL): readonly string[
   const words = isUserAlone ? [username, password] : [username, password].filter((text) => text !== '');
   // A percent sign that begins no escape is part of the password.
   return words.map((text) => decoded(text));
+}
+
+/** `leftMs` is a reply of HPTTL: -1 for a field without expiry, and -2 for one that is gone by now. */
+function withLifetime(field: Elements[number], leftMs: number): Elements[number] {
+  if (leftMs === -1) return field;
+  return { ...field, expiresAtMs: Math.min(Date.now() + Math.max(leftMs, 0), fieldExpiryMsMax) };
 }
 
 function textOf(reply: RedisReply | undefined): string {

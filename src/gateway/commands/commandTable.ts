@@ -8,6 +8,7 @@ import { pubsubCommands } from '../pubsub/pubsubCommands.ts';
 import { scriptCommands } from '../scripts/scriptCommands.ts';
 import { bitmapCommands } from './bitmaps/bitmapCommands.ts';
 import { clientCommands } from './client/clientCommand.ts';
+import { fieldExpiryCommands } from './collections/fieldExpiries.ts';
 import { hashCommands } from './collections/hashes.ts';
 import { listCommands } from './collections/lists.ts';
 import { setCommands } from './collections/sets.ts';
@@ -50,6 +51,7 @@ function makeTable(): ReadonlyMap<string, CommandEntry> {
     counterCommands,
     setCommands,
     hashCommands,
+    fieldExpiryCommands,
     listCommands,
     popCommands,
     sortedSetCommands,

@@ -7,7 +7,7 @@ import { type TimeUnit, timeAt } from './numbers.ts';
 export const always: Condition = { kind: 'always' };
 export const never: Expiry = { kind: 'never' };
 
-const units: ReadonlyMap<string, TimeUnit> = new Map([
+export const units: ReadonlyMap<string, TimeUnit> = new Map([
   ['ex', { unitMs: 1000, isAbsolute: false }],
   ['px', { unitMs: 1, isAbsolute: false }],
   ['exat', { unitMs: 1000, isAbsolute: true }],

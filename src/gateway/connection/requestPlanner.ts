@@ -14,16 +14,12 @@ import { queue } from '../commands/transactions.ts';
 import { excerptOf, excerptOfCall } from '../inspection/commandExcerpt.ts';
 import { showRequest } from '../inspection/inspectionCommands.ts';
 import { monitorExcerpt, slowLogExcerpt } from '../limits.ts';
-import { type Failure, noCommand, type Plan, type Postponed, type ReadyPlan, wrongArity } from '../plan.ts';
+import { type Failure, noCommand, type Plan, type Postponed, type ReadyPlan, tooOld, wrongArity } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { refuseSubscribed } from '../pubsub/pubsubCommands.ts';
 import { planPart } from '../scripts/programPlan.ts';
 import type { ParsedCommand } from './replySlot.ts';
 import { refuseSize } from './requestSize.ts';
-
-const tooOld = noCommand(
-  'ERR this command is available when all peers run the version of this one. Upgrade the others: selfman status shows their versions',
-);
 
 /** Checks a request of a client and decides how it is executed. Inside MULTI it queues the request. */
 export function planRequest(

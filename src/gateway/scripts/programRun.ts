@@ -34,7 +34,7 @@ import {
   scriptReplyBytesMax,
   writerBytesMax,
 } from '../limits.ts';
-import { type Ask, fail, noCommand, type Plan, type Procedure, type ProcedureStore, replyWith } from '../plan.ts';
+import { type Ask, fail, noCommand, type Plan, type Procedure, type ProcedureStore, replyWith, tooOld } from '../plan.ts';
 import { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { WordRequest } from '../protocol/wordRequest.ts';
@@ -246,7 +246,7 @@ export class ProgramRun {
     else if (plan.kind === 'say') plan.say(reply);
     else if (plan.kind === 'procedure') this.#runProcedure(plan, reply);
     else if (plan.kind === 'ask' && plan.isRecord !== true) this.#ask(plan, reply);
-    else reply.error(notAllowed.error);
+    else reply.error(plan.kind === 'postponed' && 'level' in plan ? tooOld.error : notAllowed.error);
   }
 
   #ask({ command, next, renderReply }: Ask, reply: ReplyWriter): void {

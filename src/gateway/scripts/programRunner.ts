@@ -22,6 +22,7 @@ export class ProgramRunner implements ScriptRunner {
   readonly #rights = new Map<string, Rights>();
   #context: ScriptContext | undefined;
   readonly #heap: Heap | undefined;
+  #storeLevel: number = levelFor.scripts;
   #pauseUntilMs = Number.NEGATIVE_INFINITY;
   /** The setting `guardrails.script-budget`. */
   budgetMs: number = defaultSettings.scriptBudgetMs;
@@ -32,8 +33,8 @@ export class ProgramRunner implements ScriptRunner {
 
   /** Called by the gateway when it starts. */
   serve(context: CommandContext): void {
-    // A peer that has just started may not know the level yet, but a cell runs scripts only from that level on.
-    const level = (): number => Math.max(context.level(), levelFor.scripts);
+    // A peer that has just started may not know the level of the system yet.
+    const level = (): number => Math.max(context.level(), this.#storeLevel);
     this.#context = { ...context, level, calledCommands: new CalledCommands(context.commands) };
   }
 
@@ -44,6 +45,7 @@ export class ProgramRunner implements ScriptRunner {
   run(request: ScriptRequest, store: ScriptStore): ScriptResult | undefined {
     if (this.#context === undefined || this.isPausing) return undefined;
 
+    this.#storeLevel = Math.max(this.#storeLevel, store.level);
     const budget = new Budget(this.budgetMs, this.#heap);
     try {
       const result = this.#run(request, store, this.#context, budget);

@@ -1,3 +1,4 @@
+import { levelFor } from '../../base/index.ts';
 import { isDivisible, rangeOf, type SimpleCommand } from '../../command/index.ts';
 import { problemOf } from '../../state/index.ts';
 import {
@@ -118,7 +119,7 @@ export class RunBuilder {
 
     const spans = this.#routes.spans(rangeOf(pending.call.command)!);
     if (spans === undefined || !commands.every((command) => isDivisible(command, spans))) return false;
-    if (problemOf({ checks: [], ranges: [], commands }) !== undefined) return false;
+    if (problemOf({ checks: [], ranges: [], commands }, levelFor.runs) !== undefined) return false;
     return keysOf(pending)!.every((key) => this.#addCell(this.#routes.cellAt(key)));
   }
 

@@ -1,5 +1,6 @@
 import { assert, type Bytes, copyBytes, fullRange, type Key, levelFor, type Range } from '../../base/index.ts';
-import type { CollectionHead, CollectionKind, Element, ValueKind } from '../../command/index.ts';
+import type { CollectionHead, CollectionKind, Element, ExpiringFields, ValueKind } from '../../command/index.ts';
+import { expiryRowsFrom, isAmongExpiryRows } from '../hashes/expiryRows.ts';
 import { type Item, noExpiry } from '../item.ts';
 import {
   bulkRemovalRowsMin,
@@ -13,7 +14,7 @@ import {
 import type { StateData } from '../stateData.ts';
 import { contentOf, digestRowOf, elementOf, isNamed, prefixOf, rowOfName, valueIn } from './namedRows.ts';
 
-const empty: CollectionHead = { count: 0, bytes: 0, first: 0 };
+const empty: CollectionHead = { count: 0, bytes: 0, first: 0, expiring: undefined };
 /** The field `first` in the head of a set or hash that was created without legacy rows. */
 const noLegacyRows = 1;
 
@@ -30,6 +31,7 @@ export class Collection {
   readonly writesLegacyRows: boolean;
   /** See `CollectionHead`. */
   first: number;
+  expiring: ExpiringFields | undefined;
   readonly #data: StateData;
   readonly #key: Key;
   readonly #prefix: Key;
@@ -44,7 +46,7 @@ export class Collection {
   #lastRead: { readonly row: Key; readonly content: Bytes | undefined } | undefined;
   #lastDigest: { readonly name: Key; readonly row: Key } | undefined;
 
-  private constructor(data: StateData, key: Key, kind: CollectionKind, old: Item | undefined, isLive: boolean) {
+  protected constructor(data: StateData, key: Key, kind: CollectionKind, old: Item | undefined, isLive: boolean) {
     this.#data = data;
     this.#key = key;
     this.kind = kind;
@@ -54,6 +56,7 @@ export class Collection {
     const head = isLive ? old!.collectionHeader : empty;
     this.#count = head.count;
     this.#bytes = head.bytes;
+    this.expiring = head.expiring;
     this.#expiresAtMs = isLive ? old!.expiresAtMs : noExpiry;
     this.#hadLegacyRows = hasLegacyRows(kind, head);
 
@@ -92,6 +95,7 @@ export class Collection {
 
   /** The row that has the element with this name, or that would get it. */
   rowOf(name: Key): Key {
+    if (this.expiring !== undefined && isAmongExpiryRows(name)) return digestRowOf(name);
     if (name.length <= inlineNameBytesMax) return rowOfName(name);
 
     const mayBeInline = this.#hadLegacyRows && name.length < elementKeyBytesMax;
@@ -138,7 +142,8 @@ export class Collection {
     if (this.#count === 0) return [];
 
     this.#loadIfAtMost(loadedByScanMax);
-    return this.#data.elements.entries(this.#key, range, isDown, prefix);
+    const endsEarly = this.expiring !== undefined && prefix === this.#prefix && range.to === undefined;
+    return this.#data.elements.entries(this.#key, endsEarly ? { ...range, to: expiryRowsFrom } : range, isDown, prefix);
   }
 
   #loadIfAtMost(countMax: number): void {
@@ -223,7 +228,7 @@ export class Collection {
   /** Updates the collection's head in the row of the key. Every change must end with this call. */
   close(expiresAtMs = this.#expiresAtMs): void {
     if (!this.#isChanged || this.#data.isDamaged) return;
-    const head = { count: this.#count, bytes: this.#bytes, first: this.first };
+    const head = { count: this.#count, bytes: this.#bytes, first: this.first, expiring: this.expiring };
     if (this.#count === 0) this.#data.remove(this.#key, this.#old, false);
     else this.#data.putHead(this.#key, this.#old, this.kind, head, expiresAtMs);
   }

@@ -7,6 +7,9 @@ import type {
   PlainAnswer,
   SimpleAnswer,
 } from '../../command/index.ts';
+import { FieldExpiries } from '../hashes/fieldExpiries.ts';
+import { collectionToRead } from '../hashes/unexpiredHash.ts';
+import { contentRowsOf } from './contentRows.ts';
 import { type Item, noExpiry } from '../item.ts';
 import {
   answerBytesMax,
@@ -45,7 +48,7 @@ const tooLargeToMove: SimpleAnswer = {
 export function readCollection(data: StateData, command: CollectionRead): SimpleAnswer {
   switch (command.kind) {
     case 'collectionRead': {
-      const collection = Collection.of(data, command.key, command.of);
+      const collection = collectionToRead(data, command.key, command.of);
       return collection === undefined ? wrongType : answerQuery(data, collection, command.at);
     }
     case 'typeOf':
@@ -175,7 +178,7 @@ function answerQuery(data: StateData, collection: Collection, query: CollectionQ
     case 'holds':
       return { kind: 'flags', flags: query.names.map((name) => collection.lookUp(name) !== undefined) };
     case 'values':
-      return values(data, collection, query.names);
+      return valuesOf(data, collection, query.names);
     case 'elements':
       return elementsAnswer(data, collection.elements());
     case 'page':
@@ -195,7 +198,7 @@ function answerQuery(data: StateData, collection: Collection, query: CollectionQ
   }
 }
 
-function values(data: StateData, collection: Collection, names: readonly Key[]): SimpleAnswer {
+export function valuesOf(data: StateData, collection: Collection, names: readonly Key[]): SimpleAnswer {
   const answers: PlainAnswer[] = [];
   for (const name of names) {
     const value = collection.lookUp(name);
@@ -253,10 +256,15 @@ function contentsOf(data: StateData, key: Key, item: Item | undefined): SimpleAn
   const expiry = expiresAtMs === noExpiry ? undefined : expiresAtMs;
   if (kind === 'plain') return { kind: 'value', value: item.value, version, expiresAtMs: expiry };
 
+  return { kind: 'contents', of: kind, rows: wholeRowsOf(data, collectionToRead(data, key, kind)!), version, expiresAtMs: expiry };
+}
+
+function wholeRowsOf(data: StateData, collection: Collection): Element[] {
+  if (collection.expiring !== undefined) return contentRowsOf('hash', [...new FieldExpiries(data, collection).fields()]);
+
   // The order index of a sorted set can be rebuilt from its members.
-  const stored = Collection.of(data, key, kind)!.rows(fullRange);
-  const rows = mapped(stored, isNamed(kind) ? inlined : ([name, value]) => ({ name, value }));
-  return { kind: 'contents', of: kind, rows: [...rows], version, expiresAtMs: expiry };
+  const stored = collection.rows(fullRange);
+  return [...mapped(stored, isNamed(collection.kind) ? inlined : ([name, value]) => ({ name, value }))];
 }
 
 export function memberOf(row: Key): Element {

@@ -7,6 +7,7 @@ import {
   parseInteger,
   type SimpleAnswer,
 } from '../../command/index.ts';
+import { prepareEdit } from '../hashes/fieldCommands.ts';
 import { editSortedSet } from '../sortedSets/sortedSetEdits.ts';
 import type { StateData } from '../stateData.ts';
 import { validateEdit, validateGrowth, validateKey, validateNamed } from '../validation.ts';
@@ -36,6 +37,8 @@ export function editCollection(data: StateData, command: CommandOf<'collectionEd
 
 function change(data: StateData, collection: Collection, { of, does }: CommandOf<'collectionEdit'>): SimpleAnswer {
   if (of === 'sortedSet') return editSortedSet(data, collection, does) ?? notOfKind;
+  if (collection.expiring !== undefined) prepareEdit(data, collection, does);
+
   switch (does.kind) {
     case 'add':
       return { kind: 'integer', value: add(collection, does.elements, does.whenAbsent) };

@@ -1,6 +1,7 @@
 // Commands that write a whole collection: copy, rename and replace.
 import { fullRange, type Key, levelFor } from '../../base/index.ts';
-import type { CollectionKind, CommandOf, Element, SimpleAnswer } from '../../command/index.ts';
+import { type CollectionKind, type CommandOf, type Element, type Field, fieldsOfRows, type SimpleAnswer } from '../../command/index.ts';
+import { FieldExpiries } from '../hashes/fieldExpiries.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { displacedKeysMax, rehomedBytesMin } from '../limits.ts';
 import { scoreIn } from '../sortedSets/member.ts';
@@ -77,7 +78,7 @@ function readForCopy(data: StateData, key: Key, item: Item): (to: Key) => void {
 
   const head = item.collectionHeader;
   if (data.level >= levelFor.largeCollections && hasLegacyRows(kind, head)) {
-    const elements = [...Collection.of(data, key, kind)!.elements()];
+    const elements = [...new FieldExpiries(data, Collection.of(data, key, kind)!).fields()];
     return (to) => writeNamed(data, to, kind, elements, expiresAtMs);
   }
 
@@ -112,7 +113,7 @@ function writeNamed(
   data: StateData,
   key: Key,
   kind: CollectionKind,
-  elements: readonly Element[],
+  elements: readonly Field[],
   expiresAtMs = noExpiry,
 ): void {
   if (elements.length === 0) return data.remove(key, data.find(key));
@@ -122,7 +123,12 @@ function writeNamed(
     const sorted = new SortedSet(rows);
     sorted.fill(elements.map(({ name, value }) => ({ name, score: scoreIn(value) })));
     sorted.close();
-  } else for (const { name, value } of elements) rows.put(name, value);
+  } else {
+    for (const { name, value } of elements) rows.put(name, value);
+
+    const expiries = new FieldExpiries(data, rows);
+    for (const field of elements) if (field.expiresAtMs !== undefined) expiries.set(field.name, field.expiresAtMs);
+  }
 
   rows.close(expiresAtMs);
 }
@@ -133,7 +139,7 @@ export function replace(data: StateData, { key, of, rows, expiresAtMs }: Command
 
   if (!isNamed(of)) writeSequence(data, key, of, rows, expiresAtMs);
   else {
-    const elements = rows.map(({ name, value }) => ({ name: nameOfRow(name), value }));
+    const elements = fieldsOfRows(rows).map((field) => ({ ...field, name: nameOfRow(field.name) }));
     // Older peers report the expiry of a sorted set as a second change.
     const expiresLater = of === 'sortedSet' && data.level < levelFor.largeCollections;
     writeNamed(data, key, of, elements, expiresLater ? noExpiry : expiresAtMs);

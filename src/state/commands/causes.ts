@@ -7,6 +7,15 @@ import type { CommandOf, SimpleCommand } from '../../command/index.ts';
  */
 export type Cause = string;
 
+/** The commands for fields that expire name their changes themselves. */
+export const fieldCauses = {
+  written: 'hhset',
+  removed: 'hhdel',
+  limited: 'hhexpire',
+  persisted: 'hhpersist',
+  expired: 'hhexpired',
+} as const;
+
 const listEdits: Readonly<Record<string, Cause>> = {
   assign: 'llset',
   trim: 'lltrim',
@@ -14,8 +23,8 @@ const listEdits: Readonly<Record<string, Cause>> = {
   insert: 'llinsert',
 };
 const hashEdits: Readonly<Record<string, Cause>> = {
-  add: 'hhset',
-  remove: 'hhdel',
+  add: fieldCauses.written,
+  remove: fieldCauses.removed,
   increment: 'hhincrby',
   incrementDecimal: 'hhincrbyfloat',
 };

@@ -1,6 +1,8 @@
 import { emptyBytes, type Key, unreachable } from '../../base/index.ts';
 import type { CommandOf, PlainAnswer, RowAnswer, SimpleAnswer } from '../../command/index.ts';
 import { type CollectionRead, readCollection, wrongType } from '../collections/collectionReads.ts';
+import { fieldLifetimes } from '../hashes/fieldCommands.ts';
+import { lifetimeOf } from './expiryRules.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { answerOverheadBytes, countedAtOnce, rangeRowsMax } from '../limits.ts';
 import { readStored } from '../scripts/storedKeys.ts';
@@ -10,7 +12,7 @@ import { queryStream } from '../streams/streamReads.ts';
 
 type ReadKind = 'get' | 'getMany' | 'range' | 'exists' | 'length' | 'part' | 'lifetime' | 'versions' | 'count';
 type ReadCommand =
-  | CommandOf<ReadKind | 'countLowest' | 'awaitLongNames' | 'awaitLongKey' | 'readStored' | 'streamRead' | 'readStreams'>
+  | CommandOf<ReadKind | 'countLowest' | 'awaitLongNames' | 'awaitLongKey' | 'fieldLifetimes' | 'readStored' | 'streamRead' | 'readStreams'>
   | CollectionRead;
 
 const missing: PlainAnswer = { kind: 'missing' };
@@ -45,6 +47,8 @@ export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer
       // After a split or merge some keys may not be counted yet, and the members may differ in how many.
       while (data.figures().uncountedFrom !== undefined) data.countSome(countedAtOnce);
       return { kind: 'integer', value: data.keys };
+    case 'fieldLifetimes':
+      return fieldLifetimes(data, command);
     case 'readStored':
       return readStored(data, command);
     case 'collectionRead':
@@ -123,10 +127,7 @@ function answerPart(data: StateData, command: CommandOf<'part'>): SimpleAnswer {
 }
 
 function answerLifetime(data: StateData, item: Item | undefined): SimpleAnswer {
-  if (item === undefined) return missing;
-  const expiresAtMs = shown(item);
-  const remainingMs = expiresAtMs === undefined ? undefined : Math.max(0, expiresAtMs - data.nowMs);
-  return { kind: 'lifetime', expiresAtMs, remainingMs };
+  return item === undefined ? missing : lifetimeOf(data, item.expiresAtMs);
 }
 
 function countLive(data: StateData, keys: readonly Key[]): number {

@@ -3,8 +3,6 @@ import {
   addIntegers,
   type CommandOf,
   type Condition,
-  type Expiry,
-  type ExpiryCondition,
   type Problem,
   parseInteger,
   type SimpleAnswer,
@@ -24,6 +22,8 @@ import { readGroup } from '../streams/deliveries.ts';
 import { editStream } from '../streams/streamEdits.ts';
 import { renew } from '../transactions/reservationCommands.ts';
 import { validateCombination, validateEntry, validateRows } from '../validation.ts';
+import { expiryHolds, resolveExpiry } from './expiryRules.ts';
+import { editFields } from '../hashes/fieldCommands.ts';
 import { executeRead, valueOrMissing } from './reads.ts';
 
 const notDone: SimpleAnswer = { kind: 'notDone' };
@@ -68,6 +68,10 @@ function executeByKind(data: StateData, command: SimpleCommand): SimpleAnswer {
       return rename(data, command);
     case 'collectionEdit':
       return editCollection(data, command);
+    case 'expireFields':
+    case 'getAndExpireFields':
+    case 'putFields':
+      return editFields(data, command);
     case 'replace':
       return replace(data, command);
     case 'combineInto':
@@ -117,7 +121,7 @@ function put(data: StateData, command: CommandOf<'put'>): SimpleAnswer {
   if (previous?.kind === 'error') return previous;
 
   const holds = conditionHolds(command.when, current);
-  if (holds) data.put(key, old, value, resolveExpiry(data, command.expiry, current));
+  if (holds) data.put(key, old, value, resolveExpiry(data, command.expiry, current?.expiresAtMs));
   return previous ?? (holds ? done(data) : notDone);
 }
 
@@ -217,7 +221,7 @@ function writeAt(data: StateData, key: Key, offset: number, value: Bytes): Simpl
 
 function setExpiry(data: StateData, command: Omit<CommandOf<'setExpiry'>, 'kind'>): SimpleAnswer {
   const item = data.live(command.key);
-  const expiresAtMs = resolveExpiry(data, command.expiry, item);
+  const expiresAtMs = resolveExpiry(data, command.expiry, item?.expiresAtMs);
   if (item === undefined || !expiryHolds(command.when, item.expiresAtMs, expiresAtMs))
     return { kind: 'integer', value: 0 };
   data.expire(command.key, item, expiresAtMs);
@@ -228,7 +232,7 @@ function getAndExpire(data: StateData, command: CommandOf<'getAndExpire'>): Simp
   const item = data.live(command.key);
   const current = valueOrMissing(data, item);
   if (item === undefined || current.kind !== 'value') return current;
-  const expiresAtMs = resolveExpiry(data, command.expiry, item);
+  const expiresAtMs = resolveExpiry(data, command.expiry, item.expiresAtMs);
   if (expiresAtMs !== item.expiresAtMs) data.put(command.key, item, item.value, expiresAtMs);
   return current;
 }
@@ -270,44 +274,4 @@ function conditionHolds(condition: Condition, current: Item | undefined): boolea
     default:
       return unreachable(condition);
   }
-}
-
-/** No expiry counts as later than every expiry. */
-function expiryHolds(when: ExpiryCondition, oldMs: number, newMs: number): boolean {
-  switch (when) {
-    case 'always':
-      return true;
-    case 'absent':
-      return oldMs === noExpiry;
-    case 'present':
-      return oldMs !== noExpiry;
-    case 'later':
-      return newMs > oldMs;
-    case 'earlier':
-      return newMs < oldMs;
-    case 'earlierIfPresent':
-      return oldMs !== noExpiry && newMs < oldMs;
-    default:
-      return unreachable(when);
-  }
-}
-
-/** The expiry in whole milliseconds since 1970, or `noExpiry`. Relative times count from log time. */
-function resolveExpiry(data: StateData, expiry: Expiry, current: Item | undefined): number {
-  switch (expiry.kind) {
-    case 'never':
-      return noExpiry;
-    case 'keep':
-      return current?.expiresAtMs ?? noExpiry;
-    case 'at':
-      return wholeMs(expiry.atMs);
-    case 'after':
-      return wholeMs(data.timeMs + expiry.afterMs);
-    default:
-      return unreachable(expiry);
-  }
-}
-
-function wholeMs(timeMs: number): number {
-  return timeMs > 0 ? Math.min(Math.floor(timeMs), Number.MAX_SAFE_INTEGER) : 0;
 }

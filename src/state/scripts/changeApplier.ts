@@ -81,7 +81,7 @@ export class ChangeApplier {
       if (!contains(range, key)) return false;
 
       const item = trials.appliedItemOf(key, data.find(key));
-      if ((item !== undefined && item.expiresAtMs > data.timeMs ? item.version : 0) !== version) return false;
+      if ((item !== undefined && item.endsAtMs > data.timeMs ? item.version : 0) !== version) return false;
     }
     if (data.intents.isFree && data.reservations.isFree) return true;
 
@@ -127,7 +127,7 @@ export class ChangeApplier {
     for (const [key, item] of lastItems) {
       const old = data.find(key);
       const hadRows = old?.isPlain === false;
-      const keepsRows = hadRows && item?.isPlain === false && old.expiresAtMs > data.timeMs;
+      const keepsRows = hadRows && item?.isPlain === false && old.endsAtMs > data.timeMs;
       if (hadRows && !keepsRows) elements.clearOf(key);
       if (item?.isPlain === false && !keepsRows) elements.admitEmpty(key);
 
@@ -163,7 +163,7 @@ export class ChangeApplier {
 
     for (const [key, item] of lastItems) {
       data.waiters.onChange(key, item?.kind, data.timeMs);
-      if (item !== undefined && item.expiresAtMs !== noExpiry) data.noteExpiries(1);
+      if (item !== undefined && item.dueAtMs !== noExpiry) data.noteExpiries(1);
     }
   }
 

@@ -2,7 +2,8 @@ import { type Bytes, emptyBytes, encodeLasting, type Key } from '../../base/inde
 import { type NetChange, netChange } from '../../command/index.ts';
 import type { Cause } from '../commands/causes.ts';
 import { type Item, noExpiry } from '../item.ts';
-import type { ChangeRecorder, StateData, Trial } from '../stateData.ts';
+import { type ChangeRecorder, type Trial } from '../trial.ts';
+import { type StateData } from '../stateData.ts';
 import type { KeptTrial } from './keptTrials.ts';
 import { versionOf } from './scriptEffects.ts';
 
@@ -91,11 +92,11 @@ export class ChangeBuilder implements ChangeRecorder {
       rows,
     };
 
-    let replacedUntilMs = noExpiry;
-    for (const old of trial.oldItems.values())
-      replacedUntilMs = Math.min(replacedUntilMs, old?.expiresAtMs ?? noExpiry);
+    let dueAtMs = noExpiry;
+    for (const items of [trial.oldItems.values(), this.#items])
+      for (const item of items) dueAtMs = Math.min(dueAtMs, item?.dueAtMs ?? noExpiry);
 
-    return { trial, timeMs, replacedUntilMs, change, encoded: encodeLasting(netChange, change), items: this.#items };
+    return { trial, timeMs, dueAtMs, change, encoded: encodeLasting(netChange, change), items: this.#items };
   }
 
   get #step(): number {

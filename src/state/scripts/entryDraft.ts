@@ -11,7 +11,9 @@ import {
   stackedTrialsMax,
 } from '../limits.ts';
 import type { Sessions } from '../sessions.ts';
-import { firstVersionAt, type StateData, type Trial } from '../stateData.ts';
+import { firstVersionAt } from '../versions.ts';
+import { type StateData } from '../stateData.ts';
+import { type Trial } from '../trial.ts';
 import type { ScriptCell } from './cellStore.ts';
 import { ChangeBuilder } from './changeBuilder.ts';
 import { type DraftedGroup, type DraftedOperation, EntryEncoder } from './entryEncoder.ts';
@@ -93,7 +95,8 @@ export class EntryDraft {
       data.level < levelFor.netChanges || data.unconvertedFrom !== undefined || timeMs < trials.pausedUntilMs;
 
     const lastVersions = inFlight.map(({ change }) => change?.lastVersion ?? 0);
-    const operations = inFlight.reduce((sum, { operationCount }) => sum + operationCount, 0);
+    // The purge after an entry may take a version too.
+    const operations = inFlight.reduce((sum, { operationCount }) => sum + operationCount + 1, 0);
     this.#afterVersion =
       Math.max(data.version, firstVersionAt(Math.max(timeMs, data.timeMs)), ...lastVersions) + operations;
     this.#builder = new ChangeBuilder(data, this.#afterVersion + 1);

@@ -2,15 +2,15 @@ import { type ByteSlice, type Bytes, bytesEqual, contains, type Key } from '../.
 import { type Command, type Footprint, footprintOf, isSimple, type NetChange } from '../../command/index.ts';
 import type { Item } from '../item.ts';
 import { netChangePauseMs } from '../limits.ts';
-import type { Trial } from '../stateData.ts';
+import { type Trial } from '../trial.ts';
 import { countsKeys } from '../transactions/lockConflicts.ts';
 
 /** The trial of an entry that the leader has proposed. */
 export interface KeptTrial {
   readonly trial: Trial;
   readonly timeMs: number;
-  /** When the first of the items expires that it has replaced. */
-  readonly replacedUntilMs: number;
+  /** When a purge must visit the first of the items that it has replaced or written. */
+  readonly dueAtMs: number;
   readonly change: NetChange;
   readonly encoded: Bytes;
   /** The item of each of `change.writes`. */
@@ -93,7 +93,7 @@ export class KeptTrials {
 
   /** All replicas must remove the same expired keys, also those that a trial has replaced. */
   yieldToPurge(timeMs: number): void {
-    if (this.#all.some(({ replacedUntilMs }) => replacedUntilMs <= timeMs)) this.revert();
+    if (this.#all.some(({ dueAtMs }) => dueAtMs <= timeMs)) this.revert();
   }
 
   #maySee(command: Command): boolean {

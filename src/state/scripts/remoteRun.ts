@@ -30,7 +30,8 @@ import {
 import type { Scan } from '../../world/index.ts';
 import { fetchedBytesMax, fetchesMax, guessedReadsMax, rangeRowsMax } from '../limits.ts';
 import { levelCheck, longKeyCheck } from '../multiCell/multiCellCommand.ts';
-import { microsAfterVersion, StateData } from '../stateData.ts';
+import { microsAfterVersion } from '../versions.ts';
+import { StateData } from '../stateData.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
 import { itemPrefix } from '../storage/slotLayout.ts';
 import { executeInScript } from './cellStore.ts';
@@ -128,6 +129,7 @@ export class RemoteRun {
     let micros = Math.max(Math.floor(this.#nowMs) * 1000, microsAfterVersion(this.#newestVersion));
     const store = {
       nowMs: this.#nowMs,
+      level: this.#level,
       takeMicros: () => micros++,
       work: () => data.work,
       changedBytes: () => data.pendingBytes,

@@ -7,6 +7,8 @@ export type ScriptRequest = CommandOf<'script' | 'readScript'>;
 export interface ScriptStore {
   /** Log time. It stands still during the run. */
   readonly nowMs: number;
+  /** The feature level of its cells. */
+  readonly level: number;
   /** Returns the time for one script, in microseconds since 1970. */
   takeMicros(): number;
   /** Returns a counter of the work of commands, in reads of one short row. */

@@ -19,11 +19,11 @@ export function locksOf(
   const shared = new Set<Key>();
   // A key that has expired but is not removed yet counts as missing, and a lock of a range around it does not include
   // it.
-  for (const key of reads) ((data.live(key)?.expiresAtMs ?? noExpiry) === noExpiry ? shared : own).add(key);
+  for (const key of reads) ((data.live(key)?.dueAtMs ?? noExpiry) === noExpiry ? shared : own).add(key);
 
   // Reading a range takes time for each key, so it is skipped if no key of the cell expires.
   for (const range of data.nextExpiryMs() === undefined ? none : apart(ranges)) {
-    for (const [key, { expiresAtMs }] of data.liveItems(range, false)) if (expiresAtMs !== noExpiry) own.add(key);
+    for (const [key, { dueAtMs }] of data.liveItems(range, false)) if (dueAtMs !== noExpiry) own.add(key);
   }
 
   for (const key of own) shared.delete(key);

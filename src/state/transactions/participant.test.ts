@@ -3,7 +3,7 @@ import { LoggedState, startMs } from '../../../test/loggedState.ts';
 import { bytesOfText, type Key, keyAfter, type Range } from '../../base/index.ts';
 import type { Answer, Command, SimpleCommand, TransactionName } from '../../command/index.ts';
 import { overdueMax, overdueMs, purgedPerBatchMin, transactionKeepMs, valueBytesMax } from '../limits.ts';
-import { timeOfVersion } from '../stateData.ts';
+import { timeOfVersion } from '../versions.ts';
 
 const whole: Range = { from: '', to: undefined };
 

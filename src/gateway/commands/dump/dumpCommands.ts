@@ -1,7 +1,9 @@
 import type { Bytes, Key } from '../../../base/index.ts';
-import type { SimpleCommand } from '../../../command/index.ts';
+import { levelOf, type SimpleCommand } from '../../../command/index.ts';
+import type { Client } from '../../client.ts';
+import type { CommandContext } from '../../commandContext.ts';
 import { type CommandEntry, entriesOf } from '../../commandEntry.ts';
-import { type Failure, fail, notAnInteger, type Plan, type ProcedureStore, syntaxError } from '../../plan.ts';
+import { type Failure, fail, notAnInteger, type Plan, type ProcedureStore, syntaxError, tooOld } from '../../plan.ts';
 import type { ReplyWriter } from '../../protocol/replyWriter.ts';
 import type { Request } from '../../protocol/request.ts';
 import { numberAt, timeAt } from '../numbers.ts';
@@ -25,6 +27,8 @@ interface Restore extends Options {
   readonly key: Key;
   readonly ttlMs: number | undefined | 'invalid';
   readonly payload: Bytes;
+  /** The feature level of the system. */
+  readonly level: number;
 }
 
 function planDump(request: Request): Plan {
@@ -38,12 +42,12 @@ function planDump(request: Request): Plan {
   return { kind: 'procedure', keys: [key], isRead: true, run };
 }
 
-function planRestore(request: Request): Plan {
+function planRestore(request: Request, _client: Client, { level }: CommandContext): Plan {
   const options = optionsOf(request);
   if ('error' in options) return options;
   const key = request.key(1);
   const ttlMs = timeAt(request, 2, { unitMs: 1, isAbsolute: true });
-  const given = { ...options, key, ttlMs, payload: request.copy(3) };
+  const given = { ...options, key, ttlMs, payload: request.copy(3), level: level() };
   return { kind: 'procedure', keys: [key], isRead: false, run: (store, reply) => restore(given, store, reply) };
 }
 
@@ -79,7 +83,10 @@ function restore(given: Restore, store: ProcedureStore, reply: ReplyWriter): voi
 
   const expiresAtMs = ttlMs === 0 ? undefined : ttlMs + (isAbsolute ? 0 : store.nowMs);
   const isExpired = expiresAtMs !== undefined && expiresAtMs <= store.nowMs;
-  const answer = store.execute(isExpired ? { kind: 'delete', keys: [key] } : writeOf(key, value.value, expiresAtMs));
+  const write = writeOf(key, value.value, expiresAtMs);
+  if (levelOf(write) > given.level) return reply.error(tooOld.error);
+
+  const answer = store.execute(isExpired ? { kind: 'delete', keys: [key] } : write);
   if (answer.kind === 'error') renderAnswer(reply, answer);
   else reply.ok();
 }

@@ -1,5 +1,5 @@
 import { type Bytes, emptyBytes, failure, keyOfBytes, type Result, success } from '../../../base/index.ts';
-import { type BasicCollectionKind, bytesOfScore, type CollectionKind, type Element } from '../../../command/index.ts';
+import { type BasicCollectionKind, bytesOfScore, type CollectionKind, type Element, type Field, fieldExpiryMsMax } from '../../../command/index.ts';
 import { contentRowsOf } from '../../../state/index.ts';
 import { textBytesMax } from '../../limits.ts';
 import { number } from '../collections/scores.ts';
@@ -38,9 +38,13 @@ const readers: Readonly<Record<number, (reader: RdbReader) => Value>> = {
   19: stream(2),
   20: (reader) => set(readListpack(reader)),
   21: stream(3),
+  24: (reader) => collection('hash', readExpiringFields(reader)),
+  25: (reader) => collection('hash', readPackedExpiringFields(reader)),
   26: stream(4),
   27: stream(5),
 };
+
+const valkeyReaders: typeof readers = { 22: (reader) => collection('hash', readValkeyFields(reader)) };
 
 /** Decodes the payload of a RESTORE. The failure is the error reply. */
 export function valueOfPayload(payload: Bytes): Result<Value, string> {
@@ -54,18 +58,16 @@ export function valueOfPayload(payload: Bytes): Result<Value, string> {
     const reader = new RdbReader(payload.subarray(0, end));
     const type = reader.byte();
     const isValkey = version >= valkeyVersions.first;
-    const read = isValkey && type > valkeyVersions.sharedTypeMax ? undefined : readers[type];
-    return read === undefined ? failure(unsupported(type, isValkey)) : success(read(reader));
+    const read = (isValkey && type > valkeyVersions.sharedTypeMax ? valkeyReaders : readers)[type];
+    return read === undefined ? failure(unsupported(type)) : success(read(reader));
   } catch (thrown) {
     if (thrown instanceof Refusal) return failure(thrown.reply);
     throw thrown;
   }
 }
 
-function unsupported(type: number, isValkey: boolean): string {
+function unsupported(type: number): string {
   if (type === 6 || type === 7) return 'ERR Bad data format: values of modules are not supported';
-  if (type >= 22 && type <= (isValkey ? 22 : 25))
-    return 'ERR Bad data format: hash fields with an expiry are not supported. Remove the expiries with HPERSIST';
   return `ERR Bad data format: RDB type ${type} is not supported`;
 }
 
@@ -107,6 +109,43 @@ function hash(items: readonly Packed[]): Value {
   );
 }
 
+/** Each time is 0 for none, or its distance from the earliest one plus 1. */
+function readExpiringFields(reader: RdbReader): Field[] {
+  const earliestMs = Number(reader.signed(8));
+
+  return reader.repeat(() => {
+    const distance = reader.length();
+    return fieldOf(reader.string(), reader.string(), distance === 0 ? undefined : earliestMs + distance - 1);
+  });
+}
+
+/** After the earliest time come a name, a value and a time for each field. */
+function readPackedExpiringFields(reader: RdbReader): Field[] {
+  reader.take(8);
+  const items = readListpack(reader);
+  check(items.length % 3 === 0);
+
+  return Array.from({ length: items.length / 3 }, (_, i) => {
+    const [name, value, time] = items.slice(3 * i, 3 * i + 3) as [Packed, Packed, Packed];
+    check(typeof time !== 'object');
+    return fieldOf(name, value, Number(time) || undefined);
+  });
+}
+
+function readValkeyFields(reader: RdbReader): Field[] {
+  return reader.repeat(() => {
+    const name = reader.string();
+    const value = reader.string();
+    const timeMs = Number(reader.signed(8));
+    return fieldOf(name, value, timeMs === -1 ? undefined : timeMs);
+  });
+}
+
+function fieldOf(name: Packed, value: Packed, expiresAtMs: number | undefined): Field {
+  check((expiresAtMs ?? 0) >= 0);
+  return { ...elementOf(name, bytesOfPacked(value)), expiresAtMs: expiresAtMs && Math.min(expiresAtMs, fieldExpiryMsMax) };
+}
+
 function packedSorted(items: readonly Packed[]): Value {
   return sorted(pairsOf(items).map(([name, score]) => [name, scoreOfPacked(score)]));
 }
@@ -119,7 +158,7 @@ function sorted(members: readonly (readonly [Packed, number])[]): Value {
   );
 }
 
-function collection(of: BasicCollectionKind, elements: readonly Element[]): Value {
+function collection(of: BasicCollectionKind, elements: readonly Field[]): Value {
   check(elements.length > 0);
   check(of === 'list' || new Set(elements.map(({ name }) => name)).size === elements.length);
   return { of, rows: contentRowsOf(of, elements) };

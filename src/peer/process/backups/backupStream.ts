@@ -1,7 +1,7 @@
 import { type BackupRecord, PieceWriter, pieceBytesGoal } from '../../../backup/index.ts';
 import { userEnd } from '../../../base/index.ts';
 import type { PinnedRow, PinnedSnapshot } from '../../../cell/index.ts';
-import type { CollectionKind, Element } from '../../../command/index.ts';
+import type { Field } from '../../../command/index.ts';
 import { keyOfRecord, systemRecords } from '../../../records/index.ts';
 import { backupElementsMax, backupRowsMax } from '../limits.ts';
 import { collectionRecords } from './collectionPieces.ts';
@@ -26,20 +26,14 @@ export function backupStream(pinnedSnapshot: PinnedSnapshot): ReadableStream<Uin
   });
 }
 
-function* elementsOf(
-  pinnedSnapshot: PinnedSnapshot,
-  { key, kind, expiresAtMs }: PinnedRow,
-): Generator<BackupRecord, void> {
-  if (kind !== 'plain') yield* collectionRecords({ key, of: kind, expiresAtMs }, pagesOf(pinnedSnapshot, key, kind));
+function* elementsOf(pinnedSnapshot: PinnedSnapshot, row: PinnedRow): Generator<BackupRecord, void> {
+  const { key, kind, expiresAtMs } = row;
+  if (kind !== 'plain') yield* collectionRecords({ key, of: kind, expiresAtMs }, pagesOf(pinnedSnapshot, row));
 }
 
-function* pagesOf(
-  pinnedSnapshot: PinnedSnapshot,
-  key: string,
-  kind: CollectionKind,
-): Generator<readonly Element[], void> {
+function* pagesOf(pinnedSnapshot: PinnedSnapshot, row: PinnedRow): Generator<readonly Field[], void> {
   for (let last: string | undefined, more = true; more; ) {
-    const page = pinnedSnapshot.readElements(key, kind, last, { rowsMax: backupElementsMax, bytesMax: pieceBytesGoal });
+    const page = pinnedSnapshot.readElements(row, last, { rowsMax: backupElementsMax, bytesMax: pieceBytesGoal });
     if (typeof page === 'string')
       throw new Error(`cell ${pinnedSnapshot.at.cell} cannot be read to its end: it is ${page}`);
     ({ last, more } = page);

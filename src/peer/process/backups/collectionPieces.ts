@@ -1,6 +1,6 @@
 import { type BackupRecord, pieceBytesGoal } from '../../../backup/index.ts';
 import { copyBytes } from '../../../base/index.ts';
-import type { CollectionKind, Element } from '../../../command/index.ts';
+import type { CollectionKind, Field } from '../../../command/index.ts';
 import { backupElementsMax } from '../limits.ts';
 
 /** A collection in a backup. */
@@ -15,15 +15,15 @@ interface Saved {
  * between members. The ends of records depend on the elements alone, so the same elements are always exported as the
  * same lines.
  */
-export function* collectionRecords(saved: Saved, pages: Iterable<readonly Element[]>): Generator<BackupRecord, void> {
+export function* collectionRecords(saved: Saved, pages: Iterable<readonly Field[]>): Generator<BackupRecord, void> {
   let at = 0;
   let bytes = 0;
-  let elements: Element[] = [];
+  let elements: Field[] = [];
   for (const page of pages) {
     for (const element of page) {
       const size = element.name.length + element.value.length;
       if (elements.length >= backupElementsMax || (elements.length > 0 && bytes + size > pieceBytesGoal)) {
-        yield { kind: 'elements', ...saved, at, elements };
+        yield recordOf(saved, at, elements);
         at += elements.length;
         bytes = 0;
         elements = [];
@@ -32,8 +32,15 @@ export function* collectionRecords(saved: Saved, pages: Iterable<readonly Elemen
       bytes += size;
     }
     // The values are views of the page, which the next page overwrites.
-    elements = elements.map(({ name, value }) => ({ name, value: copyBytes(value) }));
+    elements = elements.map((element) => ({ ...element, value: copyBytes(element.value) }));
   }
 
-  if (elements.length > 0) yield { kind: 'elements', ...saved, at, elements };
+  if (elements.length > 0) yield recordOf(saved, at, elements);
+}
+
+function recordOf(saved: Saved, at: number, elements: readonly Field[]): BackupRecord {
+  const expiries = elements.map(({ expiresAtMs }) => expiresAtMs);
+  const fieldExpiries = expiries.some((one) => one !== undefined) ? expiries : undefined;
+
+  return { kind: 'elements', ...saved, at, elements, fieldExpiries };
 }

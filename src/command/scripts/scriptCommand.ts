@@ -1,7 +1,7 @@
-import { bool, bytes, f64, key, levelFor, list, optional, record, variant, varint } from '../base/index.ts';
-import { element } from './collections/collectionCommand.ts';
-import { mutation, query } from './commandRow.ts';
-import { valueKind } from './valueKind.ts';
+import { bool, bytes, f64, key, levelFor, list, optional, record, variant, varint } from '../../base/index.ts';
+import { element } from '../collections/collectionCommand.ts';
+import { mutation, query } from '../commandRow.ts';
+import { valueKind } from '../valueKind.ts';
 
 const level = levelFor.scripts;
 

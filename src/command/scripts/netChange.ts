@@ -1,4 +1,4 @@
-import { bool, byteSlice, bytes, type Infer, key, list, optional, record, text, varint } from '../base/index.ts';
+import { bool, byteSlice, bytes, type Infer, key, list, optional, record, text, varint } from '../../base/index.ts';
 
 /**
  * What the scripts of one entry did at the leader (docs/internals/scripts.md). It takes effect as a whole or not at all,
