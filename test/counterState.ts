@@ -128,6 +128,10 @@ export class CounterState implements CellState {
     // Nothing is replaced unseen.
   }
 
+  isStagingAcross(): boolean {
+    return false;
+  }
+
   displacements(): [] {
     return [];
   }

@@ -89,9 +89,19 @@ export class RedisClient {
 
   /** Sends a request that is already encoded. Returns true if the reply is not an error. */
   ask(text) {
+    return new Promise((resolve) => this.#send(text, resolve));
+  }
+
+  /** The same, but returns the error of this very request, or undefined. */
+  errorOf(text) {
+    const error = () => (this.#socket.destroyed ? 'the connection was closed' : this.#lastReply);
+    return new Promise((resolve) => this.#send(text, (ok) => resolve(ok ? undefined : error())));
+  }
+
+  #send(text, done) {
     if (this.#out === '') queueMicrotask(() => this.#flush());
     this.#out += text;
-    return new Promise((resolve) => this.#waiting.push(resolve));
+    this.#waiting.push(done);
   }
 
   #flush() {

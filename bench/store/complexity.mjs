@@ -8,17 +8,19 @@ const ratioMax = 3;
 const pipelineLength = 10;
 const pipelines = 31;
 
-/** Sends the lines in one pipeline. Returns the milliseconds, and the last error if there is one. */
+/** Sends the lines in one pipeline. Returns the milliseconds, and the first error with its line if there is one. */
 async function timed(client, lines) {
   const requests = lines.map((line) => requestOf(...line.split(' ')));
   const beginMs = performance.now();
-  const areDone = await Promise.all(requests.map((request) => client.ask(request)));
-  return { ms: performance.now() - beginMs, error: areDone.every(Boolean) ? undefined : RedisClient.lastError };
+  const errors = await Promise.all(requests.map((request) => client.errorOf(request)));
+  const failed = errors.findIndex((error) => error !== undefined);
+
+  return { ms: performance.now() - beginMs, error: errors[failed], line: lines[failed] };
 }
 
 async function msOf(client, lines) {
-  const { ms, error } = await timed(client, lines);
-  if (error !== undefined) throw new Error(`${lines[0].slice(0, 60)}: ${error}`);
+  const { ms, error, line } = await timed(client, lines);
+  if (error !== undefined) throw new Error(`${line.slice(0, 60)}: ${error}`);
   return ms;
 }
 

@@ -35,6 +35,7 @@ import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts
 import { belowDatabases, partOfRange } from './databases.ts';
 import { expiry, expiryCondition } from './expiry.ts';
 import { fieldRows } from './collections/fieldCommand.ts';
+import { stagingRows } from './collections/stagingCommand.ts';
 import { integer } from './integer.ts';
 import { preparation } from './preparation.ts';
 import { scriptRows, storedKeyRows } from './scripts/scriptCommand.ts';
@@ -234,6 +235,7 @@ export const simpleRows = {
   ),
   ...streamRows,
   ...fieldRows,
+  ...stagingRows,
 };
 
 /** A command that is allowed inside a transaction. */

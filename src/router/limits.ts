@@ -100,6 +100,8 @@ export const scriptConflictsMax = 2;
 /** The keys that a script or a command reserves, and for how long. */
 export const keysReservedMax = 256;
 export const reservationLeaseMs = 2_000;
+/** A copy that goes page by page: the time for each step, its lease, the rows of a page, and its attempts. */
+export const stagedCopy = { stepMs: 10_000, leaseMs: 6_000, pageRows: 4_096, attemptsMax: 3 };
 /** How long the split at the border of a database may take. The next call that needs it asks again. */
 export const borderPatienceMs = 10_000;
 

@@ -44,7 +44,6 @@ import type { Route } from './routing/route.ts';
 import { Routes } from './routing/routes.ts';
 import { SessionOpener } from './routing/sessionOpener.ts';
 import { Runs } from './runs/runs.ts';
-import { SpanningScripts } from './scripts/spanningScripts.ts';
 import { type Call, type Reply, type ReplyBody, replyTo, StorePort } from './storePort.ts';
 import type { TransactionsHost } from './transactions/fanOut.ts';
 import { Transactions } from './transactions/transactions.ts';
@@ -150,11 +149,8 @@ class RouterImpl {
       this.#ask(command, deadlineMs, then, { isPart: true });
     const hostWith = (ask: TransactionsHost['ask']): TransactionsHost =>
       transactionsHostOf(world, this.#routes, versions, { address, after, atTurnEnd, ask });
-    const spanning = new SpanningScripts(
-      hostWith((command, deadlineMs, then) => this.#ask(command, deadlineMs, then)),
-      scripts,
-    );
-    this.#transactions = new Transactions(hostWith(ask), spanning);
+    const spanningHost = hostWith((command, deadlineMs, then) => this.#ask(command, deadlineMs, then));
+    this.#transactions = new Transactions(hostWith(ask), spanningHost, scripts);
     this.#dispatcher = this.#makeDispatcher(hostWith(ask));
     this.#movedCalls = this.#makeMovedCalls();
     this.#eventualWrites = new EventualWrites(eventual, {

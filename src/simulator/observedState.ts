@@ -207,6 +207,7 @@ function storingOf(
 ): Pick<
   CellState,
   | 'displacements'
+  | 'isStagingAcross'
   | 'walk'
   | 'scriptClock'
   | 'draftEntry'
@@ -221,6 +222,7 @@ function storingOf(
     scriptClock: state.scriptClock,
     draftEntry: (entry) => state.draftEntry(entry),
     displacements: () => state.displacements(),
+    isStagingAcross: (border) => state.isStagingAcross(border),
     walk: (from, keysMax) => state.walk(from, keysMax),
     isLocked: (command) => state.isLocked(command),
     whenSettled: (run) => state.whenSettled(run),

@@ -124,6 +124,8 @@ export interface CellState {
   /** Whether an undecided transaction or a reservation blocks an encoded command. */
   isLocked(command: Bytes): boolean;
   displacements(): readonly Displacement[];
+  /** Whether a border would separate a key from rows that are staged for it. */
+  isStagingAcross(border: Key): boolean;
   /** Up to `keysMax` keys from `from` on, in order, each with the size of the key and its value. */
   walk(from: Key, keysMax: number): readonly (readonly [Key, number])[];
   /**

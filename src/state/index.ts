@@ -2,6 +2,8 @@
 export type { AppliedGroup, CellState, LogPosition, SplitOff, StateRanges } from './cellState.ts';
 export { contentRowsOf } from './collections/contentRows.ts';
 export { elementIn, nameOfRow } from './collections/namedRows.ts';
+export { isStagingKey, stagingKeyOf } from './collections/stagingKey.ts';
+export { needsStaging } from './multiCell/collectionTasks.ts';
 export { early as earlyResult, locked as lockedResult } from './commands/cachedResults.ts';
 export type { TransactionFigures } from './figures.ts';
 export { History } from './history.ts';

@@ -41,6 +41,10 @@ export const conversionWorkPerWrite = 16;
 /** From this size on a renamed collection keeps its rows in place. A cell remembers that for a limited number of keys. */
 export const rehomedBytesMin = 64 * 1024;
 export const displacedKeysMax = 4_096;
+/** A larger collection goes to another cell page by page. So does one whose write intents would repeat a long key often. */
+export const movedAtOnceMax = { elements: 16_384, bytes: 2 * 1024 * 1024, keyBytes: 2 * 1024 * 1024 };
+/** How long staged rows are kept after their last page. */
+export const stagedKeptMs = 30_000;
 /** The rows that a command writes again after it has removed all rows of a collection in bulk. */
 export const rewrittenBytesMax = 4 * 1024 * 1024;
 /** Expired fields of a hash are removed at the multiples of this time. It is part of the stored format. */

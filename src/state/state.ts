@@ -31,6 +31,7 @@ import {
 } from '../command/index.ts';
 import type { AppliedGroup, CellState, LogPosition, MergedRows, ReadResult, SplitOff } from './cellState.ts';
 import { type Displacement, displacementsOf } from './collections/displacements.ts';
+import { isStagingAcross } from './collections/staging.ts';
 import { done, doneBytes, early, forgotten, keptBytes, locked, malformed } from './commands/cachedResults.ts';
 import { isWithinClockSkew, type OpenSession, refusalOf } from './commands/openSession.ts';
 import { asksForItself } from './commands/operationOutcome.ts';
@@ -369,6 +370,10 @@ class State implements CellState {
 
   displacements(): readonly Displacement[] {
     return displacementsOf(this.#data);
+  }
+
+  isStagingAcross(border: Key): boolean {
+    return isStagingAcross(this.#data, border);
   }
 
   walk(from: Key, keysMax: number): (readonly [Key, number])[] {

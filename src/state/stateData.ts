@@ -23,7 +23,9 @@ import {
 import type { SplitOff } from './cellState.ts';
 import type { ChangeKind } from './changeRing.ts';
 import { hasLegacyRows } from './collections/collection.ts';
-import { Elements } from './collections/elements.ts';
+import { Elements, sourceOfMove } from './collections/elements.ts';
+import { moveElements } from './collections/rehoming.ts';
+import { isStagingKey } from './collections/stagingKey.ts';
 import { Waiters } from './collections/waiters.ts';
 import { AnswerRoom } from './commands/answerRoom.ts';
 import { type Cause, causeOf, causeOfRows, replacedCause } from './commands/causes.ts';
@@ -183,7 +185,8 @@ export class StateData {
   *liveItems(range: Range, isDown: boolean, expectedRows?: number): IterableIterator<readonly [Key, Item]> {
     const within = intersection(range, this.#range);
     if (within === undefined) return;
-    for (const entry of this.#items.entries(within, isDown, expectedRows)) if (this.isLive(entry[1])) yield entry;
+    for (const entry of this.#items.entries(within, isDown, expectedRows))
+      if (this.isLive(entry[1]) && !isStagingKey(entry[0])) yield entry;
   }
 
   /** Items of a range, expired or not. */
@@ -202,7 +205,7 @@ export class StateData {
   walk(range: Range, keysMax: number): (readonly [Key, number])[] {
     const walked: (readonly [Key, number])[] = [];
     for (const [key, { weight }] of this.#items.entries(range)) {
-      walked.push([key, key.length + weight]);
+      if (!isStagingKey(key)) walked.push([key, key.length + weight]);
       if (walked.length === keysMax) break;
     }
     return walked;
@@ -344,7 +347,7 @@ export class StateData {
 
   /** Writes of a trial are not reported, because they are reverted. */
   #note(kind: ChangeKind, key: Key, item?: Item, isNew = false): void {
-    if (this.#isUnreported || (this.#trial !== undefined && this.recorder === undefined)) return;
+    if (this.#isUnreported || isStagingKey(key) || (this.#trial !== undefined && this.recorder === undefined)) return;
 
     const cause = this.cause ?? (this.command === undefined ? causeOfRows(kind === 'put') : causeOf(this.command, key));
     if (this.recorder !== undefined) return this.recorder.add(key, item, cause, isNew);
@@ -486,7 +489,12 @@ export class StateData {
     this.holders = undefined;
     this.version = version;
     this.#recordedKeys = changes && new Set(changes.map(({ key }) => key));
-    for (const element of elements) this.elements.fulfil(element);
+
+    for (const element of elements) {
+      const source = sourceOfMove(element);
+      if (source === undefined) this.elements.fulfil(element);
+      else moveElements(this, source, element.owner);
+    }
 
     for (const { key, value, expiresAtMs, kind, step = 0 } of writes) {
       this.version = version + step;
@@ -582,7 +590,7 @@ export class StateData {
   }
 
   #count(key: Key, valueLength: number, by: 1 | -1): void {
-    if (this.#uncountedFrom !== undefined && key >= this.#uncountedFrom) return;
+    if ((this.#uncountedFrom !== undefined && key >= this.#uncountedFrom) || isStagingKey(key)) return;
     this.keys += by;
     this.bytes += by * (key.length + valueLength);
   }

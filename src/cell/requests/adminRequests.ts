@@ -76,6 +76,8 @@ export class AdminRequests {
   }
 
   #split(leadership: Leadership, at: Key): AdminResult {
+    if (this.#applier.state.isStagingAcross(at)) return 'ask again'; // COL-9
+
     const crossing = this.#applier.state.displacements().filter(({ from, to }) => from < at && at < to);
     if (crossing.reduce((sum, { bytes }) => sum + bytes, 0) > splitCopyBytesMax)
       return declined(

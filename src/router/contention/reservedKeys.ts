@@ -9,13 +9,15 @@ export class ReservedKeys {
   readonly #host: PreparationHost;
   readonly #preparation: Preparation;
   readonly #label: string;
+  readonly #leaseMs: number;
   /** Its age among holders of reservations. It is kept over all attempts, so that the call wins in the end. */
   readonly #sinceMs: number;
   #holder = '';
   #keys: readonly Key[] = [];
 
   /** `label` names the holder for those who wait. */
-  constructor(host: PreparationHost, preparation: Preparation, label: string) {
+  constructor(host: PreparationHost, preparation: Preparation, label: string, leaseMs = reservationLeaseMs) {
+    this.#leaseMs = leaseMs;
     this.#host = host;
     this.#preparation = preparation;
     this.#label = label;
@@ -37,7 +39,7 @@ export class ReservedKeys {
 
   /** A release that is lost is made up for by the end of the lease. */
   release(): void {
-    const untilMs = this.#host.nowMs + reservationLeaseMs;
+    const untilMs = this.#host.nowMs + this.#leaseMs;
     for (const key of this.#keys) this.#host.ask({ kind: 'release', key, holder: this.#holder }, untilMs, () => {});
     this.#keys = [];
   }
@@ -61,6 +63,6 @@ export class ReservedKeys {
   }
 
   #renewal(key: Key): CommandOf<'renew'> {
-    return { kind: 'renew', key, holder: this.#holder, isExclusive: true, leaseMs: reservationLeaseMs };
+    return { kind: 'renew', key, holder: this.#holder, isExclusive: true, leaseMs: this.#leaseMs };
   }
 }

@@ -6,9 +6,6 @@ import { ReservedKeys } from '../contention/reservedKeys.ts';
 import { scriptConflictsMax } from '../limits.ts';
 import type { ReplyBody } from '../storePort.ts';
 
-/** Here `ask` takes commands over several cells too. */
-export type ScriptHost = PreparationHost;
-
 const contested: ReplyBody = {
   kind: 'refused',
   blockedBy: 'locked',
@@ -24,7 +21,7 @@ const tooLarge: Answer = {
 /** Executes a script whose keys lie in several cells: fetches their rows, runs it here, and commits its writes. */
 export class SpanningScript {
   readonly #request: ScriptRequest;
-  readonly #host: ScriptHost;
+  readonly #host: PreparationHost;
   readonly #runner: ScriptRunner;
   readonly #deadlineMs: number;
   readonly #done: (reply: ReplyBody) => void;
@@ -33,7 +30,7 @@ export class SpanningScript {
   #conflicts = 0;
 
   constructor(
-    host: ScriptHost,
+    host: PreparationHost,
     runner: ScriptRunner,
     request: ScriptRequest,
     deadlineMs: number,

@@ -1,15 +1,16 @@
 import type { ScriptRequest, ScriptRunner } from '../../state/index.ts';
 import { Turns } from '../contention/turns.ts';
 import type { ReplyBody } from '../storePort.ts';
-import { type ScriptHost, SpanningScript } from './spanningScript.ts';
+import type { PreparationHost } from '../contention/preparation.ts';
+import { SpanningScript } from './spanningScript.ts';
 
 /** The scripts over several cells of one peer. Those that name the same key take turns. */
 export class SpanningScripts {
-  readonly #host: ScriptHost;
+  readonly #host: PreparationHost;
   readonly #runner: ScriptRunner;
   readonly #turns: Turns;
 
-  constructor(host: ScriptHost, runner: ScriptRunner) {
+  constructor(host: PreparationHost, runner: ScriptRunner) {
     this.#host = host;
     this.#runner = runner;
     this.#turns = new Turns(host);

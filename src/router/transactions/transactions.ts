@@ -7,9 +7,12 @@ import {
   type TransactionName,
 } from '../../command/index.ts';
 import type { Recipient } from '../../component/index.ts';
+import { needsStaging, type ScriptRunner } from '../../state/index.ts';
+import type { PreparationHost } from '../contention/preparation.ts';
+import { type CopyRequest, StagedCopy } from './stagedCopy.ts';
 import { Turns } from '../contention/turns.ts';
 import type { Pending } from '../pending.ts';
-import type { SpanningScripts } from '../scripts/spanningScripts.ts';
+import { SpanningScripts } from '../scripts/spanningScripts.ts';
 import type { Reply, ReplyBody } from '../storePort.ts';
 import { Coordinator } from './coordinator.ts';
 import type { TransactionsHost } from './fanOut.ts';
@@ -20,14 +23,17 @@ import { TwoPhase } from './twoPhase.ts';
 /** The transactions over several cells that this peer coordinates, and abandoned ones that it finishes. */
 export class Transactions {
   readonly #host: TransactionsHost;
+  readonly #spanningHost: PreparationHost;
   readonly outcomes: Outcomes;
   readonly #groupCommit: GroupCommit;
   readonly #twoPhase: TwoPhase;
   readonly #scripts: SpanningScripts;
   readonly #turns: Turns;
 
-  constructor(host: TransactionsHost, scripts: SpanningScripts) {
-    this.#scripts = scripts;
+  /** `ask` of `spanningHost` takes commands over several cells too. */
+  constructor(host: TransactionsHost, spanningHost: PreparationHost, runner: ScriptRunner) {
+    this.#spanningHost = spanningHost;
+    this.#scripts = new SpanningScripts(spanningHost, runner);
     this.#host = host;
     this.#turns = new Turns(host);
     this.outcomes = new Outcomes(host);
@@ -40,7 +46,12 @@ export class Transactions {
     if (isScript(call.command)) return this.#scripts.add(call.command, deadlineMs, done);
     const twoPhase = call.commit === 'twoPhase' ? this.#twoPhase : undefined;
     const options = { deadlineMs, bytes: command.length, twoPhase, turns: this.#turns };
-    new Coordinator(this.#host, this.outcomes, this.#groupCommit, options, done).begin(call.command);
+    const onReply = (reply: ReplyBody): void => {
+      if (reply.kind !== 'done' || reply.answer !== needsStaging) done(reply);
+      else new StagedCopy(this.#spanningHost, call.command as CopyRequest, done).begin();
+    };
+
+    new Coordinator(this.#host, this.outcomes, this.#groupCommit, options, onReply).begin(call.command);
   }
 
   /** A part of a transaction waits for a lock of another coordinator. */

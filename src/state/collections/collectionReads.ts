@@ -15,6 +15,7 @@ import {
   answerBytesMax,
   answerOverheadBytes,
   drawsInVainMax,
+  movedAtOnceMax,
   pagedBytesMax,
   pagedElementsMax,
   shuffledMax,
@@ -31,7 +32,7 @@ import { positionsIn, sliceOf } from './listEdits.ts';
 import { elementOf, fromPlace, inlined, isNamed, nameOfRow, placeOfRow } from './namedRows.ts';
 import { NameMap } from './nameMap.ts';
 
-export type CollectionRead = CommandOf<'collectionRead' | 'typeOf' | 'contents' | 'combine' | 'combineScores'>;
+export type CollectionRead = CommandOf<'collectionRead' | 'typeOf' | 'contents' | 'smallContents' | 'combine' | 'combineScores'>;
 
 export const wrongType: SimpleAnswer & { readonly kind: 'error' } = {
   kind: 'error',
@@ -42,7 +43,7 @@ export const wrongType: SimpleAnswer & { readonly kind: 'error' } = {
 const tooLargeToMove: SimpleAnswer = {
   kind: 'error',
   problem: 'tooLarge',
-  text: `a collection above ${answerBytesMax} bytes cannot go to another cell. Choose a key of the same cell: selfman status shows their ranges`,
+  text: `a collection above ${answerBytesMax} bytes cannot go to another cell until all peers are upgraded. Nothing was changed`,
 };
 
 export function readCollection(data: StateData, command: CollectionRead): SimpleAnswer {
@@ -55,6 +56,12 @@ export function readCollection(data: StateData, command: CollectionRead): Simple
       return { kind: 'type', type: data.live(command.key)?.kind };
     case 'contents':
       return contentsOf(data, command.key, data.live(command.key));
+    case 'smallContents': {
+      const item = data.live(command.key);
+      const isLarge =
+        item?.isPlain === false && (item.weight > movedAtOnceMax.bytes || item.collectionHeader.count > command.countMax);
+      return isLarge ? { kind: 'notDone' } : contentsOf(data, command.key, item);
+    }
     case 'combine': {
       const refused = validateCombination(data, command);
       if (refused !== undefined) return refused;

@@ -3,7 +3,7 @@ import { fullRange, type Key, levelFor } from '../../base/index.ts';
 import { type CollectionKind, type CommandOf, type Element, type Field, fieldsOfRows, type SimpleAnswer } from '../../command/index.ts';
 import { FieldExpiries } from '../hashes/fieldExpiries.ts';
 import { type Item, noExpiry } from '../item.ts';
-import { displacedKeysMax, rehomedBytesMin } from '../limits.ts';
+import { rehomedBytesMin } from '../limits.ts';
 import { scoreIn } from '../sortedSets/member.ts';
 import { SortedSet } from '../sortedSets/sortedSet.ts';
 import type { StateData } from '../stateData.ts';
@@ -18,6 +18,7 @@ import {
 import { Collection, hasLegacyRows } from './collection.ts';
 import { firstOfRows } from './listEdits.ts';
 import { isNamed, nameOfRow } from './namedRows.ts';
+import { makeRoomForSwap } from './rehoming.ts';
 
 export function copy(data: StateData, { key, to, replaces }: CommandOf<'copy'>): SimpleAnswer {
   const refused = validateKey(to, data.level);
@@ -54,21 +55,8 @@ export function move(data: StateData, key: Key, item: Item, to: Key): void {
 function canSwapHomes(data: StateData, key: Key, item: Item, to: Key): boolean {
   if (data.level < levelFor.largeCollections || !data.elements.canSwapHomes) return false;
   if (item.weight < rehomedBytesMin || hasLegacyRows(item.kind, item.collectionHeader)) return false;
-  if (!fitsAnyRow(key) || !fitsAnyRow(to)) return false;
 
-  const hasRoom = (): boolean => data.elements.homes.size + 2 <= displacedKeysMax;
-  if (!hasRoom()) releaseHomes(data);
-  return hasRoom();
-}
-
-/** Returns their own homes to keys without elements, where no other collection is stored. */
-function releaseHomes(data: StateData): void {
-  const { homes } = data.elements;
-  const hasElements = (key: Key): boolean => data.find(key)?.isPlain === false;
-  for (const key of homes.displaced) {
-    const tenant = homes.ownerOf(key);
-    if (!hasElements(key) && !hasElements(tenant)) data.elements.swapHomes(key, tenant);
-  }
+  return fitsAnyRow(key) && fitsAnyRow(to) && makeRoomForSwap(data);
 }
 
 /** Reads a value into memory. Returns a function that writes it to a key. */

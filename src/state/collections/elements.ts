@@ -1,4 +1,4 @@
-import { assert, type Bytes, copyBytes, fullRange, type Key, must, prefixRange, type Range } from '../../base/index.ts';
+import { assert, type Bytes, bytesOfKey, copyBytes, fullRange, type Key, keyOfBytes, must, prefixRange, type Range } from '../../base/index.ts';
 import type { IntendedElement } from '../../command/index.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';
 import type { CellRow } from '../storage/cellRow.ts';
@@ -7,8 +7,13 @@ import type { RowReader } from '../storage/rowSlots.ts';
 import { type OverwrittenRow, UndoLog } from '../storage/undoLog.ts';
 import { Homes } from './homes.ts';
 
-/** In a write intent, the deletion of this name removes all elements. No element has it. */
+/** No element has this name. In a write intent it removes all elements, or takes those of the key in the value. */
 const allElements: Key = '';
+
+/** Returns the key whose elements a write intent moves; undefined for any other one. */
+export function sourceOfMove({ name, value }: IntendedElement): Key | undefined {
+  return name === allElements && value !== undefined ? keyOfBytes(value) : undefined;
+}
 
 /** The writes of a trial that has ended, and that are still in place. */
 export interface ElementTrial {
@@ -33,6 +38,9 @@ export class Elements {
   #swaps: (readonly [Key, Key])[] | undefined;
   /** The homes that the trial has cleared in bulk, and how to revert that. Undefined if it may not. */
   #bulkRemovals: Map<Key, () => void> | undefined;
+
+  /** Write intents that the trial has not executed. */
+  #moves: IntendedElement[] = [];
 
   constructor(storage: RowReader, range: Range, onDamage: () => void) {
     this.#rows = new ElementTable(storage, range, onDamage);
@@ -99,6 +107,11 @@ export class Elements {
     this.#swaps?.push([one, other]);
   }
 
+  /** Ends a trial's work on two keys with the intent that the second one takes the elements of the first. */
+  intendMove(key: Key, to: Key): void {
+    this.#moves.push({ owner: to, name: allElements, value: bytesOfKey(key) });
+  }
+
   /** Moves the rows of each collection whose home is on the other side of a border, before a split (COL-5). */
   separateAt(border: Key): void {
     const crossing = this.homes.displaced.filter((owner) => owner < border !== this.homes.of(owner) < border);
@@ -137,7 +150,7 @@ export class Elements {
     if (this.#bulkRemovals?.has(home) === false) this.#bulkRemovals.set(home, revert);
   }
 
-  /** Executes a write that `trialWrites` returned. */
+  /** Executes a write that `trialWrites` returned, unless it is a move. */
   fulfil({ owner, name, value }: IntendedElement): void {
     if (value !== undefined) this.set(owner, name, copyBytes(value));
     else if (name === allElements) this.clearOf(owner);
@@ -168,7 +181,7 @@ export class Elements {
       writes.push({ owner: this.homes.ownerOf(home), name: allElements, value: undefined });
     for (const { home, name } of this.#trial?.rows ?? [])
       writes.push({ owner: this.homes.ownerOf(home), name, value: this.#rows.get(home, name) });
-    return writes;
+    return writes.concat(this.#moves);
   }
 
   endTrial(): ElementTrial {
@@ -176,6 +189,7 @@ export class Elements {
     const bulkRemovals = this.#bulkRemovals;
     const swaps = this.#swaps ?? [];
     this.#trial = undefined;
+    this.#moves = [];
     this.#bulkRemovals = undefined;
     this.#swaps = undefined;
 

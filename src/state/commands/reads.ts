@@ -54,6 +54,7 @@ export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer
     case 'collectionRead':
     case 'typeOf':
     case 'contents':
+    case 'smallContents':
     case 'combine':
     case 'combineScores':
       return readCollection(data, command);

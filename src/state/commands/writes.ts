@@ -13,6 +13,7 @@ import { combineInto, editCollection, moveMember } from '../collections/collecti
 import { copy, move, replace } from '../collections/copies.ts';
 import { decimalSum } from '../collections/decimalSum.ts';
 import { moveElement, popFirst } from '../collections/moves.ts';
+import { adoptRows, stageRows } from '../collections/staging.ts';
 import { wait } from '../collections/waiters.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { writeStored } from '../scripts/storedKeys.ts';
@@ -92,6 +93,10 @@ function executeByKind(data: StateData, command: SimpleCommand): SimpleAnswer {
       return clear(data);
     case 'wait':
       return wait(data, command);
+    case 'stageRows':
+      return stageRows(data, command);
+    case 'adoptRows':
+      return adoptRows(data, command);
     case 'writeStored':
       return writeStored(data, command);
     case 'renew':

@@ -1,6 +1,7 @@
-import { copyBytes, emptyBytes, type Key } from '../../base/index.ts';
+import { copyBytes, emptyBytes, type Key, levelFor } from '../../base/index.ts';
 import type { Answer, CollectionKind, CommandOf, Expiry, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
 import { rowOfName } from '../collections/namedRows.ts';
+import { movedAtOnceMax } from '../limits.ts';
 import { validateContents, validateKey, validateNamed } from '../validation.ts';
 import { combinationTask } from './combinationTasks.ts';
 import { levelCheck, type MultiCellCommand, reading } from './multiCellCommand.ts';
@@ -10,15 +11,19 @@ type Found = SimpleAnswer & { readonly kind: 'value' | 'contents' };
 const none: Answer = { kind: 'integer', value: 0 };
 const one: Answer = { kind: 'integer', value: 1 };
 
+/** This very object is the answer to a rename or a copy that one transaction cannot execute. */
+export const needsStaging: Answer = { kind: 'notDone' };
+
 /** Moves a value from one cell to another: it is read first, and must be unchanged when it is written. */
 export function renameTask(command: CommandOf<'rename'>, level: number): MultiCellCommand {
   return reading(
     [
-      { kind: 'contents', key: command.key },
+      readOfSource(command, level),
       { kind: 'exists', keys: [command.to] },
     ],
     () => renameTask(command, level),
     ([found, target]) => {
+      if (found?.kind === 'notDone') return needsStaging;
       if (!isFound(found)) return found ?? { kind: 'missing' };
       if (command.whenAbsent && isThere(target)) return { kind: 'notDone' };
       const deletion: SimpleCommand = { kind: 'delete', keys: [command.key] };
@@ -31,11 +36,12 @@ export function renameTask(command: CommandOf<'rename'>, level: number): MultiCe
 export function copyTask(command: CommandOf<'copy'>, level: number): MultiCellCommand {
   return reading(
     [
-      { kind: 'contents', key: command.key },
+      readOfSource(command, level),
       { kind: 'exists', keys: [command.to] },
     ],
     () => copyTask(command, level),
     ([found, target]) => {
+      if (found?.kind === 'notDone') return needsStaging;
       if (!isFound(found)) return found?.kind === 'error' ? found : none;
       if (!command.replaces && isThere(target)) return none;
       return writing(
@@ -49,6 +55,13 @@ export function copyTask(command: CommandOf<'copy'>, level: number): MultiCellCo
       );
     },
   );
+}
+
+function readOfSource({ key, to }: CommandOf<'rename' | 'copy'>, level: number): SimpleCommand {
+  if (level < levelFor.stagedCopies) return { kind: 'contents', key };
+
+  const countMax = Math.min(movedAtOnceMax.elements, Math.floor(movedAtOnceMax.keyBytes / (to.length + 1)));
+  return { kind: 'smallContents', key, countMax };
 }
 
 /** Combines sets of several cells. All sets that were read must be unchanged when the result is written. */

@@ -39,6 +39,7 @@ export function storeOf({ data, clock }: ScriptCell, execute: ScriptStore['execu
   const { nowMs } = data;
   return {
     nowMs,
+    level: data.level,
     takeMicros: () => clock.take(nowMs),
     work: () => data.work,
     changedBytes: () => data.pendingBytes,
