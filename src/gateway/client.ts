@@ -64,6 +64,8 @@ export class Client {
   random: Random | undefined;
   /** The request that is being planned was postponed before. */
   hasWaited = false;
+  /** When its last FCALL was first planned, by the monotonic clock. */
+  callBeganMs = 0;
   /** It has authenticated as that user. */
   isLoggedIn = false;
   /** RESET logs a client out, and connection pools keep it open after that. */

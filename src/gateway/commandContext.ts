@@ -10,6 +10,7 @@ import type { ClientPause } from './commands/client/clientPause.ts';
 import type { Cursors } from './commands/cursors.ts';
 import type { MemoryLimit } from './commands/server/memoryLimit.ts';
 import type { Figures } from './figures.ts';
+import type { LibraryDirectory } from './functions/libraryDirectory.ts';
 import type { Monitors } from './inspection/monitors.ts';
 import type { SlowLog } from './inspection/slowLog.ts';
 import type { Broker } from './pubsub/broker.ts';
@@ -63,6 +64,7 @@ export interface CommandContext {
   readonly monitors: Monitors;
   readonly pause: ClientPause;
   readonly scripts: ScriptCache;
+  readonly libraries: LibraryDirectory;
   readonly cellProbes: CellProbes;
   readonly clientRegistry: ReadonlyMap<number, Client>;
   readonly blockedClients: BlockedClientList;

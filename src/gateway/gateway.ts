@@ -10,6 +10,7 @@ import type { StoreUsers } from './access/storeSpace.ts';
 import type { UserDirectory } from './access/userDirectory.ts';
 import { CellProbes } from './calls/cellProbes.ts';
 import { SharedPolls } from './calls/sharedPolls.ts';
+import { LibraryDirectory } from './functions/libraryDirectory.ts';
 import { Client } from './client.ts';
 import type { CommandContext, Identity } from './commandContext.ts';
 import { ClientPause } from './commands/client/clientPause.ts';
@@ -207,6 +208,7 @@ class ClientRegistry implements ConnectionHost {
       memoryLimit: new MemoryLimit(init.identity.usage, () => this.#clock.nowMs),
       pause: new ClientPause({ nowMs: () => this.#clock.nowMs, after: shared.after }),
       scripts: init.scripts.cache,
+      libraries: new LibraryDirectory({ ...shared, nowMs: () => init.world.clock.monotonicMs() }),
       cursors: new Cursors(init.world.entropy),
       clientRegistry: this.#clients,
       blockedClients: this.#blockedClients,

@@ -14,3 +14,4 @@ export { Figures } from './figures.ts';
 export { Gateway, type GatewayInit } from './gateway.ts';
 export { pubsubProtocol } from './pubsub/messages.ts';
 export { ProgramRunner } from './scripts/programRunner.ts';
+export { areLibraries } from './functions/libraries.ts';

@@ -246,6 +246,16 @@ export const transactionScriptsMax = 1_000;
 export const loadedScriptBytesMax = 8 * 1024 * 1024;
 export const loadedScriptBytesMin = 8 * 1024;
 export const loadedScriptsMax = loadedScriptBytesMax / loadedScriptBytesMin;
+/** The libraries of functions of one store, and their size as JSON. */
+export const librariesMax = 256;
+export const libraryBytesMax = 4 * 1024 * 1024;
+/** The work of the main chunk of a library, which each call repeats, in milliseconds of Redis. */
+export const libraryLoadMs = 20;
+/** How long a peer trusts the libraries that it has read. A change waits this long, and a tenth more (SCRIPT-10). */
+export const libraryLeaseMs = 250;
+/** The stores whose libraries a peer keeps, and the attempts of a change that meets others. */
+export const libraryStoresMax = 64;
+export const libraryChangeTriesMax = 16;
 
 /** The longest CLIENT PAUSE. */
 export const pauseMsMax = 86_400_000;

@@ -24,6 +24,16 @@ export interface ScriptHost {
   readonly heap: Heap | undefined;
 }
 
+/** The flags of scripts and functions, in the order of Redis. */
+export const scriptFlags: readonly string[] = ['no-writes', 'allow-oom', 'allow-stale', 'no-cluster', 'allow-cross-slot-keys'];
+
+/** A function of a library, as FUNCTION LIST shows it. */
+export interface FunctionInfo {
+  readonly name: string;
+  readonly description?: string | undefined;
+  readonly flags: readonly string[];
+}
+
 /** The heap of the JavaScript engine. */
 export interface Heap {
   /** Includes garbage. */

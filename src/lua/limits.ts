@@ -41,3 +41,8 @@ export const capturesMax = 32;
 export const nestingLevelsMax = 1100;
 /** Nesting of a reply. A deeper value is replaced by an error, as in Redis. */
 export const replyLevelsMax = 200;
+/** The functions of one library, and the length of the name of either. */
+export const functionsMax = 1_024;
+export const functionNameBytesMax = 256;
+/** The description of a function. */
+export const descriptionBytesMax = 4_096;

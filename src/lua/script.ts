@@ -1,13 +1,13 @@
 import { assert, failure, type Result, success } from '../base/index.ts';
 import { compileChunk } from './compiler/compile.ts';
-import type { Resp, ScriptHost } from './host.ts';
+import { type Resp, type ScriptHost, scriptFlags } from './host.ts';
 import { display, protectedCall } from './library/base.ts';
 import { globals } from './library/globals.ts';
 import { oneLine, replyLine, replyOfValue } from './library/replies.ts';
 import { sourceBytesMax } from './limits.ts';
 import { Abort, beginRun, endRun, isStackOverflow, LuaError, run, tooDeep } from './runtime/run.ts';
 import { Table } from './runtime/table.ts';
-import { first, type LuaFunction, none, toText, untilZero } from './runtime/values.ts';
+import { first, type LuaFunction, none, type Results, toText, untilZero } from './runtime/values.ts';
 import { sha1Hex } from './sha1.ts';
 
 /** A compiled script. It keeps no state, so it can run any number of times. */
@@ -15,7 +15,7 @@ export interface Script {
   readonly sha: string;
   /** The flags of a first line `#!lua flags=...`, or undefined without such a line. */
   readonly flags: ReadonlySet<string> | undefined;
-  /** For `runScript` alone. */
+  /** For this package alone. */
   readonly main: LuaFunction;
 }
 
@@ -31,10 +31,10 @@ export interface ScriptInput {
 export type ScriptOutcome =
   /** The script ended by itself. An error of the script is a reply of kind `error`. */
   | { kind: 'done'; reply: Resp }
-  /** The script reached a limit, and the caller must discard its writes. `error` is the text of an error reply. */
-  | { kind: 'aborted'; error: string };
+  | Aborted;
 
-const knownFlags = new Set(['no-writes', 'allow-oom', 'allow-stale', 'no-cluster', 'allow-cross-slot-keys']);
+/** The script reached a limit, and the caller must discard its writes. `error` is the text of an error reply. */
+type Aborted = { kind: 'aborted'; error: string };
 
 function parseShebang(line: string): Result<ReadonlySet<string>, string> {
   const [engine, ...options] = line.split(/[ \t\r]+/).filter((word) => word !== '');
@@ -44,7 +44,7 @@ function parseShebang(line: string): Result<ReadonlySet<string>, string> {
   for (const option of options) {
     if (!option.startsWith('flags=')) return failure(`ERR Unknown lua shebang option: ${option}`);
     for (const flag of option === 'flags=' ? [] : option.slice('flags='.length).split(',')) {
-      if (!knownFlags.has(flag)) return failure(`ERR Unexpected flag in script shebang: ${flag}`);
+      if (!scriptFlags.includes(flag)) return failure(`ERR Unexpected flag in script shebang: ${flag}`);
       flags.add(flag);
     }
   }
@@ -67,30 +67,49 @@ export function compileScript(source: string): Result<Script, string> {
   return success({ sha: sha1Hex(source), flags: flags.value, main: main.value });
 }
 
-function errorReply({ value, site }: LuaError, sha: string): Resp {
-  const text =
-    value instanceof Table ? (toText(value.get('err')) ?? 'ERR unknown error') : `ERR ${toText(display(value))}`;
-  return { kind: 'error', text: replyLine(`${untilZero(text)} script: ${sha}, on ${site.source}:${site.line}.`) };
-}
-
 /** Runs a script. Unless memory runs out, the outcome depends only on the input and the answers of the host. */
 export function runScript(script: Script, input: ScriptInput, host: ScriptHost): ScriptOutcome {
-  assert(run.host === undefined, 'a script must not start while another one runs');
   const environment = globals();
-  beginRun(host, input.seed);
+
   try {
-    environment.set('KEYS', new Table(input.keys.slice()));
-    environment.set('ARGV', new Table(input.args.slice()));
-    const outcome = protectedCall(script.main, none);
-    if (outcome instanceof LuaError) return { kind: 'done', reply: errorReply(outcome, script.sha) };
-    return { kind: 'done', reply: replyOfValue(first(outcome), input.protocol) };
+    return inRun(host, input.seed, () => {
+      environment.set('KEYS', new Table(input.keys.slice()));
+      environment.set('ARGV', new Table(input.args.slice()));
+      return outcomeOf(protectedCall(script.main, none), script.sha, input);
+    });
+  } finally {
+    environment.set('KEYS', false);
+    environment.set('ARGV', false);
+  }
+}
+
+/** Calls `body` as one run, which ends early at a limit. */
+export function inRun<T>(host: ScriptHost, seed: number, body: () => T): T | Aborted {
+  assert(run.host === undefined, 'a script must not start while another one runs');
+  beginRun(host, seed);
+
+  try {
+    return body();
   } catch (error) {
     if (error instanceof Abort) return { kind: 'aborted', error: error.error };
     if (isStackOverflow(error)) return { kind: 'aborted', error: tooDeep().error };
     throw error;
   } finally {
-    environment.set('KEYS', false);
-    environment.set('ARGV', false);
     endRun();
   }
+}
+
+/** `name` stands for the script in an error. */
+export function outcomeOf(results: Results | LuaError, name: string, { protocol }: ScriptInput): ScriptOutcome {
+  if (!(results instanceof LuaError)) return { kind: 'done', reply: replyOfValue(first(results), protocol) };
+
+  const { source, line } = results.site;
+  const text = replyLine(`${textOfError(results)} script: ${name}, on ${source}:${line}.`);
+  return { kind: 'done', reply: { kind: 'error', text } };
+}
+
+export function textOfError({ value }: LuaError): string {
+  const text =
+    value instanceof Table ? (toText(value.get('err')) ?? 'ERR unknown error') : `ERR ${toText(display(value))}`;
+  return untilZero(text);
 }

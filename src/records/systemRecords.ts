@@ -92,6 +92,9 @@ const rows = {
   /** The sources of SCRIPT LOAD, by store and hash. Like Redis, a backup omits them. */
   scripts: { name: 'hosting/script/', type: 'bytes', isSaved: false },
 
+  /** The libraries of FUNCTION LOAD, by the prefix of their store. */
+  functions: { name: 'functions/', type: 'json', isSaved: true },
+
   /** The setting `notify-keyspace-events`. */
   keyspaceEvents: { name: 'hosting/keyspace-events', type: 'text', isSaved: false },
   users: { name: 'user/', type: 'json', isSaved: true },

@@ -155,6 +155,9 @@ export class RedisSource {
           `Database ${database} has ${keys} keys, and the last database here is ${databaseCount - 1}. To copy them into database 0, import ${this.name}/${database} with --into-filled.`,
         );
 
+    if (/^number_of_functions:[1-9]/m.test(info))
+      this.#onLoss('The server has functions, which are not copied. Use FUNCTION DUMP there and FUNCTION RESTORE here.');
+
     if (/^cluster_enabled:1/m.test(info))
       this.#onLoss('The server is one node of a cluster. Import each other primary too, with --into-filled.');
   }

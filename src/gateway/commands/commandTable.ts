@@ -1,6 +1,8 @@
 import { aclCommand } from '../access/aclCommand.ts';
 import type { Client } from '../client.ts';
 import type { CommandEntry } from '../commandEntry.ts';
+import { callCommands } from '../functions/callCommands.ts';
+import { functionCommand } from '../functions/functionCommand.ts';
 import { inspectionCommands } from '../inspection/inspectionCommands.ts';
 import { argumentTextMax } from '../limits.ts';
 import type { Request } from '../protocol/request.ts';
@@ -72,6 +74,7 @@ function makeTable(): ReadonlyMap<string, CommandEntry> {
     connectionCommands,
     databaseCommands,
     scriptCommands,
+    [functionCommand, ...callCommands],
     clientCommands,
     serverCommands,
     diagnosticCommands,

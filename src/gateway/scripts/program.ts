@@ -20,12 +20,16 @@ import { answer, simpleCommand } from '../../command/index.ts';
 // The content of the command `script` and of the answer `ran`. They travel between gateways and are kept with the
 // results of a session, so a change needs a feature level.
 
+const luaFields = { database: u8, sha: text, isReadOnly: bool, isOutOfMemory: bool, keys: list(key), args: list(key) };
+
 const step = union({
   /** A command of a transaction, with its key prefix. */
   command: variant(1, { command: simpleCommand }),
   /** A Redis command that is a procedure. */
   request: variant(2, { database: u8, words: list(key) }),
-  lua: variant(3, { database: u8, sha: text, isReadOnly: bool, isOutOfMemory: bool, keys: list(key), args: list(key) }),
+  lua: variant(3, luaFields),
+  /** `sha` is that of its library. */
+  function: variant(4, { ...luaFields, name: key }),
 });
 export type Step = Infer<typeof step>;
 

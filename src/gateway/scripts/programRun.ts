@@ -8,7 +8,7 @@ import {
   type SimpleCommand,
   withPrefix,
 } from '../../command/index.ts';
-import { runScript, type Script, type ScriptHost } from '../../lua/index.ts';
+import { runFunction, runScript, type Script, type ScriptHost } from '../../lua/index.ts';
 import type { ScriptStore } from '../../state/index.ts';
 import { refuseCommand, refuseKeys, usableKeys } from '../access/accessCheck.ts';
 import { subcommandOf } from '../access/commandCategories.ts';
@@ -50,7 +50,7 @@ const wrongArity = 'ERR Wrong number of args calling Redis command from script';
 const readOnly = noCommand('ERR Write commands are not allowed from read-only scripts.');
 const logLevels = ['debug', 'debug', 'info', 'warn'] as const;
 
-type LuaStep = Step & { readonly kind: 'lua' };
+type LuaStep = Step & { readonly kind: 'lua' | 'function' };
 
 export interface ScriptContext extends CommandContext {
   readonly calledCommands: CalledCommands;
@@ -118,7 +118,11 @@ export class ProgramRun {
     } else {
       const { keys, args } = step;
       this.#micros = undefined;
-      const outcome = runScript(scripts.get(step.sha)!, { keys, args, seed, protocol }, this.#hostFor(step));
+
+      const script = scripts.get(step.sha)!;
+      const input = { keys, args, seed, protocol } as const;
+      const host = this.#hostFor(step);
+      const outcome = step.kind === 'lua' ? runScript(script, input, host) : runFunction(script, step.name, input, host);
       if (outcome.kind === 'aborted') throw new Abort(outcome.error);
       writer.reset(protocol);
       writeResp(writer, outcome.reply);

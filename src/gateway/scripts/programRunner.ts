@@ -1,6 +1,6 @@
 import { defaultSettings } from '../../autopilot/index.ts';
 import { encode, levelFor, parse, Random } from '../../base/index.ts';
-import type { Heap, Script } from '../../lua/index.ts';
+import { compileLibrary, type Heap, type Script } from '../../lua/index.ts';
 import type { ScriptRequest, ScriptResult, ScriptRunner, ScriptStore } from '../../state/index.ts';
 import { Rights } from '../access/rights.ts';
 import { newUser } from '../access/user.ts';
@@ -19,6 +19,7 @@ import { ScriptCache } from './scriptCache.ts';
  */
 export class ProgramRunner implements ScriptRunner {
   readonly cache = new ScriptCache();
+  readonly #libraries = new ScriptCache(compileLibrary);
   readonly #rights = new Map<string, Rights>();
   #context: ScriptContext | undefined;
   readonly #heap: Heap | undefined;
@@ -64,14 +65,15 @@ export class ProgramRunner implements ScriptRunner {
     const program = parsed.value;
     const scripts = new Map<string, Script>();
     for (const step of program.steps) {
-      if (step.kind !== 'lua' || scripts.has(step.sha)) continue;
+      if (!('sha' in step) || scripts.has(step.sha)) continue;
 
       // The sources are in the order of their first use.
+      const cache = step.kind === 'lua' ? this.cache : this.#libraries;
       const source = request.sources[scripts.size];
-      if (source !== undefined && this.cache.get(program.space, step.sha) === undefined)
-        this.cache.add(program.space, source);
+      if (source !== undefined && cache.get(program.space, step.sha) === undefined)
+        cache.add(program.space, source);
 
-      const cached = this.cache.get(program.space, step.sha);
+      const cached = cache.get(program.space, step.sha);
       if (cached === undefined) return undefined;
       scripts.set(step.sha, cached.script);
     }

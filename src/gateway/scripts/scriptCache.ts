@@ -14,6 +14,11 @@ export class ScriptCache {
   readonly #scripts = new Map<string, CachedScript>();
   #bytes = 0;
   #uses = 0;
+  readonly #compile: typeof compileScript;
+
+  constructor(compile = compileScript) {
+    this.#compile = compile;
+  }
 
   get(space: Key, sha: string): CachedScript | undefined {
     const cached = this.#scripts.get(space + sha);
@@ -26,7 +31,7 @@ export class ScriptCache {
     const known = this.get(space, sha1Hex(source));
     if (known !== undefined) return success(known);
 
-    const compiled = compileScript(source);
+    const compiled = this.#compile(source);
     if (!compiled.ok) return compiled;
 
     const cached = { script: compiled.value, source, space, lastUse: ++this.#uses };

@@ -9,22 +9,23 @@ import { loadedScriptsMax } from '../limits.ts';
 import { deferred, fail, noRecords, notAnInteger, type Plan, sayOk } from '../plan.ts';
 import type { Request } from '../protocol/request.ts';
 import { deleteScripts, fetchScripts, storeScript } from './loadedScripts.ts';
+import type { Step } from './program.ts';
 import { planPart } from './programPlan.ts';
 import type { CachedScript } from './scriptCache.ts';
 
 const entry = entriesOf('scripting', noKeys);
-const flags = 'noscript stale skip_monitor no_mandatory_keys movablekeys';
+export const runFlags = 'noscript stale skip_monitor no_mandatory_keys movablekeys';
 /** Libraries look for these words. */
 const noScript = fail('NOSCRIPT No matching script. Please use EVAL.');
 
 export const scriptCommands: readonly CommandEntry[] = [
-  entry('eval', -3, flags, '2.6.0', 'Executes a Lua script atomically.', evalOf(false)),
-  entry('eval_ro', -3, `${flags} readonly`, '7.0.0', 'Executes a Lua script that only reads.', evalOf(true)),
-  entry('evalsha', -3, flags, '2.6.0', 'Executes a Lua script by its SHA-1.', evalShaOf(false)),
+  entry('eval', -3, runFlags, '2.6.0', 'Executes a Lua script atomically.', evalOf(false)),
+  entry('eval_ro', -3, `${runFlags} readonly`, '7.0.0', 'Executes a Lua script that only reads.', evalOf(true)),
+  entry('evalsha', -3, runFlags, '2.6.0', 'Executes a Lua script by its SHA-1.', evalShaOf(false)),
   entry(
     'evalsha_ro',
     -3,
-    `${flags} readonly`,
+    `${runFlags} readonly`,
     '7.0.0',
     'Executes a script that only reads by its SHA-1.',
     evalShaOf(true),
@@ -46,7 +47,7 @@ const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>
   ],
 ]);
 
-function refuseKeyCount(request: Request): Plan | undefined {
+export function refuseKeyCount(request: Request): Plan | undefined {
   const count = numberAt(request, 2);
   if (count === undefined) return notAnInteger;
   if (count > request.count - 3) return fail("ERR Number of keys can't be greater than number of args");
@@ -57,7 +58,7 @@ function evalOf(isReadOnly: boolean): CommandEntry['plan'] {
   return (request, client, context) => {
     const cached = refuseKeyCount(request) ?? context.scripts.add(client.space, request.key(1));
     if ('kind' in cached) return cached;
-    return cached.ok ? planRun(cached.value, isReadOnly, request, client, context) : fail(cached.error);
+    return cached.ok ? planRun(codeOf(cached.value), isReadOnly, request, client, context) : fail(cached.error);
   };
 }
 
@@ -70,7 +71,7 @@ function evalShaOf(isReadOnly: boolean): CommandEntry['plan'] {
     if (refused !== undefined) return refused;
 
     const cached = context.scripts.get(client.space, sha);
-    if (cached !== undefined) return planRun(cached, isReadOnly, request, client, context);
+    if (cached !== undefined) return planRun(codeOf(cached), isReadOnly, request, client, context);
     if (client.hasWaited || !mayBeLoaded(sha, context)) return noScript;
     return { kind: 'postponed', wait: (done) => fetchScripts(client.space, [sha], context, () => done()) };
   };
@@ -80,32 +81,41 @@ function mayBeLoaded(sha: string, { level }: CommandContext): boolean {
   return /^[0-9a-f]{40}$/.test(sha) && level() >= levelFor.scripts;
 }
 
-function planRun(
-  { script, source }: CachedScript,
+/** A script, or a library with the `name` and the flags of one of its functions. */
+interface Code {
+  readonly sha: string;
+  readonly source: string;
+  readonly flags: ReadonlySet<string> | undefined;
+  readonly name?: string;
+}
+
+function codeOf({ script: { sha, flags }, source }: CachedScript): Code {
+  return { sha, source, flags };
+}
+
+export function planRun(
+  { sha, source, flags, name }: Code,
   isReadOnlyCommand: boolean,
   request: Request,
   client: Client,
   context: CommandContext,
 ): Plan {
-  const hasNoWrites = script.flags?.has('no-writes');
+  const hasNoWrites = flags?.has('no-writes');
   if (isReadOnlyCommand && hasNoWrites === false)
     return fail('ERR Can not execute a script with write flag using *_ro command.');
 
   const isReadOnly = isReadOnlyCommand || hasNoWrites === true;
-  const isOutOfMemory = context.memoryLimit.isExceeded && script.flags?.has('allow-oom') !== true;
+  const isOutOfMemory = context.memoryLimit.isExceeded && flags?.has('allow-oom') !== true;
   if (isOutOfMemory && hasNoWrites === false) return outOfMemory;
 
   const args = request.keys(3);
   const keys = args.splice(0, numberAt(request, 2));
-  const step = {
-    kind: 'lua',
-    database: client.nextDatabase,
-    sha: script.sha,
-    isReadOnly,
-    isOutOfMemory,
-    keys,
-    args,
-  } as const;
+  const database = client.nextDatabase;
+  const step: Step =
+    name === undefined
+      ? { kind: 'lua', database, sha, isReadOnly, isOutOfMemory, keys, args }
+      : { kind: 'function', database, sha, isReadOnly, isOutOfMemory, keys, args, name };
+
   const { prefix } = client;
   const stored = prefix === '' ? keys : keys.map((key) => prefix + key);
   return planPart({ step, keys: stored, isRead: isReadOnly, source }, keys, client, context);

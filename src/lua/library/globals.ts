@@ -12,21 +12,34 @@ import { functionAt, textAt } from './arguments.ts';
 import { baseLibrary } from './base.ts';
 import { mathLibrary } from './math.ts';
 import { redisLibrary } from './redis.ts';
+import { registerFunction } from './registration.ts';
 import { stringLibrary } from './string.ts';
 import { tableLibrary } from './table.ts';
 
-let shared: Table | undefined;
+type Fields = Readonly<Record<string, Value>>;
+
+const shared: { script?: Table; library?: Table } = {};
 
 /** Returns the table `_G`, which all runs share. Only `KEYS` and `ARGV` differ between runs. */
 export function globals(): Table {
-  if (shared === undefined) {
-    // Building the libraries belongs to no run, so it must not poll or count.
-    const before = { ...run };
-    Object.assign(run, { fuel: 2 ** 29, bytes: 0 });
-    shared = createGlobals();
-    Object.assign(run, before);
-  }
-  return shared;
+  shared.script ??= outsideRun(() => createGlobals({ KEYS: false, ARGV: false }, redisLibrary));
+  return shared.script;
+}
+
+/** The same for libraries of functions. */
+export function libraryGlobals(): Table {
+  shared.library ??= outsideRun(() => createGlobals({}, { ...redisLibrary, register_function: registerFunction }));
+  return shared.library;
+}
+
+/** Building the libraries belongs to no run, so it must not poll or count. */
+function outsideRun(create: () => Table): Table {
+  const before = { ...run };
+  Object.assign(run, { fuel: 2 ** 29, bytes: 0 });
+
+  const table = create();
+  Object.assign(run, before);
+  return table;
 }
 
 function loadText(source: string, name: string): Results {
@@ -62,18 +75,17 @@ function failOnGlobal(_: Value, key: Value): never {
   fail(`Script attempted to access nonexistent global variable '${name}'`);
 }
 
-function createGlobals(): Table {
+function createGlobals(variables: Fields, redisFields: Fields): Table {
   const string = readonlyTableOf(stringLibrary);
   strings.metatable = readonlyTableOf({ __index: string });
 
-  const redis = readonlyTableOf(redisLibrary);
+  const redis = readonlyTableOf(redisFields);
   const coroutines = ['create', 'resume', 'status', 'wrap', 'yield'].map((name) => [
     name,
     unsupported(`coroutine.${name}`),
   ]);
   const table: Table = readonlyTableOf({
-    KEYS: false,
-    ARGV: false,
+    ...variables,
     _G: false,
     _VERSION: 'Lua 5.1',
     ...baseLibrary,

@@ -14,7 +14,7 @@ function raise(error: Table): never {
   throw new LuaError(error, caller());
 }
 
-function refuse(message: string): never {
+export function refuse(message: string): never {
   raise(errorTable(`ERR ${message}`));
 }
 
@@ -38,6 +38,8 @@ function wordsOf(args: Arguments): string[] | Table {
 }
 
 function execute(args: Arguments, mustRaise: boolean): Value {
+  if (run.registered !== undefined) refuse('commands cannot be called while a library is loaded');
+
   const words = wordsOf(args);
   if (!Array.isArray(words)) return mustRaise ? raise(words) : words;
   reserveStack();

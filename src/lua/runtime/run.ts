@@ -1,4 +1,4 @@
-import type { ScriptHost } from '../host.ts';
+import type { FunctionInfo, ScriptHost } from '../host.ts';
 import {
   commandStackWords,
   copiedBytesMax,
@@ -9,7 +9,7 @@ import {
   stringBytesMax,
 } from '../limits.ts';
 import { MemoryWatch } from './memoryWatch.ts';
-import type { Value } from './values.ts';
+import type { LuaFunction, Value } from './values.ts';
 
 /** A place in the source where an operation can fail or call a function. */
 export interface Site {
@@ -45,6 +45,11 @@ export class Abort {
   }
 }
 
+export interface Registration {
+  readonly info: FunctionInfo;
+  readonly callback: LuaFunction;
+}
+
 /** The state of the current run. Runs never overlap, so all scripts share the libraries and this object. */
 export const run = {
   host: undefined as ScriptHost | undefined,
@@ -59,6 +64,8 @@ export const run = {
   sites: [] as Site[],
   protocol: 2 as 2 | 3,
   seed: 0,
+  /** The functions that a library has registered, by name in lower case. Set only while its main chunk runs. */
+  registered: undefined as Map<string, Registration> | undefined,
   /** State that libraries create on demand. */
   attachments: undefined as Map<object, unknown> | undefined,
 };
@@ -72,7 +79,7 @@ export function beginRun(host: ScriptHost, seed: number): void {
 }
 
 export function endRun(): void {
-  run.host = run.attachments = undefined;
+  run.host = run.attachments = run.registered = undefined;
 }
 
 /** Returns the value that `create` made for this run, and creates it at first use. */

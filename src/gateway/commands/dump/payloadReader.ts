@@ -3,7 +3,7 @@ import { type BasicCollectionKind, bytesOfScore, type CollectionKind, type Eleme
 import { contentRowsOf } from '../../../state/index.ts';
 import { textBytesMax } from '../../limits.ts';
 import { number } from '../collections/scores.ts';
-import { crc64 } from './crc64.ts';
+import { bodyOfPayload } from './payloadFooter.ts';
 import { bytesOfPacked, type Packed, readIntset, readListpack, readZiplist } from './packedLists.ts';
 import { check, RdbReader, Refusal } from './rdbReader.ts';
 import { readStream } from './streamReader.ts';
@@ -14,9 +14,8 @@ export type Value =
   | { readonly of: 'plain'; readonly value: Bytes }
   | { readonly of: CollectionKind; readonly rows: readonly Element[] };
 
-/** Valkey numbers its versions from 80 on. Its types are those of Redis up to 21. */
-const valkeyVersions = { first: 80, last: 99, sharedTypeMax: 21 };
-const footerBytes = 10;
+/** The types of Valkey are those of Redis up to this one. */
+const sharedTypeMax = 21;
 
 /** By the first byte of a payload. */
 const readers: Readonly<Record<number, (reader: RdbReader) => Value>> = {
@@ -48,17 +47,13 @@ const valkeyReaders: typeof readers = { 22: (reader) => collection('hash', readV
 
 /** Decodes the payload of a RESTORE. The failure is the error reply. */
 export function valueOfPayload(payload: Bytes): Result<Value, string> {
-  const end = payload.length - footerBytes;
-  const footer = new RdbReader(payload.subarray(end));
-  const version = end < 0 ? Infinity : footer.unsigned(2);
-  if (version > valkeyVersions.last || footer.signed(8) !== crc64(payload.subarray(0, end + 2)))
-    return failure('ERR DUMP payload version or checksum are wrong');
+  const opened = bodyOfPayload(payload);
+  if (!opened.ok) return opened;
 
   try {
-    const reader = new RdbReader(payload.subarray(0, end));
+    const reader = new RdbReader(opened.value.body);
     const type = reader.byte();
-    const isValkey = version >= valkeyVersions.first;
-    const read = (isValkey && type > valkeyVersions.sharedTypeMax ? valkeyReaders : readers)[type];
+    const read = (opened.value.isValkey && type > sharedTypeMax ? valkeyReaders : readers)[type];
     return read === undefined ? failure(unsupported(type)) : success(read(reader));
   } catch (thrown) {
     if (thrown instanceof Refusal) return failure(thrown.reply);

@@ -1,7 +1,7 @@
 import { type Bytes, bytesOfKey, Writer } from '../../../base/index.ts';
 import { type BasicCollectionKind, type Element, type Field, fieldsOfRows, scoreOf } from '../../../command/index.ts';
 import { nameOfRow } from '../../../state/index.ts';
-import { crc64 } from './crc64.ts';
+import { sealPayload } from './payloadFooter.ts';
 import type { Value } from './payloadReader.ts';
 import { writeLength, writeString } from './rdbWriter.ts';
 import { streamOfRows } from './streamValue.ts';
@@ -25,9 +25,7 @@ export function payloadOf(value: Value): Bytes {
   else if (value.of === 'stream') writeStream(writer, streamOfRows(value.rows));
   else writeElements(writer, value.of, value.rows);
 
-  writer.u16(versions[type] ?? usualVersion);
-  writer.i64(crc64(writer.peek()));
-  return writer.take();
+  return sealPayload(writer, versions[type] ?? usualVersion);
 }
 
 function writeElements(writer: Writer, of: BasicCollectionKind, rows: readonly Element[]): void {

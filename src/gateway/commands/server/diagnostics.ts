@@ -1,12 +1,11 @@
 import { type CommandEntry, entriesOf, noKeys } from '../../commandEntry.ts';
-import { fail, type Plan, replyWith, sayKeys, sayOk } from '../../plan.ts';
+import { type Plan, replyWith, sayKeys } from '../../plan.ts';
 import { planSubcommand, type Subcommand } from '../subcommands.ts';
 
 const zero = replyWith((reply) => reply.integer(0));
 const empty = sayKeys([]);
 
 function family(
-  group: string,
   name: string,
   flags: string,
   since: string,
@@ -16,7 +15,7 @@ function family(
   const table = new Map<string, Subcommand>(
     Object.entries(parts).map(([word, [arity, plan]]) => [word, { arity, plan: () => plan }]),
   );
-  return entriesOf(group, noKeys)(name, -2, flags, since, summary, (...args) => planSubcommand(name, table, ...args));
+  return entriesOf('server', noKeys)(name, -2, flags, since, summary, (...args) => planSubcommand(name, table, ...args));
 }
 
 /** The arity and the reply of each subcommand. */
@@ -27,16 +26,11 @@ type Parts = Readonly<Record<string, readonly [number, Plan]>>;
  * which CONFIG GET reports.
  */
 export const diagnosticCommands: readonly CommandEntry[] = [
-  family('server', 'module', 'admin noscript', '4.0.0', 'Lists modules. None can be loaded.', { list: [2, empty] }),
-  family('server', 'latency', 'admin noscript loading stale', '2.8.13', 'The latency monitor, which is turned off.', {
+  family('module', 'admin noscript', '4.0.0', 'Lists modules. None can be loaded.', { list: [2, empty] }),
+  family('latency', 'admin noscript loading stale', '2.8.13', 'The latency monitor, which is turned off.', {
     latest: [2, empty],
     history: [3, empty],
     histogram: [-2, replyWith((reply) => reply.map(0))],
     reset: [-2, zero],
-  }),
-  family('scripting', 'function', 'admin noscript', '7.0.0', 'Libraries of functions. None can be loaded.', {
-    flush: [-2, sayOk],
-    list: [-2, empty],
-    load: [-3, fail('ERR FUNCTION LOAD is not supported')],
   }),
 ];

@@ -1,10 +1,11 @@
 import { type Decision, type PolicyRecord, textOfDecision } from '../../../autopilot/index.ts';
 import type { SystemRecord } from '../../../backup/index.ts';
 import { textOfBytes } from '../../../base/index.ts';
+import { areLibraries } from '../../../gateway/index.ts';
 import { type App, withRestoredClaims } from '../../../hosting/index.ts';
 import { isSavedRecord, systemRecords } from '../../../records/index.ts';
 
-const { policy, holds, decisions, decisionCount, apps, files, peers, invitations } = systemRecords;
+const { policy, holds, decisions, decisionCount, apps, files, functions, peers, invitations } = systemRecords;
 
 /** The records of the system that a restore must respect. */
 interface PresentSystem {
@@ -26,6 +27,7 @@ const replaced: RecordRule['merged'] = (_present, saved) => saved;
 const rules: readonly RecordRule[] = [
   { of: policy, isValid: isPolicy, merged: replaced },
   { of: holds, isValid: isListOfNames, merged: replaced },
+  { of: functions, isValid: areLibraries, merged: replaced },
   { of: decisions, isValid: isDecision, merged: (present, saved) => present ?? saved },
   // The next decision gets a number that neither system has used.
   { of: decisionCount, isValid: isCount, merged: (present = '0', saved) => String(Math.max(+present, +saved)) },

@@ -1,6 +1,6 @@
 import { type Result, success } from '../../../../base/index.ts';
 import { addressesIn, deletedKeptMs, idOfRecord, isDataSet, partsOfDataName } from '../../../../hosting/index.ts';
-import { systemRecords } from '../../../../records/index.ts';
+import { appStoresPrefixOf, systemRecords } from '../../../../records/index.ts';
 import type { Log } from '../../../../world/index.ts';
 import type { RecordStore, RecordTransaction } from '../../records/recordStore.ts';
 import type { Root } from '../../root.ts';
@@ -8,7 +8,7 @@ import type { AppStore } from '../appStore.ts';
 import type { Preview } from './previews.ts';
 import { deleteStoreKeys } from './storeKeys.ts';
 
-const { apps, certificates, data, failedOrders, previews } = systemRecords;
+const { apps, certificates, data, failedOrders, functions, previews } = systemRecords;
 
 /** Removes expired previews in two steps, each of which can be repeated: first the application, then its data. */
 export class PreviewRemoval {
@@ -81,6 +81,9 @@ export class PreviewRemoval {
 
       tx.delete(previews.at(name));
       if (((await tx.get(apps.at(name)))?.releases.length ?? 0) > 0) return;
+
+      for (const store of (await tx.list(functions)).keys())
+        if (store.startsWith(appStoresPrefixOf(name))) tx.delete(functions.at(store));
 
       await deleteSets(tx, name);
       await deleteCertificates(tx, preview);
