@@ -30,12 +30,12 @@ import {
   removals,
   scoreCombinationIn,
 } from './collections/collectionCommand.ts';
+import { fieldRows } from './collections/fieldCommand.ts';
 import { scoreCombination, selection } from './collections/sortedSetCommand.ts';
+import { stagingRows } from './collections/stagingCommand.ts';
 import { allKeys, mutation, protocol, query, rangeOfKeys } from './commandRow.ts';
 import { belowDatabases, partOfRange } from './databases.ts';
 import { expiry, expiryCondition } from './expiry.ts';
-import { fieldRows } from './collections/fieldCommand.ts';
-import { stagingRows } from './collections/stagingCommand.ts';
 import { integer } from './integer.ts';
 import { preparation } from './preparation.ts';
 import { scriptRows, storedKeyRows } from './scripts/scriptCommand.ts';

@@ -1,4 +1,13 @@
-import { assert, bytesOfKey, type Key, keyOfBytes, prefixRange, type Range, sha256, userKeyBytesMax } from '../base/index.ts';
+import {
+  assert,
+  bytesOfKey,
+  type Key,
+  keyOfBytes,
+  prefixRange,
+  type Range,
+  sha256,
+  userKeyBytesMax,
+} from '../base/index.ts';
 
 /** All cells share this prefix for rows, because their ranges do not overlap. */
 export const elementPrefix: Key = 'p';

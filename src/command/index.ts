@@ -26,6 +26,7 @@ export {
   clientRequest,
 } from './clientProtocol.ts';
 export type { CollectionQuery, Combination, Edit, Element } from './collections/collectionCommand.ts';
+export { type Field, fieldsOfRows, rowsOfFields } from './collections/fieldCommand.ts';
 export type { Aggregate, Selection, Span } from './collections/sortedSetCommand.ts';
 export {
   type Command,
@@ -70,12 +71,19 @@ export {
   reachesDatabases,
 } from './databases.ts';
 export { addDecimals, digitsMax, isDecimal } from './decimal.ts';
-export { abridged, elementKeyBytes, elementPrefix, elementsOf, namesIn, rowOf, spelled, spelledRange } from './elementRow.ts';
+export {
+  abridged,
+  elementKeyBytes,
+  elementPrefix,
+  elementsOf,
+  namesIn,
+  rowOf,
+  spelled,
+  spelledRange,
+} from './elementRow.ts';
 export { type Expiry, type ExpiryCondition, expiryEntry, timeLength, timeOf } from './expiry.ts';
-export { type Field, fieldsOfRows, rowsOfFields } from './collections/fieldCommand.ts';
 export { addIntegers, type Integer, isInteger, parseInteger } from './integer.ts';
 export { commandBytesMax, fieldExpiryMsMax, groupBytesMax, highestCommandLevel, partBytesMax } from './limits.ts';
-export { type NetChange, netChange } from './scripts/netChange.ts';
 export {
   type AppliedOperation,
   appliedBatch,
@@ -90,6 +98,7 @@ export {
 export { accessMessage, accessProtocol, type RequestMessage } from './requestMessages.ts';
 export { type Obstacle, type ReservationHolder, type ReservationRow, reservationRow } from './reservationCommand.ts';
 export { behindScore, bytesOfScore, scoreBefore, scoreLength, scoreOf, spelledScore } from './score.ts';
+export { type NetChange, netChange } from './scripts/netChange.ts';
 export { scriptTag } from './scripts/scriptCommand.ts';
 export { cellOfSession, sessionNameOf } from './sessionName.ts';
 export { splitMessage } from './splitMessage.ts';

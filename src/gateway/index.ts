@@ -11,7 +11,7 @@ export { type Role, roles, rulesOfRole } from './access/user.ts';
 export { UserDirectory } from './access/userDirectory.ts';
 export type { AdmissionPolicy } from './connection/admission.ts';
 export { Figures } from './figures.ts';
+export { areLibraries } from './functions/libraries.ts';
 export { Gateway, type GatewayInit } from './gateway.ts';
 export { pubsubProtocol } from './pubsub/messages.ts';
 export { ProgramRunner } from './scripts/programRunner.ts';
-export { areLibraries } from './functions/libraries.ts';

@@ -25,7 +25,13 @@ export interface ScriptHost {
 }
 
 /** The flags of scripts and functions, in the order of Redis. */
-export const scriptFlags: readonly string[] = ['no-writes', 'allow-oom', 'allow-stale', 'no-cluster', 'allow-cross-slot-keys'];
+export const scriptFlags: readonly string[] = [
+  'no-writes',
+  'allow-oom',
+  'allow-stale',
+  'no-cluster',
+  'allow-cross-slot-keys',
+];
 
 /** A function of a library, as FUNCTION LIST shows it. */
 export interface FunctionInfo {

@@ -30,8 +30,7 @@ export interface ScriptInput {
 
 export type ScriptOutcome =
   /** The script ended by itself. An error of the script is a reply of kind `error`. */
-  | { kind: 'done'; reply: Resp }
-  | Aborted;
+  { kind: 'done'; reply: Resp } | Aborted;
 
 /** The script reached a limit, and the caller must discard its writes. `error` is the text of an error reply. */
 type Aborted = { kind: 'aborted'; error: string };

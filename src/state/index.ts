@@ -3,9 +3,9 @@ export type { AppliedGroup, CellState, LogPosition, SplitOff, StateRanges } from
 export { contentRowsOf } from './collections/contentRows.ts';
 export { elementIn, nameOfRow } from './collections/namedRows.ts';
 export { isStagingKey, stagingKeyOf } from './collections/stagingKey.ts';
-export { needsStaging } from './multiCell/collectionTasks.ts';
 export { early as earlyResult, locked as lockedResult } from './commands/cachedResults.ts';
 export type { TransactionFigures } from './figures.ts';
+export { expiryInRow, expiryRowOf, expiryRowsFrom } from './hashes/expiryRows.ts';
 export { History } from './history.ts';
 export { itemCodec, noExpiry } from './item.ts';
 export {
@@ -22,6 +22,7 @@ export {
   valueBytesMax,
 } from './limits.ts';
 export type { MergeStage } from './mergeStage.ts';
+export { needsStaging } from './multiCell/collectionTasks.ts';
 export { joinResults, joinScores } from './multiCell/joinCombinations.ts';
 export type { MultiCellCommand } from './multiCell/multiCellCommand.ts';
 export { planMultiCell, problemOf } from './multiCell/multiCellPlan.ts';
@@ -31,8 +32,6 @@ export { type Fetch, RemoteRun, type RunEnd } from './scripts/remoteRun.ts';
 export type { ScriptRequest, ScriptResult, ScriptRunner, ScriptStore } from './scripts/scriptRunner.ts';
 export { WrittenKeys } from './scripts/writtenKeys.ts';
 export { makeState } from './state.ts';
-export { timeOfVersion } from './versions.ts';
-export { expiryInRow, expiryRowOf, expiryRowsFrom } from './hashes/expiryRows.ts';
 export { homePrefix, metaPrefix, stateRanges } from './stateRanges.ts';
 export type { CellRow } from './storage/cellRow.ts';
 export { levelInRows, metaRow, uncountedSuffix } from './storage/checkpointMeta.ts';
@@ -57,3 +56,4 @@ export {
 } from './storage/slotLayout.ts';
 export { rowRange } from './storage/table.ts';
 export { levelOfNames, validateKey, validateNamed } from './validation.ts';
+export { timeOfVersion } from './versions.ts';

@@ -57,10 +57,7 @@ import { WithheldResult, withheldTokenOf } from './scripts/withheldResult.ts';
 import { type Session, Sessions } from './sessions.ts';
 import { convertSome, nextConversionMs } from './sortedSets/conversion.ts';
 import { StateData } from './stateData.ts';
-import {
-  metaPrefix,
-  sessionPrefix,
-} from './stateRanges.ts';
+import { metaPrefix, sessionPrefix } from './stateRanges.ts';
 import type { CellRow } from './storage/cellRow.ts';
 import {
   aheadRows,

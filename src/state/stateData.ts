@@ -23,8 +23,8 @@ import {
 import type { SplitOff } from './cellState.ts';
 import type { ChangeKind } from './changeRing.ts';
 import { hasLegacyRows } from './collections/collection.ts';
-import { Elements, sourceOfMove } from './collections/elements.ts';
-import { moveElements } from './collections/rehoming.ts';
+import { Elements } from './collections/elements.ts';
+import { fulfilElement } from './collections/rehoming.ts';
 import { isStagingKey } from './collections/stagingKey.ts';
 import { Waiters } from './collections/waiters.ts';
 import { AnswerRoom } from './commands/answerRoom.ts';
@@ -490,11 +490,7 @@ export class StateData {
     this.version = version;
     this.#recordedKeys = changes && new Set(changes.map(({ key }) => key));
 
-    for (const element of elements) {
-      const source = sourceOfMove(element);
-      if (source === undefined) this.elements.fulfil(element);
-      else moveElements(this, source, element.owner);
-    }
+    for (const element of elements) fulfilElement(this, element);
 
     for (const { key, value, expiresAtMs, kind, step = 0 } of writes) {
       this.version = version + step;

@@ -1,5 +1,14 @@
 import { expect, test } from 'vitest';
-import { contains, Random, type Bytes, bytesOfText, fullRange, keyAfter, prefixRange, textOfBytes } from '../../src/base/index.ts';
+import {
+  type Bytes,
+  bytesOfText,
+  contains,
+  fullRange,
+  keyAfter,
+  prefixRange,
+  Random,
+  textOfBytes,
+} from '../../src/base/index.ts';
 import { component } from '../../src/component/index.ts';
 import { Durability, recordBytesMax, rowKeyBytesMax, type Scan, type Storage } from '../../src/world/index.ts';
 import { type Arena, type ArenaPeer, type Run, until, within } from './arena.ts';
@@ -134,7 +143,8 @@ export function engineContract(make: () => Promise<Arena>): void {
       const { told, storage } = await startListener(arena);
       const random = new Random(7);
       const lengths = [0, 1_798, 1_799, 1_800, 3_598, 3_599, 3_600, 66_000];
-      const letters = () => Array.from({ length: random.below(3) }, () => random.pick(['\0', 'a', 'k', '\xff'])).join('');
+      const letters = () =>
+        Array.from({ length: random.below(3) }, () => random.pick(['\0', 'a', 'k', '\xff'])).join('');
       const anyKey = () => letters().slice(1) + 'k'.repeat(random.pick(lengths)) + letters();
       const anyRange = () => ({ from: anyKey(), to: random.chance(0.9) ? anyKey() : undefined });
       const stored = new Set<string>();

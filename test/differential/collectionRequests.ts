@@ -110,6 +110,27 @@ function hashes({ one, int, some, either, name, key: keyOf }: Words): Requests {
   };
 }
 
+/** Only times that are long past or far ahead, so that no reply depends on a clock. */
+function expiringFields({ one, int, maybe, either, name, key: keyOf }: Words): Requests {
+  const key = (): string => keyOf(one('hash|hash|hash|hash|hash|hash|list'));
+  const seconds = (): string => one(`${4e9 + int(0, 3)}|${4e9 + int(0, 3)}|${4e9 + int(0, 3)}|1`);
+  const time = (): string => one(`EXAT ${seconds()}|PXAT ${seconds()}00${int(0, 1)}`);
+  const fields = (field = name): string => {
+    const count = int(1, 3);
+    return `FIELDS ${count} ${Array.from({ length: count }, field).join(' ')}`;
+  };
+
+  const single = either(
+    () =>
+      `${one(`HEXPIREAT KEY ${seconds()}|HPEXPIREAT KEY ${seconds()}001`)} ${maybe(one('NX|XX|GT|LT'))} ${fields()}`,
+    () => `${one('HEXPIRETIME|HPEXPIRETIME|HPERSIST|HGETDEL')} KEY ${fields()}`,
+    () => `HGETEX KEY ${one(`|PERSIST|${time()}`)} ${fields()}`,
+    () =>
+      `HSETEX KEY ${maybe(one('FNX|FXX'))} ${one(`|KEEPTTL|${time()}|${time()}`)} ${fields(() => `${name()} ${int(0, 9)}`)}`,
+  );
+  return { single: () => single().replace('KEY', key()), others: () => `HGETALL ${key()}` };
+}
+
 function sortedSets({ one, int, maybe, some, either, name, number, key: keyOf, window, limit }: Words): Requests {
   const key = (): string => keyOf('zset');
   const score = (): string => one(`0|1|${number()}|${number()}|${(number() - 4) / 4}|${one('2|2|inf|-inf')}`);
@@ -207,8 +228,8 @@ function besideLarge({ one, some, either, name, key }: Words, suffix: string): (
 export function collections(shape: Shape): Family {
   return (random) => {
     const words = wordsOf(random, shape);
-    const all = [strings, lists, sets, hashes, sortedSets, sortedSets, lexicalSets, streams, keys].map((of) =>
-      of(words),
+    const all = [strings, lists, sets, hashes, expiringFields, sortedSets, sortedSets, lexicalSets, streams, keys].map(
+      (of) => of(words),
     );
     const single = (): string => random.pick(all).single();
     const others = words.isSmall ? () => random.pick(all).others() : besideLarge(words, shape.suffix);
@@ -244,6 +265,11 @@ const usualLengths = [0, 0, 0, 0, 127, 128, 2_000];
 
 export function smallShape(suffix: string): Shape {
   return { suffix, span: 12, lengths: usualLengths };
+}
+
+/** Keys of 20 KB. */
+export function longKeyShape(suffix: string): Shape {
+  return smallShape(`${'k'.repeat(20_000)}${suffix}`);
 }
 
 export const longShape: Shape = {

@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { Redis } from 'ioredis';
 import { expect } from 'vitest';
 import { Random } from '../../src/base/index.ts';
-import { contentsOf } from '../e2e/keyContents.ts';
+import { contentsOf, fieldExpiriesOf } from '../e2e/keyContents.ts';
 import { Processes, pause, portOf } from '../e2e/processes.ts';
-import { type RedisServer, startRedis } from '../e2e/redisServer.ts';
+import { type RedisServer, startCurrent } from '../e2e/redisServer.ts';
 import type { Family } from './family.ts';
 import { RawConnection, type RawReply } from './rawConnection.ts';
 
@@ -35,7 +35,7 @@ export class Comparison {
   static async start(): Promise<Comparison> {
     const processes = await Processes.start(3);
     await processes.untilWhole();
-    return new Comparison(processes, await startRedis());
+    return new Comparison(processes, await startCurrent('redis'));
   }
 
   async stop(): Promise<void> {
@@ -85,12 +85,16 @@ export class Comparison {
     const ours = new Redis(this.ports[0]!, '127.0.0.1');
     const theirs = this.#redis.client;
     try {
-      const keys = (await theirs.keys('*')).sort();
-      expect((await ours.keys('*')).sort()).toEqual(keys);
+      const keys = (await theirs.keysBuffer('*')).sort(Buffer.compare);
+      expectEqual((await ours.keysBuffer('*')).sort(Buffer.compare).map(String), keys.map(String), () => 'the keys');
 
       for (const key of keys) {
-        const read = async (client: Redis) => [await contentsOf(client, key), await client.pexpiretime(key)];
-        expectEqual(await read(ours), await read(theirs), () => `the key ${key}`);
+        const read = async (client: Redis) => [
+          await contentsOf(client, key),
+          await client.pexpiretime(key),
+          await fieldExpiriesOf(client, key),
+        ];
+        expectEqual(await read(ours), await read(theirs), () => `the key ${shortened(String(key))}`);
       }
     } finally {
       ours.disconnect();

@@ -2,7 +2,8 @@ import type { Random } from '../../src/base/index.ts';
 
 /**
  * Makes random requests, with keys on both sides of `m`. A request is a line of words, or several lines for a MULTI.
- * Within a word, `<N>` stands for N bytes, of which each has the same value in all words.
+ * Within a word, `<N>` stands for N bytes, of which each has the same value in all words. `<sp>` is a space, and
+ * `<nl>` a line end.
  */
 export type Family = (random: Random) => () => string;
 

@@ -81,4 +81,34 @@ const sorting: Family = (random) => {
   );
 };
 
-export const families: Readonly<Record<string, Family>> = { bitmaps, hyperloglogs, places, sorting };
+const functions: Family = (random) => {
+  const { one, int, maybe, either } = toolsOf(random);
+  const bodies = [
+    "return redis.call('incrby', keys[1], args[1])",
+    "return {redis.call('get', keys[1]), #keys, args[1]}",
+    "redis.call('set', keys[1], args[1]) return redis.pcall('lpush', keys[1], 1)",
+    "return redis.call('get', keys[1]) + nil",
+    "return redis.error_reply('MINE ' .. args[1])",
+  ];
+  const registration = (): string => {
+    const name = one('f|g|h');
+    const callback = `function(keys, args) ${random.pick(bodies)} end`;
+    const named = `{function_name='${name}', callback=${callback}, flags={${maybe("'no-writes'")}}, description='d'}`;
+    return `redis.register_function${one(`('${name}', ${callback})|${named}`)}`;
+  };
+  const code = (): string => {
+    const first = random.chance(0.9) ? `#!lua name=${one('one|two')}` : one('#!lua|#!js name=one|#!lua name=a-b|--');
+    return `${first}<nl>${maybe(registration(), 0.95)}`.replaceAll(' ', '<sp>');
+  };
+
+  const call = (): string =>
+    `FCALL${maybe('_RO', 0.2)} ${one('f|g|h|F')} ${one('1|1|1|2|x')} ${one('a|x')} ${int(0, 9)}`;
+  const management = either(
+    () => `FUNCTION LOAD ${maybe('REPLACE', 0.7)} ${code()}`,
+    () => `FUNCTION LOAD ${code()}`,
+    () => `FUNCTION ${one(`DELETE ${one('one|two')}|STATS|LIST LIBRARYNAME ${one('o*|TWO')} ${maybe('WITHCODE')}`)}`,
+  );
+  return () => (random.chance(0.1) ? management() : call());
+};
+
+export const families: Readonly<Record<string, Family>> = { bitmaps, hyperloglogs, places, sorting, functions };

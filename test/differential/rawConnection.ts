@@ -45,6 +45,7 @@ function encodeLine(line: string): string {
   const words = line
     .trim()
     .split(/ +/)
+    .map((word) => word.replaceAll('<sp>', ' ').replaceAll('<nl>', '\n'))
     .map((word) => word.replace(/<(\d+)>/, (_, length) => ''.padEnd(Number(length), filler)));
   return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
 }

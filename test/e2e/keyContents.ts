@@ -18,6 +18,14 @@ export async function contentsOf(client: Redis, key: string | Buffer): Promise<u
   return type === 'stream' ? streamOf(client, key) : type;
 }
 
+/** The expiry of each field of a hash, in the order of the names. */
+export async function fieldExpiriesOf(client: Redis, key: string | Buffer): Promise<unknown> {
+  if ((await client.type(key)) !== 'hash') return [];
+
+  const names = (await client.hkeysBuffer(key)).sort(Buffer.compare);
+  return client.call('HPEXPIRETIME', [key, 'FIELDS', names.length, ...names]);
+}
+
 async function streamOf(client: Redis, key: string | Buffer): Promise<unknown> {
   const info = pick(plain(await client.callBuffer('XINFO', 'STREAM', key, 'FULL', 'COUNT', 0)));
   const groups = (info.groups as unknown[]).map(pick).map((group) => ({

@@ -1,5 +1,12 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { collections, filling, largeShape, longShape, smallShape } from '../differential/collectionRequests.ts';
+import {
+  collections,
+  filling,
+  largeShape,
+  longKeyShape,
+  longShape,
+  smallShape,
+} from '../differential/collectionRequests.ts';
 import { Comparison } from '../differential/comparison.ts';
 import { families } from '../differential/procedureRequests.ts';
 import { RawConnection } from '../differential/rawConnection.ts';
@@ -32,6 +39,7 @@ test('pipelines on small, long and large collections get the replies and leave t
   await comparison.whileSplitting(['m', 'b', 'as'], 1_000, [
     comparison.run(collections(smallShape(':1')), 1, 600),
     comparison.run(collections(smallShape(':2')), 2, 600),
+    comparison.run(collections(longKeyShape(':1')), 5, 300),
     comparison.run(collections(longShape), 3, 150),
     comparison.run(collections(large), 4, 400),
   ]);

@@ -1,5 +1,12 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { collections, filling, largeShape, longShape, smallShape } from '../differential/collectionRequests.ts';
+import {
+  collections,
+  filling,
+  largeShape,
+  longKeyShape,
+  longShape,
+  smallShape,
+} from '../differential/collectionRequests.ts';
 import { Comparison } from '../differential/comparison.ts';
 import { families } from '../differential/procedureRequests.ts';
 
@@ -34,6 +41,17 @@ test(
   async () => {
     await comparison.send(['FLUSHALL']);
     await comparison.whileSplitting(borders, 3_000, [comparison.run(collections(longShape), firstSeed + 1, 3_000)]);
+    await comparison.expectEqualData();
+  },
+  timeoutMs,
+);
+
+test(
+  'keys of 20 KB behave as in Redis, while cells split',
+  async () => {
+    await comparison.send(['FLUSHALL']);
+    const runs = [2, 3, 4].map((i) => comparison.run(collections(longKeyShape(`:${i}`)), firstSeed + i, 4_000));
+    await comparison.whileSplitting(borders, 3_000, runs);
     await comparison.expectEqualData();
   },
   timeoutMs,

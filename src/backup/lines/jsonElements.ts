@@ -97,7 +97,9 @@ function elementOf(one: unknown, of: CollectionKind, encoding: 'base64' | 'utf8'
   const name = bytesOfJson(pair[0], encoding);
   const value = bytesOfJson(pair[1], encoding);
   const given = of === 'sortedSet' ? scoreBytes(pair[1]) : value;
-  return name === undefined || given === undefined ? undefined : { name, value: given, ...(expires && { expiresAtMs }) };
+  return name === undefined || given === undefined
+    ? undefined
+    : { name, value: given, ...(expires && { expiresAtMs }) };
 }
 
 function isExpiry(given: unknown): given is number {

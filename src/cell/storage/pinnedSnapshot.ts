@@ -1,5 +1,5 @@
 import { type Bytes, type Key, keyAfter, keyOfBytes, levelFor, type Range } from '../../base/index.ts';
-import { elementPrefix, type Field, rowOf, elementsOf, namesIn, type ValueKind } from '../../command/index.ts';
+import { elementPrefix, elementsOf, type Field, namesIn, rowOf, type ValueKind } from '../../command/index.ts';
 import {
   elementIn,
   expiryInRow,

@@ -10,7 +10,13 @@ import {
   storedKeyOf,
 } from '../../backup/lines/index.ts';
 import { textOfBytes } from '../../base/index.ts';
-import { type BasicCollectionKind, bytesOfScore, databaseCount, fieldExpiryMsMax, prefixOfDatabase } from '../../command/index.ts';
+import {
+  type BasicCollectionKind,
+  bytesOfScore,
+  databaseCount,
+  fieldExpiryMsMax,
+  prefixOfDatabase,
+} from '../../command/index.ts';
 import { foreignReply, type RedisReply } from '../../resp/index.ts';
 import { keyBytesMax, longKeyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { Exit } from '../exit.ts';
@@ -156,7 +162,9 @@ export class RedisSource {
         );
 
     if (/^number_of_functions:[1-9]/m.test(info))
-      this.#onLoss('The server has functions, which are not copied. Use FUNCTION DUMP there and FUNCTION RESTORE here.');
+      this.#onLoss(
+        'The server has functions, which are not copied. Use FUNCTION DUMP there and FUNCTION RESTORE here.',
+      );
 
     if (/^cluster_enabled:1/m.test(info))
       this.#onLoss('The server is one node of a cluster. Import each other primary too, with --into-filled.');

@@ -16,7 +16,8 @@ export function planWatch(request: Request, client: Client, { users }: CommandCo
   if (client.transaction !== undefined) return fail('ERR WATCH inside MULTI is not allowed');
 
   const keys = request.keys(1);
-  if (keys.some((key) => key.length > longKeyBytesMax)) return fail(`ERR the key is longer than ${longKeyBytesMax} bytes`);
+  if (keys.some((key) => key.length > longKeyBytesMax))
+    return fail(`ERR the key is longer than ${longKeyBytesMax} bytes`);
   if (client.watches.size + keys.length > watchesMax) return fail('ERR too many watched keys');
   if (!keys.every(usableKeys(client, users))) return noKey;
 

@@ -6,7 +6,6 @@ import { rightsOf } from '../access/accessCheck.ts';
 import { CallsInFlight } from '../calls/callsInFlight.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
-import type { CommandEntry } from '../commandEntry.ts';
 import { commandTable } from '../commands/commandTable.ts';
 import {
   loginBytesMax,
@@ -27,6 +26,7 @@ import { WordRequest } from '../protocol/wordRequest.ts';
 import { Arrivals } from './arrivals.ts';
 import { errorReplyFor } from './errorReply.ts';
 import { BusyReplies, busyText, type ParsedCommand, Pushes, ReplySlot } from './replySlot.ts';
+import { callOf, isBlocking, isOfBrowser, isOfKeys, needsAdmission } from './requestKinds.ts';
 import { planRequest } from './requestPlanner.ts';
 import { RequestWindow } from './requestWindow.ts';
 import { SlowReaderCheck } from './slowReaderCheck.ts';
@@ -575,27 +575,4 @@ export class Connection {
     if (mustPause) this.#host.pause(this);
     else this.#host.resume(this);
   }
-}
-
-function isOfBrowser(request: Request): boolean {
-  const name = request.word(0);
-  return name === 'post' || name === 'host:';
-}
-
-function isBlocking(slot: ReplySlot | BusyReplies | Pushes): boolean {
-  return slot instanceof ReplySlot && !slot.isReady && slot.plan.kind === 'ask' && slot.plan.waitMs !== undefined;
-}
-
-function callOf({ plan }: Pick<ParsedCommand, 'plan'>): ClientCall | undefined {
-  return plan.kind === 'ask' ? plan.call : undefined;
-}
-
-/** A request for changes mostly waits, so it would only take the place of other commands. */
-function needsAdmission({ plan }: ParsedCommand): boolean {
-  return plan.kind === 'ask' && plan.call?.callClass !== 'poll';
-}
-
-/** Whether the command only accesses certain keys in the store, and changes no state of its connection. */
-function isOfKeys({ order, keys }: CommandEntry): boolean {
-  return order === 'free' && keys[0] > 0;
 }

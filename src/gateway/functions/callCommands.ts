@@ -27,7 +27,8 @@ function planCall(isReadOnly: boolean, request: Request, client: Client, context
   const found = catalog.functions.get(request.key(1).toLowerCase());
   if (found === undefined) return fail('ERR Function not found');
 
-  const refused = numberAt(request, 2) === undefined ? fail('ERR Bad number of keys provided') : refuseKeyCount(request);
+  const refused =
+    numberAt(request, 2) === undefined ? fail('ERR Bad number of keys provided') : refuseKeyCount(request);
   if (refused !== undefined) return refused;
 
   const { library, info } = found;

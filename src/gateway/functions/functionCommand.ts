@@ -86,7 +86,8 @@ function planLoad(request: Request, client: Client, context: CommandContext): Pl
 }
 
 function planRestore(request: Request, client: Client, context: CommandContext): Plan {
-  if (request.count > 4) return fail("ERR unknown subcommand or wrong number of arguments for 'restore'. Try FUNCTION HELP.");
+  if (request.count > 4)
+    return fail("ERR unknown subcommand or wrong number of arguments for 'restore'. Try FUNCTION HELP.");
 
   const policy = request.count === 4 ? request.word(3) : 'append';
   if (!['append', 'replace', 'flush'].includes(policy))
@@ -110,7 +111,8 @@ function planDelete(request: Request, client: Client, context: CommandContext): 
 }
 
 function planFlush(request: Request, client: Client, context: CommandContext): Plan {
-  if (request.count > 3) return fail("ERR unknown subcommand or wrong number of arguments for 'flush'. Try FUNCTION HELP.");
+  if (request.count > 3)
+    return fail("ERR unknown subcommand or wrong number of arguments for 'flush'. Try FUNCTION HELP.");
   if (request.count === 3 && !['sync', 'async'].includes(request.word(2)))
     return fail('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
 
@@ -124,7 +126,8 @@ function planList(request: Request, client: Client, context: CommandContext): Pl
   for (let i = 2; i < request.count; i++) {
     const word = request.word(i);
     if (word === 'withcode' && !withCode) withCode = true;
-    else if (word !== 'libraryname' || pattern !== undefined) return fail(`ERR Unknown argument ${request.excerpt(i, 128)}`);
+    else if (word !== 'libraryname' || pattern !== undefined)
+      return fail(`ERR Unknown argument ${request.excerpt(i, 128)}`);
     else if (++i === request.count) return fail('ERR library name argument was not given');
     else pattern = request.key(i);
   }

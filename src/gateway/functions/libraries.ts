@@ -31,7 +31,9 @@ export function libraryOf(code: string): Result<Library, string> {
 
   try {
     const functions = functionsOf(script.value, loadingHost());
-    return functions.ok ? success({ name: name.value, sha: script.value.sha, code, functions: functions.value }) : functions;
+    return functions.ok
+      ? success({ name: name.value, sha: script.value.sha, code, functions: functions.value })
+      : functions;
   } catch (thrown) {
     if (thrown instanceof Abort) return failure('ERR Error registering functions: ERR FUNCTION LOAD timeout');
     throw thrown;
@@ -60,9 +62,12 @@ export function withLibraries(present: Libraries, added: Libraries, replaces: bo
 /** Whether a value from a backup has the form of libraries. */
 export function areLibraries(value: unknown): boolean {
   const areTexts = (...texts: unknown[]): boolean => texts.every((text) => typeof text === 'string');
-  const isFunction = ({ name, description = '', flags }: FunctionInfo): boolean => areTexts(name, description, ...flags);
+  const isFunction = ({ name, description = '', flags }: FunctionInfo): boolean =>
+    areTexts(name, description, ...flags);
 
-  return (value as Libraries).every(({ name, sha, code, functions }) => areTexts(name, sha, code) && functions.every(isFunction));
+  return (value as Libraries).every(
+    ({ name, sha, code, functions }) => areTexts(name, sha, code) && functions.every(isFunction),
+  );
 }
 
 function loadingHost(): ScriptHost {

@@ -95,7 +95,13 @@ export class LibraryDirectory {
         return done(failure(`ERR the libraries would take more than ${libraryBytesMax} bytes`));
 
       const { key } = systemRecords.functions.at(space);
-      const put = { key, value, when: { kind: 'version', version }, expiry: { kind: 'never' }, returnPrevious: false } as const;
+      const put = {
+        key,
+        value,
+        when: { kind: 'version', version },
+        expiry: { kind: 'never' },
+        returnPrevious: false,
+      } as const;
       this.#ask({ kind: 'put', ...put }, done, (answer) => {
         if (answer.kind === 'ok') this.#host.after(1.1 * libraryLeaseMs, () => done(edited));
         else if (tries < libraryChangeTriesMax) this.change(space, edit, done, tries + 1);
@@ -122,7 +128,8 @@ export class LibraryDirectory {
 function catalogOf(answer: Answer): Catalog {
   const libraries = answer.kind === 'value' ? codec.decode(answer.value) : [];
   const functions = new Map<string, FoundFunction>();
-  for (const library of libraries) for (const info of library.functions) functions.set(info.name.toLowerCase(), { library, info });
+  for (const library of libraries)
+    for (const info of library.functions) functions.set(info.name.toLowerCase(), { library, info });
 
   return { version: answer.kind === 'value' ? answer.version : 0, libraries, functions };
 }

@@ -34,7 +34,16 @@ import {
   scriptReplyBytesMax,
   writerBytesMax,
 } from '../limits.ts';
-import { type Ask, fail, noCommand, type Plan, type Procedure, type ProcedureStore, replyWith, tooOld } from '../plan.ts';
+import {
+  type Ask,
+  fail,
+  noCommand,
+  type Plan,
+  type Procedure,
+  type ProcedureStore,
+  replyWith,
+  tooOld,
+} from '../plan.ts';
 import { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { WordRequest } from '../protocol/wordRequest.ts';
@@ -122,7 +131,8 @@ export class ProgramRun {
       const script = scripts.get(step.sha)!;
       const input = { keys, args, seed, protocol } as const;
       const host = this.#hostFor(step);
-      const outcome = step.kind === 'lua' ? runScript(script, input, host) : runFunction(script, step.name, input, host);
+      const outcome =
+        step.kind === 'lua' ? runScript(script, input, host) : runFunction(script, step.name, input, host);
       if (outcome.kind === 'aborted') throw new Abort(outcome.error);
       writer.reset(protocol);
       writeResp(writer, outcome.reply);

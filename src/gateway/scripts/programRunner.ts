@@ -70,8 +70,7 @@ export class ProgramRunner implements ScriptRunner {
       // The sources are in the order of their first use.
       const cache = step.kind === 'lua' ? this.cache : this.#libraries;
       const source = request.sources[scripts.size];
-      if (source !== undefined && cache.get(program.space, step.sha) === undefined)
-        cache.add(program.space, source);
+      if (source !== undefined && cache.get(program.space, step.sha) === undefined) cache.add(program.space, source);
 
       const cached = cache.get(program.space, step.sha);
       if (cached === undefined) return undefined;

@@ -47,7 +47,8 @@ function fromTable(table: Value): Registration {
 
   const given = new Map<string, Value>();
   table.forEach((key, value) => {
-    const word = toText(key)?.toLowerCase() ?? refuse('named argument key given to redis.register_function is not a string');
+    const word =
+      toText(key)?.toLowerCase() ?? refuse('named argument key given to redis.register_function is not a string');
     if (!namedArguments.includes(word)) refuse('unknown argument given to redis.register_function');
     given.set(word, value);
   });
@@ -61,7 +62,8 @@ function fromTable(table: Value): Registration {
     refuse('callback argument given to redis.register_function must be a function');
   if (name === undefined) refuse('redis.register_function must get a function name argument');
   if (callback === undefined) refuse('redis.register_function must get a callback argument');
-  if ((description?.length ?? 0) > descriptionBytesMax) refuse(`a description has at most ${descriptionBytesMax} bytes`);
+  if ((description?.length ?? 0) > descriptionBytesMax)
+    refuse(`a description has at most ${descriptionBytesMax} bytes`);
 
   return { info: { name, description, flags }, callback };
 }

@@ -3,7 +3,10 @@ import { tryPauseMs } from '../limits.ts';
 import type { Reply, ReplyBody } from '../storePort.ts';
 import type { TransactionsHost } from '../transactions/fanOut.ts';
 
-export type PreparationHost = Pick<TransactionsHost, 'level' | 'nowMs' | 'logMs' | 'after' | 'fraction' | 'newId' | 'ask'>;
+export type PreparationHost = Pick<
+  TransactionsHost,
+  'level' | 'nowMs' | 'logMs' | 'after' | 'fraction' | 'newId' | 'ask'
+>;
 
 /** The steps of a call before its commit. After any failure in them the call counts as not executed. */
 export class Preparation {

@@ -1,7 +1,7 @@
 import type { ScriptRequest, ScriptRunner } from '../../state/index.ts';
+import type { PreparationHost } from '../contention/preparation.ts';
 import { Turns } from '../contention/turns.ts';
 import type { ReplyBody } from '../storePort.ts';
-import type { PreparationHost } from '../contention/preparation.ts';
 import { SpanningScript } from './spanningScript.ts';
 
 /** The scripts over several cells of one peer. Those that name the same key take turns. */

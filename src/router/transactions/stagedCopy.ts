@@ -99,13 +99,17 @@ export class StagedCopy {
       ...(this.#mayReplace ? [] : [{ key: to, version: 0 }]),
     ];
 
-    const commands: SimpleCommand[] = [...this.#reserved!.renewals, { kind: 'adoptRows', key: this.#stagingKey, to, item }];
+    const commands: SimpleCommand[] = [
+      ...this.#reserved!.renewals,
+      { kind: 'adoptRows', key: this.#stagingKey, to, item },
+    ];
     if (kind === 'rename') commands.push({ kind: 'delete', keys: [key] });
 
     this.#host.ask({ kind: 'transaction', checks, ranges: [], commands }, this.#stepEndMs, (reply) => {
       if (reply.kind !== 'done' || reply.answer.kind === 'error') this.#end(reply);
       else if (reply.answer.kind !== 'executed') this.begin();
-      else this.#answer(kind === 'rename' ? { kind: 'ok', version: reply.answer.version } : { kind: 'integer', value: 1 });
+      else
+        this.#answer(kind === 'rename' ? { kind: 'ok', version: reply.answer.version } : { kind: 'integer', value: 1 });
     });
   }
 

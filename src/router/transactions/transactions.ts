@@ -9,7 +9,6 @@ import {
 import type { Recipient } from '../../component/index.ts';
 import { needsStaging, type ScriptRunner } from '../../state/index.ts';
 import type { PreparationHost } from '../contention/preparation.ts';
-import { type CopyRequest, StagedCopy } from './stagedCopy.ts';
 import { Turns } from '../contention/turns.ts';
 import type { Pending } from '../pending.ts';
 import { SpanningScripts } from '../scripts/spanningScripts.ts';
@@ -18,6 +17,7 @@ import { Coordinator } from './coordinator.ts';
 import type { TransactionsHost } from './fanOut.ts';
 import { GroupCommit } from './groupCommit.ts';
 import { type Outcome, Outcomes } from './outcomes.ts';
+import { type CopyRequest, StagedCopy } from './stagedCopy.ts';
 import { TwoPhase } from './twoPhase.ts';
 
 /** The transactions over several cells that this peer coordinates, and abandoned ones that it finishes. */

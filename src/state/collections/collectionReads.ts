@@ -9,7 +9,6 @@ import type {
 } from '../../command/index.ts';
 import { FieldExpiries } from '../hashes/fieldExpiries.ts';
 import { collectionToRead } from '../hashes/unexpiredHash.ts';
-import { contentRowsOf } from './contentRows.ts';
 import { type Item, noExpiry } from '../item.ts';
 import {
   answerBytesMax,
@@ -27,12 +26,15 @@ import { answerSortedQuery } from '../sortedSets/sortedSetReads.ts';
 import type { StateData } from '../stateData.ts';
 import { validateCombination } from '../validation.ts';
 import { Collection } from './collection.ts';
+import { contentRowsOf } from './contentRows.ts';
 import { elementsAnswer, tooMuch } from './elementsAnswer.ts';
 import { positionsIn, sliceOf } from './listEdits.ts';
 import { elementOf, fromPlace, inlined, isNamed, nameOfRow, placeOfRow } from './namedRows.ts';
 import { NameMap } from './nameMap.ts';
 
-export type CollectionRead = CommandOf<'collectionRead' | 'typeOf' | 'contents' | 'smallContents' | 'combine' | 'combineScores'>;
+export type CollectionRead = CommandOf<
+  'collectionRead' | 'typeOf' | 'contents' | 'smallContents' | 'combine' | 'combineScores'
+>;
 
 export const wrongType: SimpleAnswer & { readonly kind: 'error' } = {
   kind: 'error',
@@ -59,7 +61,8 @@ export function readCollection(data: StateData, command: CollectionRead): Simple
     case 'smallContents': {
       const item = data.live(command.key);
       const isLarge =
-        item?.isPlain === false && (item.weight > movedAtOnceMax.bytes || item.collectionHeader.count > command.countMax);
+        item?.isPlain === false &&
+        (item.weight > movedAtOnceMax.bytes || item.collectionHeader.count > command.countMax);
       return isLarge ? { kind: 'notDone' } : contentsOf(data, command.key, item);
     }
     case 'combine': {
@@ -263,11 +266,18 @@ function contentsOf(data: StateData, key: Key, item: Item | undefined): SimpleAn
   const expiry = expiresAtMs === noExpiry ? undefined : expiresAtMs;
   if (kind === 'plain') return { kind: 'value', value: item.value, version, expiresAtMs: expiry };
 
-  return { kind: 'contents', of: kind, rows: wholeRowsOf(data, collectionToRead(data, key, kind)!), version, expiresAtMs: expiry };
+  return {
+    kind: 'contents',
+    of: kind,
+    rows: wholeRowsOf(data, collectionToRead(data, key, kind)!),
+    version,
+    expiresAtMs: expiry,
+  };
 }
 
 function wholeRowsOf(data: StateData, collection: Collection): Element[] {
-  if (collection.expiring !== undefined) return contentRowsOf('hash', [...new FieldExpiries(data, collection).fields()]);
+  if (collection.expiring !== undefined)
+    return contentRowsOf('hash', [...new FieldExpiries(data, collection).fields()]);
 
   // The order index of a sorted set can be rebuilt from its members.
   const stored = collection.rows(fullRange);

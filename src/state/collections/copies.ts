@@ -1,6 +1,13 @@
 // Commands that write a whole collection: copy, rename and replace.
 import { fullRange, type Key, levelFor } from '../../base/index.ts';
-import { type CollectionKind, type CommandOf, type Element, type Field, fieldsOfRows, type SimpleAnswer } from '../../command/index.ts';
+import {
+  type CollectionKind,
+  type CommandOf,
+  type Element,
+  type Field,
+  fieldsOfRows,
+  type SimpleAnswer,
+} from '../../command/index.ts';
 import { FieldExpiries } from '../hashes/fieldExpiries.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { rehomedBytesMin } from '../limits.ts';

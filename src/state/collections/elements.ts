@@ -1,4 +1,15 @@
-import { assert, type Bytes, bytesOfKey, copyBytes, fullRange, type Key, keyOfBytes, must, prefixRange, type Range } from '../../base/index.ts';
+import {
+  assert,
+  type Bytes,
+  bytesOfKey,
+  copyBytes,
+  fullRange,
+  type Key,
+  keyOfBytes,
+  must,
+  prefixRange,
+  type Range,
+} from '../../base/index.ts';
 import type { IntendedElement } from '../../command/index.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';
 import type { CellRow } from '../storage/cellRow.ts';

@@ -1,6 +1,8 @@
 import { fullRange, type Key } from '../../base/index.ts';
+import type { IntendedElement } from '../../command/index.ts';
 import { displacedKeysMax } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
+import { sourceOfMove } from './elements.ts';
 
 /** Returns false if the cell cannot remember the homes of two more keys. */
 export function makeRoomForSwap(data: StateData): boolean {
@@ -16,6 +18,14 @@ export function moveElements(data: StateData, key: Key, to: Key): void {
   if (makeRoomForSwap(data)) return elements.swapHomes(key, to);
 
   for (const [row, value] of [...elements.entries(key, fullRange)]) elements.set(to, row, value);
+}
+
+/** Executes the write intent of a transaction. */
+export function fulfilElement(data: StateData, element: IntendedElement): void {
+  const source = sourceOfMove(element);
+
+  if (source === undefined) data.elements.fulfil(element);
+  else moveElements(data, source, element.owner);
 }
 
 /** Returns their own homes to keys without elements, where no other collection is stored. */

@@ -2,17 +2,26 @@ import { emptyBytes, type Key, unreachable } from '../../base/index.ts';
 import type { CommandOf, PlainAnswer, RowAnswer, SimpleAnswer } from '../../command/index.ts';
 import { type CollectionRead, readCollection, wrongType } from '../collections/collectionReads.ts';
 import { fieldLifetimes } from '../hashes/fieldCommands.ts';
-import { lifetimeOf } from './expiryRules.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { answerOverheadBytes, countedAtOnce, rangeRowsMax } from '../limits.ts';
 import { readStored } from '../scripts/storedKeys.ts';
 import type { StateData } from '../stateData.ts';
 import { readStreams } from '../streams/deliveries.ts';
 import { queryStream } from '../streams/streamReads.ts';
+import { lifetimeOf } from './expiryRules.ts';
 
 type ReadKind = 'get' | 'getMany' | 'range' | 'exists' | 'length' | 'part' | 'lifetime' | 'versions' | 'count';
 type ReadCommand =
-  | CommandOf<ReadKind | 'countLowest' | 'awaitLongNames' | 'awaitLongKey' | 'fieldLifetimes' | 'readStored' | 'streamRead' | 'readStreams'>
+  | CommandOf<
+      | ReadKind
+      | 'countLowest'
+      | 'awaitLongNames'
+      | 'awaitLongKey'
+      | 'fieldLifetimes'
+      | 'readStored'
+      | 'streamRead'
+      | 'readStreams'
+    >
   | CollectionRead;
 
 const missing: PlainAnswer = { kind: 'missing' };

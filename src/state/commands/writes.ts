@@ -15,6 +15,7 @@ import { decimalSum } from '../collections/decimalSum.ts';
 import { moveElement, popFirst } from '../collections/moves.ts';
 import { adoptRows, stageRows } from '../collections/staging.ts';
 import { wait } from '../collections/waiters.ts';
+import { editFields } from '../hashes/fieldCommands.ts';
 import { type Item, noExpiry } from '../item.ts';
 import { writeStored } from '../scripts/storedKeys.ts';
 import { keepScores } from '../sortedSets/sortedSetWrites.ts';
@@ -24,7 +25,6 @@ import { editStream } from '../streams/streamEdits.ts';
 import { renew } from '../transactions/reservationCommands.ts';
 import { validateCombination, validateEntry, validateRows } from '../validation.ts';
 import { expiryHolds, resolveExpiry } from './expiryRules.ts';
-import { editFields } from '../hashes/fieldCommands.ts';
 import { executeRead, valueOrMissing } from './reads.ts';
 
 const notDone: SimpleAnswer = { kind: 'notDone' };

@@ -17,10 +17,7 @@ export const needsStaging: Answer = { kind: 'notDone' };
 /** Moves a value from one cell to another: it is read first, and must be unchanged when it is written. */
 export function renameTask(command: CommandOf<'rename'>, level: number): MultiCellCommand {
   return reading(
-    [
-      readOfSource(command, level),
-      { kind: 'exists', keys: [command.to] },
-    ],
+    [readOfSource(command, level), { kind: 'exists', keys: [command.to] }],
     () => renameTask(command, level),
     ([found, target]) => {
       if (found?.kind === 'notDone') return needsStaging;
@@ -35,10 +32,7 @@ export function renameTask(command: CommandOf<'rename'>, level: number): MultiCe
 
 export function copyTask(command: CommandOf<'copy'>, level: number): MultiCellCommand {
   return reading(
-    [
-      readOfSource(command, level),
-      { kind: 'exists', keys: [command.to] },
-    ],
+    [readOfSource(command, level), { kind: 'exists', keys: [command.to] }],
     () => copyTask(command, level),
     ([found, target]) => {
       if (found?.kind === 'notDone') return needsStaging;

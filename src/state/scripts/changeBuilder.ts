@@ -2,8 +2,8 @@ import { type Bytes, emptyBytes, encodeLasting, type Key } from '../../base/inde
 import { type NetChange, netChange } from '../../command/index.ts';
 import type { Cause } from '../commands/causes.ts';
 import { type Item, noExpiry } from '../item.ts';
-import { type ChangeRecorder, type Trial } from '../trial.ts';
-import { type StateData } from '../stateData.ts';
+import type { StateData } from '../stateData.ts';
+import type { ChangeRecorder, Trial } from '../trial.ts';
 import type { KeptTrial } from './keptTrials.ts';
 import { versionOf } from './scriptEffects.ts';
 

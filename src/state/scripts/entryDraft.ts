@@ -11,9 +11,9 @@ import {
   stackedTrialsMax,
 } from '../limits.ts';
 import type { Sessions } from '../sessions.ts';
+import type { StateData } from '../stateData.ts';
+import type { Trial } from '../trial.ts';
 import { firstVersionAt } from '../versions.ts';
-import { type StateData } from '../stateData.ts';
-import { type Trial } from '../trial.ts';
 import type { ScriptCell } from './cellStore.ts';
 import { ChangeBuilder } from './changeBuilder.ts';
 import { type DraftedGroup, type DraftedOperation, EntryEncoder } from './entryEncoder.ts';

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyCollectionCommand, collectionKeys } from '../../../test/anyCollectionCommand.ts';
 import { anyCommand } from '../../../test/anyCommand.ts';
+import { anyFieldCommand } from '../../../test/anyFieldCommand.ts';
 import { anyListCommand } from '../../../test/anyListCommand.ts';
 import { anySortedCommand } from '../../../test/anySortedCommand.ts';
 import { ScriptedCell } from '../../../test/rigs/scriptedCell.ts';
@@ -105,6 +106,7 @@ test('UP-3: below its feature level no entry has a net change', () => {
 const anySimple = fc.oneof(
   { weight: 4, arbitrary: anyCommand.filter(({ kind }) => kind !== 'clear') },
   { weight: 3, arbitrary: anyCollectionCommand.filter(({ kind }) => kind !== 'clear') },
+  { weight: 3, arbitrary: anyFieldCommand },
   { weight: 2, arbitrary: anyListCommand },
   { weight: 2, arbitrary: anySortedCommand },
   { weight: 1, arbitrary: fc.constant(push(130)) },
@@ -117,7 +119,7 @@ const anyRequests = fc.array(fc.oneof({ weight: 5, arbitrary: anyScript }, { wei
 const anyStep = fc.oneof(
   { weight: 6, arbitrary: fc.record({ requests: anyRequests, areOrdered: fc.boolean() }) },
   { weight: 6, arbitrary: fc.constant({ applies: true }) },
-  { weight: 2, arbitrary: fc.record({ laterMs: fc.nat(20) }) },
+  { weight: 2, arbitrary: fc.record({ laterMs: fc.oneof(fc.nat(20), fc.constant(100)) }) },
   { weight: 2, arbitrary: fc.record({ read: anySimple.filter(isRead) }) },
   { weight: 1, arbitrary: fc.record({ kept: fc.nat(2), own: fc.array(anySimple, { maxLength: 2 }) }) },
   { weight: 1, arbitrary: fc.constant({ checkpoints: true }) },

@@ -2,8 +2,8 @@ import { type ByteSlice, type Bytes, bytesEqual, contains, type Key } from '../.
 import { type Command, type Footprint, footprintOf, isSimple, type NetChange } from '../../command/index.ts';
 import type { Item } from '../item.ts';
 import { netChangePauseMs } from '../limits.ts';
-import { type Trial } from '../trial.ts';
 import { countsKeys } from '../transactions/lockConflicts.ts';
+import type { Trial } from '../trial.ts';
 
 /** The trial of an entry that the leader has proposed. */
 export interface KeptTrial {

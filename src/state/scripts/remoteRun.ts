@@ -30,10 +30,10 @@ import {
 import type { Scan } from '../../world/index.ts';
 import { fetchedBytesMax, fetchesMax, guessedReadsMax, rangeRowsMax } from '../limits.ts';
 import { levelCheck, longKeyCheck } from '../multiCell/multiCellCommand.ts';
-import { microsAfterVersion } from '../versions.ts';
 import { StateData } from '../stateData.ts';
 import type { RowReader } from '../storage/rowSlots.ts';
 import { itemPrefix } from '../storage/slotLayout.ts';
+import { microsAfterVersion } from '../versions.ts';
 import { executeInScript } from './cellStore.ts';
 import { FetchedKey, firstPageOf, type ReadStored, versionIn } from './fetchedKey.ts';
 import { runUntilStop, type ScriptRequest, type ScriptRunner, ScriptStop } from './scriptRunner.ts';

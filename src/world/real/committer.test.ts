@@ -6,8 +6,8 @@ import { bytesOfText } from '../../base/index.ts';
 import type { DiskReport } from '../index.ts';
 import { Committer } from './committer.ts';
 import { EngineView, openDatabase } from './engine.ts';
-import type { Database } from './rowTree.ts';
 import { freeSpaceIn } from './freeSpace.ts';
+import type { Database } from './rowTree.ts';
 
 let folder: string;
 let writer: Database;

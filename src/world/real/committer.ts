@@ -2,9 +2,9 @@ import { keyAfter, type Range } from '../../base/index.ts';
 import type { Batch, DiskReport } from '../index.ts';
 import { Pacer } from './disk/pacer.ts';
 import { checkBatch, EngineView, sealRow } from './engine.ts';
-import { type Database, putRow, removeRow } from './rowTree.ts';
 import { type FreeSpace, isDiskFullError } from './freeSpace.ts';
 import { commitSliceRows, diskRetryMs } from './limits.ts';
+import { type Database, putRow, removeRow } from './rowTree.ts';
 
 interface Commit {
   readonly ticket: number;

@@ -91,7 +91,9 @@ function entriesIn(walk: Walk, start: string, end: string): Iterable<{ key: stri
     transaction,
   };
 
-  return walk.hasValues ? database.getRange(options) : database.getKeys(options).map((key) => ({ key, value: linkValue }));
+  return walk.hasValues
+    ? database.getRange(options)
+    : database.getKeys(options).map((key) => ({ key, value: linkValue }));
 }
 
 function pathOf(key: Key): { readonly links: Link[]; readonly leaf: string } {

@@ -18,9 +18,9 @@ import { Committer } from './committer.ts';
 import { DiskReserve, type EngineSpace } from './disk/diskReserve.ts';
 import { type DiskFiles, platformFiles } from './diskFiles.ts';
 import { EngineView, engineMissing, openDatabase, usedBytesOf } from './engine.ts';
-import type { Database } from './rowTree.ts';
 import { freeSpaceIn } from './freeSpace.ts';
 import { Journal } from './journal.ts';
+import type { Database } from './rowTree.ts';
 
 /** The disk of a peer in the real world: the journal in `journal/`, the engine in `state/`. */
 export class RealStorage implements Storage, ReportingDisk {

@@ -37,7 +37,8 @@ export function namesAt(request: Request, index: number, badCount = fieldCountEr
 
   const count = numberAt(request, index + 1) ?? 0;
   if (count < 1) return badCount;
-  if (count !== request.count - index - 2) return fail('ERR The `numfields` parameter must match the number of arguments');
+  if (count !== request.count - index - 2)
+    return fail('ERR The `numfields` parameter must match the number of arguments');
 
   return request.keys(index + 2);
 }

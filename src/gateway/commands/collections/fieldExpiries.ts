@@ -8,7 +8,12 @@ import { renderAnswer, rendererOf, renderFlag } from '../render.ts';
 import { never } from '../stringOptions.ts';
 import { expiryAt, fieldCountErrors, namesAt, parseFieldOptions } from './fieldArguments.ts';
 
-const conditions: Readonly<Record<string, ExpiryCondition>> = { nx: 'absent', xx: 'present', gt: 'later', lt: 'earlier' };
+const conditions: Readonly<Record<string, ExpiryCondition>> = {
+  nx: 'absent',
+  xx: 'present',
+  gt: 'later',
+  lt: 'earlier',
+};
 const past: Expiry = { kind: 'at', atMs: 0 };
 const noField = -2;
 const noLifetime = -1;

@@ -1,10 +1,17 @@
 import { type Bytes, emptyBytes, failure, keyOfBytes, type Result, success } from '../../../base/index.ts';
-import { type BasicCollectionKind, bytesOfScore, type CollectionKind, type Element, type Field, fieldExpiryMsMax } from '../../../command/index.ts';
+import {
+  type BasicCollectionKind,
+  bytesOfScore,
+  type CollectionKind,
+  type Element,
+  type Field,
+  fieldExpiryMsMax,
+} from '../../../command/index.ts';
 import { contentRowsOf } from '../../../state/index.ts';
 import { textBytesMax } from '../../limits.ts';
 import { number } from '../collections/scores.ts';
-import { bodyOfPayload } from './payloadFooter.ts';
 import { bytesOfPacked, type Packed, readIntset, readListpack, readZiplist } from './packedLists.ts';
+import { bodyOfPayload } from './payloadFooter.ts';
 import { check, RdbReader, Refusal } from './rdbReader.ts';
 import { readStream } from './streamReader.ts';
 import { rowsOfStream } from './streamValue.ts';
@@ -138,7 +145,10 @@ function readValkeyFields(reader: RdbReader): Field[] {
 
 function fieldOf(name: Packed, value: Packed, expiresAtMs: number | undefined): Field {
   check((expiresAtMs ?? 0) >= 0);
-  return { ...elementOf(name, bytesOfPacked(value)), expiresAtMs: expiresAtMs && Math.min(expiresAtMs, fieldExpiryMsMax) };
+  return {
+    ...elementOf(name, bytesOfPacked(value)),
+    expiresAtMs: expiresAtMs && Math.min(expiresAtMs, fieldExpiryMsMax),
+  };
 }
 
 function packedSorted(items: readonly Packed[]): Value {

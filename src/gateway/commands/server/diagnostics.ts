@@ -5,17 +5,13 @@ import { planSubcommand, type Subcommand } from '../subcommands.ts';
 const zero = replyWith((reply) => reply.integer(0));
 const empty = sayKeys([]);
 
-function family(
-  name: string,
-  flags: string,
-  since: string,
-  summary: string,
-  parts: Parts,
-): CommandEntry {
+function family(name: string, flags: string, since: string, summary: string, parts: Parts): CommandEntry {
   const table = new Map<string, Subcommand>(
     Object.entries(parts).map(([word, [arity, plan]]) => [word, { arity, plan: () => plan }]),
   );
-  return entriesOf('server', noKeys)(name, -2, flags, since, summary, (...args) => planSubcommand(name, table, ...args));
+  return entriesOf('server', noKeys)(name, -2, flags, since, summary, (...args) =>
+    planSubcommand(name, table, ...args),
+  );
 }
 
 /** The arity and the reply of each subcommand. */

@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../base/index.ts';
 import { syncPathSync } from '../../../disk/index.ts';
 import { EngineView, openDatabase } from '../engine.ts';
-import type { Database } from '../rowTree.ts';
 import { holderExitMsMax, lockCheckMs, lockSpaceBytes } from '../limits.ts';
+import type { Database } from '../rowTree.ts';
 import { notedProcess, removeNote, writeNote } from './holderNote.ts';
 import { KernelLock } from './kernelLock.ts';
 
