@@ -1,38 +1,44 @@
-/** Job queues on three peers, beside one Redis: `npm run bench -- jobs`. It writes `results/jobs.md`. */
+/** Job queues on three peers, beside other servers: `npm run bench -- jobs`. It writes `results/jobs.md`. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Phase, Phases, Server } from './jobs/phase.ts';
+import { builtCommit } from './builtCommit.mjs';
+import { cpuSecondsOf, type Phase, type Phases, type Server } from './jobs/phase.ts';
 import { runSidekiq } from './jobs/sidekiq.ts';
-import { startOneRedis, startPeers } from './shared/clusters.mjs';
+import { startOneRedis, startPeers, startReplicatedValkey } from './shared/clusters.mjs';
 import { requirePackages } from './shared/packages.mjs';
 import { printed, writeResult } from './shared/report.mjs';
 import { machineOf, median } from './store/lab.mjs';
+import { startPostgres } from './wiki/postgres.mjs';
 
 const jobs = 5_000;
 const backlogJobs = 200_000;
 const rounds = 3;
 const warmUpRounds = 2;
+const released = '36fe1ad8';
+const cpuRatioMax = 0.5;
 
 interface Comparison {
   readonly title: string;
   readonly beside: string;
-  /** The lowest ratio that is wanted, by phase. */
-  readonly goals: Readonly<Record<string, number>>;
+  /** The phases to show, each with the lowest ratio that is wanted, if there is one. */
+  readonly goals: Readonly<Record<string, number | undefined>>;
   runOurs(): Promise<Phases>;
   runOther(): Promise<Phases>;
 }
 
-requirePackages(['redis', 'sidekiq']);
+requirePackages(['redis', 'sidekiq', 'valkey']);
 execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--no-save'], {
   cwd: join(import.meta.dirname, '../test/redisLibraries'),
 });
-const { addJobs, runBullmq } = await import('./jobs/bullmq.ts');
+const { addJobs, addToReplicated, runBullmq } = await import('./jobs/bullmq.ts');
+const { runPgBoss } = await import('./jobs/pgBoss.ts');
 
 const rows: (string | number)[][] = [];
 const goals: object[] = [];
 
-async function compare({ title, beside, goals: ratiosMin, runOurs, runOther }: Comparison): Promise<void> {
+/** Returns our CPU time for all phases of a job, divided by the other's. */
+async function compare({ title, beside, goals: ratiosMin, runOurs, runOther }: Comparison): Promise<number> {
   const all: { ours: Phases; other: Phases }[] = [];
   while (all.length < warmUpRounds + rounds) all.push({ ours: await runOurs(), other: await runOther() });
   const measured = all.slice(warmUpRounds);
@@ -44,6 +50,8 @@ async function compare({ title, beside, goals: ratiosMin, runOurs, runOther }: C
     const other = cellsOf(measured.map((round) => round.other[phase]!));
 
     rows.push([`${title}, ${phase}`, ...ours, beside, ...other, figure, ratios[0]!]);
+    if (least === undefined) continue;
+
     goals.push({
       what: `${title}, ${phase}, beside ${beside}`,
       figure,
@@ -51,13 +59,70 @@ async function compare({ title, beside, goals: ratiosMin, runOurs, runOther }: C
       isMet: figure >= least,
     });
   }
+
+  const cpuOf = (phases: Phases): number => Object.values(phases).reduce((sum, { cpuMicros }) => sum + cpuMicros, 0);
+  return Number(median(measured.map(({ ours, other }) => cpuOf(ours) / cpuOf(other))).toFixed(2));
 }
 
 function cellsOf(phases: readonly Phase[]): number[] {
   return [median(phases.map(({ rate }) => rate)), median(phases.map(({ cpuMicros }) => cpuMicros))].map(Math.round);
 }
 
-async function compareAll(selfman: Server, redis: Server): Promise<void> {
+interface Started {
+  readonly addresses: readonly string[];
+  cpuSeconds(): number;
+  stop(): Promise<void>;
+}
+
+/** Of several peers, clients get one that does not lead at the start. */
+async function using(starting: Promise<Started>, run: (server: Server) => Promise<unknown>): Promise<void> {
+  const started = await starting;
+  const url = `redis://${started.addresses[1] ?? started.addresses[0]}`;
+
+  try {
+    await run({ url, cpuSeconds: () => started.cpuSeconds() });
+  } finally {
+    await started.stop();
+  }
+}
+
+/** Both systems are new, so that neither has compiled more of its code. */
+async function compareWithReleased(selfman: Server, old: Server): Promise<void> {
+  const figure = await compare({
+    title: 'BullMQ',
+    beside: released,
+    goals: { adding: undefined, working: undefined },
+    runOurs: () => runBullmq(selfman, 'short', jobs),
+    runOther: () => runBullmq(old, 'short', jobs),
+  });
+
+  const what = `BullMQ, CPU of a job, of that of ${released}`;
+  goals.push({ what, figure, goal: `at most ${cpuRatioMax}`, isMet: figure <= cpuRatioMax });
+}
+
+async function compareWithTwoDisks(selfman: Server): Promise<void> {
+  await using(startReplicatedValkey(folder), (valkey) =>
+    compare({
+      title: 'BullMQ',
+      beside: 'Valkey with a replica',
+      goals: { adding: undefined },
+      runOurs: () => addToReplicated(selfman, jobs),
+      runOther: () => addToReplicated(valkey, jobs),
+    }),
+  );
+
+  const postgres = await startPostgres(folder, 7730);
+  const server = { url: postgres.url, cpuSeconds: () => cpuSecondsOf(postgres.processes.map(({ pid }) => pid)) };
+  await compare({
+    title: 'BullMQ',
+    beside: 'pg-boss with a standby',
+    goals: { adding: undefined, working: undefined },
+    runOurs: () => runBullmq(selfman, 'short', jobs),
+    runOther: () => runPgBoss(server, jobs),
+  }).finally(postgres.stop);
+}
+
+async function compareWithRedis(selfman: Server, redis: Server): Promise<void> {
   await compare({
     title: 'BullMQ',
     beside: 'Redis',
@@ -73,7 +138,9 @@ async function compareAll(selfman: Server, redis: Server): Promise<void> {
     runOurs: () => runSidekiq(selfman, jobs),
     runOther: () => runSidekiq(redis, jobs),
   });
+}
 
+async function compareWithBacklog(selfman: Server): Promise<void> {
   await addJobs(selfman, 'long', backlogJobs);
   await compare({
     title: `BullMQ with a backlog of ${backlogJobs.toLocaleString('en')}`,
@@ -87,21 +154,26 @@ async function compareAll(selfman: Server, redis: Server): Promise<void> {
 const startedMs = performance.now();
 const folder = mkdtempSync(join(process.cwd(), 'bench-data-'));
 const method =
-  `${machineOf(folder)} Three peers, and one Redis with \`appendfsync always\` and no replica. ` +
+  `${machineOf(folder)} Three peers. Redis has \`appendfsync always\` and no replica. ` +
+  'Valkey has that setting and a replica, and each bulk is followed by `WAITAOF 1 1 0`. ' +
+  'pg-boss 10 runs on PostgreSQL with a synchronous standby: it inserts, fetches and deletes 50 jobs with one statement each. ' +
   'The clients share the machine, and connect to a peer that does not lead at the start. ' +
   'BullMQ adds jobs in bulks of 50, and one worker runs 50 at once. Sidekiq has 25 threads. ' +
   `A round has ${jobs.toLocaleString('en')} empty jobs with 100 bytes of data. ` +
   `Medians of ${rounds} rounds, after ${warmUpRounds} in which the peers compile their code. CPU is that of the servers.`;
 
-const peers = await startPeers(folder);
-const redis = await startOneRedis(folder);
 try {
-  await compareAll(
-    { url: `redis://${peers.addresses[1]}`, cpuSeconds: () => peers.cpuSeconds() },
-    { url: `redis://${redis.addresses[0]}`, cpuSeconds: () => redis.cpuSeconds() },
-  );
+  const oldFolder = join(folder, released);
+  const oldCheckout = builtCommit(released);
+  mkdirSync(oldFolder);
+
+  await using(startPeers(folder), async (selfman) => {
+    await using(startPeers(oldFolder, 7660, [], oldCheckout), (old) => compareWithReleased(selfman, old));
+    await using(startOneRedis(folder), (redis) => compareWithRedis(selfman, redis));
+    await compareWithTwoDisks(selfman);
+    await compareWithBacklog(selfman);
+  });
 } finally {
-  await Promise.all([peers.stop(), redis.stop()]);
   rmSync(folder, { recursive: true });
 }
 

@@ -1,13 +1,33 @@
-import { Queue, Worker } from '../../test/redisLibraries/bullmqClasses.ts';
+import { Queue, Redis, Worker } from '../../test/redisLibraries/bullmqClasses.ts';
 import { measure, type Phases, type Server } from './phase.ts';
 
-const concurrency = 50;
-const bulk = Array(50).fill({ name: 'job', data: 'x'.repeat(100), opts: { removeOnComplete: true } });
+export const concurrency = 50;
+export const bulkJobs = 50;
+export const jobData = 'x'.repeat(100);
+const bulk = Array(bulkJobs).fill({ name: 'job', data: jobData, opts: { removeOnComplete: true } });
 
 export async function addJobs({ url }: Server, name: string, jobs: number): Promise<void> {
   const queue = new Queue(name, { connection: { url } });
   for (let added = 0; added < jobs; added += bulk.length) await queue.addBulk(bulk);
   await queue.close();
+}
+
+/** Only adds jobs. After each bulk it waits until they are on the disks of the server and of its replica. */
+export async function addToReplicated(server: Server, jobs: number): Promise<Phases> {
+  const connection = new Redis(server.url);
+  const queue = new Queue('replicated', { connection });
+
+  const adding = await measure(server, jobs, async () => {
+    for (let added = 0; added < jobs; added += bulk.length) {
+      await queue.addBulk(bulk);
+      await connection.call('WAITAOF', 1, 1, 0);
+    }
+  });
+
+  await queue.obliterate({ force: true });
+  await queue.close();
+  connection.disconnect();
+  return { adding };
 }
 
 /** Adds jobs to a queue, and then works on as many. */

@@ -118,7 +118,7 @@ export async function startRedis(folder, basePort = 7710) {
 export const startOneValkey = (folder) => startOneRedis(folder, 7721, 'valkey-server');
 
 /** One server without a replica, which syncs every write before it answers. */
-export async function startOneRedis(folder, port = 7720, program = 'redis-server') {
+export async function startOneRedis(folder, port = 7720, program = 'redis-server', further = []) {
   const words = [
     '--port',
     String(port),
@@ -131,9 +131,21 @@ export async function startOneRedis(folder, port = 7720, program = 'redis-server
     '--appendfsync',
     'always',
   ];
-  const server = spawnBound(program, [...words, '--bind', '127.0.0.1', '--loglevel', 'warning']);
+  const server = spawnBound(program, [...words, '--bind', '127.0.0.1', '--loglevel', 'warning', ...further]);
   await untilReachable(`127.0.0.1:${port}`);
   return new Cluster('one redis', [`127.0.0.1:${port}`], [server]);
+}
+
+/** Starts Valkey with a replica. Both sync each write. */
+export async function startReplicatedValkey(folder, port = 7724) {
+  const start = (name, at, further) => {
+    mkdirSync(join(folder, name));
+    return startOneRedis(join(folder, name), at, 'valkey-server', further);
+  };
+
+  const primary = await start('valkey', port, ['--repl-diskless-sync-delay', '0']);
+  const replica = await start('valkey-replica', port + 1, ['--replicaof', '127.0.0.1', String(port)]);
+  return new Cluster('valkey with a replica', primary.addresses, [...primary.processes, ...replica.processes]);
 }
 
 /** Every write is forced to the log before it is acknowledged: ZooKeeper's default. */

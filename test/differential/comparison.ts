@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import { Random } from '../../src/base/index.ts';
 import { contentsOf, fieldExpiriesOf } from '../e2e/keyContents.ts';
 import { Processes, pause, portOf } from '../e2e/processes.ts';
-import { type RedisServer, startCurrent } from '../e2e/redisServer.ts';
+import { type RedisServer, startCurrent, startRedis } from '../e2e/redisServer.ts';
 import type { Family } from './family.ts';
 import { RawConnection, type RawReply } from './rawConnection.ts';
 
@@ -20,27 +20,38 @@ const unordered: Readonly<Record<string, number>> = {
 };
 const pipelineLengths = [1, 5, 20, 100];
 
+/** Redis 8 from conda-forge, or Redis 7 from Debian. */
+export type Reference = 'current' | 'debian';
+
 /** Three peers and a real Redis, which get the same pipelines. */
 export class Comparison {
   readonly processes: Processes;
   /** The commands whose replies were compared. */
   commandCount = 0;
-  readonly #redis: RedisServer;
+  readonly #servers: Readonly<Record<Reference, RedisServer>>;
+  #redis: RedisServer;
 
-  private constructor(processes: Processes, redis: RedisServer) {
+  private constructor(processes: Processes, servers: Readonly<Record<Reference, RedisServer>>) {
     this.processes = processes;
-    this.#redis = redis;
+    this.#servers = servers;
+    this.#redis = servers.current;
   }
 
   static async start(): Promise<Comparison> {
     const processes = await Processes.start(3);
     await processes.untilWhole();
-    return new Comparison(processes, await startCurrent('redis'));
+    return new Comparison(processes, { current: await startCurrent('redis'), debian: await startRedis() });
   }
 
   async stop(): Promise<void> {
-    this.#redis.stop();
+    for (const server of Object.values(this.#servers)) server.stop();
     await this.processes.stop();
+  }
+
+  /** Removes all keys, and compares with that server from now on. */
+  beginWith(reference: Reference): Promise<void> {
+    this.#redis = this.#servers[reference];
+    return this.send(['FLUSHALL']);
   }
 
   get ports(): number[] {

@@ -1,4 +1,5 @@
 // Requests for the commands that run like scripts. The keys `text` and `list` often have the wrong type.
+import type { Reference } from './comparison.ts';
 import { type Family, toolsOf } from './family.ts';
 
 const bitmaps: Family = (random) => {
@@ -112,3 +113,8 @@ const functions: Family = (random) => {
 };
 
 export const families: Readonly<Record<string, Family>> = { bitmaps, hyperloglogs, places, sorting, functions };
+
+/** Redis 8 writes coordinates with fewer digits, and checks the arguments of bitmap commands in another order. */
+export function referenceOf(family: string): Reference {
+  return family === 'bitmaps' || family === 'places' ? 'debian' : 'current';
+}

@@ -1,8 +1,8 @@
 import { Redis } from 'ioredis';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { contentsOf } from './keyContents.ts';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { contentsOf, fieldExpiriesOf } from './keyContents.ts';
 import { Processes } from './processes.ts';
-import { type RedisServer, startRedis } from './redisServer.ts';
+import { type RedisServer, startCurrent, startRedis } from './redisServer.ts';
 
 let processes: Processes;
 let server: RedisServer;
@@ -77,6 +77,35 @@ test.each(Object.entries(cases))('%s: from Redis to the store and back', async (
   expect(await contentsOf(store, key)).toEqual(expected);
   await redis.restore(key, 0, await store.dumpBuffer(key), 'REPLACE');
   expect(await contentsOf(redis, key)).toEqual(expected);
+});
+
+test.each([
+  ['redis', 3],
+  ['redis', 1_000],
+  ['valkey', 3],
+] as const)('a hash with expiring fields comes from %s with %i fields, and Redis takes it', async (which, count) => {
+  const [source, redis] = await Promise.all([startCurrent(which), startCurrent('redis')]);
+  for (const one of [source, redis]) onTestFinished(one.stop);
+
+  await source.client.hset('cart', ...many(count, (i) => [`f${i}`, i]));
+  for (const i of [0, 2]) await source.client.call('HPEXPIREAT', 'cart', 4e12 + i, 'FIELDS', 1, `f${i}`);
+  const read = async (client: Redis) => [await contentsOf(client, 'cart'), await fieldExpiriesOf(client, 'cart')];
+
+  await store.restore('cart', 0, await source.client.dumpBuffer('cart'), 'REPLACE');
+  await redis.client.restore('cart', 0, await store.dumpBuffer('cart'));
+  expect([await read(store), await read(redis.client)]).toEqual(Array(2).fill(await read(source.client)));
+});
+
+test('libraries of functions go from Redis to the store and back', async () => {
+  const redis = server.client;
+  await redis.function(
+    'LOAD',
+    `#!lua name=lib\nredis.register_function('f', function() return '${'x'.repeat(99)}' end)`,
+  );
+
+  await store.function('RESTORE', await redis.functionBuffer('DUMP'));
+  await redis.function('RESTORE', await store.functionBuffer('DUMP'), 'FLUSH');
+  expect([await store.fcall('f', 0), await redis.fcall('f', 0)]).toEqual(Array(2).fill('x'.repeat(99)));
 });
 
 test('restored collections accept further commands', async () => {

@@ -8,7 +8,7 @@ import {
   smallShape,
 } from '../differential/collectionRequests.ts';
 import { Comparison } from '../differential/comparison.ts';
-import { families } from '../differential/procedureRequests.ts';
+import { families, referenceOf } from '../differential/procedureRequests.ts';
 import { RawConnection } from '../differential/rawConnection.ts';
 
 let comparison: Comparison;
@@ -20,7 +20,7 @@ beforeAll(async () => {
 afterAll(() => comparison?.stop());
 
 async function compare(name: string, seed: number): Promise<void> {
-  await comparison.send(['FLUSHALL']);
+  await comparison.beginWith(referenceOf(name));
   await comparison.run(families[name]!, seed, 150);
 }
 
@@ -35,7 +35,8 @@ test('WAIT counts the other member of a majority', async () => {
 
 test('pipelines on small, long and large collections get the replies and leave the data of Redis, while cells split', async () => {
   const large = largeShape(5_000);
-  await comparison.send(['FLUSHALL', ...filling(large)]);
+  await comparison.beginWith('current');
+  await comparison.send(filling(large));
   await comparison.whileSplitting(['m', 'b', 'as'], 1_000, [
     comparison.run(collections(smallShape(':1')), 1, 600),
     comparison.run(collections(smallShape(':2')), 2, 600),

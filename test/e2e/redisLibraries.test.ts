@@ -4,6 +4,7 @@ import { bullmq } from '../redisLibraries/bullmq.ts';
 import { connectRedis } from '../redisLibraries/connectRedis.ts';
 import { rateLimiter } from '../redisLibraries/rateLimiter.ts';
 import { redlock } from '../redisLibraries/redlock.ts';
+import { resque } from '../redisLibraries/resque.ts';
 import type { Setting } from '../redisLibraries/setting.ts';
 import { socketIo } from '../redisLibraries/socketIo.ts';
 import { ask, HostedApps } from './hostedApps.ts';
@@ -73,7 +74,8 @@ function allAt(urls: Setting['urls']): Run[] {
 }
 
 test('libraries do their jobs through two peers', async () => {
-  expect(await runAll('plain', allAt(urlsOf(apps.processes.peers)))).toEqual([]);
+  const urls = urlsOf(apps.processes.peers);
+  expect(await runAll('plain', [...allAt(urls), [resque, urls]])).toEqual([]);
 });
 
 test('libraries continue while the leader is killed, and queues lose no job', async () => {

@@ -2,9 +2,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { program } from './hostedApps.ts';
 import { freePort, outcomeOf, Processes, pause, portOf, run, until } from './processes.ts';
+import { startCurrent } from './redisServer.ts';
 
 /* Data on its way into a system, and out of it. */
 
@@ -74,6 +75,35 @@ test('an import from Redis copies large collections, and names each key that doe
   ]);
   expect(await store.getBuffer(Buffer.of(0xff, 0))).toEqual(Buffer.of(0, 0xfe));
   expect(await store.ttl(Buffer.of(0xff, 0))).toBeGreaterThan(800);
+});
+
+test('expiring fields and a key of 64 KiB survive an import, an export and a backup, and so do functions a backup', async () => {
+  const source = await startCurrent('redis');
+  onTestFinished(source.stop);
+
+  const key = 'k'.repeat(64 * 1024);
+  await source.client.call('HSETEX', key, 'EX', 5_000, 'FIELDS', 1, 'brief', 1);
+  await source.client.hset(key, 'lasting', 2);
+  await store.function('LOAD', "#!lua name=lib\nredis.register_function('f', function() return 7 end)");
+
+  const expectHash = async () => {
+    const [brief, lasting] = (await store.call('HTTL', key, 'FIELDS', 2, 'brief', 'lasting')) as number[];
+    expect([Math.round(brief / 1_000), lasting, await store.hlen(key)]).toEqual([5, -1, 2]);
+    await store.flushall();
+  };
+
+  expect(await shell(`selfman import redis://127.0.0.1:${source.port}`)).toMatchObject({ code: 0 });
+  await store.call('HSETEX', key, 'PX', 1, 'FIELDS', 1, 'gone', 3);
+  await shell('selfman export fields.jsonl && selfman backup fields.backup');
+  await expectHash();
+
+  expect(await shell('selfman import fields.jsonl')).toMatchObject({ code: 0 });
+  await expectHash();
+
+  await store.function('FLUSH');
+  expect(await shell('selfman restore fields.backup')).toMatchObject({ code: 0 });
+  await expectHash();
+  await expect.poll(() => store.fcall('f', 0).catch(String)).toBe(7);
 });
 
 test('a long backup is restored from a pipe without a second copy, and one that is cut says what was written', async () => {

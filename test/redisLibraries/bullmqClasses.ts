@@ -1,2 +1,3 @@
 /** For tests outside this folder, where the package is not installed. */
 export { Queue, Worker } from 'bullmq';
+export { Redis } from 'ioredis';

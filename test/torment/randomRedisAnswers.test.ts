@@ -8,11 +8,11 @@ import {
   smallShape,
 } from '../differential/collectionRequests.ts';
 import { Comparison } from '../differential/comparison.ts';
-import { families } from '../differential/procedureRequests.ts';
+import { families, referenceOf } from '../differential/procedureRequests.ts';
 
 const firstSeed = Number(process.env['SELFMAN_SEED'] ?? 0);
 const rounds = 10;
-const smallRuns = 24;
+const smallRuns = 25;
 const borders = ['m', 'b', 'as'];
 const timeoutMs = 1_200_000;
 
@@ -67,12 +67,13 @@ test.each([...Array(rounds).keys()])(
   'many connections get the replies of Redis, while cells split: round %i',
   async (round) => {
     const seed = firstSeed + 100 * (round + 1);
-    const others = Object.values(families);
-    await comparison.send(['FLUSHALL']);
-    await comparison.run(others[round % others.length]!, seed + round, 1_000);
+    const names = Object.keys(families);
+    const name = names[round % names.length]!;
+    await comparison.beginWith(referenceOf(name));
+    await comparison.run(families[name]!, seed + round, 1_000);
 
     // Only Redis stores the last count in a HyperLogLog, so those values differ.
-    await comparison.send(['FLUSHALL']);
+    await comparison.beginWith('current');
     const runs = Array.from({ length: smallRuns }, (_, i) =>
       comparison.run(collections(smallShape(`:${i}`)), seed + i, 3_400),
     );

@@ -10,7 +10,7 @@ const source = redisSource();
 const types = readdirSync(join(source, 'tests/unit/type'))
   .filter((file) => file !== 'list-common.tcl')
   .map((file) => `type/${file.replace('.tcl', '')}`);
-const others = 'expire keyspace scan multi protocol scripting pubsub sort bitops hyperloglog geo'.split(' ');
+const others = 'expire keyspace scan multi protocol scripting functions pubsub sort bitops hyperloglog geo'.split(' ');
 let processes: Processes;
 
 beforeAll(async () => {
