@@ -101,7 +101,7 @@ test('expiring fields and a key of 64 KiB survive an import, an export and a bac
   await expectHash();
 
   await store.function('FLUSH');
-  expect(await shell('selfman restore fields.backup')).toMatchObject({ code: 0 });
+  expect(await shell('selfman restore fields.backup --with-system')).toMatchObject({ code: 0 });
   await expectHash();
   await expect.poll(() => store.fcall('f', 0).catch(String)).toBe(7);
 });

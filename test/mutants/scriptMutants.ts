@@ -22,9 +22,17 @@ export const scriptMutants: readonly Mutant[] = [
   {
     name: 'an aborted script keeps its writes',
     about: 'A script that is answered with the error of a limit has changed keys (SCRIPT-5).',
-    file: 'state/scripts/entryDraft.ts',
-    find: 'if (hasEnded && !end.isAborted) {',
-    replace: 'if (hasEnded) {',
+    file: 'state/scripts/scriptTrial.ts',
+    find: 'this.isAborted = end.isAborted;',
+    replace: 'this.isAborted = false;',
+    ...seeds,
+  },
+  {
+    name: 'a deposed leader keeps its trial',
+    about: 'The writes of an entry that another leader has replaced stay in its state (SCRIPT-9).',
+    file: 'state/scripts/keptTrials.ts',
+    find: 'kept.timeMs < timeMs)) this.revert();',
+    replace: 'kept.timeMs < timeMs)) this.clear();',
     ...seeds,
   },
 ];

@@ -73,11 +73,11 @@ export class LibraryDirectory {
       this.#keep(space, { catalog, sinceMs, isRenewing: false });
       done(success(catalog));
     };
-    const fetch = (): void => this.#ask({ kind: 'get', key }, done, (answer) => finish(catalogOf(answer)));
+    const readWhole = (): void => this.#ask({ kind: 'get', key }, done, (answer) => finish(catalogOf(answer)));
 
-    if (known === undefined) return fetch();
+    if (known === undefined) return readWhole();
     this.#ask({ kind: 'versions', keys: [key] }, done, (answer) =>
-      answer.kind === 'versions' && answer.versions[0] === known.version ? finish(known) : fetch(),
+      answer.kind === 'versions' && answer.versions[0] === known.version ? finish(known) : readWhole(),
     );
   }
 

@@ -11,7 +11,7 @@ import { queryStream } from '../streams/streamReads.ts';
 import { lifetimeOf } from './expiryRules.ts';
 
 type ReadKind = 'get' | 'getMany' | 'range' | 'exists' | 'length' | 'part' | 'lifetime' | 'versions' | 'count';
-type ReadCommand =
+export type ReadCommand =
   | CommandOf<
       | ReadKind
       | 'countLowest'

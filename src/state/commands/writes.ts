@@ -25,7 +25,7 @@ import { editStream } from '../streams/streamEdits.ts';
 import { renew } from '../transactions/reservationCommands.ts';
 import { validateCombination, validateEntry, validateRows } from '../validation.ts';
 import { expiryHolds, resolveExpiry } from './expiryRules.ts';
-import { executeRead, valueOrMissing } from './reads.ts';
+import { executeRead, type ReadCommand, valueOrMissing } from './reads.ts';
 
 const notDone: SimpleAnswer = { kind: 'notDone' };
 const missing: SimpleAnswer = { kind: 'missing' };
@@ -51,10 +51,6 @@ function executeByKind(data: StateData, command: SimpleCommand): SimpleAnswer {
       return increment(data, command);
     case 'incrementDecimal':
       return incrementDecimal(data, command);
-    case 'moveElement':
-      return moveElement(data, command);
-    case 'popFirst':
-      return popFirst(data, command);
     case 'append':
       return append(data, command);
     case 'overwrite':
@@ -67,6 +63,22 @@ function executeByKind(data: StateData, command: SimpleCommand): SimpleAnswer {
       return setExpiry(data, { key: command.key, expiry: { kind: 'never' }, when: 'present' });
     case 'rename':
       return rename(data, command);
+    case 'clear':
+    case 'clearLowest':
+      return clear(data);
+    case 'wait':
+      return wait(data, command);
+    case 'writeStored':
+      return writeStored(data, command);
+    case 'renew':
+      return renew(data, command);
+    default:
+      return executeOnCollection(data, command);
+  }
+}
+
+function executeOnCollection(data: StateData, command: SimpleCommand): SimpleAnswer {
+  switch (command.kind) {
     case 'collectionEdit':
       return editCollection(data, command);
     case 'expireFields':
@@ -88,21 +100,16 @@ function executeByKind(data: StateData, command: SimpleCommand): SimpleAnswer {
       return editStream(data, command);
     case 'readGroup':
       return readGroup(data, command);
-    case 'clear':
-    case 'clearLowest':
-      return clear(data);
-    case 'wait':
-      return wait(data, command);
+    case 'moveElement':
+      return moveElement(data, command);
+    case 'popFirst':
+      return popFirst(data, command);
     case 'stageRows':
       return stageRows(data, command);
     case 'adoptRows':
       return adoptRows(data, command);
-    case 'writeStored':
-      return writeStored(data, command);
-    case 'renew':
-      return renew(data, command);
     default:
-      return executeRead(data, command);
+      return executeRead(data, command as ReadCommand);
   }
 }
 

@@ -37,21 +37,17 @@ export interface Walk {
 }
 
 export function engineKeyOf(key: Key): string {
-  return key.length <= keyPartBytes ? rootPrefix + key : pathOf(key).leaf;
+  return pathOf(key).leaf;
 }
 
 /** Needs a write transaction, like `removeRow`. */
 export function putRow(database: Database, key: Key, sealed: Buffer): void {
-  if (key.length <= keyPartBytes) return void database.putSync(rootPrefix + key, sealed);
-
   const { links, leaf } = pathOf(key);
   database.putSync(leaf, sealed);
   for (const link of links) database.putSync(link.key, linkValue);
 }
 
 export function removeRow(database: Database, key: Key): void {
-  if (key.length <= keyPartBytes) return void database.remove(rootPrefix + key);
-
   const { links, leaf } = pathOf(key);
   database.remove(leaf);
 
