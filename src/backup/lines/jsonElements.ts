@@ -60,7 +60,8 @@ export function parseElements(field: Field, named: Readonly<Record<string, unkno
   const encoding = field.endsWith('64') ? 'base64' : 'utf8';
   const elements = Array.isArray(listed) ? listed.map((one) => elementOf(one, of, encoding)) : [undefined];
   if (elements.includes(undefined)) {
-    return failure(`${field} must be a list of ${forms[of]}${encoding === 'base64' ? ' in base64' : ''}`);
+    const further = of === 'hash' ? ', each with an optional expiry in milliseconds since 1970' : '';
+    return failure(`${field} must be a list of ${forms[of]}${encoding === 'base64' ? ' in base64' : ''}${further}`);
   }
 
   if (elements.length === 0) return failure(`${field} is empty: leave out keys without elements`);
@@ -81,7 +82,7 @@ function listOf(given: unknown, of: CollectionKind): unknown {
 const forms: Readonly<Record<CollectionKind, string>> = {
   set: 'values',
   list: 'values',
-  hash: 'pairs of a field and a value, each with an optional expiry in milliseconds since 1970',
+  hash: 'pairs of a field and a value',
   sortedSet: 'pairs of a member and a score',
   stream: 'entries such as {"id":"1-0","fields":["name","value"]}',
 };

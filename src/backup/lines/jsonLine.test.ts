@@ -77,14 +77,14 @@ describe('a line of JSON for a key and its value', () => {
     ['{"key":"a","value":{"id":12345678901234567890}}', 'write it in quotes'],
     [`{"key":"a","value":${'['.repeat(2_000)}${']'.repeat(2_000)}}`, 'more than 1000 levels'],
     ['{"key":"a","value":"b","ttl":1}', 'there is no field ttl'],
-    [JSON.stringify({ key: 'k'.repeat(1025), value: '' }), 'its key has 1025 bytes, more than the maximum of 1024'],
+    [JSON.stringify({ key: 'k'.repeat(66_561), value: '' }), 'its key has 66561 bytes, more than the maximum of 66560'],
     [
       JSON.stringify({ key: '\0'.repeat(900), set: ['e'.repeat(20)] }),
       'the key and the element "eeeeeeeeeeeeeeee"... are',
     ],
     ['{"key":"\\ud800","value":"b"}', 'key is not valid Unicode: use key64'],
     ['{"key":"a","list":["\\ud800"]}', 'list must be a list of values'],
-  ])('is rejected with an explanation: %s', (line, words) => {
+  ])('is rejected with an explanation: %#', (line, words) => {
     const parsed = parse(line);
     expect(parsed.ok).toBe(false);
     expect(parsed.ok ? '' : parsed.error).toContain(words);

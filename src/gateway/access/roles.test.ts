@@ -10,6 +10,7 @@ const parts: Readonly<Record<string, string>> = {
   client: 'getname getredir id info kill list no-evict no-touch reply setinfo setname tracking unblock',
   command: 'count docs getkeys info list',
   config: 'get resetstat rewrite set',
+  function: 'delete dump flush list load restore stats',
   selfman: 'eventual order outcome range stale',
   xgroup: 'create createconsumer delconsumer destroy setid',
   xinfo: 'consumers groups stream',

@@ -76,7 +76,7 @@ test('TX-27: the error of one command undoes no other', () => {
     1,
     'x',
   ]);
-  expect(redis.pipeline('INCR m', 'INCR z', `INCR ${'a'.repeat(2_000)}`, 'INCR m', 'INCR z')).toEqual([
+  expect(redis.pipeline('INCR m', 'INCR z', `INCR ${'a'.repeat(70_000)}`, 'INCR m', 'INCR z')).toEqual([
     2,
     2,
     error,

@@ -127,8 +127,6 @@ test.each([
   ['a reference before the output', '00 c3 02 03 20 05', 11, /^ERR Bad data format$/],
   ['4 GiB of compressed bytes', '00 c3 01 80 ffffffff 00', 11, /expands to more than/],
   ['a module', '07 00', 11, /modules/],
-  ['field expiries of Redis', '19 00', 12, /fields with an expiry/],
-  ['field expiries of Valkey', '16 00', 80, /fields with an expiry/],
   ['a type of a later Valkey', '1a 00', 81, /type 26 is not supported/],
   ['an unknown version', '00 00', 100, /version or checksum/],
 ])('%s is refused', (_, body, version, error) => {

@@ -74,7 +74,7 @@ test('what people decided and what the system did moves to another system with a
   const later = [recordOf('users/ada', { role: 'admin' }), recordOf('decisions', 2)];
   expect(await restored(old, [decision(1, 'old'), decision(2, 'old'), ...later])).toEqual([200, expect.anything()]);
   const { head, records } = await savedRecords(old);
-  expect(head).toBe('selfman backup 4\n');
+  expect(head).toBe('selfman backup 5\n');
   const names = ['decision/000000000001', 'decision/000000000002', 'decisions', 'policy', 'users/ada'];
   expect(records.map(({ name }) => name)).toEqual(names);
 
