@@ -31,6 +31,20 @@ export class SortedMap<V> {
     return chunk !== undefined && chunk.keys[lowerBound(chunk.keys, key)] === key;
   }
 
+  /** The entry with the highest key that is not above `key`. */
+  floor(key: Key): readonly [Key, V] | undefined {
+    const index = this.#chunkOf(key);
+    const chunk = this.#chunks[index];
+    if (chunk === undefined) return undefined;
+
+    const above = lowerBound(chunk.keys, key);
+    const at = chunk.keys[above] === key ? above : above - 1;
+    if (at >= 0) return [chunk.keys[at]!, chunk.values[at]!];
+
+    const before = this.#chunks[index - 1];
+    return before && [before.keys.at(-1)!, before.values.at(-1)!];
+  }
+
   set(key: Key, value: V): void {
     const index = this.#chunkOf(key);
     const chunk = this.#chunks[index];

@@ -162,20 +162,28 @@ export class Collection {
 
   /** Removes a row. Returns false if there is none. A caller that knows the length of its value saves a read. */
   delete(row: Key, length = this.get(row)?.length): boolean {
-    if (length === undefined) return false;
-
-    this.#beginChange();
-    this.#lastRead = undefined;
-    this.#count--;
-    this.#bytes -= row.length + length;
-    this.#data.elements.delete(this.#key, this.#prefix + row);
-    return true;
+    if (length !== undefined) this.#delete(row, length, undefined);
+    return length !== undefined;
   }
 
   /** Removes the rows that a scan returns. Their values may not fit in memory together. */
   deleteAll(rows: Iterable<readonly [Key, Bytes]>): void {
-    const found = Array.from(rows, ([row, { length }]) => ({ row, length }));
-    for (const { row, length } of found) this.delete(row, length);
+    const { isInTrial } = this.#data;
+    const found = Array.from(rows, ([row, content]) => ({
+      row,
+      length: content.length,
+      // A trial keeps them anyway.
+      content: isInTrial ? content : undefined,
+    }));
+    for (const { row, length, content } of found) this.#delete(row, length, content);
+  }
+
+  #delete(row: Key, length: number, content: Bytes | undefined): void {
+    this.#beginChange();
+    this.#lastRead = undefined;
+    this.#count--;
+    this.#bytes -= row.length + length;
+    this.#data.elements.delete(this.#key, this.#prefix + row, content);
   }
 
   /** Removes all elements in bulk, if there are many and the feature level allows it. Returns false otherwise. */

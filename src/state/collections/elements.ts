@@ -89,12 +89,15 @@ export class Elements {
     this.#write(this.homes.of(owner), name, value, isNew);
   }
 
-  delete(owner: Key, name: Key): void {
-    this.#write(this.homes.of(owner), name, undefined, false);
+  /** A caller that knows the `content` of the row saves a trial a read. */
+  delete(owner: Key, name: Key, content?: Bytes): void {
+    this.#write(this.homes.of(owner), name, undefined, false, content);
   }
 
-  #write(home: Key, name: Key, value: Bytes | undefined, isNew: boolean): void {
-    if (this.#trial?.claim(home, name)) this.#trial.add(home, name, isNew ? undefined : this.#rows.get(home, name));
+  #write(home: Key, name: Key, value: Bytes | undefined, isNew: boolean, content?: Bytes): void {
+    if (this.#trial?.tryUpdate(home, name, value) === false)
+      this.#trial.add({ home, name, value, old: isNew ? undefined : (content ?? this.#rows.get(home, name)) });
+
     this.#rows.set(home, name, value, isNew);
   }
 
@@ -190,8 +193,8 @@ export class Elements {
     const writes: IntendedElement[] = [];
     for (const home of this.#bulkRemovals?.keys() ?? [])
       writes.push({ owner: this.homes.ownerOf(home), name: allElements, value: undefined });
-    for (const { home, name } of this.#trial?.rows ?? [])
-      writes.push({ owner: this.homes.ownerOf(home), name, value: this.#rows.get(home, name) });
+    for (const { home, name, value } of this.#trial?.rows ?? [])
+      writes.push({ owner: this.homes.ownerOf(home), name, value });
     return writes.concat(this.#moves);
   }
 

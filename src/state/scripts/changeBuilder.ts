@@ -133,9 +133,8 @@ export class ChangeBuilder implements ChangeRecorder {
     const rows: Open<'rows'> = [];
     let bytes = 0;
 
-    for (const { home, name, old } of trial.elements.rows) {
+    for (const { home, name, old, value } of trial.elements.rows) {
       const owner = elements.homes.ownerOf(home);
-      const value = elements.get(owner, name);
       if (value === undefined && (old === undefined || this.#data.find(owner)?.isPlain !== false)) continue;
 
       bytes += name.length + (value?.length ?? 0);

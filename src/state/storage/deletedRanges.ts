@@ -36,7 +36,7 @@ export class DeletedRanges {
     if (begin >= end) return;
 
     for (;;) {
-      const [other] = this.#ends.entriesDown('', `${end}\0`);
+      const other = this.#ends.floor(end);
       if (other === undefined || other[1] < begin) break;
       this.#ends.delete(other[0]);
       if (other[0] < begin) begin = other[0];
@@ -50,7 +50,7 @@ export class DeletedRanges {
   onInsert(key: Key): void {
     if (this.#ends.size === 0) return;
 
-    const [gap] = this.#ends.entriesDown('', `${key}\0`);
+    const gap = this.#ends.floor(key);
     if (gap === undefined || gap[1] <= key) return;
 
     const [begin, end] = gap;
@@ -64,7 +64,7 @@ export class DeletedRanges {
   onDelete(key: Key): void {
     if (this.#ends.size === 0) return;
     const after = `${key}\0`;
-    const [gap] = this.#ends.entriesDown('', `${after}\0`);
+    const gap = this.#ends.floor(after);
     if (gap !== undefined && gap[1] >= key) this.found(key, after);
   }
 

@@ -104,10 +104,9 @@ export class Table<V> {
    * the answer is true.
    */
   knows(key: Key): boolean {
-    const { changes, isCleared } = this.#changes;
     return (
-      isCleared ||
-      changes.has(key) ||
+      this.#changes.isCleared ||
+      this.#changes.get(key) !== undefined ||
       this.#frozen !== undefined ||
       this.#written?.get(key) != null ||
       this.#cache.has(key)
@@ -226,9 +225,9 @@ export class Table<V> {
     const latest = new Map<Key, V | null>();
     // Changes that are being committed stay here too: they reach the engine before these rows. An earlier split may
     // have handed some of them to another cell that has newer versions, so only this range is included.
-    for (const [key, value] of frozen?.changes ?? [])
+    for (const { key, value } of frozen?.changes ?? [])
       if (contains(given, key) && !this.#changes.hides(key)) latest.set(key, value);
-    for (const [key, value] of this.#changes.takeFrom(from)) latest.set(key, value);
+    for (const { key, value } of this.#changes.takeFrom(from)) latest.set(key, value);
     for (const [key, value] of latest)
       rows.push({ key: prefix + key, value: value === null ? undefined : codec.encode(value) });
     this.#written = undefined;
@@ -246,7 +245,7 @@ export class Table<V> {
     if (frozen.isCleared) clear.push(rowRange(prefix, this.#range));
     for (const [, range] of frozen.clearedRanges.entries()) clear.push(rowRange(prefix, range));
 
-    for (const [key, value] of frozen.changes) {
+    for (const { key, value } of frozen.changes) {
       rows.push({ key: prefix + key, value: value === null ? undefined : codec.encode(value) });
     }
   }

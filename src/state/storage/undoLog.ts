@@ -1,39 +1,42 @@
 import type { Bytes, Key } from '../../base/index.ts';
 
+/** Undefined stands for a row that does not exist. */
 export interface OverwrittenRow {
   readonly home: Key;
   readonly name: Key;
   readonly old: Bytes | undefined;
+  value: Bytes | undefined;
 }
 
 /** The rows of collections that a trial has written, with the content that they had before it. */
 export class UndoLog {
   /** In the order of their first writes. Write intents keep it, so it is part of the replicated state. */
   rows: OverwrittenRow[] = [];
-  readonly #names = new Map<Key, Set<Key>>();
+  readonly #homes = new Map<Key, Map<Key, OverwrittenRow>>();
 
-  /** Returns true if a row is written for the first time. The caller must then add it. */
-  claim(home: Key, name: Key): boolean {
-    let names = this.#names.get(home);
-    if (names === undefined) {
-      names = new Set();
-      this.#names.set(home, names);
-    }
+  /** Returns false if the row is written for the first time. The caller must then add it. */
+  tryUpdate(home: Key, name: Key, value: Bytes | undefined): boolean {
+    const row = this.#homes.get(home)?.get(name);
+    if (row !== undefined) row.value = value;
 
-    const { size } = names;
-    return names.add(name).size > size;
+    return row !== undefined;
   }
 
-  add(home: Key, name: Key, old: Bytes | undefined): void {
-    this.rows.push({ home, name, old });
+  add(row: OverwrittenRow): void {
+    const names = this.#homes.get(row.home);
+    if (names === undefined) this.#homes.set(row.home, new Map<Key, OverwrittenRow>().set(row.name, row));
+    else names.set(row.name, row);
+
+    this.rows.push(row);
   }
 
   /** Removes and returns the rows of a home. */
-  take(home: Key): readonly OverwrittenRow[] {
-    if (!this.#names.delete(home)) return [];
+  take(home: Key): Iterable<OverwrittenRow> {
+    const names = this.#homes.get(home);
+    if (names === undefined) return [];
 
-    const taken = this.rows.filter((row) => row.home === home);
+    this.#homes.delete(home);
     this.rows = this.rows.filter((row) => row.home !== home);
-    return taken;
+    return names.values();
   }
 }
