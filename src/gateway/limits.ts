@@ -251,6 +251,8 @@ export const librariesMax = 256;
 export const libraryBytesMax = 4 * 1024 * 1024;
 /** The work of the main chunk of a library, which each call repeats, in milliseconds of Redis. */
 export const libraryLoadMs = 20;
+/** The same for all libraries of one FUNCTION RESTORE together. */
+export const librariesLoadMs = 250;
 /** How long a peer trusts the libraries that it has read. A change waits this long, and a tenth more (SCRIPT-10). */
 export const libraryLeaseMs = 250;
 /** The stores whose libraries a peer keeps, and the attempts of a change that meets others. */

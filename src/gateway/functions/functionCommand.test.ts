@@ -6,6 +6,7 @@ import { simulatedRedis } from '../../../test/simulatedRedis.ts';
 import { encodeCommands } from '../../resp/index.ts';
 import { newUser, rulesOfRole } from '../access/user.ts';
 import { UserDirectory } from '../access/userDirectory.ts';
+import { librariesOfPayload, payloadOfLibraries } from './libraryPayload.ts';
 
 const libraryOf = (body, main = '') =>
   `#!lua name=lib\n${main}\nredis.register_function('f', function(keys, args) ${body} end)`;
@@ -31,15 +32,23 @@ test('SCRIPT-10: after a load is answered, no peer runs the old code', () => {
   expect(problems(system)).toEqual([]);
 });
 
-test('libraries that two peers load at the same time are both kept', () => {
+test('libraries that many clients of all peers load at the same time are all kept', () => {
   const system = servingSystem(2);
-  const clients = [0, 1].map((peer) => simulatedRedis(system, peer));
+  const clients = Array.from({ length: 60 }, (_, i) => simulatedRedis(system, i % 3));
 
   for (const [i, client] of clients.entries())
     client.send(['FUNCTION', 'LOAD', `#!lua name=l${i}\nredis.register_function('f${i}', function() return ${i} end)`]);
 
-  expect(clients.map((client) => client.take(1))).toEqual([['l0'], ['l1']]);
-  expect(clients[0].pipeline('MULTI', 'FCALL f0 0', 'FCALL f1 0', 'EXEC')[3]).toEqual([0, 1]);
+  expect(clients.flatMap((client) => client.take(1))).toEqual(clients.map((_, i) => `l${i}`));
+  expect(clients[0].pipeline('MULTI', 'FCALL f0 0', 'FCALL f59 0', 'EXEC')[3]).toEqual([0, 59]);
+});
+
+test('the libraries of one payload share a budget and a size', () => {
+  const errorOf = (main) =>
+    librariesOfPayload(payloadOfLibraries(Array(200).fill({ code: libraryOf('', main) }))).error;
+
+  expect(errorOf('for i = 1, 1500000 do end')).toContain('FUNCTION LOAD timeout');
+  expect(errorOf(`--${'x'.repeat(30_000)}`)).toContain('would take more than');
 });
 
 test.each([
@@ -72,7 +81,11 @@ test('only a writer with all keys changes libraries, and a function has the righ
   const passwords = ['secret'];
   const userOf = (name, role, keys) => ({ ...newUser(name), isOn: true, passwords, commands: rulesOfRole[role], keys });
   const users = new UserDirectory((password) => password, newUser('selfman'));
-  users.replaceAll([userOf('owner', 'write', ['*']), userOf('tenant', 'write', ['t:*']), userOf('reader', 'read', ['*'])]);
+  users.replaceAll([
+    userOf('owner', 'write', ['*']),
+    userOf('tenant', 'write', ['t:*']),
+    userOf('reader', 'read', ['*']),
+  ]);
 
   const gateway = new TestGateway(undefined, users).upgrade();
   const as = (user, ...words) => {

@@ -10,11 +10,9 @@ import { Glob } from '../protocol/glob.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
 import { type Libraries, libraryOf, withLibraries } from './libraries.ts';
-import type { Catalog } from './libraryDirectory.ts';
+import type { Catalog, Edit } from './libraryDirectory.ts';
 import { librariesOfPayload, payloadOfLibraries } from './libraryPayload.ts';
 import { sayLibraries, sayStatistics } from './libraryRender.ts';
-
-type Edit = (present: Libraries) => Result<Libraries, string>;
 
 const needsLevel = { kind: 'postponed', level: levelFor.functions } as const;
 

@@ -1,6 +1,6 @@
 import { failure, type Result, success } from '../../base/index.ts';
 import { compileLibrary, type FunctionInfo, functionsOf, nameOfLibrary, type ScriptHost } from '../../lua/index.ts';
-import { librariesMax, libraryLoadMs, scriptMemoryBytesMax } from '../limits.ts';
+import { librariesMax, libraryBytesMax, libraryLoadMs, scriptMemoryBytesMax } from '../limits.ts';
 import { Abort, Budget } from '../scripts/budget.ts';
 
 declare module '../../records/index.ts' {
@@ -20,9 +20,10 @@ export interface Library {
 export type Libraries = readonly Library[];
 
 export const tooManyLibraries = failure(`ERR a store has at most ${librariesMax} libraries`);
+export const tooLargeLibraries = failure(`ERR the libraries would take more than ${libraryBytesMax} bytes`);
 
 /** Compiles a library and finds its functions. A failure is the text of the error reply, as in all of this file. */
-export function libraryOf(code: string): Result<Library, string> {
+export function libraryOf(code: string, budget = new Budget(libraryLoadMs, undefined)): Result<Library, string> {
   const name = nameOfLibrary(code);
   if (!name.ok) return name;
 
@@ -30,7 +31,7 @@ export function libraryOf(code: string): Result<Library, string> {
   if (!script.ok) return script;
 
   try {
-    const functions = functionsOf(script.value, loadingHost());
+    const functions = functionsOf(script.value, loadingHost(budget));
     return functions.ok
       ? success({ name: name.value, sha: script.value.sha, code, functions: functions.value })
       : functions;
@@ -70,12 +71,12 @@ export function areLibraries(value: unknown): boolean {
   );
 }
 
-function loadingHost(): ScriptHost {
+function loadingHost({ charge }: Budget): ScriptHost {
   return {
     call: () => ({ kind: 'nil' }),
     mayCall: () => false,
     log: () => undefined,
-    charge: new Budget(libraryLoadMs, undefined).charge,
+    charge,
     memoryBytesMax: scriptMemoryBytesMax,
     heap: undefined,
   };

@@ -5,7 +5,7 @@ import { systemRecords } from '../../records/index.ts';
 import type { Reply } from '../../router/index.ts';
 import { libraryBytesMax, libraryChangeTriesMax, libraryLeaseMs, libraryStoresMax } from '../limits.ts';
 import { noRecords } from '../plan.ts';
-import type { Libraries, Library } from './libraries.ts';
+import { type Libraries, type Library, tooLargeLibraries } from './libraries.ts';
 
 interface DirectoryHost {
   nowMs(): number;
@@ -35,6 +35,19 @@ interface Lease {
 
 type Outcome<T> = (result: Result<T, string>) => void;
 
+export type Edit = (present: Libraries) => Result<Libraries, string>;
+
+interface Change {
+  readonly edit: Edit;
+  readonly done: Outcome<unknown>;
+}
+
+/** The libraries after some changes, and the result of each of those. */
+interface Edited {
+  readonly libraries: Libraries;
+  readonly results: readonly Result<unknown, string>[];
+}
+
 const { codec } = systemRecords.functions;
 const contested = 'TRYAGAIN other clients keep changing the libraries';
 
@@ -46,6 +59,8 @@ export class LibraryDirectory {
   readonly #host: DirectoryHost;
   /** By the prefix of the store, the most recently read last. */
   readonly #leases = new Map<Key, Lease>();
+  /** For each store that is being changed: the changes that come next. A connection has at most one. */
+  readonly #waiting = new Map<Key, Change[]>();
 
   constructor(host: DirectoryHost) {
     this.#host = host;
@@ -82,29 +97,43 @@ export class LibraryDirectory {
   }
 
   /** Stores what `edit` makes of the libraries. It is called again if they change meanwhile. */
-  change(space: Key, edit: (present: Libraries) => Result<Libraries, string>, done: Outcome<unknown>, tries = 1): void {
+  change(space: Key, edit: Edit, done: Outcome<unknown>): void {
+    const waiting = this.#waiting.get(space);
+    if (waiting !== undefined) waiting.push({ edit, done });
+    else this.#begin(space, [{ edit, done }]);
+  }
+
+  /** Changes that arrive meanwhile are written together afterwards. The wait for the leases gives other peers a turn. */
+  #begin(space: Key, changes: readonly Change[]): void {
+    const waiting: Change[] = [];
+    this.#waiting.set(space, waiting);
+
+    this.#write(space, changes, 1, (written) => {
+      if (waiting.length > 0) this.#begin(space, waiting);
+      else this.#waiting.delete(space);
+
+      for (const [index, { done }] of changes.entries()) done(written.ok ? written.value[index]! : written);
+    });
+  }
+
+  #write(space: Key, changes: readonly Change[], tries: number, done: Outcome<Edited['results']>): void {
     this.read(space, (read) => {
       if (!read.ok) return done(read);
 
-      const { version, libraries } = read.value;
-      const edited = edit(libraries);
-      if (!edited.ok || (version === 0 && edited.value.length === 0)) return done(edited);
+      const { version } = read.value;
+      const { libraries, results } = edited(read.value.libraries, changes);
+      if (results.every(({ ok }) => !ok) || (version === 0 && libraries.length === 0)) return done(success(results));
 
-      const value = codec.encode(edited.value);
-      if (value.length > libraryBytesMax)
-        return done(failure(`ERR the libraries would take more than ${libraryBytesMax} bytes`));
-
-      const { key } = systemRecords.functions.at(space);
       const put = {
-        key,
-        value,
+        key: systemRecords.functions.at(space).key,
+        value: codec.encode(libraries),
         when: { kind: 'version', version },
         expiry: { kind: 'never' },
         returnPrevious: false,
       } as const;
       this.#ask({ kind: 'put', ...put }, done, (answer) => {
-        if (answer.kind === 'ok') this.#host.after(1.1 * libraryLeaseMs, () => done(edited));
-        else if (tries < libraryChangeTriesMax) this.change(space, edit, done, tries + 1);
+        if (answer.kind === 'ok') this.#host.after(1.1 * libraryLeaseMs, () => done(success(results)));
+        else if (tries < libraryChangeTriesMax) this.#write(space, changes, tries + 1, done);
         else done(failure(contested));
       });
     });
@@ -123,6 +152,26 @@ export class LibraryDirectory {
       reply.kind === 'done' && reply.answer.kind !== 'error' ? then(reply.answer) : done(failure(noRecords)),
     );
   }
+}
+
+function edited(present: Libraries, changes: readonly Change[]): Edited {
+  const sizes = new Map<Library, number>();
+  const sizeOf = (library: Library): number => {
+    if (!sizes.has(library)) sizes.set(library, codec.encode([library]).length);
+    return sizes.get(library)!;
+  };
+
+  let libraries = present;
+  const results = changes.map(({ edit }) => {
+    const next = edit(libraries);
+    if (!next.ok) return next;
+    if (next.value.reduce((sum, one) => sum + sizeOf(one), 0) > libraryBytesMax) return tooLargeLibraries;
+
+    libraries = next.value;
+    return next;
+  });
+
+  return { libraries, results };
 }
 
 function catalogOf(answer: Answer): Catalog {

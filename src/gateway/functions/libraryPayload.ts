@@ -2,8 +2,9 @@ import { type Bytes, bytesOfKey, failure, keyOfBytes, type Result, success, Writ
 import { bodyOfPayload, sealPayload } from '../commands/dump/payloadFooter.ts';
 import { RdbReader, Refusal } from '../commands/dump/rdbReader.ts';
 import { writeString } from '../commands/dump/rdbWriter.ts';
-import { librariesMax } from '../limits.ts';
-import { type Libraries, type Library, libraryOf, tooManyLibraries } from './libraries.ts';
+import { librariesLoadMs, librariesMax, libraryBytesMax } from '../limits.ts';
+import { Budget } from '../scripts/budget.ts';
+import { type Libraries, type Library, libraryOf, tooLargeLibraries, tooManyLibraries } from './libraries.ts';
 
 const libraryType = 245;
 /** That of Redis 7.0. */
@@ -28,13 +29,19 @@ export function librariesOfPayload(payload: Bytes): Result<Libraries, string> {
 
   const reader = new RdbReader(opened.value.body);
   const libraries: Library[] = [];
+  const budget = new Budget(librariesLoadMs, undefined);
+  let bytes = 0;
 
   try {
     while (!reader.isAtEnd) {
       if (reader.byte() !== libraryType) return failure('ERR given type is not a function');
       if (libraries.length === librariesMax) return tooManyLibraries;
 
-      const library = libraryOf(keyOfBytes(reader.string()));
+      const code = reader.string();
+      bytes += code.length;
+      if (bytes > libraryBytesMax) return tooLargeLibraries;
+
+      const library = libraryOf(keyOfBytes(code), budget);
       if (!library.ok) return library;
       libraries.push(library.value);
     }
