@@ -1,5 +1,5 @@
 import type { Key } from '../../../base/index.ts';
-import { type CommandOf, type Expiry, fieldExpiryMsMax } from '../../../command/index.ts';
+import { type CommandOf, type Expiry, type ExpiryCondition, fieldExpiryMsMax } from '../../../command/index.ts';
 import { type Failure, fail, invalidExpiry, notAnInteger, wrongArity } from '../../plan.ts';
 import type { Request } from '../../protocol/request.ts';
 import { numberAt, type TimeUnit } from '../numbers.ts';
@@ -13,11 +13,15 @@ interface FieldOptions {
   when: CommandOf<'putFields'>['when'];
 }
 
-export const fieldCountErrors = {
-  usual: fail('ERR Number of fields must be a positive integer'),
-  ofExpire: fail('ERR Parameter `numFields` should be greater than 0'),
-};
+const conditions = new Map<string, ExpiryCondition>([
+  ['nx', 'absent'],
+  ['xx', 'present'],
+  ['gt', 'later'],
+  ['lt', 'earlier'],
+]);
 
+const repeatedFields = fail('ERR FIELDS keyword specified multiple times');
+const missingFields = fail('ERR missing FIELDS argument');
 const noFieldsWord = fail('ERR Mandatory argument FIELDS is missing or not at the right position');
 
 export function expiryAt(request: Request, index: number, { unitMs, isAbsolute }: TimeUnit): Expiry | Failure {
@@ -32,15 +36,51 @@ export function expiryAt(request: Request, index: number, { unitMs, isAbsolute }
 }
 
 /** Parses `FIELDS count name...` at the end of a request. */
-export function namesAt(request: Request, index: number, badCount = fieldCountErrors.usual): Key[] | Failure {
+export function namesAt(request: Request, index: number): Key[] | Failure {
   if (request.word(index) !== 'fields') return noFieldsWord;
 
   const count = numberAt(request, index + 1) ?? 0;
-  if (count < 1) return badCount;
+  if (count < 1) return fail('ERR Number of fields must be a positive integer');
   if (count !== request.count - index - 2)
     return fail('ERR The `numfields` parameter must match the number of arguments');
 
   return request.keys(index + 2);
+}
+
+/** Parses what follows the time of HEXPIRE. The condition may come before or after the fields. */
+export function parseExpireOptions(request: Request): { names: Key[]; when: ExpiryCondition } | Failure {
+  const given: ExpiryCondition[] = [];
+  let names: Key[] | undefined;
+
+  for (let at = 3; at < request.count; at++) {
+    const condition = conditions.get(request.word(at));
+    if (condition !== undefined) {
+      given.push(condition);
+      continue;
+    }
+
+    if (request.word(at) !== 'fields') return fail(`ERR unknown argument: ${request.excerpt(at, 128)}`);
+    if (names !== undefined) return repeatedFields;
+
+    const counted = countedNamesAt(request, at + 1);
+    if ('error' in counted) return counted;
+
+    names = counted;
+    at += 1 + names.length;
+  }
+
+  if (names === undefined) return missingFields;
+  return given.length > 1 ? fail('ERR Multiple condition flags specified') : { names, when: given[0] ?? 'always' };
+}
+
+function countedNamesAt(request: Request, at: number): Key[] | Failure {
+  if (at + 1 >= request.count) return fail('ERR FIELDS requires at least numfields and one field argument');
+
+  const count = numberAt(request, at) ?? 0;
+  if (count < 1) return fail('ERR Parameter `numFields` should be greater than 0');
+  if (at + count >= request.count) return fail('ERR wrong number of arguments');
+
+  return Array.from({ length: count }, (_, i) => request.key(at + 1 + i));
 }
 
 /** The options may come in any order, also after the fields. */
@@ -53,7 +93,7 @@ export function parseFieldOptions(request: Request, use: 'get' | 'put'): FieldOp
     at = next;
   }
 
-  return options.first === 0 ? fail('ERR missing FIELDS argument') : options;
+  return options.first === 0 ? missingFields : options;
 }
 
 /** Returns the index of the next option. */
@@ -87,7 +127,7 @@ function parseOption(request: Request, at: number, use: 'get' | 'put', options: 
 }
 
 function parseFields(request: Request, at: number, wordsPerField: number, options: FieldOptions): number | Failure {
-  if (options.first > 0) return fail('ERR FIELDS keyword specified multiple times');
+  if (options.first > 0) return repeatedFields;
   if (at + 2 >= request.count) return wrongArity(request.word(0));
 
   const count = numberAt(request, at + 1) ?? 0;

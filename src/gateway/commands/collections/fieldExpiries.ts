@@ -1,19 +1,13 @@
 import { levelFor } from '../../../base/index.ts';
-import type { Expiry, ExpiryCondition, PlainAnswer } from '../../../command/index.ts';
+import type { Expiry, PlainAnswer } from '../../../command/index.ts';
 import { type CommandEntry, entriesOf } from '../../commandEntry.ts';
 import { ask, type Plan, type RenderReply } from '../../plan.ts';
 import type { Request } from '../../protocol/request.ts';
 import type { TimeUnit } from '../numbers.ts';
 import { renderAnswer, rendererOf, renderFlag } from '../render.ts';
 import { never } from '../stringOptions.ts';
-import { expiryAt, fieldCountErrors, namesAt, parseFieldOptions } from './fieldArguments.ts';
+import { expiryAt, namesAt, parseExpireOptions, parseFieldOptions } from './fieldArguments.ts';
 
-const conditions: Readonly<Record<string, ExpiryCondition>> = {
-  nx: 'absent',
-  xx: 'present',
-  gt: 'later',
-  lt: 'earlier',
-};
 const past: Expiry = { kind: 'at', atMs: 0 };
 const noField = -2;
 const noLifetime = -1;
@@ -56,11 +50,10 @@ function expiring(name: string, how: string, unit: TimeUnit): CommandEntry {
     const expiry = expiryAt(request, 2, unit);
     if ('error' in expiry) return expiry;
 
-    const when = Object.hasOwn(conditions, request.word(3)) ? conditions[request.word(3)] : undefined;
-    const names = namesAt(request, when === undefined ? 3 : 4, fieldCountErrors.ofExpire);
-    if ('error' in names) return names;
+    const options = parseExpireOptions(request);
+    if ('error' in options) return options;
 
-    return ask({ kind: 'expireFields', key: request.key(1), names, expiry, when: when ?? 'always' }, renderReply);
+    return ask({ kind: 'expireFields', key: request.key(1), expiry, ...options }, renderReply);
   });
 }
 
