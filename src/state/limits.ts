@@ -158,6 +158,8 @@ export const effectsBytesMax = 256 * 1024;
 export const changeBytesMax = 512 * 1024;
 export const changeBytesPerScript = 4 * 1024;
 export const changeGrowthMax = 4;
+/** What a key, a write or a row adds to a net change at most, apart from its bytes. */
+export const changeOverheadBytes = 16;
 /** The entries in flight that may write one key with their net changes. More would only make each smaller. */
 export const stackedTrialsMax = 2;
 /** After a net change has failed, entries get commands for this long. */

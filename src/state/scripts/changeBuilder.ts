@@ -2,6 +2,7 @@ import { type Bytes, emptyBytes, encodeLasting, type Key } from '../../base/inde
 import { type NetChange, netChange } from '../../command/index.ts';
 import type { Cause } from '../commands/causes.ts';
 import { type Item, noExpiry } from '../item.ts';
+import { changeOverheadBytes } from '../limits.ts';
 import type { StateData } from '../stateData.ts';
 import type { ChangeRecorder, Trial } from '../trial.ts';
 import type { KeptTrial } from './keptTrials.ts';
@@ -23,7 +24,7 @@ export class ChangeBuilder implements ChangeRecorder {
   readonly #items: (Item | undefined)[] = [];
   /** The step of the first write, by the index of its key. */
   readonly #firstSteps = new Map<number, number>();
-  /** The size of the results and of the items so far. */
+  /** Its size so far, without the rows. */
   bytes = 0;
 
   constructor(data: StateData, firstVersion: number) {
@@ -40,6 +41,7 @@ export class ChangeBuilder implements ChangeRecorder {
     const known = this.#indexes.get(key);
     if (known !== undefined) return known;
 
+    this.bytes += key.length + changeOverheadBytes;
     this.#indexes.set(key, this.#keys.length);
     return this.#keys.push({ key, version: versionOf(this.#data, key) }) - 1;
   }
@@ -66,7 +68,7 @@ export class ChangeBuilder implements ChangeRecorder {
 
     this.#writes.push({ key: index, step, cause: this.#indexOfCause(cause, isNew), item: item?.slice ?? noItem });
     this.#items.push(item);
-    this.bytes += item?.rowLength ?? 0;
+    this.bytes += (item?.rowLength ?? 0) + changeOverheadBytes;
   }
 
   /** The current script has ended. `touched`: the indexes of its keys. */
@@ -137,7 +139,7 @@ export class ChangeBuilder implements ChangeRecorder {
       const owner = elements.homes.ownerOf(home);
       if (value === undefined && (old === undefined || this.#data.find(owner)?.isPlain !== false)) continue;
 
-      bytes += name.length + (value?.length ?? 0);
+      bytes += name.length + (value?.length ?? 0) + changeOverheadBytes;
       if (bytes > bytesMax) return undefined;
 
       const slice = value && { bytes: value, at: 0, end: value.length };

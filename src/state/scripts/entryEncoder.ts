@@ -55,7 +55,9 @@ export class EntryEncoder {
   withChange(groups: readonly DraftedGroup[], kept: KeptTrial): DraftedEntry {
     const entry = this.#encode(groups, (drafted, request) => {
       const isInChange = drafted.isDue && !drafted.run!.isAborted;
-      return encode(command, isInChange ? this.#effectsOf(request) : this.#outcomeOf(drafted, request));
+      // Those of the change must keep their places, so an outcome that does not fit is left out too.
+      const outcome = isInChange || this.#effects.isFull ? undefined : this.#outcomeOf(drafted, request);
+      return (outcome && this.#effects.encode(outcome, false)) ?? encode(command, this.#effectsOf(request));
     });
 
     this.#written.addChange(kept.change, kept);
@@ -65,14 +67,16 @@ export class EntryEncoder {
 
   /** The entry ends before a script whose effects do not fit, or whose checks would name versions of a kept trial. */
   withCommands(groups: readonly DraftedGroup[]): DraftedEntry {
-    return this.#encode(groups, (drafted, request) =>
-      drafted.isStacked ? undefined : this.#effects.encode(this.#outcomeOf(drafted, request), drafted.isAlone ?? false),
-    );
+    const encodeScript = (drafted: DraftedOperation, request: ScriptRequest): Bytes | undefined =>
+      drafted.isStacked ? undefined : this.#effects.encode(this.#outcomeOf(drafted, request), drafted.isAlone ?? false);
+
+    return this.#encode(groups, encodeScript, () => this.#effects.isFull);
   }
 
   #encode(
     drafted: readonly DraftedGroup[],
     encodeScript: (drafted: DraftedOperation, request: ScriptRequest) => Bytes | undefined,
+    isFull = (): boolean => false,
   ): DraftedEntry {
     const groups: Bytes[] = [];
     let rest: Bytes | undefined;
@@ -82,7 +86,7 @@ export class EntryEncoder {
       const operations: Operation[] = [];
       for (const one of taken) {
         const { operation, request } = one;
-        isClosed ||= this.#effects.isFull;
+        isClosed ||= isFull();
 
         const logged: Bytes | undefined = isClosed
           ? undefined

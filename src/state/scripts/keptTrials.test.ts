@@ -56,6 +56,24 @@ test('SCRIPT-9: no read sees a trial, and its entry still takes effect', () => {
   cell.read(get);
 });
 
+test('the keys that a script only reads count for the size of its change', () => {
+  const cell = new ScriptedCell();
+  const keys = Array.from({ length: 20 }, (_, i) => `${i}`.padEnd(60_000, 'k'));
+
+  expect(cell.propose([[increment, { kind: 'exists', keys }]]).hasChange).toBe(false);
+  expect(cell.applyNext()).toEqual(['done']);
+});
+
+test('SCRIPT-9: a rename, which may look at the homes of all keys, reverts a trial of other keys', () => {
+  const cell = new ScriptedCell();
+  cell.propose([{ kind: 'rename', key: 'x', to: 'y', whenAbsent: false }]);
+  const before = cell.leader.state.size;
+  cell.propose([[push(100)]]);
+
+  cell.applyNext();
+  expect(cell.leader.state.size).toEqual(before);
+});
+
 test('SCRIPT-9: a deposed leader drops its trial, also if it leads again at once', () => {
   const cell = new ScriptedCell();
   cell.propose([[increment]]);

@@ -101,7 +101,7 @@ export class KeptTrials {
     if (command.kind === 'openSession' || command.kind === 'readScript') return false;
 
     const namesItsKeys = isSimple(command) || command.kind === 'transaction' || command.kind === 'scriptEffects';
-    return !namesItsKeys || countsKeys(command) || this.#meets(footprintOf(command));
+    return !namesItsKeys || countsKeys(command) || maySwapHomes(command) || this.#meets(footprintOf(command));
   }
 
   #meets({ reads, writes, ranges, clears }: Footprint): boolean {
@@ -111,4 +111,11 @@ export class KeptTrials {
     const written = ranges.length === 0 ? [] : this.#all.flatMap(({ trial }) => [...trial.oldItems.keys()]);
     return ranges.some((range) => written.some((key) => contains(range, key)));
   }
+}
+
+/** A cell with many displaced keys then looks at all of them. */
+function maySwapHomes(command: Command): boolean {
+  if ('commands' in command) return command.commands.some(maySwapHomes);
+
+  return command.kind === 'rename' || command.kind === 'adoptRows';
 }
