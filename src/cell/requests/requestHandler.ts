@@ -59,7 +59,7 @@ export class RequestHandler implements ReadableReplica {
   readonly quorumReads: QuorumReads;
   readonly near: FollowerReads;
   /** The number of batches last proposed to remove expired keys, and the number of keys before them. */
-  #expiring: { readonly batches: number; readonly keys: number } | undefined;
+  #expiring: { readonly batches: number; readonly bytes: number } | undefined;
   readonly #watchers: Watchers;
   readonly #lockWaits: LockWaits;
   readonly #overdue: Overdue;
@@ -178,19 +178,19 @@ export class RequestHandler implements ReadableReplica {
     const expiryMs = this.#state.nextExpiryMs();
     const isDue = expiryMs !== undefined && expiryMs <= leadership.clock.nowMs;
     if (!isDue || this.#context.takesNoEntries) return;
-    this.#expiring = { batches, keys: this.#state.size.keys };
+    this.#expiring = { batches, bytes: this.#state.size.bytes };
     for (let i = 0; i < batches; i++) this.proposalQueue.proposeTime(leadership);
   }
 
   /**
-   * If many keys have expired, the next batches follow at once. Keys that are locked by a transaction stay: the next
+   * If many keys or fields have expired, the next batches follow at once. Keys that are locked by a transaction stay: the next
    * tick checks them again.
    */
   #expireOn(leadership: Leadership): void {
     if (this.#expiring === undefined || this.#isWriting) return;
-    const { batches, keys } = this.#expiring;
+    const { batches, bytes } = this.#expiring;
     this.#expiring = undefined;
-    if (this.#state.size.keys < keys) this.#expire(leadership, Math.min(2 * batches, expiryBatchesMax));
+    if (this.#state.size.bytes < bytes) this.#expire(leadership, Math.min(2 * batches, expiryBatchesMax));
   }
 
   /** Whether entries are in flight: they remove expired keys as well. */

@@ -86,6 +86,25 @@ test('a script that has used other databases neither lists nor flushes their key
   expect(client.pipeline('SELECT 1', 'GET b')).toEqual(['OK', '1']);
 });
 
+test('COL-8: a script over several cells does not renew a field that another client has seen expire', () => {
+  const { system, client } = twoCells(5);
+  const observer = simulatedRedis(system, 1);
+  const renew = "redis.call('incr', 'z') return redis.call('hpersist', 'a', 'fields', 1, 'lease')[1]";
+  const outcomes = new Set();
+
+  for (let lifeMs = 1; lifeMs <= 40; lifeMs++) {
+    client.call('HSET a other 1');
+    client.call(`HSETEX a PX ${lifeMs} FIELDS 1 lease 1`);
+    client.send(['EVAL', renew, 2, 'a', 'z']);
+
+    const seen = Array.from({ length: 12 }, () => observer.call('HEXISTS a lease'));
+    expect(seen.join('')).toMatch(/^1*0*$/);
+    outcomes.add(client.take(1)[0]);
+  }
+
+  expect([...outcomes].sort()).toEqual([-2, 1]);
+});
+
 test('a script over several cells draws the same members in each run, so it needs few runs', () => {
   const { client } = twoCells(3);
   const runs = vi.spyOn(RemoteRun.prototype, 'run');

@@ -17,6 +17,7 @@ export type ReadCommand =
       | 'countLowest'
       | 'awaitLongNames'
       | 'awaitLongKey'
+      | 'checkTime'
       | 'fieldLifetimes'
       | 'readStored'
       | 'streamRead'
@@ -49,6 +50,7 @@ export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer
       return { kind: 'versions', versions: command.keys.map((key) => data.live(key)?.version ?? 0) };
     case 'awaitLongNames':
     case 'awaitLongKey':
+    case 'checkTime':
       return { kind: 'ok', version: 0 };
     case 'count':
     case 'countLowest':

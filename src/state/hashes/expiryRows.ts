@@ -1,6 +1,7 @@
 import { type Bytes, type Key, keyOfBytes } from '../../base/index.ts';
 import { timeOf } from '../../command/index.ts';
 import { rowOfName } from '../collections/namedRows.ts';
+import { noExpiry } from '../item.ts';
 
 // The rows of a hash for the expiries of its fields. They lie above those of all fields (COL-7).
 
@@ -23,4 +24,9 @@ export function expiryRowOf(fieldRow: Key): Key {
 
 export function expiryInRow(value: Bytes): number {
   return timeOf(keyOfBytes(value));
+}
+
+/** Returns `noExpiry` for any row of a hash that is not listed by time. */
+export function expiryInName(row: Key): number {
+  return row.startsWith(byTimePrefix) ? timeOf(row.slice(byTimePrefix.length)) : noExpiry;
 }

@@ -1,5 +1,12 @@
 import type { Key } from '../../base/index.ts';
-import type { CommandOf, Edit, PlainAnswer, SimpleAnswer } from '../../command/index.ts';
+import {
+  type CommandOf,
+  type Edit,
+  type Expiry,
+  fieldExpiryMsMax,
+  type PlainAnswer,
+  type SimpleAnswer,
+} from '../../command/index.ts';
 import { Collection } from '../collections/collection.ts';
 import { valuesOf, wrongType } from '../collections/collectionReads.ts';
 import { fieldCauses } from '../commands/causes.ts';
@@ -88,7 +95,7 @@ class FieldEdit {
     if (command.kind === 'putFields') return this.#put(command);
     if (command.kind === 'getAndExpireFields') return this.#getAndExpire(command);
 
-    const expiresAtMs = resolveExpiry(this.#data, command.expiry);
+    const expiresAtMs = this.#resolve(command.expiry);
     const answers = command.names.map((name) => {
       const row = this.#hash.rowOf(name);
       if (this.#hash.get(row) === undefined) return missing;
@@ -104,7 +111,7 @@ class FieldEdit {
     if (values.kind !== 'many' || expiry.kind === 'keep') return values;
 
     // A field that is named twice may be gone the second time.
-    const expiresAtMs = resolveExpiry(this.#data, expiry);
+    const expiresAtMs = this.#resolve(expiry);
     const answers = names.map((name, i) => {
       if (this.#hash.lookUp(name) === undefined) return missing;
 
@@ -130,10 +137,15 @@ class FieldEdit {
     for (const { name, value } of fields) {
       hash.put(name, value);
       if (expiry.kind === 'never') this.#expiries.set(name, noExpiry);
-      else if (expiry.kind !== 'keep') this.#expire(name, resolveExpiry(this.#data, expiry));
+      else if (expiry.kind !== 'keep') this.#expire(name, this.#resolve(expiry));
     }
 
     return { kind: 'ok', version: this.#data.version };
+  }
+
+  #resolve(expiry: Expiry): number {
+    const atMs = resolveExpiry(this.#data, expiry);
+    return atMs === noExpiry ? atMs : Math.min(atMs, fieldExpiryMsMax);
   }
 
   /** The field must exist. */

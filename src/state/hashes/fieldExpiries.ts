@@ -30,7 +30,7 @@ export class FieldExpiries {
   }
 
   /** The fields that have expired and are not removed yet, the earliest first. Change nothing during the iteration. */
-  *expiredRows(): Iterable<Key> {
+  *#expiredRows(): Iterable<Key> {
     const { expiring } = this.#hash;
     if (!expiring?.count || expiring.firstMs > this.#data.nowMs) return;
 
@@ -38,6 +38,13 @@ export class FieldExpiries {
       if (!this.#data.hasPassed(timeOf(entry))) return;
       yield entry.slice(timeLength);
     }
+  }
+
+  countExpired(): number {
+    let count = 0;
+    for (const _ of this.#expiredRows()) count++;
+
+    return count;
   }
 
   /** All fields with their expiries. Change nothing during the iteration. */
@@ -79,7 +86,7 @@ export class FieldExpiries {
   /** Returns the number of removed fields. */
   removeExpired(countMax: number): number {
     const rows: Key[] = [];
-    for (const row of this.expiredRows()) {
+    for (const row of this.#expiredRows()) {
       if (rows.length >= countMax) break;
       rows.push(row);
     }

@@ -23,7 +23,7 @@ class UnexpiredHash extends Collection {
   }
 
   override get count(): number {
-    this.#expiredCount ??= [...this.#expiries.expiredRows()].length;
+    this.#expiredCount ??= this.#expiries.countExpired();
     return super.count - this.#expiredCount;
   }
 

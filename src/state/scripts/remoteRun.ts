@@ -25,9 +25,12 @@ import {
   type RowAnswer,
   type SimpleAnswer,
   type SimpleCommand,
+  type ValueKind,
   type Work,
 } from '../../command/index.ts';
 import type { Scan } from '../../world/index.ts';
+import { expiryInName } from '../hashes/expiryRows.ts';
+import { noExpiry } from '../item.ts';
 import { fetchedBytesMax, fetchesMax, guessedReadsMax, rangeRowsMax } from '../limits.ts';
 import { levelCheck, longKeyCheck } from '../multiCell/multiCellCommand.ts';
 import { StateData } from '../stateData.ts';
@@ -141,7 +144,7 @@ export class RemoteRun {
     if (end instanceof ScriptStop || this.#missing.size > 0) return { kind: 'fetch', reads: this.#nextReads() };
 
     const checks = Array.from(this.#touched, (key) => ({ key, version: this.#keys.get(key)!.version }));
-    const commands = end.isAborted ? [] : commandsOf(data.endTrial(), this.#level);
+    const commands = end.isAborted ? [] : commandsOf(data.endTrial(), this.#level, this.#nowMs);
     return { kind: 'commit', work: { checks, ranges: [], commands }, result: end.result };
   }
 
@@ -231,13 +234,22 @@ function rowOfKey(key: Key): RowAnswer {
   return { key, value: emptyBytes, version: 0, expiresAtMs: undefined };
 }
 
-function commandsOf({ writes, elements }: Intended, level: number): SimpleCommand[] {
+function commandsOf({ writes, elements }: Intended, level: number, nowMs: number): SimpleCommand[] {
   const rows = new Map(writes.map(({ key }) => [key, [] as IntendedElement[]]));
   for (const element of elements) rows.get(element.owner)!.push(element);
   return writes.flatMap(({ key, value, kind, expiresAtMs }): SimpleCommand[] => {
     const write = { kind: 'writeStored', key, value, of: kind, expiresAtMs } as const;
     return kind === 'plain'
       ? [{ ...write, rows: [] }, ...longKeyCheck(key, level)]
-      : [{ ...write, rows: rows.get(key)! }, ...levelCheck(key, level)];
+      : [{ ...write, rows: rows.get(key)! }, ...levelCheck(key, level), ...timeCheck(key, kind, rows.get(key)!, nowMs)];
   });
+}
+
+/** COL-8: a field whose expiry the script has changed may not have expired by the commit, which keeps the version. */
+function timeCheck(key: Key, kind: ValueKind, rows: readonly IntendedElement[], nowMs: number): SimpleCommand[] {
+  const removed = kind === 'hash' ? rows.filter(({ value }) => value === undefined) : [];
+  const times = removed.map(({ name }) => expiryInName(name)).filter((atMs) => atMs > nowMs);
+  const beforeMs = times.reduce((first, atMs) => Math.min(first, atMs), noExpiry);
+
+  return beforeMs === noExpiry ? [] : [{ kind: 'checkTime', key, beforeMs }];
 }

@@ -57,6 +57,7 @@ function changesAny(command: SimpleCommand, keys: ReadonlySet<Key>): boolean {
 export function checksHold(data: StateData, work: Work): boolean {
   for (const { key, version } of work.checks) if ((data.live(key)?.version ?? 0) !== version) return false;
   if (!checkReservations(data, work)) return false;
+  if (work.commands.some((one) => one.kind === 'checkTime' && one.beforeMs <= data.timeMs)) return false;
   for (const range of work.ranges) if (!rangeHolds(data, range)) return false;
   return true;
 }
