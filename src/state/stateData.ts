@@ -186,7 +186,7 @@ export class StateData {
     const within = intersection(range, this.#range);
     if (within === undefined) return;
     for (const entry of this.#items.entries(within, isDown, expectedRows))
-      if (this.isLive(entry[1]) && !isStagingKey(entry[0])) yield entry;
+      if (this.isLive(entry[1]) && !isStagingKey(entry[0], this.level)) yield entry;
   }
 
   /** Items of a range, expired or not. */
@@ -205,7 +205,7 @@ export class StateData {
   walk(range: Range, keysMax: number): (readonly [Key, number])[] {
     const walked: (readonly [Key, number])[] = [];
     for (const [key, { weight }] of this.#items.entries(range)) {
-      if (!isStagingKey(key)) walked.push([key, key.length + weight]);
+      if (!isStagingKey(key, this.level)) walked.push([key, key.length + weight]);
       if (walked.length === keysMax) break;
     }
     return walked;
@@ -347,7 +347,7 @@ export class StateData {
 
   /** Writes of a trial are not reported, because they are reverted. */
   #note(kind: ChangeKind, key: Key, item?: Item, isNew = false): void {
-    if (this.#isUnreported || isStagingKey(key) || (this.#trial !== undefined && this.recorder === undefined)) return;
+    if (this.#isUnreported || isStagingKey(key, this.level) || (this.isInTrial && this.recorder === undefined)) return;
 
     const cause = this.cause ?? (this.command === undefined ? causeOfRows(kind === 'put') : causeOf(this.command, key));
     if (this.recorder !== undefined) return this.recorder.add(key, item, cause, isNew);
@@ -586,7 +586,7 @@ export class StateData {
   }
 
   #count(key: Key, valueLength: number, by: 1 | -1): void {
-    if ((this.#uncountedFrom !== undefined && key >= this.#uncountedFrom) || isStagingKey(key)) return;
+    if ((this.#uncountedFrom !== undefined && key >= this.#uncountedFrom) || isStagingKey(key, this.level)) return;
     this.keys += by;
     this.bytes += by * (key.length + valueLength);
   }

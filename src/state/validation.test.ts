@@ -15,12 +15,12 @@ test('a value that another key cannot hold is refused before it is removed, also
   const move = { kind: 'moveElement', key: 'list', to: heavy, fromEnd: false, toEnd: false } as const;
   expect(cell.run(move)).toMatchObject({ kind: 'error', problem: 'tooLarge' });
   const found = { kind: 'value', value: bytesOfText('a'), version: 1, expiresAtMs: undefined } as const;
-  const renaming = planMultiCell({ kind: 'rename', key: 'a', to: long, whenAbsent: false }, 0)!;
+  const renaming = planMultiCell({ kind: 'rename', key: 'a', to: long, whenAbsent: false }, 0, () => false)!;
   expect(renaming.answer([found, { kind: 'integer', value: 0 }], 1)).toMatchObject({ kind: 'error' });
   const elements = { kind: 'elements', elements: [{ name: '', value: found.value }], next: undefined } as const;
   const versions = { kind: 'versions', versions: [1, 0] } as const;
   const size = { kind: 'integer', value: 0 } as const;
-  expect(planMultiCell(move, 0)!.answer([versions, elements, size], 1)).toMatchObject({ kind: 'error' });
+  expect(planMultiCell(move, 0, () => false)!.answer([versions, elements, size], 1)).toMatchObject({ kind: 'error' });
 });
 
 test('a collection accepts elements up to the number that can be deleted in one turn, and can be read at any size', () => {

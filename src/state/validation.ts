@@ -12,6 +12,7 @@ import {
   type ValueKind,
 } from '../command/index.ts';
 import { isNamed, nameOfRow, spelledPlace } from './collections/namedRows.ts';
+import { hiddenKey, isStagingKey } from './collections/stagingKey.ts';
 import {
   combinedBytesMax,
   combinedElementsMax,
@@ -155,6 +156,7 @@ export function validateContents(
 }
 
 export function validateKey(key: Key, level: number): SimpleAnswer | undefined {
+  if (isStagingKey(key, level)) return hiddenKey;
   if (key.length <= keyBytesMax) return undefined;
 
   const bytesMax = level >= levelFor.longKeys && key < reservedFrom ? longKeyBytesMax : keyBytesMax;

@@ -137,7 +137,7 @@ export const storyMutants: readonly StoryMutant[] = [
     name: 'staged rows are listed',
     about: 'Clients see the staging key of a copy that is under way (COL-9).',
     file: 'state/stateData.ts',
-    find: ' && !isStagingKey(entry[0])',
+    find: ' && !isStagingKey(entry[0], this.level)',
     replace: '',
     story: 'router/transactions/stagedCopy.test.ts',
   },

@@ -104,7 +104,7 @@ export class PinnedSnapshot {
     for (const { key, value } of page.rows) {
       const item = itemCodec.decode(value);
       if (item === undefined) return 'damaged';
-      if (item.endsAtMs <= this.at.timeMs || isStagingKey(key)) continue;
+      if (item.endsAtMs <= this.at.timeMs || isStagingKey(key, levelFor.stagedCopies)) continue;
       const expiresAtMs = item.expiresAtMs === noExpiry ? undefined : item.expiresAtMs;
       const hasExpiryRows = item.kind === 'hash' && item.collectionHeader.expiring !== undefined;
       rows.push({ key: key.slice(itemPrefix.length), kind: item.kind, value: item.value, expiresAtMs, hasExpiryRows });

@@ -12,6 +12,7 @@ import type { TransactionsHost } from './fanOut.ts';
 import type { GroupCommit } from './groupCommit.ts';
 import type { Outcomes } from './outcomes.ts';
 import { planByCell } from './splitByCell.ts';
+import { mayStage } from './stagedCopy.ts';
 import type { TwoPhase } from './twoPhase.ts';
 
 const inTheWay = 'other transactions kept the keys locked for too long. The command was not executed: try again later';
@@ -62,7 +63,7 @@ export class Coordinator {
   }
 
   begin(command: Command): void {
-    const multiCellCommand = planMultiCell(command, this.#host.level);
+    const multiCellCommand = planMultiCell(command, this.#host.level, (to) => mayStage(this.#host, to));
     if (multiCellCommand === undefined) return this.#refuse(indivisible, 'apart');
     const problem = problemOf(multiCellCommand.work, this.#host.level);
     if (problem !== undefined) return this.#answer(problem);

@@ -43,6 +43,14 @@ test.each(Object.keys(kinds))('a large %s is copied and renamed into another cel
   expect(problems(system)).toEqual([]);
 });
 
+test('a collection goes in one transaction to a key that a border separates from its staging key', () => {
+  const { system, client } = filled(1);
+  ask(system, { kind: 'border', at: 'y\0' });
+  system.universe.runFor(1_000);
+
+  expect(client.pipeline('EXISTS y z', 'RENAME a y', 'LLEN y')).toEqual([0, 'OK', count]);
+});
+
 test('COL-9: others see the old keys until the end, and their writes come wholly before or after it', () => {
   const { system, client } = filled(2);
   const other = simulatedRedis(system, 2);

@@ -1,10 +1,11 @@
-import { type Bytes, copyBytes, type Key, keyAfter } from '../../base/index.ts';
+import { type Bytes, copyBytes, type Key, keyAfter, levelFor } from '../../base/index.ts';
 import type { Answer, Command, CommandOf, SimpleCommand } from '../../command/index.ts';
 import { itemCodec, stagingKeyOf, validateKey } from '../../state/index.ts';
 import { Preparation, type PreparationHost } from '../contention/preparation.ts';
 import { ReservedKeys } from '../contention/reservedKeys.ts';
 import { stagedCopy } from '../limits.ts';
 import type { ReplyBody } from '../storePort.ts';
+import type { TransactionsHost } from './fanOut.ts';
 
 export type CopyRequest = CommandOf<'rename' | 'copy'>;
 type Page = Answer & { readonly kind: 'stored' };
@@ -20,6 +21,12 @@ const interrupted: ReplyBody = {
   blockedBy: 'locked',
   reason: 'the collection could not be copied to the cell of its new key in time. Nothing was changed: try again later',
 };
+
+/** False if a border separates the key from its staging key. Such a border is the key, a zero byte, and perhaps more. */
+export function mayStage(host: TransactionsHost, to: Key): boolean {
+  const spans = host.spans({ from: to, to: keyAfter(stagingKeyOf(to)) });
+  return host.level >= levelFor.stagedCopies && (spans === undefined || spans.length === 1);
+}
 
 /**
  * Renames or copies a large collection into another cell. It reserves both keys, stages the rows page by page, and lets

@@ -23,6 +23,12 @@ export function adoptRows(data: StateData, { key, to, item: row }: CommandOf<'ad
   const { kind, collectionHeader, expiresAtMs } = must(itemCodec.decode(row), 'a leader sent an invalid row');
   if (kind === 'plain') return { kind: 'error', problem: 'malformed', text: 'only collections are staged' };
 
+  // It has expired by the clock of this cell only. A write intent would move its rows to a key without a head.
+  if (expiresAtMs <= data.timeMs) {
+    for (const one of [to, key]) data.remove(one, data.find(one));
+    return { kind: 'ok', version: data.version };
+  }
+
   data.vacate(to);
   if (data.isInTrial) data.elements.intendMove(key, to);
   else moveElements(data, key, to);

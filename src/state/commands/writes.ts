@@ -14,6 +14,7 @@ import { copy, move, replace } from '../collections/copies.ts';
 import { decimalSum } from '../collections/decimalSum.ts';
 import { moveElement, popFirst } from '../collections/moves.ts';
 import { adoptRows, stageRows } from '../collections/staging.ts';
+import { hiddenKey, reachesStagedRows } from '../collections/stagingKey.ts';
 import { wait } from '../collections/waiters.ts';
 import { editFields } from '../hashes/fieldCommands.ts';
 import { type Item, noExpiry } from '../item.ts';
@@ -34,7 +35,7 @@ const noBytes = new Uint8Array(0);
 /** Executes one command at its position in the log. */
 export function executeWrite(data: StateData, command: SimpleCommand): SimpleAnswer {
   data.command = command;
-  return executeByKind(data, command);
+  return reachesStagedRows(command, data.level) ? hiddenKey : executeByKind(data, command);
 }
 
 function executeByKind(data: StateData, command: SimpleCommand): SimpleAnswer {

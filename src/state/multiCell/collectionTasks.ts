@@ -1,4 +1,4 @@
-import { copyBytes, emptyBytes, type Key, levelFor } from '../../base/index.ts';
+import { copyBytes, emptyBytes, type Key } from '../../base/index.ts';
 import type { Answer, CollectionKind, CommandOf, Expiry, SimpleAnswer, SimpleCommand } from '../../command/index.ts';
 import { rowOfName } from '../collections/namedRows.ts';
 import { movedAtOnceMax } from '../limits.ts';
@@ -15,25 +15,27 @@ const one: Answer = { kind: 'integer', value: 1 };
 export const needsStaging: Answer = { kind: 'notDone' };
 
 /** Moves a value from one cell to another: it is read first, and must be unchanged when it is written. */
-export function renameTask(command: CommandOf<'rename'>, level: number): MultiCellCommand {
+export function renameTask(command: CommandOf<'rename'>, level: number, mayStage: boolean): MultiCellCommand {
   return reading(
-    [readOfSource(command, level), { kind: 'exists', keys: [command.to] }],
-    () => renameTask(command, level),
+    [readOfSource(command, mayStage), { kind: 'exists', keys: [command.to] }],
+    () => renameTask(command, level, mayStage),
     ([found, target]) => {
       if (found?.kind === 'notDone') return needsStaging;
       if (!isFound(found)) return found ?? { kind: 'missing' };
       if (command.whenAbsent && isThere(target)) return { kind: 'notDone' };
       const deletion: SimpleCommand = { kind: 'delete', keys: [command.key] };
       const done = (version: number): Answer => ({ kind: 'ok', version });
-      return writing(command, level, found, command.whenAbsent, [deletion], done, () => renameTask(command, level));
+      return writing(command, level, found, command.whenAbsent, [deletion], done, () =>
+        renameTask(command, level, mayStage),
+      );
     },
   );
 }
 
-export function copyTask(command: CommandOf<'copy'>, level: number): MultiCellCommand {
+export function copyTask(command: CommandOf<'copy'>, level: number, mayStage: boolean): MultiCellCommand {
   return reading(
-    [readOfSource(command, level), { kind: 'exists', keys: [command.to] }],
-    () => copyTask(command, level),
+    [readOfSource(command, mayStage), { kind: 'exists', keys: [command.to] }],
+    () => copyTask(command, level, mayStage),
     ([found, target]) => {
       if (found?.kind === 'notDone') return needsStaging;
       if (!isFound(found)) return found?.kind === 'error' ? found : none;
@@ -45,14 +47,14 @@ export function copyTask(command: CommandOf<'copy'>, level: number): MultiCellCo
         !command.replaces,
         [],
         () => one,
-        () => copyTask(command, level),
+        () => copyTask(command, level, mayStage),
       );
     },
   );
 }
 
-function readOfSource({ key, to }: CommandOf<'rename' | 'copy'>, level: number): SimpleCommand {
-  if (level < levelFor.stagedCopies) return { kind: 'contents', key };
+function readOfSource({ key, to }: CommandOf<'rename' | 'copy'>, mayStage: boolean): SimpleCommand {
+  if (!mayStage) return { kind: 'contents', key };
 
   const countMax = Math.min(movedAtOnceMax.elements, Math.floor(movedAtOnceMax.keyBytes / (to.length + 1)));
   return { kind: 'smallContents', key, countMax };

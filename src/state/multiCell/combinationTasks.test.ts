@@ -19,7 +19,7 @@ function filledCell(): LoggedState {
 
 /** Executes each transaction of the plan in the one cell. */
 function runPlan(cell: LoggedState, command: Command, beforeStep: (step: MultiCellCommand) => void): Answer {
-  let next: Answer | MultiCellCommand = planMultiCell(command, levelFor.largeCollections)!;
+  let next: Answer | MultiCellCommand = planMultiCell(command, levelFor.largeCollections, () => false)!;
   while ('work' in next) {
     beforeStep(next);
     const executed = cell.run({ kind: 'transaction', ...next.work });

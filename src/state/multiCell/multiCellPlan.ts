@@ -1,3 +1,4 @@
+import type { Key } from '../../base/index.ts';
 import { type Answer, type Command, canSplit, isRead, type SimpleAnswer, type Work } from '../../command/index.ts';
 import { validateEntry } from '../validation.ts';
 import {
@@ -13,8 +14,15 @@ import { moveElementTask, popFirstTask } from './moveTasks.ts';
 import { longKeyCheck, type MultiCellCommand } from './multiCellCommand.ts';
 import { readGroupTask } from './streamTasks.ts';
 
-/** Undefined for a command that only a single cell can execute. `level` is the feature level of the system. */
-export function planMultiCell(request: Command, level: number): MultiCellCommand | undefined {
+/**
+ * Undefined for a command that only a single cell can execute. `level` is the feature level of the system. `mayStage`:
+ * whether a large collection may go page by page to a key.
+ */
+export function planMultiCell(
+  request: Command,
+  level: number,
+  mayStage: (to: Key) => boolean,
+): MultiCellCommand | undefined {
   switch (request.kind) {
     case 'transaction':
       // The attempt of a blocked client to move an element to another cell. Such a client is not registered.
@@ -34,9 +42,9 @@ export function planMultiCell(request: Command, level: number): MultiCellCommand
       return { work, isRead: false, answer: firstOf, conflict: notDone };
     }
     case 'rename':
-      return renameTask(request, level);
+      return renameTask(request, level, mayStage(request.to));
     case 'copy':
-      return copyTask(request, level);
+      return copyTask(request, level, mayStage(request.to));
     case 'combine':
     case 'combineScores':
       return combinationTask(request, ([, combined]) => combined!);

@@ -13,7 +13,7 @@ test('a span has the common prefix of its keys, and ends when it is not used', (
   ])
     spans.note(keys, 0);
 
-  expect(spans.ranges(1)).toEqual([prefixRange('q:'), { from: 'a', to: 'b\0' }]);
+  expect(spans.ranges(1)).toEqual([prefixRange('q:'), { from: 'a', to: 'b\x01' }]);
   expect(spans.ranges(scriptSpanKeptMs)).toEqual([]);
 });
 

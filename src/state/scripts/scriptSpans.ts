@@ -1,4 +1,4 @@
-import { type Key, keyAfter, prefixRange, type Range } from '../../base/index.ts';
+import { type Key, prefixRange, type Range } from '../../base/index.ts';
 import { keyBytesMax, scriptSpanKeptMs, scriptSpansMax } from '../limits.ts';
 
 interface Span {
@@ -39,7 +39,9 @@ export class ScriptSpans {
     }
 
     if (this.#spans.size >= scriptSpansMax) this.#removeHalf(nowMs);
-    const range = prefix === '' ? { from: first, to: keyAfter(last) } : prefixRange(prefix);
+
+    // A border directly behind the last key would separate it from its staging key (COL-9).
+    const range = prefix === '' ? { from: first, to: `${last}\x01` } : prefixRange(prefix);
     this.#spans.set(name, { range, usedMs: nowMs, fingerprint, variety: 0 });
   }
 
