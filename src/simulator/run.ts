@@ -32,6 +32,7 @@ import { RemoteClients } from './workloads/remoteClients.ts';
 import { ScriptClients } from './workloads/scriptClients.ts';
 import { dividesCells, Splits } from './workloads/splits.ts';
 import { StaleReaders } from './workloads/staleReaders.ts';
+import { TicketWorkers } from './workloads/ticketWorkers.ts';
 import { ChangeRecord, isWatched, WatchClients } from './workloads/watchClients.ts';
 import { Workload } from './workloads/workload.ts';
 
@@ -219,9 +220,9 @@ class Run {
 
     const clients = [this.#watchClients, staleReaders, this.#eventualWriters, this.#lockingClients, this.#apps];
     const pipelines = scenario.hasPipelines ? new PipelineClients(this.#subject, seed) : undefined;
-    this.#clients = [...clients, this.#loopInstances, this.#components, this.#scriptClients, pipelines].filter(
-      (one) => one !== undefined,
-    );
+    const tickets = scenario.hasScripts || scenario.hasPipelines ? new TicketWorkers(this.#subject, seed) : undefined;
+    const others = [this.#loopInstances, this.#components, this.#scriptClients, pipelines, tickets];
+    this.#clients = [...clients, ...others].filter((one) => one !== undefined);
   }
 
   /** The recorded steps, in order of time. */

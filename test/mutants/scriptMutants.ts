@@ -2,6 +2,15 @@ import type { Mutant } from './mutants.ts';
 
 const seeds = { scenario: 'scripts', firstSeed: 1, seeds: 20 };
 
+/** Few seeds catch it, because a checkpoint or a snapshot usually removes the trial first. */
+const keptTrial = {
+  about: 'The writes of an entry that another leader has replaced stay in its state (SCRIPT-9).',
+  file: 'state/scripts/keptTrials.ts',
+  find: 'kept.timeMs < timeMs)) this.revert();',
+  replace: 'kept.timeMs < timeMs)) this.clear();',
+  seeds: 150,
+};
+
 export const scriptMutants: readonly Mutant[] = [
   {
     name: 'the trial of a leader leaves a trace',
@@ -27,12 +36,6 @@ export const scriptMutants: readonly Mutant[] = [
     replace: 'this.isAborted = false;',
     ...seeds,
   },
-  {
-    name: 'a deposed leader keeps its trial',
-    about: 'The writes of an entry that another leader has replaced stay in its state (SCRIPT-9).',
-    file: 'state/scripts/keptTrials.ts',
-    find: 'kept.timeMs < timeMs)) this.revert();',
-    replace: 'kept.timeMs < timeMs)) this.clear();',
-    ...seeds,
-  },
+  { ...keptTrial, name: 'a deposed leader keeps its trial', scenario: 'scripts', firstSeed: 30 },
+  { ...keptTrial, name: 'a deposed leader keeps its trial beside pipelines', scenario: 'pipelines', firstSeed: 7 },
 ];
