@@ -139,7 +139,7 @@ export const storyMutants: readonly StoryMutant[] = [
     file: 'state/stateData.ts',
     find: ' && !isStagingKey(entry[0], this.level)',
     replace: '',
-    story: 'router/transactions/stagedCopy.test.ts',
+    story: 'state/collections/staging.test.ts',
   },
   {
     name: 'a library is replaced at once',

@@ -37,6 +37,21 @@ test.each([
   expect(staged().state.run(command)).toEqual(hiddenKey);
 });
 
+test('COL-9: no listing or count has a staging key', () => {
+  const { state } = staged();
+  state.run(push('other'));
+
+  const { rows } = state.run({
+    kind: 'range',
+    from: '',
+    rowsMax: 9,
+    bytesMax: 1_000,
+    isDown: false,
+    withValues: false,
+  });
+  expect([rows.map((row) => row.key), state.state.size.keys]).toEqual([['other'], 1]);
+});
+
 test('a collection that has expired when its transaction votes leaves no rows', () => {
   const { state, item } = staged();
 
