@@ -1,5 +1,5 @@
 import { failure, levelFor, type Result, success } from '../../base/index.ts';
-import { noKey, rightsOf } from '../access/accessCheck.ts';
+import { rightsOf } from '../access/accessCheck.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
@@ -41,7 +41,9 @@ const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>
 function changing(plan: Subcommand['plan']): Subcommand['plan'] {
   return (request, client, context) => {
     const mayChange = context.users === undefined || rightsOf(client, context.users)?.mayUseAllKeys;
-    return mayChange ? plan(request, client, context) : noKey;
+    return mayChange
+      ? plan(request, client, context)
+      : fail('NOPERM only a user with the right to all keys may change functions');
   };
 }
 
