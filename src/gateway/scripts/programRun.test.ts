@@ -19,7 +19,8 @@ const templates = `
   XADD @x 9000-* f N, XADD @x MAXLEN N 9000-* f N, XDEL @x N N, XTRIM @x MINID N, XTRIM @x MAXLEN ~ N, XTRIM @x MAXLEN 0,
   XRANGE @x N + COUNT C, XREVRANGE @x N - COUNT C, XREAD COUNT C STREAMS @x K N N, XGROUP CREATE @x g N MKSTREAM,
   XREADGROUP GROUP g a COUNT N STREAMS @x >, XREADGROUP GROUP g b COUNT C STREAMS @x 0, XACK @x g N N, XPENDING @x g,
-  XAUTOCLAIM @x g b 0 N COUNT C, XCLAIM @x g b 0 N N, XGROUP DELCONSUMER @x g a, XGROUP DESTROY @x g, XINFO GROUPS @x`
+  XAUTOCLAIM @x g b 0 N COUNT C, XCLAIM @x g b 0 N N, XGROUP DELCONSUMER @x g a, XGROUP DESTROY @x g, XINFO GROUPS @x,
+  HSETEX K PXAT 1 FIELDS 1 N N, HSETEX @h PXAT 4000000000000 FIELDS 1 N N, HGETEX @h PXAT 1 FIELDS 2 N N`
   .trim()
   .split(/,\s+/);
 const keys = [...'lshzxab'].map((name) => `@${name}`);
@@ -84,6 +85,12 @@ test('a script that has used other databases neither lists nor flushes their key
   const calls = lines.map((line) => JSON.stringify(line.split(' ')));
   expect(client.call(['EVAL', script, 0, ...calls])).toEqual(['OK', 'OK', 'OK', 'OK', ['a'], 1, 'OK']);
   expect(client.pipeline('SELECT 1', 'GET b')).toEqual(['OK', '1']);
+});
+
+test('a script over several cells may write a field that expires at once to a missing hash', () => {
+  const code = "redis.call('hsetex', 'a', 'ex', 0, 'fields', 1, 'f', 1) return redis.call('set', 'z', 1)";
+
+  expect(twoCells(6).client.pipeline(['EVAL', code, 2, 'a', 'z'], 'EXISTS a z')).toEqual(['OK', 1]);
 });
 
 test('COL-8: a script over several cells does not renew a field that another client has seen expire', () => {

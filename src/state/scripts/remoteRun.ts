@@ -236,7 +236,9 @@ function rowOfKey(key: Key): RowAnswer {
 
 function commandsOf({ writes, elements }: Intended, level: number, nowMs: number): SimpleCommand[] {
   const rows = new Map(writes.map(({ key }) => [key, [] as IntendedElement[]]));
-  for (const element of elements) rows.get(element.owner)!.push(element);
+  // A field that expires at once leaves a missing hash missing, so its rows have no write.
+  for (const element of elements) rows.get(element.owner)?.push(element);
+
   return writes.flatMap(({ key, value, kind, expiresAtMs }): SimpleCommand[] => {
     const write = { kind: 'writeStored', key, value, of: kind, expiresAtMs } as const;
     return kind === 'plain'
