@@ -35,3 +35,13 @@ export function printableJson(value: unknown, indent = 0): string {
 export function timeText(atMs: number): string {
   return `${new Date(atMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
+
+const shownBorderLengthMax = 60;
+
+/** The keys of a cell. A border may have 1,024 bytes, and `--json` has all of them. */
+export function keyRange(from: string, to: string | null | undefined): string {
+  const shown = (border: string): string =>
+    border.length > shownBorderLengthMax ? `${border.slice(0, shownBorderLengthMax)}…` : border;
+
+  return `${shown(from || 'lowest')} .. ${shown(to ?? 'highest')}`;
+}

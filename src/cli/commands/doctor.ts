@@ -4,7 +4,7 @@ import { nameOfPeer } from '../../membership/index.ts';
 import { seatFolder, seatsIn } from '../../peer/folder/index.ts';
 import type { examineFolder, FolderReport } from '../../peer/process/index.ts';
 import { Exit } from '../exit.ts';
-import { counted, size, table } from '../format.ts';
+import { counted, keyRange, size, table } from '../format.ts';
 
 interface DoctorFlags {
   readonly json?: boolean;
@@ -76,7 +76,7 @@ function cellsTable({ cells }: FolderReport): string {
   if (cells.length === 0) return 'The peer has no cell.';
   const rows = cells.map(({ checkpoint, from, to, isReserved, epoch, end, members, keys, bytes, damagedRows }) => [
     checkpoint.config.cell,
-    isReserved ? 'records of the system' : `${from || 'lowest'} .. ${to ?? 'highest'}`,
+    isReserved ? 'records of the system' : keyRange(from, to),
     String(epoch),
     damagedRows > 0 ? 'damaged' : checkpoint.status,
     String(checkpoint.index),

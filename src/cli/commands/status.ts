@@ -7,7 +7,7 @@ import {
   severityLabels,
   textOfCondition,
 } from '../../httpApi/index.ts';
-import { size, table } from '../format.ts';
+import { keyRange, size, table } from '../format.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { majorityAdvice } from '../silence.ts';
 import { healthOf } from '../systemHealth.ts';
@@ -132,9 +132,7 @@ function stateText({ status, isReplaced, isWithoutData, isExpelled }: PeerReport
 function cellsTable(report: StatusReport): string {
   const rows = allCells(report).map((cell) => [
     cell.cell,
-    cell === report.reservedCell
-      ? 'records of the system'
-      : (cell.databaseRange ?? `${cell.from === '' ? 'lowest' : cell.from} .. ${cell.to ?? 'highest'}`),
+    cell === report.reservedCell ? 'records of the system' : (cell.databaseRange ?? keyRange(cell.from, cell.to)),
     String(cell.epoch),
     cell.leader === '' ? 'none' : cell.leader,
     `${cell.members.length} of ${cell.replicas}`,
