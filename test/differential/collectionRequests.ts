@@ -123,7 +123,7 @@ function expiringFields({ one, int, maybe, either, name, key: keyOf }: Words): R
   const single = either(
     () =>
       `${one(`HEXPIREAT KEY ${seconds()}|HPEXPIREAT KEY ${seconds()}001`)} ${maybe(one('NX|XX|GT|LT'))} ${fields()}`,
-    () => `HEXPIREAT KEY ${seconds()} ${maybe(one('NX|GT'))} ${fields()} ${one('XX|LT|FIELDS|other')}`,
+    () => `HEXPIREAT KEY ${seconds()} ${fields()} ${one('NX|XX|GT|LT')}`,
     () => `${one('HEXPIRETIME|HPEXPIRETIME|HPERSIST|HGETDEL')} KEY ${fields()}`,
     () => `HGETEX KEY ${one(`|PERSIST|${time()}`)} ${fields()}`,
     () =>
