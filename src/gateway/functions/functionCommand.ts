@@ -96,7 +96,12 @@ function planRestore(request: Request, client: Client, context: CommandContext):
   const added = librariesOfPayload(request.copy(2));
   if (!added.ok) return fail(added.error);
 
-  const edit: Edit = (present) => withLibraries(policy === 'flush' ? [] : present, added.value, policy === 'replace');
+  const edit: Edit = (present) => {
+    const all = withLibraries(policy === 'flush' ? [] : present, added.value, policy === 'replace');
+    // Redis quotes the name of a library only for FUNCTION LOAD.
+    return all.ok ? all : failure(all.error.replaceAll("'", ''));
+  };
+
   return planChange(edit, client, context);
 }
 

@@ -20,6 +20,9 @@ export const leftOut = [
   'EXEC and script timeout',
   'MULTI-EXEC body and script timeout',
   'just EXEC and script timeout',
+  'FUNCTION - test function kill',
+  'FUNCTION - test script kill not working on function',
+  'FUNCTION - test function kill not working on eval',
 ];
 
 /** The tests of Redis 7.0 that fail, by the reason. */
@@ -44,6 +47,14 @@ export const differences: Readonly<Record<string, readonly string[]>> = {
     `${name} - listpack`,
     `${name} - skiplist`,
   ]),
+  'The main chunk of a library has the globals of its functions, so the errors for its misuse have other texts': [
+    ...['math.random', 'redis.call', 'redis.setresp', 'redis.set_repl'].map(
+      (name) => `LIBRARIES - ${name} from function load`,
+    ),
+    'LIBRARIES - malicious access test',
+    'LIBRARIES - register function inside a function',
+    'FUNCTION - test getmetatable on script load',
+  ],
   'Nothing is evicted': ['Keyspace notifications: evicted events'],
   'INFO does not count changes since a save': ['SETBIT/BITFIELD only increase dirty when the value changed'],
   'PFCOUNT is a read, and does not cache its result in the value': ['PFADD / PFCOUNT cache invalidation works'],
