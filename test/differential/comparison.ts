@@ -95,13 +95,16 @@ export class Comparison {
   async expectEqualData(): Promise<void> {
     const ours = new Redis(this.ports[0]!, '127.0.0.1');
     const theirs = this.#redis.client;
+    // After a trim Redis 8 estimates `entries-read` of a group anew, while Redis 7 and Selfman count on.
+    const hasReadCounts = this.#redis === this.#servers.debian;
+
     try {
       const keys = (await theirs.keysBuffer('*')).sort(Buffer.compare);
       expectEqual((await ours.keysBuffer('*')).sort(Buffer.compare).map(String), keys.map(String), () => 'the keys');
 
       for (const key of keys) {
         const read = async (client: Redis) => [
-          await contentsOf(client, key),
+          await contentsOf(client, key, hasReadCounts),
           await client.pexpiretime(key),
           await fieldExpiriesOf(client, key),
         ];

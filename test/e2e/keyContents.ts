@@ -1,7 +1,7 @@
 import type { Redis } from 'ioredis';
 
 /** The type and the whole value of a key, in a form that is the same for all servers. Bytes are Latin-1 text. */
-export async function contentsOf(client: Redis, key: string | Buffer): Promise<unknown> {
+export async function contentsOf(client: Redis, key: string | Buffer, hasReadCounts = true): Promise<unknown> {
   const type = await client.type(key);
   const read = async (command: string, ...words: (string | number)[]) =>
     plain(await client.callBuffer(command, key, ...words)) as string[];
@@ -15,7 +15,7 @@ export async function contentsOf(client: Redis, key: string | Buffer): Promise<u
       zset: members.map(([member, score]) => [member, String(Number(String(score).replace('inf', 'Infinity')))]),
     };
   }
-  return type === 'stream' ? streamOf(client, key) : type;
+  return type === 'stream' ? streamOf(client, key, hasReadCounts) : type;
 }
 
 /** The expiry of each field of a hash, in the order of the names. */
@@ -26,10 +26,10 @@ export async function fieldExpiriesOf(client: Redis, key: string | Buffer): Prom
   return client.call('HPEXPIRETIME', [key, 'FIELDS', names.length, ...names]);
 }
 
-async function streamOf(client: Redis, key: string | Buffer): Promise<unknown> {
+async function streamOf(client: Redis, key: string | Buffer, hasReadCounts: boolean): Promise<unknown> {
   const info = pick(plain(await client.callBuffer('XINFO', 'STREAM', key, 'FULL', 'COUNT', 0)));
   const groups = (info.groups as unknown[]).map(pick).map((group) => ({
-    ...selectFields(group, 'name', 'last-delivered-id', 'entries-read'),
+    ...selectFields(group, 'name', 'last-delivered-id', ...(hasReadCounts ? ['entries-read'] : [])),
     pending: (group.pending as unknown[][]).map(([id, consumer, , deliveries]) => [id, consumer, deliveries]),
     consumers: (group.consumers as unknown[]).map((consumer) => selectFields(pick(consumer), 'name', 'pel-count')),
   }));
