@@ -162,7 +162,7 @@ export const mutants: readonly Mutant[] = [
     name: 'a split without what memory holds',
     about: 'The upper part of a split begins with what the last checkpoint had of it (CELL-14).',
     file: 'state/storage/table.ts',
-    find: '    for (const [key, value] of this.#changes.takeFrom(from)) latest.set(key, value);',
+    find: '    for (const { key, value } of this.#changes.takeFrom(from)) latest.set(key, value);',
     replace: '    this.#changes.takeFrom(from);',
     scenario: 'cells',
     firstSeed: 1,
