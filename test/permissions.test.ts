@@ -34,6 +34,8 @@ const users: readonly TestUser[] = [
 ];
 /** In the name and the value of a key of others, and in a bound of a cell. No response to a limited user may have it. */
 const marker = 'classified';
+const library = `#!lua name=roles
+redis.register_function{ function_name = 'f', callback = function() return 1 end, flags = { 'no-writes' } }`;
 const data = mkdtempSync(join(tmpdir(), 'selfman-permissions-'));
 const wait = { timeout: hangMs };
 let peer: Peer;
@@ -182,6 +184,7 @@ describe.each(users)('user $name', (user) => {
     for (const { name, words, role, needsAllKeys } of redisRequests) {
       for (const key of words.includes('K') ? [`shop:${name}`, `other:${name}`] : ['']) {
         if (user.isLimited && key === '') await redis(ownLogin, ['SET', `${marker}:1`, marker]);
+        if (name.startsWith('fcall')) await redis(ownLogin, ['FUNCTION', 'LOAD', 'REPLACE', library]);
         const request = words.map((word) => word.replace(/^K(?=[2z]?$)/, key).replace('USER', user.name));
         const [reply] = await redis(login, request);
         const isAlways = ['auth', 'hello', 'quit', 'reset'].includes(name) || name === 'ping';
@@ -192,7 +195,9 @@ describe.each(users)('user $name', (user) => {
               ? expect.stringContaining(`user ${user.name} has no permission to run the '${name}' command`)
               : `-NOPERM User ${user.name} has no permissions to run the '${name}' command`
             : lacksKeys
-              ? '-NOPERM No permissions to access a key'
+              ? name.startsWith('function')
+                ? '-NOPERM only a user with the right to all keys may change functions'
+                : '-NOPERM No permissions to access a key'
               : name === 'selfman|outcome'
                 ? expect.stringMatching(/^-ERR invalid id .* that this user got$/)
                 : expect.not.stringMatching(/^-(NOPERM|NOAUTH|ERR (wrong number|syntax|unknown))/);

@@ -138,7 +138,7 @@ test('commands that need a single cell are refused with a reason, and have no ef
   const refused = ask(subject, multi(put('a', '1'), { kind: 'rename', key: 'a', to: 'z', whenAbsent: false }));
   expect(refused).toMatchObject({ kind: 'refused', reason: expect.stringContaining('in several cells') });
   expect(ask(subject, multi(put('a', '1'), { kind: 'clear' }))).toMatchObject({ kind: 'refused' });
-  const tooLong = ask(subject, putMany({ a: '1', ['z'.repeat(1025)]: '1' }));
+  const tooLong = ask(subject, putMany({ a: '1', ['z'.repeat(70_000)]: '1' }));
   expect(answerOf(tooLong)).toMatchObject({ kind: 'error', problem: 'tooLarge' });
   expect(valuesOf(subject, 'a')).toEqual([null]);
 });

@@ -66,7 +66,7 @@ test('streams keep their groups through a split, a backup and an export', async 
     expect(await describeAll(keys)).toBe(before);
     expect(await store.ttl('void')).toBeGreaterThan(800);
   }
-  expect(readFileSync(join(processes.folder, 'all.backup'), 'latin1')).toMatch(/^selfman backup 4\n/);
+  expect(readFileSync(join(processes.folder, 'all.backup'), 'latin1')).toMatch(/^selfman backup 5\n/);
 });
 
 test('the typed client refuses a stream', async () => {
