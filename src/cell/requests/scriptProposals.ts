@@ -7,7 +7,8 @@ import type { LogClock } from '../consensus/logClock.ts';
 /** Has the state run the scripts of the next entry, and tells it what the entries in flight write. */
 export class ScriptProposals {
   readonly #state: CellState;
-  readonly #writes = new WeakMap<Entry, WrittenKeys>();
+  /** Of the entries in flight. Each holds a whole trial, so it must not stay as long as its entry does. */
+  #writes = new Map<Entry, WrittenKeys>();
   /** The applied index at which the first waiting script could not run. Only the next entry can change that. */
   #stuckAt = -1;
   /** The clock of the ballot in which scripts last ran. */
@@ -32,16 +33,14 @@ export class ScriptProposals {
     const { index } = this.#state.applied;
     if (this.#stuckAt === index && log.end > index) return undefined;
 
-    const inFlight: WrittenKeys[] = [];
+    const writes = new Map<Entry, WrittenKeys>();
     for (let i = index + 1; i <= log.end; i++) {
       const entry = log.get(i);
-      if (entry.kind !== 'batch') continue;
-      const written = this.#writes.get(entry) ?? WrittenKeys.of(entry.batch);
-      this.#writes.set(entry, written);
-      inFlight.push(written);
+      if (entry.kind === 'batch') writes.set(entry, this.#writes.get(entry) ?? WrittenKeys.of(entry.batch));
     }
+    this.#writes = writes;
 
-    const drafted = this.#state.draftEntry({ timeMs, groups, inFlight });
+    const drafted = this.#state.draftEntry({ timeMs, groups, inFlight: [...writes.values()] });
     const isWhole = drafted.groups.length === groups.length && drafted.rest === undefined;
     this.#stuckAt = isWhole ? -1 : index;
     return drafted;
