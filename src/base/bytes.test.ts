@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { bytesOfText, textOfBytes } from './bytes.ts';
+import { bytesEqual, bytesOfText, textOfBytes } from './bytes.ts';
 
 const alphabet = ['a', 'é', '漢', '😀', '\0', '�'];
 
@@ -25,4 +25,13 @@ test('each invalid byte becomes U+FFFD, and the valid bytes around it are decode
 test('a text keeps its byte order mark, and has one U+FFFD for each byte of a truncated sequence', () => {
   expect(textOfBytes(Uint8Array.of(0xef, 0xbb, 0xbf, 0x61))).toBe('\ufeffa');
   expect(textOfBytes(Uint8Array.of(0xf0, 0x9f, 0x98, 0x61))).toBe('\ufffd\ufffd\ufffda');
+});
+
+test.each([0, 1, 512, 1_023, 1_024, 1_026])('long arrays that differ only at %i are not equal', (at) => {
+  const one = new Uint8Array(1_028).fill(7).subarray(1);
+  const other = one.slice();
+  expect(bytesEqual(one, other)).toBe(true);
+
+  other[at] = 8;
+  expect(bytesEqual(one, other)).toBe(false);
 });

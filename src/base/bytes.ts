@@ -47,8 +47,23 @@ export function concatBytes(parts: readonly Bytes[]): Bytes {
 
 export function bytesEqual(a: Bytes, b: Bytes): boolean {
   if (a.length !== b.length) return false;
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+
+  const start = a.length < wordwiseMin ? 0 : equalWordsEnd(a, b);
+  for (let i = start; i < a.length; i++) if (a[i] !== b[i]) return false;
   return true;
+}
+
+/** From this length on, two views cost less than they save. */
+const wordwiseMin = 1024;
+
+function equalWordsEnd(a: Bytes, b: Bytes): number {
+  const one = new DataView(a.buffer, a.byteOffset, a.length);
+  const other = new DataView(b.buffer, b.byteOffset, b.length);
+  const last = a.length - 4;
+
+  let at = 0;
+  while (at <= last && one.getInt32(at, true) === other.getInt32(at, true)) at += 4;
+  return at;
 }
 
 /** The UTF-8 bytes of a text. Lone surrogates become U+FFFD. */

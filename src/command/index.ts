@@ -105,6 +105,7 @@ export { splitMessage } from './splitMessage.ts';
 export type { ConsumerInfo, GroupInfo, PendingEntry, StreamEntry, StreamResult } from './streams/streamAnswer.ts';
 export type { StreamEdit, StreamQuery, StreamSource, StreamTrim } from './streams/streamCommand.ts';
 export {
+  firstIdAt,
   highestId,
   idAfter,
   idBefore,

@@ -20,6 +20,11 @@ export function idOf(ms: bigint, sequence: bigint): StreamId {
   return idOfWords(Number(ms >> 32n), Number(ms & wordMax), Number(sequence >> 32n), Number(sequence & wordMax));
 }
 
+/** The first id of a millisecond. */
+export function firstIdAt(timeMs: number): StreamId {
+  return idOfWords(timeMs / 2 ** 32, timeMs, 0, 0);
+}
+
 export function msOfId(id: StreamId): bigint {
   return partAt(id, 0);
 }
@@ -30,7 +35,7 @@ export function sequenceOfId(id: StreamId): bigint {
 
 /** The id as Redis writes it: `ms-sequence`. */
 export function textOfId(id: StreamId): string {
-  return `${partAt(id, 0)}-${partAt(id, 8)}`;
+  return `${printedPartAt(id, 0)}-${printedPartAt(id, 8)}`;
 }
 
 /** Parses `ms-sequence`, or `ms` with the given sequence number. Undefined for anything else. */
@@ -53,6 +58,9 @@ export function idBefore(id: StreamId): StreamId | undefined {
 }
 
 function step(id: StreamId, by: 1 | -1, overflowing: string, wrapped: string): StreamId | undefined {
+  const low = wordAt(id, 12) + by;
+  if (low >= 0 && low < 2 ** 32) return idOfWords(wordAt(id, 0), wordAt(id, 4), wordAt(id, 8), low);
+
   let at = streamIdBytes - 1;
   while (id[at] === overflowing) at--;
   if (at < 0) return undefined;
@@ -72,6 +80,12 @@ function idOfWords(msHigh: number, msLow: number, sequenceHigh: number, sequence
 
 function partAt(id: StreamId, at: number): bigint {
   return (BigInt(wordAt(id, at)) << 32n) | BigInt(wordAt(id, at + 4));
+}
+
+/** Numbers are faster, where they are exact. */
+function printedPartAt(id: StreamId, at: number): number | bigint {
+  const part = wordAt(id, at) * 2 ** 32 + wordAt(id, at + 4);
+  return Number.isSafeInteger(part) ? part : partAt(id, at);
 }
 
 function wordAt(id: StreamId, at: number): number {

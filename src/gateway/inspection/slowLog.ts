@@ -44,16 +44,15 @@ export class SlowLog {
     if (this.thresholdMicros < 0 || micros < this.thresholdMicros) return;
 
     this.#lastId = Math.max(this.#lastId + 1, Math.floor(1_000 * this.#clock.wallMs()));
-    const entry = { ...excerpt, id: this.#lastId, micros, address: remote, clientName: name };
-    if (this.thresholdMicros >= slowFastMicrosMax && this.#sharesWait(entry)) return;
+    if (this.thresholdMicros >= slowFastMicrosMax && this.#sharesWait(excerpt, remote, this.#lastId - micros / 2))
+      return;
 
-    this.#entries.push(entry);
+    this.#entries.push({ ...excerpt, id: this.#lastId, micros, address: remote, clientName: name });
     this.#trim();
   }
 
   /** The commands of a pipeline wait together. One of each kind stands for them, so that they push out no others. */
-  #sharesWait({ id, micros, address, words }: SlowEntry): boolean {
-    const halfwayMicros = id - micros / 2;
+  #sharesWait({ words }: CommandExcerpt, address: string, halfwayMicros: number): boolean {
     const isAlike = (other: SlowEntry): boolean => other.address === address && other.words[0] === words[0];
     const nearest = this.#entries.findLast((other) => other.id < halfwayMicros || isAlike(other));
     return nearest !== undefined && nearest.id >= halfwayMicros;

@@ -1,5 +1,5 @@
 import { allocate, type Bytes, type Key } from '../../base/index.ts';
-import { wordBytesMax } from '../limits.ts';
+import { textBytesMax, wordBytesMax } from '../limits.ts';
 import { excerptOf, Request } from './request.ts';
 
 /** A request of byte strings, as a script makes it. Its keys stay the same strings, whose hashes are known already. */
@@ -47,6 +47,11 @@ export class WordRequest extends Request {
 
   override excerpt(index: number, bytesMax: number): Key {
     return excerptOf(this.key(index).slice(0, bytesMax), this.key(index).length - bytesMax);
+  }
+
+  override text(index: number): string {
+    const word = this.key(index);
+    return word.length <= textBytesMax && isAscii(word) ? word : super.text(index);
   }
 
   override word(index: number): string {

@@ -50,7 +50,7 @@ export function call(site: Site, callee: Value, ...args: Value[]): Results {
   run.sites[depth] = site;
   run.depth = depth + 1;
 
-  let results = callee(...args);
+  let results = invoke(callee, args);
   while (results === deferred) {
     const [next, ...rest] = deferred.splice(0) as [LuaFunction, ...Value[]];
     charge(30 + rest.length);
@@ -60,6 +60,22 @@ export function call(site: Site, callee: Value, ...args: Value[]): Results {
 
   run.depth = depth;
   return results;
+}
+
+/** A call with a spread takes several times as long. */
+function invoke(callee: LuaFunction, args: readonly Value[]): Results {
+  switch (args.length) {
+    case 1:
+      return callee(args[0]);
+    case 2:
+      return callee(args[0], args[1]);
+    case 3:
+      return callee(args[0], args[1], args[2]);
+    case 4:
+      return callee(args[0], args[1], args[2], args[3]);
+    default:
+      return callee(...args);
+  }
 }
 
 /** Returns the results of `return f(...)`. In a deep stack it leaves the call to the `call` below. */

@@ -31,20 +31,20 @@ export class DeletedRanges {
 
   /** There is no key from `from` (included) to `to` (excluded). */
   found(from: Key, to: Key | undefined): void {
-    let begin = from;
     let end = to ?? endOfKeys;
-    if (begin >= end) return;
+    if (from >= end) return;
 
     for (;;) {
       const other = this.#ends.floor(end);
-      if (other === undefined || other[1] < begin) break;
-      this.#ends.delete(other[0]);
-      if (other[0] < begin) begin = other[0];
+      if (other === undefined || other[1] < from) break;
       if (other[1] > end) end = other[1];
+      if (other[0] <= from) return this.#ends.set(other[0], end);
+
+      this.#ends.delete(other[0]);
     }
 
     if (this.#ends.size >= rememberedGapsMax) this.#ends.clear();
-    this.#ends.set(begin, end);
+    this.#ends.set(from, end);
   }
 
   onInsert(key: Key): void {
@@ -54,8 +54,8 @@ export class DeletedRanges {
     if (gap === undefined || gap[1] <= key) return;
 
     const [begin, end] = gap;
-    this.#ends.delete(begin);
     if (begin < key) this.#ends.set(begin, key);
+    else this.#ends.delete(begin);
     if (`${key}\0` < end) this.#ends.set(`${key}\0`, end);
     if (this.#ends.size > rememberedGapsMax) this.#ends.clear();
   }

@@ -1,9 +1,9 @@
 import {
   type CommandOf,
+  firstIdAt,
   highestId,
   idAfter,
   idBefore,
-  idOf,
   lowestId,
   msOfId,
   type SimpleAnswer,
@@ -81,7 +81,7 @@ function add(data: StateData, stream: Stream, does: EditOf<'add'>): SimpleAnswer
 function chooseId({ id, idFrom }: EditOf<'add'>, nextId: StreamId, timeMs: number): StreamId {
   if (idFrom === 'given') return id;
   if (idFrom === 'sequence') return msOfId(id) === msOfId(nextId) ? nextId : id;
-  const now = idOf(BigInt(Math.floor(timeMs)), 0n);
+  const now = firstIdAt(Math.floor(timeMs));
   return now > nextId ? now : nextId;
 }
 
