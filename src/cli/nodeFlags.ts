@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { growYoungHeapUnderLoad } from '../network/index.ts';
 
@@ -15,6 +16,14 @@ export const nodeFlags: readonly string[] = ['--max-semi-space-size=64'];
  */
 export function compileAtFirstCall(): void {
   setFlagsFromString('--always-sparkplug');
+}
+
+/** V8 has this many helper threads, whatever the machine. */
+const helperThreads = 4;
+
+/** Collects the young generation in one thread on a small machine, where the helpers only wait for each other. */
+export function collectYoungAlone(): void {
+  if (availableParallelism() < helperThreads) setFlagsFromString('--no-parallel-scavenge');
 }
 
 const smallHeapBytes = 64 * 1024 * 1024;

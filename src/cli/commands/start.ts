@@ -9,7 +9,7 @@ import type { Restart } from '../maintenance/launch.ts';
 import { Launcher } from '../maintenance/launcher.ts';
 import { becomeLeanLauncher } from '../maintenance/leanLauncher.ts';
 import { ParentProcess } from '../maintenance/parentProcess.ts';
-import { compileAtFirstCall, growHeapUnderLoad, holdYoungHeap, releaseHeap } from '../nodeFlags.ts';
+import { collectYoungAlone, compileAtFirstCall, growHeapUnderLoad, holdYoungHeap, releaseHeap } from '../nodeFlags.ts';
 
 export interface StartFlags extends RememberedOptions {
   /** Missing if the peer in the folder is started again. */
@@ -104,6 +104,7 @@ async function runPeer(flags: StartFlags, parent: ParentProcess): Promise<Restar
 
   compileAtFirstCall();
   growHeapUnderLoad();
+  collectYoungAlone();
   parent.startHeartbeats();
 
   const restarting = new Promise<Restart>((resolve) => {
