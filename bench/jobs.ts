@@ -13,7 +13,9 @@ import { startPostgres } from './wiki/postgres.mjs';
 
 const jobs = 5_000;
 const backlogJobs = 200_000;
-const rounds = 3;
+const defaultRounds = 3;
+/** Enough for several checkpoints. */
+const cpuRounds = 8;
 const warmUpRounds = 2;
 const released = '36fe1ad8';
 const cpuRatioMax = 0.5;
@@ -23,6 +25,7 @@ interface Comparison {
   readonly beside: string;
   /** The phases to show, each with the lowest ratio that is wanted, if there is one. */
   readonly goals: Readonly<Record<string, number | undefined>>;
+  readonly rounds?: number;
   runOurs(): Promise<Phases>;
   runOther(): Promise<Phases>;
 }
@@ -37,8 +40,9 @@ const { runPgBoss } = await import('./jobs/pgBoss.ts');
 const rows: (string | number)[][] = [];
 const goals: object[] = [];
 
-/** Returns our CPU time for all phases of a job, divided by the other's. */
-async function compare({ title, beside, goals: ratiosMin, runOurs, runOther }: Comparison): Promise<number> {
+/** Returns our CPU time for all measured rounds, divided by the other's. */
+async function compare(comparison: Comparison): Promise<number> {
+  const { title, beside, goals: ratiosMin, rounds = defaultRounds, runOurs, runOther } = comparison;
   const all: { ours: Phases; other: Phases }[] = [];
   while (all.length < warmUpRounds + rounds) all.push({ ours: await runOurs(), other: await runOther() });
   const measured = all.slice(warmUpRounds);
@@ -60,8 +64,9 @@ async function compare({ title, beside, goals: ratiosMin, runOurs, runOther }: C
     });
   }
 
-  const cpuOf = (phases: Phases): number => Object.values(phases).reduce((sum, { cpuMicros }) => sum + cpuMicros, 0);
-  return Number(median(measured.map(({ ours, other }) => cpuOf(ours) / cpuOf(other))).toFixed(2));
+  const cpuOf = (side: 'ours' | 'other'): number =>
+    measured.flatMap((round) => Object.values(round[side])).reduce((sum, { cpuMicros }) => sum + cpuMicros, 0);
+  return Number((cpuOf('ours') / cpuOf('other')).toFixed(2));
 }
 
 function cellsOf(phases: readonly Phase[]): number[] {
@@ -91,6 +96,7 @@ async function compareWithReleased(selfman: Server, old: Server): Promise<void> 
   const figure = await compare({
     title: 'BullMQ',
     beside: released,
+    rounds: cpuRounds,
     goals: { adding: undefined, working: undefined },
     runOurs: () => runBullmq(selfman, 'short', jobs),
     runOther: () => runBullmq(old, 'short', jobs),
@@ -160,7 +166,8 @@ const method =
   'The clients share the machine, and connect to a peer that does not lead at the start. ' +
   'BullMQ adds jobs in bulks of 50, and one worker runs 50 at once. Sidekiq has 25 threads. ' +
   `A round has ${jobs.toLocaleString('en')} empty jobs with 100 bytes of data. ` +
-  `Medians of ${rounds} rounds, after ${warmUpRounds} in which the peers compile their code. CPU is that of the servers.`;
+  `Medians of ${defaultRounds} rounds, after ${warmUpRounds} in which the peers compile their code. CPU is that of the servers. ` +
+  `Beside ${released} there are ${cpuRounds} rounds, and the ratio of CPU is that of their sums.`;
 
 try {
   const oldFolder = join(folder, released);
