@@ -34,6 +34,7 @@ export class CounterState implements CellState {
   readonly loadSampler = new LoadSampler();
   isDamaged = false;
   pendingBytes = 0;
+  readonly unflushedBytes = 0;
   executed = new Set<string>();
 
   constructor(storage: RowReader, cell: string, onApply: (position: LogPosition, bytes: Uint8Array) => void) {
@@ -164,6 +165,8 @@ export class CounterState implements CellState {
   #row(): Uint8Array {
     return encode(row, { ...this.applied, timeMs: this.timeMs, executed: [...this.executed] });
   }
+
+  flushSome(): void {}
 
   committed(): void {
     // The whole state is in memory, so there is nothing to discard.

@@ -137,8 +137,10 @@ export const scrubAsksMax = 20;
 export const scrubPinnedMsMax = 60_000;
 /** Pause before the next attempt, after a round was aborted or needs new pins. */
 export const scrubAgainMs = 10_000;
-/** A checkpoint is due when the rows changed since the last one reach this size. */
+/** A checkpoint is due when the rows changed since the last one reach this size, without those of resident collections. */
 export const checkpointBytes = 8 * 1024 * 1024;
+/** Before a checkpoint, each turn prepares changes of resident collections with this share of that size. */
+export const flushedShare = 1 / 8;
 /**
  * A checkpoint is also due when this many times `checkpointBytes` was journaled. That happens if other cells of the
  * peer write much, or if the same few rows change again and again: those are written only once, and are in memory

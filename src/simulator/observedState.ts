@@ -191,14 +191,15 @@ export function observed(state: CellState, cell: string, peer: string, log: Appl
     get pendingBytes() {
       return state.pendingBytes;
     },
+    get unflushedBytes() {
+      return state.unflushedBytes;
+    },
     ...methods,
     changes: (request) => state.changes(request),
     read: (command, nowMs, waitedMs) => state.read(command, nowMs, waitedMs),
     find: (request, clock) => state.find(request, clock),
     ...countingOf(state),
     ...storingOf(state),
-    isDecidedUpTo: (timeMs) => state.isDecidedUpTo(timeMs),
-    overdue: (nowMs) => state.overdue(nowMs),
   };
 }
 
@@ -214,6 +215,9 @@ function storingOf(
   | 'isLocked'
   | 'whenSettled'
   | 'nextExpiryMs'
+  | 'isDecidedUpTo'
+  | 'overdue'
+  | 'flushSome'
   | 'freeze'
   | 'committed'
   | 'load'
@@ -227,6 +231,9 @@ function storingOf(
     isLocked: (command) => state.isLocked(command),
     whenSettled: (run) => state.whenSettled(run),
     nextExpiryMs: () => state.nextExpiryMs(),
+    isDecidedUpTo: (timeMs) => state.isDecidedUpTo(timeMs),
+    overdue: (nowMs) => state.overdue(nowMs),
+    flushSome: (bytesMin) => state.flushSome(bytesMin),
     freeze: () => state.freeze(),
     committed: () => state.committed(),
     load: (range) => state.load(range),

@@ -150,6 +150,10 @@ export interface CellState {
 
   /** Bytes of memory used by changes since the last checkpoint, including those being committed. */
   readonly pendingBytes: number;
+  /** The part of those changes that lies in resident collections, where it takes no more memory than stored rows. */
+  readonly unflushedBytes: number;
+  /** Does the work that `freeze` would have with at least `bytesMin` of them. */
+  flushSome(bytesMin: number): void;
   /**
    * Freezes the changes since the last freeze and returns them as rows for `Storage.commit` (undefined deletes).
    * `applied` is among them, so state, position and sessions form one atomic checkpoint. Reads still see the frozen

@@ -205,6 +205,9 @@ export const missingKeyBytesMax = 256;
 export const residentRowsMax = 256;
 export const residentBytesMax = 256 * 1024;
 export const residentOverheadBytes = 256;
+/** A list or a stream stays up to this many rows, and this share of a row cache. */
+export const residentQueueRowsMax = 16_384;
+export const residentQueueShareMax = 1 / 4;
 /** A collection is loaded whole up to this many elements, by a scan or by a lookup that fails, and up to this size. */
 export const loadedByScanMax = 64;
 export const loadedByMissMax = 16;

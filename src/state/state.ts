@@ -190,6 +190,14 @@ class State implements CellState {
     return this.#data.pendingBytes;
   }
 
+  get unflushedBytes(): number {
+    return this.#data.elements.unflushedBytes;
+  }
+
+  flushSome(bytesMin: number): void {
+    this.#data.elements.flushSome(bytesMin);
+  }
+
   apply(position: LogPosition, bytes: Bytes): readonly AppliedGroup[] {
     this.#moveTo(position);
     if (this.isDamaged) return [];

@@ -5,6 +5,7 @@ import type { Acceptor } from '../consensus/acceptor.ts';
 import { reachFailpoint } from '../failpoints.ts';
 import { checkpointKey, checkpointRow } from '../journalRecords.ts';
 import {
+  flushedShare,
   journalTimes,
   largeRemovalBytes,
   logCheckMs,
@@ -135,6 +136,7 @@ export class Checkpointer {
   maybe(): boolean {
     this.#peakBytes = Math.max(this.#peakBytes, this.#state.size.bytes);
     if (this.#isUnderWay || this.#state.isDamaged || !this.#acceptor.isSettled || !this.#isDue) return true;
+    if (this.#prepare()) return true;
 
     this.#removedBytes = this.#deletedBytes;
     this.#peakBytes = 0;
@@ -146,13 +148,32 @@ export class Checkpointer {
     return true;
   }
 
+  /** Spreads the pause for the changes of resident collections over several turns. Returns false if none is needed. */
+  #prepare(): boolean {
+    const { checkpointBytes } = this.#context.policy;
+    const sliceBytes = flushedShare * checkpointBytes;
+    const isLate = this.#journaledBytes > (journalTimes + 1) * checkpointBytes;
+    if (this.#isWanted || isLate || this.#state.unflushedBytes <= sliceBytes) return false;
+
+    this.#state.flushSome(sliceBytes);
+    this.#context.flushLater();
+    return true;
+  }
+
+  get #isWanted(): boolean {
+    return !this.#pendingSplits.isEmpty || this.#demands.length > 0;
+  }
+
+  get #journaledBytes(): number {
+    return this.#context.world.storage.end - this.#lastEnd;
+  }
+
   /**
    * Whether the engine already has the whole state of this cell: all journal records since the last checkpoint belong
    * to other cells.
    */
   get #isCurrent(): boolean {
-    const isWanted = !this.#pendingSplits.isEmpty || this.#demands.length > 0;
-    return !isWanted && this.#state.applied.index === this.#index && this.#context.journaledUpTo <= this.#lastEnd;
+    return !this.#isWanted && this.#state.applied.index === this.#index && this.#context.journaledUpTo <= this.#lastEnd;
   }
 
   /**
@@ -173,13 +194,13 @@ export class Checkpointer {
   }
 
   get #isDue(): boolean {
-    if (!this.#pendingSplits.isEmpty || this.#demands.length > 0) return true;
+    if (this.#isWanted) return true;
     // Deleted rows become free space only by a checkpoint, and a small one needs little space itself.
     if (this.#context.world.storage.isOnReserve && this.#state.pendingBytes > 0) return true;
 
     const { checkpointBytes } = this.#context.policy;
-    const journaledBytes = this.#context.world.storage.end - this.#lastEnd;
-    const changedBytes = Math.max(this.#state.pendingBytes, journaledBytes / journalTimes, this.#deletedBytes);
+    const tableBytes = this.#state.pendingBytes - this.#state.unflushedBytes;
+    const changedBytes = Math.max(tableBytes, this.#journaledBytes / journalTimes, this.#deletedBytes);
     return changedBytes >= (this.isResting || !this.#state.isSeen() ? restTimes : 1) * checkpointBytes;
   }
 

@@ -57,6 +57,31 @@ test('a cell without writes causes hardly any checkpoints, and keeps its data af
   expect(problems(subject)).toEqual([]);
 });
 
+test('resident collections bring a checkpoint only by their journal, and it has all their rows', () => {
+  const subject = servingSystem(7);
+  const checkpoints = () => subject.leaders().find(({ from }) => from === '')!.counters.checkpoints;
+  const elements = Array.from({ length: 100 }, (_, i) => ({ name: `f${i}`, value: bytesOfText('v') }));
+  const add = (key: string) =>
+    ask(subject, { kind: 'collectionEdit', key, of: 'hash', does: { kind: 'add', elements, whenAbsent: false } });
+  const keys = Array.from({ length: 60 }, (_, i) => `hash${i}`);
+  const before = checkpoints();
+
+  // The rows of each would take more than `checkpointBytes` in the table.
+  for (const key of keys) add(key);
+  subject.universe.runFor(2_000);
+  expect(checkpoints() - before).toBeGreaterThan(0);
+  expect(checkpoints() - before).toBeLessThan(6);
+
+  for (const host of subject.hosts) subject.crash(host);
+  for (const host of subject.hosts) subject.start(host);
+  subject.universe.runFor(5_000);
+  for (const key of keys) {
+    const answer = answerOf(ask(subject, { kind: 'collectionRead', key, of: 'hash', at: { kind: 'elements' } }));
+    expect(answer).toHaveProperty('elements.length', 100);
+  }
+  expect(problems(subject)).toEqual([]);
+});
+
 test('calls in progress while cells split are all answered, each once', () => {
   const subject = servingSystem(3, 5);
   const counts = new Map<string, number>();

@@ -147,7 +147,12 @@ export class Collection {
   }
 
   #loadIfAtMost(countMax: number): void {
-    if (this.#count <= countMax && this.#bytes <= loadedBytesMax) this.#data.elements.load(this.#key);
+    if (this.#count <= countMax && this.#bytes <= loadedBytesMax) this.#data.elements.load(this.#key, this.kind);
+  }
+
+  /** Declares that this is a list or a stream whose rows will all be read sooner or later. */
+  loadIfRoom(): void {
+    this.#data.elements.loadQueue(this.#key, this.#count, this.#bytes);
   }
 
   /** Writes a row. Returns true if it is new. */
@@ -169,12 +174,11 @@ export class Collection {
   /** Removes the rows that a scan returns. Their values may not fit in memory together. */
   deleteAll(rows: Iterable<readonly [Key, Bytes]>): void {
     const { isInTrial } = this.#data;
-    const found = Array.from(rows, ([row, content]) => ({
-      row,
-      length: content.length,
-      // A trial keeps them anyway.
-      content: isInTrial ? content : undefined,
-    }));
+    const found: { row: Key; length: number; content: Bytes | undefined }[] = [];
+
+    // A trial keeps them anyway.
+    for (const [row, content] of rows)
+      found.push({ row, length: content.length, content: isInTrial ? content : undefined });
     for (const { row, length, content } of found) this.#delete(row, length, content);
   }
 
@@ -257,6 +261,6 @@ export class Collection {
     if (this.#count > 0) return;
 
     if (this.#old?.isPlain === false) this.#data.elements.clearOf(this.#key);
-    this.#data.elements.admitEmpty(this.#key);
+    this.#data.elements.admitEmpty(this.#key, this.kind);
   }
 }

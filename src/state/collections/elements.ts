@@ -10,7 +10,7 @@ import {
   prefixRange,
   type Range,
 } from '../../base/index.ts';
-import type { IntendedElement } from '../../command/index.ts';
+import type { IntendedElement, ValueKind } from '../../command/index.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';
 import type { CellRow } from '../storage/cellRow.ts';
 import { ElementTable } from '../storage/elementTable.ts';
@@ -24,6 +24,10 @@ const allElements: Key = '';
 /** Returns the key whose elements a write intent moves; undefined for any other one. */
 export function sourceOfMove({ name, value }: IntendedElement): Key | undefined {
   return name === allElements && value !== undefined ? keyOfBytes(value) : undefined;
+}
+
+function isQueue(kind: ValueKind): boolean {
+  return kind === 'list' || kind === 'stream';
 }
 
 /** The writes of a trial that has ended, and that are still in place. */
@@ -61,18 +65,28 @@ export class Elements {
     return this.#rows.pendingBytes;
   }
 
+  get unflushedBytes(): number {
+    return this.#rows.unflushedBytes;
+  }
+
   get work(): number {
     return this.#rows.work;
   }
 
   /** Declares that a key has no elements, and is about to get some. */
-  admitEmpty(owner: Key): void {
-    this.#rows.admitEmpty(this.homes.of(owner));
+  admitEmpty(owner: Key, kind: ValueKind): void {
+    this.#rows.admitEmpty(this.homes.of(owner), isQueue(kind));
   }
 
   /** Declares that a key has few elements, and that it is worth reading them all. */
-  load(owner: Key): void {
-    this.#rows.load(this.homes.of(owner));
+  load(owner: Key, kind: ValueKind): void {
+    this.#rows.load(this.homes.of(owner), isQueue(kind));
+  }
+
+  /** Reads all rows of a list or a stream, if they can stay in memory. */
+  loadQueue(owner: Key, rowCount: number, rowBytes: number): void {
+    if (this.#rows.hasRoomForQueue(rowCount, rowBytes + rowCount * owner.length))
+      this.#rows.load(this.homes.of(owner), true);
   }
 
   /** Frees memory. No iteration may be in progress. */
@@ -217,6 +231,10 @@ export class Elements {
 
   splitAt(from: Key, clear: Range[], rows: CellRow[]): void {
     this.#rows.splitAt(from, clear, rows);
+  }
+
+  flushSome(bytesMin: number): void {
+    this.#rows.flushSome(bytesMin);
   }
 
   freeze(clear: Range[], rows: CellRow[]): void {

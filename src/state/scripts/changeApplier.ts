@@ -62,7 +62,7 @@ export class ChangeApplier {
     if (kept === undefined && change.keys.some(({ key }) => trials.hasWritten(key))) trials.revert();
 
     const items = kept?.items ?? this.#itemsOf(change);
-    const lastItems = new Map(change.writes.map(({ key }, index) => [change.keys[key]!.key, items[index]]));
+    const lastItems = lastItemsOf(change, items);
     if (kept === undefined) this.#write(change, lastItems);
     else this.#adopt(kept.trial.oldItems, lastItems);
 
@@ -92,7 +92,9 @@ export class ChangeApplier {
 
   /** Returns undefined if a script is a repetition, or overtakes the operation that it must follow (TX-1, TX-8). */
   #callersOf({ scripts }: NetChange, groups: readonly ParsedGroup[]): readonly Caller[] | undefined {
-    const all = groups.flatMap((group) => group.operations.map((operation) => ({ group, operation })));
+    const all: { group: ParsedGroup; operation: AppliedOperation }[] = [];
+    for (const group of groups) for (const operation of group.operations) all.push({ group, operation });
+
     const taken = new Map<Session, Set<number>>();
     const callers: Caller[] = [];
 
@@ -129,7 +131,7 @@ export class ChangeApplier {
       const hadRows = old?.isPlain === false;
       const keepsRows = hadRows && item?.isPlain === false && old.endsAtMs > data.timeMs;
       if (hadRows && !keepsRows) elements.clearOf(key);
-      if (item?.isPlain === false && !keepsRows) elements.admitEmpty(key);
+      if (item?.isPlain === false && !keepsRows) elements.admitEmpty(key, item.kind);
 
       data.exchange(key, old, item);
     }
@@ -186,6 +188,13 @@ export class ChangeApplier {
 
     return results;
   }
+}
+
+function lastItemsOf({ keys, writes }: NetChange, items: Items): ReadonlyMap<Key, Item | undefined> {
+  const lastItems = new Map<Key, Item | undefined>();
+  for (let i = 0; i < writes.length; i++) lastItems.set(keys[writes[i]!.key]!.key, items[i]);
+
+  return lastItems;
 }
 
 function decoded({ bytes, at, end }: ByteSlice): NetChange {

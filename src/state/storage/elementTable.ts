@@ -1,6 +1,15 @@
 import { assert, type Bytes, fullRange, type Key, prefixRange, type Range, retainBytes } from '../../base/index.ts';
 import { elementPrefix, elementsOf, rowOf, spelled, spelledRange } from '../../command/index.ts';
-import { bytesPerRowWork, residentBytesMax, residentRowsMax, rowCacheKept, rowWriteWork } from '../limits.ts';
+import {
+  bytesPerRowWork,
+  residentBytesMax,
+  residentQueueRowsMax,
+  residentQueueShareMax,
+  residentRowsMax,
+  rowCacheKept,
+  rowOverheadBytes,
+  rowWriteWork,
+} from '../limits.ts';
 import type { CellRow } from './cellRow.ts';
 import { ResidentRows } from './residentRows.ts';
 import type { RowReader } from './rowSlots.ts';
@@ -13,8 +22,8 @@ const elementCodec: RowCodec<Bytes> = {
 };
 
 /**
- * The rows of all collections of a cell, by home and name. A small collection may be *resident*: all its rows are in
- * memory, and its changes reach the table only before a checkpoint. Residence changes no result (COL-6).
+ * The rows of all collections of a cell, by home and name. A small collection or a queue may be *resident*: all its rows are
+ * in memory, and its changes reach the table only before a checkpoint. Residence changes no result (COL-6).
  */
 export class ElementTable {
   /** The work so far, in reads of one short row. */
@@ -41,15 +50,29 @@ export class ElementTable {
     return this.#table.pendingBytes + this.#unflushedBytes;
   }
 
+  /** The part of `pendingBytes` that only resident collections have. */
+  get unflushedBytes(): number {
+    return this.#unflushedBytes;
+  }
+
   /** Makes a home resident that is known to have no rows. */
-  admitEmpty(home: Key): void {
-    if (!this.#residents.has(home)) this.#admit(home, new ResidentRows(home, []));
+  admitEmpty(home: Key, isQueue = false): void {
+    if (!this.#residents.has(home)) this.#admit(home, new ResidentRows(home, isQueue, []));
   }
 
   /** Reads all rows of a home that is known to have few, unless there is no room. It is allowed during an iteration. */
-  load(home: Key): void {
+  load(home: Key, isQueue = false): void {
     if (this.#residents.has(home) || this.#isFull || this.#storage.isRemote) return;
-    this.#admit(home, new ResidentRows(home, this.#storedEntries(home, fullRange, false, 0)));
+    this.#admit(home, new ResidentRows(home, isQueue, this.#storedEntries(home, fullRange, false, 0)));
+  }
+
+  /** Whether a queue with rows of so many bytes would stay resident for long, and push out no other collection. */
+  hasRoomForQueue(rowCount: number, rowBytes: number): boolean {
+    // Until a checkpoint each row may be replaced by another one.
+    const bytes = 2 * rowBytes + 4 * rowCount * rowOverheadBytes;
+    const leavesRoom = this.#residentBytes + bytes <= cacheBytesMaxOf(this.#storage) / 2;
+
+    return leavesRoom && rowCount <= rowCacheKept * residentQueueRowsMax && bytes <= this.#queueBytesMax;
   }
 
   get(home: Key, name: Key): Bytes | undefined {
@@ -67,10 +90,11 @@ export class ElementTable {
     if (resident === undefined) return this.#store(home, name, value, isNew);
 
     this.#count(resident, -1);
-    resident.set(name, value);
+    if (value === undefined) resident.delete(name);
+    else resident.set(name, value);
     this.#count(resident, 1);
 
-    if (resident.length > residentRowsMax || resident.bytes > residentBytesMax) this.#evict(home);
+    if (!this.#mayStay(resident)) this.#evict(home);
     this.trim();
   }
 
@@ -120,6 +144,16 @@ export class ElementTable {
     this.#table.splitAt(spelled(from), clear, rows);
   }
 
+  /** Passes changes of resident collections to the table, until they take at least `bytesMin` there. */
+  flushSome(bytesMin: number): void {
+    const leftBytes = this.#unflushedBytes - bytesMin;
+
+    for (const [home, resident] of this.#residents) {
+      if (this.#unflushedBytes <= leftBytes) return;
+      this.#flush(home, resident);
+    }
+  }
+
   freeze(clear: Range[], rows: CellRow[]): void {
     for (const [home, resident] of this.#residents) {
       this.#flush(home, resident);
@@ -167,7 +201,7 @@ export class ElementTable {
     if (resident.pendingBytes === 0) return;
 
     this.#count(resident, -1);
-    resident.flush(({ name, value, stored }) => this.#store(home, name, value, stored === undefined));
+    resident.flush((name, value, isNew) => this.#store(home, name, value, isNew));
     this.#count(resident, 1);
   }
 
@@ -178,6 +212,15 @@ export class ElementTable {
     this.#flush(home, resident);
     this.#count(resident, -1);
     this.#residents.delete(home);
+  }
+
+  #mayStay({ length, bytes, isQueue }: ResidentRows): boolean {
+    if (length <= residentRowsMax && bytes <= residentBytesMax) return true;
+    return isQueue && length <= residentQueueRowsMax && bytes <= this.#queueBytesMax;
+  }
+
+  get #queueBytesMax(): number {
+    return residentQueueShareMax * cacheBytesMaxOf(this.#storage);
   }
 
   get #isFull(): boolean {

@@ -1,16 +1,22 @@
 import { type Bytes, type Key, type Range, retainBytes } from '../../base/index.ts';
 import { residentOverheadBytes, rowOverheadBytes } from '../limits.ts';
+import { Deque } from './deque.ts';
 
-/** Undefined stands for a row that does not exist. The row is changed if the two differ. */
-export interface ResidentRow {
+/** The row is changed if its two contents differ. */
+interface ResidentRow {
   readonly name: Key;
-  value: Bytes | undefined;
-  /** What the table has. It is never a view of a slab, which would stay in memory without being counted. */
+  value: Bytes;
+  /** What the table has, if anything. It is never a view of a slab, which would stay in memory without being counted. */
   stored: Bytes | undefined;
 }
 
-/** All rows of one small collection, in the order of their names. */
+/** A search looks this far from each end first, because queues are used there. */
+const endRows = 8;
+
+/** All rows of one collection, in the order of their names. */
 export class ResidentRows {
+  /** It is a list or a stream. */
+  readonly isQueue: boolean;
   /** Its memory. */
   bytes: number;
   /** The memory that its changed rows would take in the table. */
@@ -18,69 +24,87 @@ export class ResidentRows {
   /** It was used since the last search for collections to evict. */
   isUsed = false;
   readonly #homeLength: number;
-  #rows: ResidentRow[] = [];
+  readonly #rows = new Deque<ResidentRow>();
+  /** Rows that the table still has. A row of the same name may have been added since. */
+  #removed: Key[] = [];
 
-  constructor(home: Key, stored: Iterable<readonly [Key, Bytes]>) {
+  constructor(home: Key, isQueue: boolean, stored: Iterable<readonly [Key, Bytes]>) {
+    this.isQueue = isQueue;
     this.#homeLength = home.length;
     this.bytes = home.length + residentOverheadBytes;
 
     for (const [name, bytes] of stored) {
       const value = retainBytes(bytes);
-      const row = { name, value, stored: value };
-      this.#rows.push(row);
-      this.#count(row, 1);
+      this.#insert(this.length, { name, value, stored: value });
     }
   }
 
-  /** Includes deleted rows that the table still has. */
   get length(): number {
     return this.#rows.length;
   }
 
   get(name: Key): Bytes | undefined {
-    const row = this.#rows[this.#indexOf(name)];
+    const row = this.#rows.at(this.#indexOf(name));
     return row?.name === name ? row.value : undefined;
   }
 
-  set(name: Key, value: Bytes | undefined): void {
-    const at = this.#indexOf(name);
-    let row = this.#rows[at];
-    if (row?.name === name) this.#count(row, -1);
-    else {
-      row = { name, value, stored: undefined };
-      this.#insert(at, row);
-    }
+  set(name: Key, value: Bytes): void {
+    const index = this.#indexOf(name);
+    const row = this.#rows.at(index);
+    if (row?.name !== name) return this.#insert(index, { name, value, stored: undefined });
 
+    this.#count(row, -1);
     row.value = value;
-    if (value === undefined && row.stored === undefined) this.#remove(at);
-    else this.#count(row, 1);
+    this.#count(row, 1);
+  }
+
+  delete(name: Key): void {
+    const index = this.#indexOf(name);
+    const row = this.#rows.at(index);
+    if (row?.name !== name) return;
+
+    this.#count(row, -1);
+    this.#rows.remove(index);
+    if (row.stored === undefined) return;
+
+    this.#removed.push(row.name);
+    this.#countRemoved(name, 1);
   }
 
   /** The names are returned without their first `skipped` characters. */
   *entries({ from, to }: Range, isDown: boolean, skipped: number): IterableIterator<readonly [Key, Bytes]> {
-    const rows = this.#rows;
     const first = this.#indexOf(from);
-    const end = to === undefined ? rows.length : this.#indexOf(to);
+    const end = to === undefined ? this.length : this.#indexOf(to);
 
     for (let i = 0; i < end - first; i++) {
-      const { name, value } = rows[isDown ? end - 1 - i : first + i]!;
-      if (value !== undefined) yield [name.slice(skipped), value];
+      const { name, value } = this.#rows.at(isDown ? end - 1 - i : first + i)!;
+      yield [name.slice(skipped), value];
     }
   }
 
-  /** Passes each changed row to `store`. Afterwards none counts as changed. */
-  flush(store: (row: ResidentRow) => void): void {
-    for (const row of this.#rows) {
+  /** Passes each change to `store`, a deletion without a value. Afterwards no row counts as changed. */
+  flush(store: (name: Key, value: Bytes | undefined, isNew: boolean) => void): void {
+    for (const name of this.#removed) {
+      store(name, undefined, false);
+      this.#countRemoved(name, -1);
+    }
+    this.#removed = [];
+
+    for (let i = 0; i < this.length; i++) {
+      const row = this.#rows.at(i)!;
       if (row.value === row.stored) continue;
 
-      row.value &&= retainBytes(row.value);
-      store(row);
       this.#count(row, -1);
+      row.value = retainBytes(row.value);
+      store(row.name, row.value, row.stored === undefined);
       row.stored = row.value;
-      if (row.value !== undefined) this.#count(row, 1);
+      this.#count(row, 1);
     }
+  }
 
-    this.#rows = this.#rows.filter(({ value }) => value !== undefined);
+  #insert(index: number, row: ResidentRow): void {
+    this.#rows.insert(index, row);
+    this.#count(row, 1);
   }
 
   #count({ name, value, stored }: ResidentRow, sign: 1 | -1): void {
@@ -88,32 +112,31 @@ export class ResidentRows {
     this.bytes += sign * (emptyRowBytes + rowOverheadBytes + (stored?.length ?? 0));
     if (value === stored) return;
 
-    this.bytes += sign * (value?.length ?? 0);
-    this.pendingBytes += sign * (emptyRowBytes + (value?.length ?? 0));
+    this.bytes += sign * value.length;
+    this.pendingBytes += sign * (emptyRowBytes + value.length);
+  }
+
+  #countRemoved(name: Key, sign: 1 | -1): void {
+    this.bytes += sign * (name.length + rowOverheadBytes);
+    this.pendingBytes += sign * (this.#homeLength + name.length + rowOverheadBytes);
   }
 
   /** The first row whose name is not below `name`. */
   #indexOf(name: Key): number {
+    const rows = this.#rows;
     let low = 0;
-    let high = this.#rows.length;
+    let high = rows.length;
+
+    if (high > 4 * endRows) {
+      if (rows.at(high - endRows)!.name < name) low = high - endRows;
+      else if (name < rows.at(endRows)!.name) high = endRows;
+    }
+
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#rows[middle]!.name < name) low = middle + 1;
+      if (rows.at(middle)!.name < name) low = middle + 1;
       else high = middle;
     }
     return low;
-  }
-
-  /** For so few rows a loop is faster than `splice`. */
-  #insert(at: number, row: ResidentRow): void {
-    const rows = this.#rows;
-    for (let i = rows.length; i > at; i--) rows[i] = rows[i - 1]!;
-    rows[at] = row;
-  }
-
-  #remove(at: number): void {
-    const rows = this.#rows;
-    for (let i = at + 1; i < rows.length; i++) rows[i - 1] = rows[i]!;
-    rows.pop();
   }
 }

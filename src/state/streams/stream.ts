@@ -112,8 +112,10 @@ export class Stream {
     if (count === 0) return;
 
     const length = this.#header.length - count;
-    if (!this.rows.tryKeepOnly(this.groupRows + length, this.#rowsWithLast(length)))
+    if (!this.rows.tryKeepOnly(this.groupRows + length, this.#rowsWithLast(length))) {
+      this.rows.loadIfRoom();
       this.rows.deleteAll(limited(this.rows.rows(prefixRange(entryPrefix)), count));
+    }
     this.update({ length });
   }
 
