@@ -13,19 +13,23 @@ import { startPostgres } from './wiki/postgres.mjs';
 
 const jobs = 5_000;
 const backlogJobs = 200_000;
-const defaultRounds = 3;
-/** Enough for several checkpoints. */
-const cpuRounds = 8;
-const warmUpRounds = 2;
+const usualRounds: Rounds = { warmUp: 2, measured: 3 };
+/** About every fourth round has a checkpoint. */
+const cpuRounds: Rounds = { warmUp: 4, measured: 8 };
 const released = '36fe1ad8';
 const cpuRatioMax = 0.5;
+
+interface Rounds {
+  readonly warmUp: number;
+  readonly measured: number;
+}
 
 interface Comparison {
   readonly title: string;
   readonly beside: string;
   /** The phases to show, each with the lowest ratio that is wanted, if there is one. */
   readonly goals: Readonly<Record<string, number | undefined>>;
-  readonly rounds?: number;
+  readonly rounds?: Rounds;
   runOurs(): Promise<Phases>;
   runOther(): Promise<Phases>;
 }
@@ -42,14 +46,14 @@ const goals: object[] = [];
 
 /** Returns our CPU time for all measured rounds, divided by the other's. */
 async function compare(comparison: Comparison): Promise<number> {
-  const { title, beside, goals: ratiosMin, rounds = defaultRounds, runOurs, runOther } = comparison;
+  const { title, beside, goals: ratiosMin, rounds = usualRounds, runOurs, runOther } = comparison;
   const all: { ours: Phases; other: Phases }[] = [];
-  while (all.length < warmUpRounds + rounds) all.push({ ours: await runOurs(), other: await runOther() });
-  const measured = all.slice(warmUpRounds);
+  while (all.length < rounds.warmUp + rounds.measured) all.push({ ours: await runOurs(), other: await runOther() });
+  const measured = all.slice(rounds.warmUp);
 
   for (const [phase, least] of Object.entries(ratiosMin)) {
     const ratios = all.map(({ ours, other }) => Number((ours[phase]!.rate / other[phase]!.rate).toFixed(2)));
-    const figure = median(ratios.slice(warmUpRounds));
+    const figure = median(ratios.slice(rounds.warmUp));
     const ours = cellsOf(measured.map((round) => round.ours[phase]!));
     const other = cellsOf(measured.map((round) => round.other[phase]!));
 
@@ -166,8 +170,8 @@ const method =
   'The clients share the machine, and connect to a peer that does not lead at the start. ' +
   'BullMQ adds jobs in bulks of 50, and one worker runs 50 at once. Sidekiq has 25 threads. ' +
   `A round has ${jobs.toLocaleString('en')} empty jobs with 100 bytes of data. ` +
-  `Medians of ${defaultRounds} rounds, after ${warmUpRounds} in which the peers compile their code. CPU is that of the servers. ` +
-  `Beside ${released} there are ${cpuRounds} rounds, and the ratio of CPU is that of their sums.`;
+  `Medians of ${usualRounds.measured} rounds, after ${usualRounds.warmUp} in which the peers compile their code. CPU is that of the servers. ` +
+  `Beside ${released} there are ${cpuRounds.measured} rounds after ${cpuRounds.warmUp}, and the ratio of CPU is that of their sums.`;
 
 try {
   const oldFolder = join(folder, released);
