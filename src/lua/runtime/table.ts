@@ -158,6 +158,12 @@ export class Table {
 
   /** Makes room for `newKey`. The array part becomes the largest power of two that is more than half full. */
   private rehash(newKey: Value): void {
+    if (!isIndex(newKey) && this.isRecord()) {
+      charge(30 + 2 * this.keys.length);
+      this.capacity = capacityFor(this.keys.length + 1);
+      return;
+    }
+
     const countByLog: number[] = [];
     let total = 0;
     const count = (key: Value): void => {
@@ -185,6 +191,11 @@ export class Table {
 
     this.capacity = capacityFor(total - inArray);
     this.resize(size);
+  }
+
+  /** Whether it has neither an index nor a removed entry, so that a rehash moves nothing. */
+  private isRecord(): boolean {
+    return this.array.length === 0 && !this.keys.some(isIndex) && !this.values.includes(undefined);
   }
 
   private resize(size: number): void {

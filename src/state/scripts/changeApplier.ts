@@ -4,10 +4,10 @@ import {
   type Bytes,
   bytesEqual,
   contains,
-  copyPart,
   type Key,
   must,
   parse,
+  SlabAllocator,
 } from '../../base/index.ts';
 import { type AppliedOperation, cellOfSession, movedResult, type NetChange, netChange } from '../../command/index.ts';
 import { keptBytes } from '../commands/cachedResults.ts';
@@ -38,6 +38,7 @@ export class ChangeApplier {
   readonly #cell: ScriptCell;
   readonly #sessions: Sessions;
   readonly #sampler: LoadSampler;
+  readonly #rowSlabs = new SlabAllocator();
 
   constructor(name: string, cell: ScriptCell, sessions: Sessions, sampler: LoadSampler) {
     this.#name = name;
@@ -138,7 +139,7 @@ export class ChangeApplier {
 
     for (const { key, name, value, isNew } of rows)
       if (value === undefined) elements.delete(keys[key]!.key, name);
-      else elements.set(keys[key]!.key, name, copyOf(value), isNew);
+      else elements.set(keys[key]!.key, name, copyOf(value, this.#rowSlabs), isNew);
   }
 
   #adopt(oldItems: ReadonlyMap<Key, Item | undefined>, lastItems: ReadonlyMap<Key, Item | undefined>): void {
@@ -213,9 +214,8 @@ function isNext({ sequence, after }: AppliedOperation, session: Session, floor: 
   return followed !== undefined && !bytesEqual(followed, movedResult);
 }
 
-function copyOf({ bytes, at, end }: ByteSlice): Bytes {
-  const copy = new Uint8Array(end - at);
-  copyPart(bytes, at, copy.length, copy, 0);
-
-  return copy;
+/** A view of a slab is one object for the collector, and an array of its own is three. A checkpoint copies what stays. */
+function copyOf({ bytes, at, end }: ByteSlice, slabs: SlabAllocator): Bytes {
+  const copy = slabs.keep(bytes, at, end - at);
+  return copy.bytes.subarray(copy.at, copy.end);
 }

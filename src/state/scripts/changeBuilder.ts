@@ -23,7 +23,7 @@ export class ChangeBuilder implements ChangeRecorder {
   readonly #writes: Open<'writes'> = [];
   readonly #items: (Item | undefined)[] = [];
   /** The step of the first write, by the index of its key. */
-  readonly #firstSteps = new Map<number, number>();
+  readonly #firstSteps: (number | undefined)[] = [];
   /** Its size so far, without the rows. */
   bytes = 0;
 
@@ -43,6 +43,7 @@ export class ChangeBuilder implements ChangeRecorder {
 
     this.bytes += key.length + changeOverheadBytes;
     this.#indexes.set(key, this.#keys.length);
+    this.#firstSteps.push(undefined);
     return this.#keys.push({ key, version: versionOf(this.#data, key) }) - 1;
   }
 
@@ -54,7 +55,7 @@ export class ChangeBuilder implements ChangeRecorder {
   /** Whether a script before the current one has written a key. */
   hasWritten(key: Key): boolean {
     const index = this.#indexes.get(key);
-    return index !== undefined && (this.#firstSteps.get(index) ?? this.#step) < this.#step;
+    return index !== undefined && (this.#firstSteps[index] ?? this.#step) < this.#step;
   }
 
   keyAt(index: number): Key {
@@ -64,7 +65,7 @@ export class ChangeBuilder implements ChangeRecorder {
   add(key: Key, item: Item | undefined, cause: Cause, isNew: boolean): void {
     const index = this.touch(key);
     const step = this.#step;
-    if (!this.#firstSteps.has(index)) this.#firstSteps.set(index, step);
+    this.#firstSteps[index] ??= step;
 
     this.#writes.push({ key: index, step, cause: this.#indexOfCause(cause, isNew), item: item?.slice ?? noItem });
     this.#items.push(item);

@@ -19,17 +19,23 @@ export class ScriptSpans {
 
   /** A span has all keys with the common prefix of `keys`, because the next script of a queue uses other jobs. */
   note(keys: readonly Key[], nowMs: number): void {
-    // Libraries pass the empty key for one that they do not need.
-    const used = keys.filter((key) => key !== '').map((key) => key.slice(0, keyBytesMax));
-    if (used.length < 2) return;
+    let first: Key | undefined;
+    let last = '';
+    let fingerprint = 0;
 
-    const first = used.reduce((a, b) => (a < b ? a : b));
-    const last = used.reduce((a, b) => (a > b ? a : b));
-    if (first === last) return;
+    for (const whole of keys) {
+      // Libraries pass the empty key for one that they do not need.
+      if (whole === '') continue;
+
+      const key = whole.slice(0, keyBytesMax);
+      if (first === undefined || key < first) first = key;
+      if (key > last) last = key;
+      fingerprint += key.length + key.charCodeAt(key.length - 1);
+    }
+    if (first === undefined || first === last) return;
 
     const prefix = commonPrefix(first, last);
     const name = prefix === '' ? `between ${first} ${last}` : `prefix ${prefix}`;
-    const fingerprint = used.reduce((sum, key) => sum + key.length + key.charCodeAt(key.length - 1), 0);
     const known = this.#spans.get(name);
     if (known !== undefined) {
       if (known.fingerprint !== fingerprint) known.variety++;
