@@ -14,8 +14,9 @@ import { startPostgres } from './wiki/postgres.mjs';
 const jobs = 5_000;
 const backlogJobs = 200_000;
 const usualRounds: Rounds = { warmUp: 2, measured: 3 };
-/** About every fourth round has a checkpoint. */
-const cpuRounds: Rounds = { warmUp: 4, measured: 8 };
+/** So many rounds in a row have about one checkpoint. */
+const roundsInBlock = 4;
+const cpuBlocks: Rounds = { warmUp: 1, measured: 2 };
 const released = '36fe1ad8';
 const cpuRatioMax = 0.5;
 
@@ -95,15 +96,27 @@ async function using(starting: Promise<Started>, run: (server: Server) => Promis
   }
 }
 
+/** Returns the means of several rounds without a pause, as under steady load. */
+async function runBlock(server: Server): Promise<Phases> {
+  const all: Phases[] = [];
+  while (all.length < roundsInBlock) all.push(await runBullmq(server, 'short', jobs));
+
+  const meanOf = (phase: string): Phase => ({
+    rate: all.length / all.reduce((sum, round) => sum + 1 / round[phase]!.rate, 0),
+    cpuMicros: all.reduce((sum, round) => sum + round[phase]!.cpuMicros, 0) / all.length,
+  });
+  return { adding: meanOf('adding'), working: meanOf('working') };
+}
+
 /** Both systems are new, so that neither has compiled more of its code. */
 async function compareWithReleased(selfman: Server, old: Server): Promise<void> {
   const figure = await compare({
     title: 'BullMQ',
     beside: released,
-    rounds: cpuRounds,
+    rounds: cpuBlocks,
     goals: { adding: undefined, working: undefined },
-    runOurs: () => runBullmq(selfman, 'short', jobs),
-    runOther: () => runBullmq(old, 'short', jobs),
+    runOurs: () => runBlock(selfman),
+    runOther: () => runBlock(old),
   });
 
   const what = `BullMQ, CPU of a job, of that of ${released}`;
@@ -165,13 +178,13 @@ const startedMs = performance.now();
 const folder = mkdtempSync(join(process.cwd(), 'bench-data-'));
 const method =
   `${machineOf(folder)} Three peers. Redis has \`appendfsync always\` and no replica. ` +
-  'Valkey has that setting and a replica, and each bulk is followed by `WAITAOF 1 1 0`. ' +
+  'Valkey has that setting and a replica, and each bulk is followed by `WAIT 1 0` and `WAITAOF 1 1 0`. ' +
   'pg-boss 10 runs on PostgreSQL with a synchronous standby: it inserts, fetches and deletes 50 jobs with one statement each. ' +
   'The clients share the machine, and connect to a peer that does not lead at the start. ' +
   'BullMQ adds jobs in bulks of 50, and one worker runs 50 at once. Sidekiq has 25 threads. ' +
   `A round has ${jobs.toLocaleString('en')} empty jobs with 100 bytes of data. ` +
   `Medians of ${usualRounds.measured} rounds, after ${usualRounds.warmUp} in which the peers compile their code. CPU is that of the servers. ` +
-  `Beside ${released} there are ${cpuRounds.measured} rounds after ${cpuRounds.warmUp}, and the ratio of CPU is that of their sums.`;
+  `This build and ${released} take turns in blocks of ${roundsInBlock} rounds. The first block is left out, and the ratio of CPU is that of the sums of ${cpuBlocks.measured}.`;
 
 try {
   const oldFolder = join(folder, released);

@@ -20,6 +20,8 @@ export async function addToReplicated(server: Server, jobs: number): Promise<Pha
   const adding = await measure(server, jobs, async () => {
     for (let added = 0; added < jobs; added += bulk.length) {
       await queue.addBulk(bulk);
+      // A replica answers the first request before its sync, and would report that only with its next heartbeat.
+      await connection.call('WAIT', 1, 0);
       await connection.call('WAITAOF', 1, 1, 0);
     }
   });
