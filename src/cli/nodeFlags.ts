@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
-import { growYoungHeapUnderLoad } from '../network/index.ts';
+import { growYoungHeapUnderLoad, RecentLoad } from '../network/index.ts';
 
 /**
  * Options of Node for peers. `bin/selfman.js` uses the same. Waiting calls survive many collections of a small young
@@ -33,15 +33,17 @@ const smallHeapBytes = 64 * 1024 * 1024;
  * short-lived buffers towards that limit, and would otherwise collect the whole heap of a busy peer twice a second. An
  * idle peer and a larger heap keep V8's own rule.
  */
-export function growHeapUnderLoad(): void {
+export function growHeapUnderLoad(countCommands: () => Promise<number>): void {
   let wasGenerous = false;
 
-  growYoungHeapUnderLoad((isBusy) => {
+  const onCheck = (isBusy: boolean): void => {
     const oldSpace = getHeapSpaceStatistics().find((space) => space.space_name === 'old_space');
     const isGenerous = isBusy && oldSpace !== undefined && oldSpace.space_used_size < smallHeapBytes;
     if (isGenerous !== wasGenerous) setFlagsFromString(`--heap-growing-percent=${isGenerous ? 300 : 0}`);
     wasGenerous = isGenerous;
-  });
+  };
+
+  growYoungHeapUnderLoad(onCheck, new RecentLoad(countCommands));
 }
 
 /** Keeps the young generation as it is. The start of a peer is busy, but over before a larger one would pay. */

@@ -5,6 +5,7 @@ export { dial, ignoreErrors, joinStreams } from './connection.ts';
 export type { Member } from './members.ts';
 export { isOwnAddress } from './ownAddress.ts';
 export { type KeyPreamble, PeerNetwork, type PeerNetworkHost } from './peerNetwork.ts';
+export { RecentLoad } from './recentLoad.ts';
 export { type HandoverMessage, SocketReceiver, SocketSender } from './socketHandover.ts';
 export { type PortConnection, type StreamOptions, Streams } from './streams.ts';
 export { keepTickShape } from './tickShape.ts';

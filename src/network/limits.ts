@@ -73,6 +73,10 @@ export const loadCheckMs = 1_000;
 export const idleYoungBytesMax = 20 * 1024 * 1024;
 export const idleChecksMin = 10;
 export const idleCoreShare = 0.2;
+/** So many commands of the store between two samples are a heavy load, after which the heap stays for a while. */
+export const heavyCommandsMin = 1_500;
+export const heavySampleMs = 5_000;
+export const heavyLoadKeptMs = 10 * 60_000;
 /** The heap of a busy process grows ahead of its needs only while this much is free. A small cgroup must have that too. */
 export const heapGrowthRoomBytes = 384 * 1024 * 1024;
 export const tightCgroupBytes = 4 * 1024 * 1024 * 1024;

@@ -9,15 +9,16 @@ import {
   loadCheckMs,
   tightCgroupBytes,
 } from './limits.ts';
+import type { RecentLoad } from './recentLoad.ts';
 
 /**
  * Lets the young generation of the heap grow only while the process is busy and memory is free. V8 doubles it whenever enough objects have
  * survived, however long that took, so an idle process would end with the largest one. `onCheck` is called each second.
  */
-export function growYoungHeapUnderLoad(onCheck: (isBusy: boolean) => void = () => undefined): void {
+export function growYoungHeapUnderLoad(onCheck: (isBusy: boolean) => void = () => undefined, load?: RecentLoad): void {
   let wasBusy: boolean | undefined;
   let before = process.cpuUsage();
-  const shrinker = new Shrinker();
+  const shrinker = new Shrinker(load);
 
   const follow = (isBusy: boolean): void => {
     if (isBusy !== wasBusy) setFlagsFromString(`--semi-space-growth-factor=${isBusy ? 2 : 1}`);
@@ -38,15 +39,24 @@ export function growYoungHeapUnderLoad(onCheck: (isBusy: boolean) => void = () =
   setInterval(check, loadCheckMs).unref();
 }
 
-/** V8 returns a grown young generation only after minutes, because heartbeats keep allocating. This makes it do so soon. */
+/**
+ * V8 returns a grown young generation only after minutes, because heartbeats keep allocating. This makes it do so soon.
+ * V8 then drops most optimized code too, which costs the next burst seconds. So it waits after a heavy load.
+ */
 class Shrinker {
+  readonly #load: RecentLoad | undefined;
   #idleChecks = 0;
   #isShrinking = false;
+
+  constructor(load: RecentLoad | undefined) {
+    this.#load = load;
+  }
 
   follow(isIdle: boolean): void {
     this.#idleChecks = isIdle ? this.#idleChecks + 1 : 0;
 
-    const mustShrink = this.#idleChecks >= idleChecksMin && youngBytes() > idleYoungBytesMax;
+    const mayShrink = youngBytes() > idleYoungBytesMax && !this.#load?.wasHeavy(performance.now());
+    const mustShrink = mayShrink && this.#idleChecks >= idleChecksMin;
     if (mustShrink !== this.#isShrinking) setFlagsFromString(`--${mustShrink ? '' : 'no-'}optimize-for-size`);
     this.#isShrinking = mustShrink;
   }

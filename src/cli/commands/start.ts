@@ -103,7 +103,7 @@ async function runPeer(flags: StartFlags, parent: ParentProcess): Promise<Restar
   if (peer === 'signal') process.exit(interruptedCode);
 
   compileAtFirstCall();
-  growHeapUnderLoad();
+  growHeapUnderLoad(() => peer.countCommands());
   collectYoungAlone();
   parent.startHeartbeats();
 

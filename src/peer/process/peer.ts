@@ -310,6 +310,12 @@ export class Peer {
     return endReason?.kind === 'left' ? 'left' : 'not yet';
   }
 
+  /** @internal The commands that its replicas have executed. Zero if the peer does not answer. */
+  async countCommands(): Promise<number> {
+    const state = await withTimeLimit(this.#parts.root.state(), reportMsMax).catch(() => undefined);
+    return state?.replicas.reduce((sum, { commands }) => sum + commands, 0) ?? 0;
+  }
+
   /** @internal Lets upgrades restart this peer. Only a program that consists of nothing else can allow that. */
   followUpgrades(program: ProgramHost): void {
     this.#maintenance.followUpgrades(program);
