@@ -16,7 +16,7 @@ const backlogJobs = 200_000;
 const usualRounds: Rounds = { warmUp: 2, measured: 3 };
 /** So many rounds in a row have about one checkpoint. */
 const roundsInBlock = 4;
-const cpuBlocks: Rounds = { warmUp: 1, measured: 2 };
+const cpuBlocks: Rounds = { warmUp: 1, measured: 3 };
 const released = '36fe1ad8';
 const cpuRatioMax = 0.5;
 

@@ -7,12 +7,12 @@ function setUp() {
   let commands = 0;
   const load = new RecentLoad(async () => commands);
 
-  return async (seconds: number, perSecond: number, isAsked = true) => {
+  return async (seconds: number, perSecond: number) => {
     let wasHeavy = false;
     for (let i = 0; i < seconds; i++) {
       nowMs += 1_000;
       commands += perSecond;
-      if (isAsked) wasHeavy = await load.wasHeavy(nowMs);
+      wasHeavy = await load.wasHeavy(nowMs);
     }
     return wasHeavy;
   };
@@ -25,12 +25,4 @@ test('a burst counts for minutes, and a trickle never does', async () => {
   await pass(4, 1_000);
   expect(await pass(60, 0)).toBe(true);
   expect(await pass(heavyLoadKeptMs / 1_000, 0)).toBe(false);
-});
-
-test('a trickle does not add up while nobody asks', async () => {
-  const pass = setUp();
-
-  await pass(1, 50);
-  await pass(3_600, 50, false);
-  expect(await pass(20, 50)).toBe(false);
 });

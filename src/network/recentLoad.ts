@@ -1,6 +1,6 @@
 import { heavyCommandsMin, heavyLoadKeptMs, heavySampleMs } from './limits.ts';
 
-/** Tells whether a peer has lately executed many commands of the store. It counts only while somebody asks. */
+/** Tells whether a peer has lately executed many commands of the store. */
 export class RecentLoad {
   readonly #countCommands: () => Promise<number>;
   #sampledMs = Number.NEGATIVE_INFINITY;
@@ -11,6 +11,7 @@ export class RecentLoad {
     this.#countCommands = countCommands;
   }
 
+  /** Call it at least once in `heavySampleMs`. */
   wasHeavy(nowMs: number): boolean {
     if (nowMs - this.#sampledMs >= heavySampleMs) void this.#sample(nowMs);
 
@@ -18,7 +19,7 @@ export class RecentLoad {
   }
 
   async #sample(nowMs: number): Promise<void> {
-    const before = nowMs - this.#sampledMs < 2 * heavySampleMs ? this.#count : undefined;
+    const before = this.#count;
     this.#sampledMs = nowMs;
     this.#count = await this.#countCommands();
 

@@ -18,7 +18,7 @@ import type { RecentLoad } from './recentLoad.ts';
 export function growYoungHeapUnderLoad(onCheck: (isBusy: boolean) => void = () => undefined, load?: RecentLoad): void {
   let wasBusy: boolean | undefined;
   let before = process.cpuUsage();
-  const shrinker = new Shrinker(load);
+  const shrinker = new Shrinker();
 
   const follow = (isBusy: boolean): void => {
     if (isBusy !== wasBusy) setFlagsFromString(`--semi-space-growth-factor=${isBusy ? 2 : 1}`);
@@ -31,8 +31,12 @@ export function growYoungHeapUnderLoad(onCheck: (isBusy: boolean) => void = () =
     before = process.cpuUsage();
 
     const share = (user + system) / 1_000 / loadCheckMs;
-    shrinker.follow(share < idleCoreShare);
-    follow(share > busyCoreShare && hasRoomToGrow());
+    // A follower under load may need little of a core, and a queue has pauses.
+    const wasHeavy = load?.wasHeavy(performance.now()) ?? false;
+    const mayGrow = (wasHeavy || share > busyCoreShare) && hasRoomToGrow();
+
+    shrinker.follow(share < idleCoreShare && !mayGrow);
+    follow(mayGrow);
   };
 
   follow(false);
@@ -41,22 +45,16 @@ export function growYoungHeapUnderLoad(onCheck: (isBusy: boolean) => void = () =
 
 /**
  * V8 returns a grown young generation only after minutes, because heartbeats keep allocating. This makes it do so soon.
- * V8 then drops most optimized code too, which costs the next burst seconds. So it waits after a heavy load.
+ * V8 then drops most optimized code too, which costs the next burst seconds.
  */
 class Shrinker {
-  readonly #load: RecentLoad | undefined;
   #idleChecks = 0;
   #isShrinking = false;
-
-  constructor(load: RecentLoad | undefined) {
-    this.#load = load;
-  }
 
   follow(isIdle: boolean): void {
     this.#idleChecks = isIdle ? this.#idleChecks + 1 : 0;
 
-    const mayShrink = youngBytes() > idleYoungBytesMax && !this.#load?.wasHeavy(performance.now());
-    const mustShrink = mayShrink && this.#idleChecks >= idleChecksMin;
+    const mustShrink = this.#idleChecks >= idleChecksMin && youngBytes() > idleYoungBytesMax;
     if (mustShrink !== this.#isShrinking) setFlagsFromString(`--${mustShrink ? '' : 'no-'}optimize-for-size`);
     this.#isShrinking = mustShrink;
   }
