@@ -1,5 +1,6 @@
 import {
   assert,
+  type ByteSlice,
   type Bytes,
   bytesOfKey,
   copyBytes,
@@ -9,6 +10,7 @@ import {
   must,
   prefixRange,
   type Range,
+  SlabAllocator,
 } from '../../base/index.ts';
 import type { IntendedElement, ValueKind } from '../../command/index.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';
@@ -47,6 +49,7 @@ export interface ElementTrial {
 export class Elements {
   readonly homes = new Homes();
   readonly #rows: ElementTable;
+  readonly #slabs = new SlabAllocator();
   /** Undefined if there is no trial. */
   #trial: UndoLog | undefined;
   /** The swaps of homes in the trial. Undefined if it may not swap any. */
@@ -101,6 +104,12 @@ export class Elements {
   /** The value is kept without a copy, so it must not be a view of temporary bytes. `isNew`: `get` finds nothing. */
   set(owner: Key, name: Key, value: Bytes, isNew = false): void {
     this.#write(this.homes.of(owner), name, value, isNew);
+  }
+
+  /** A view of a slab is one object for the collector, and an array of its own is three. A checkpoint copies what stays. */
+  setCopy(owner: Key, name: Key, { bytes, at, end }: ByteSlice, isNew: boolean): void {
+    const copy = this.#slabs.keep(bytes, at, end - at);
+    this.set(owner, name, copy.bytes.subarray(copy.at, copy.end), isNew);
   }
 
   /** A caller that knows the `content` of the row saves a trial a read. */

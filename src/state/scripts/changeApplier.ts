@@ -1,14 +1,4 @@
-import {
-  assert,
-  type ByteSlice,
-  type Bytes,
-  bytesEqual,
-  contains,
-  type Key,
-  must,
-  parse,
-  SlabAllocator,
-} from '../../base/index.ts';
+import { assert, type ByteSlice, type Bytes, bytesEqual, contains, type Key, must, parse } from '../../base/index.ts';
 import { type AppliedOperation, cellOfSession, movedResult, type NetChange, netChange } from '../../command/index.ts';
 import { keptBytes } from '../commands/cachedResults.ts';
 import { type Item, itemIn, noExpiry } from '../item.ts';
@@ -38,7 +28,6 @@ export class ChangeApplier {
   readonly #cell: ScriptCell;
   readonly #sessions: Sessions;
   readonly #sampler: LoadSampler;
-  readonly #rowSlabs = new SlabAllocator();
 
   constructor(name: string, cell: ScriptCell, sessions: Sessions, sampler: LoadSampler) {
     this.#name = name;
@@ -139,7 +128,7 @@ export class ChangeApplier {
 
     for (const { key, name, value, isNew } of rows)
       if (value === undefined) elements.delete(keys[key]!.key, name);
-      else elements.set(keys[key]!.key, name, copyOf(value, this.#rowSlabs), isNew);
+      else elements.setCopy(keys[key]!.key, name, value, isNew);
   }
 
   #adopt(oldItems: ReadonlyMap<Key, Item | undefined>, lastItems: ReadonlyMap<Key, Item | undefined>): void {
@@ -212,10 +201,4 @@ function isNext({ sequence, after }: AppliedOperation, session: Session, floor: 
 
   const followed = session.results.get(after);
   return followed !== undefined && !bytesEqual(followed, movedResult);
-}
-
-/** A view of a slab is one object for the collector, and an array of its own is three. A checkpoint copies what stays. */
-function copyOf({ bytes, at, end }: ByteSlice, slabs: SlabAllocator): Bytes {
-  const copy = slabs.keep(bytes, at, end - at);
-  return copy.bytes.subarray(copy.at, copy.end);
 }
