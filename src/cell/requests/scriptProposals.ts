@@ -7,7 +7,7 @@ import type { LogClock } from '../consensus/logClock.ts';
 /** Has the state run the scripts of the next entry, and tells it what the entries in flight write. */
 export class ScriptProposals {
   readonly #state: CellState;
-  /** Of the entries in flight. Each holds a whole trial, so it must not stay as long as its entry does. */
+  /** The written keys of each entry in flight. They reference its whole trial, so applied entries are dropped. */
   #writes = new Map<Entry, WrittenKeys>();
   /** The applied index at which the first waiting script could not run. Only the next entry can change that. */
   #stuckAt = -1;

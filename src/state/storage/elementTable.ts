@@ -66,7 +66,7 @@ export class ElementTable {
     this.#admit(home, new ResidentRows(home, isQueue, this.#storedEntries(home, fullRange, false, 0)));
   }
 
-  /** Whether a queue with rows of so many bytes would stay resident for long, and push out no other collection. */
+  /** Returns true if a queue of this size can stay resident without evicting other collections. */
   hasRoomForQueue(rowCount: number, rowBytes: number): boolean {
     // Until a checkpoint each row may be replaced by another one.
     const bytes = 2 * rowBytes + 4 * rowCount * rowOverheadBytes;

@@ -6,7 +6,7 @@ import { Deque } from './deque.ts';
 interface ResidentRow {
   readonly name: Key;
   value: Bytes;
-  /** What the table has, if anything. It is never a view of a slab, which would stay in memory without being counted. */
+  /** The value in the table; undefined for a new row. Never a view of a slab, which would not be counted. */
   stored: Bytes | undefined;
 }
 
