@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { callableRig } from '../../test/rigs/callableRig.ts';
 import { component, state } from '../component/index.ts';
-import { loop } from './index.ts';
+import { callable, loop, openApp } from './index.ts';
 
-const { instance } = callableRig();
+const { instance, peer } = callableRig();
 
 const keeping = (value) =>
   component('keeper', {
@@ -47,4 +47,16 @@ test('the exceptions of loops and components reach onError', async () => {
 
   const expected = [...steps.map((step) => `in-${step}, ${step}: a bug`), 'poller: a bug'];
   await expect.poll(() => [...new Set(errors)].sort()).toEqual(expected);
+});
+
+test('components run on the store of a peer, beside those of a client', async () => {
+  const Counter = callable('embedded', { state: { count: 0 }, calls: { add: ({ state }) => ++state.count } });
+  const embedded = await openApp(peer().store);
+  const own = await embedded.serve(Counter);
+  const remote = (await instance()).app.use(Counter);
+  expect([await own.get('a').add(), await remote.get('a').add()]).toEqual([1, 2]);
+
+  await (await instance()).app.serve(Counter);
+  await embedded.close();
+  expect(await remote.get('a').add()).toBe(3);
 });

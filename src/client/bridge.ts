@@ -20,8 +20,8 @@ export interface Bridge {
   fraction(): number;
   /** The id of the system, for resume tokens. Empty while older peers run, which could not read such a token. */
   readonly systemId?: (() => Promise<string>) | undefined;
-  /** Subscribes to a shard channel. Only a client of `connect` can. */
-  readonly listen?: (name: string, onMessage: (payload: Bytes) => void) => Channel;
+  /** Subscribes to a shard channel. Missing for the records of the system. */
+  readonly listen?: ((name: string, onMessage: (payload: Bytes) => void) => Channel) | undefined;
 }
 
 /** The bridge as the process sees it that stops the peer. */
@@ -41,6 +41,7 @@ interface Ask {
 interface BridgeInit {
   readonly world: World;
   readonly systemId?: Bridge['systemId'];
+  readonly listen?: Bridge['listen'];
   /** Receives the bridge. */
   readonly hand: (bridge: PeerBridge) => void;
 }
@@ -51,7 +52,7 @@ interface BridgeInit {
  */
 export const BridgeComponent = component('bridge', {
   requires: { access: StorePort },
-  setup: (context, { world, systemId, hand }: BridgeInit) => {
+  setup: (context, { world, systemId, listen, hand }: BridgeInit) => {
     const open = new OpenCalls();
     const reply = context.ref<Reply>((told) => open.end(told));
     const asks: Ref<Ask> = context.ref<Ask>(({ how, ...ask }) => {
@@ -85,6 +86,7 @@ export const BridgeComponent = component('bridge', {
         }),
       fraction: () => world.entropy.fraction(),
       systemId,
+      listen,
     });
   },
 });

@@ -1,4 +1,4 @@
-import type { Key, Random } from '../base/index.ts';
+import type { Bytes, Key, Random } from '../base/index.ts';
 import { type ChangePosition, prefixOfDatabase } from '../command/index.ts';
 import type { ConnectionId } from '../world/index.ts';
 import type { Rights } from './access/rights.ts';
@@ -92,6 +92,8 @@ export class Client {
   blindWatches = 0;
   /** The client sent QUIT or broke the protocol. No more requests are read from it. */
   isClosing = false;
+  /** Set for a subscriber inside the process, which gets messages without the protocol. */
+  onMessage: ((payload: Bytes) => void) | undefined;
   #subscriptions: Record<TopicKind, Map<Key, Topic>> | undefined;
 
   constructor(id: ConnectionId, remote: string, nowMs: number, firstPublicId = 0) {

@@ -48,6 +48,7 @@ import { ReplyWriter } from './protocol/replyWriter.ts';
 import { onAnnouncement } from './pubsub/announcements.ts';
 import { Broker } from './pubsub/broker.ts';
 import { KeyspaceEvents } from './pubsub/keyspaceEvents.ts';
+import { Channels, serveChannels } from './pubsub/localChannels.ts';
 import { pubsubProtocol } from './pubsub/messages.ts';
 import type { ProgramRunner } from './scripts/programRunner.ts';
 
@@ -70,6 +71,7 @@ export interface GatewayInit {
   readonly stores?: StoreUsers | undefined;
 }
 
+const provided = { channels: Channels };
 const required = {
   listener: Listener,
   access: StorePort,
@@ -80,6 +82,7 @@ const required = {
 
 /** Serves Redis clients: the Redis protocol over TCP, on any peer. */
 export const Gateway = component('gateway', {
+  provides: provided,
   requires: required,
   setup: (context, init: GatewayInit) => {
     const clientRegistry = new ClientRegistry(context, init);
@@ -92,6 +95,7 @@ export const Gateway = component('gateway', {
     listener.on.closed(({ connection: id }) => clientRegistry.onClosed(id));
     membership.on.hint((fact) => clientRegistry.onHint(fact));
     pubsub.on.received(({ from, message }) => clientRegistry.broker.receive(from, message));
+    serveChannels(context.provides.channels, clientRegistry.broker);
 
     membership.on.view((view) => {
       const { peers, systemId } = view;
@@ -102,7 +106,7 @@ export const Gateway = component('gateway', {
   },
 });
 
-type GatewayContext = Context<Record<never, never>, typeof required>;
+type GatewayContext = Context<typeof provided, typeof required>;
 
 function cellProbesOf(context: GatewayContext, { clock }: World): CellProbes {
   const { emit } = context.requires.access;

@@ -13,5 +13,6 @@ export type { AdmissionPolicy } from './connection/admission.ts';
 export { Figures } from './figures.ts';
 export { areLibraries } from './functions/libraries.ts';
 export { Gateway, type GatewayInit } from './gateway.ts';
+export { Channels } from './pubsub/localChannels.ts';
 export { pubsubProtocol } from './pubsub/messages.ts';
 export { ProgramRunner } from './scripts/programRunner.ts';

@@ -25,7 +25,7 @@ import {
 } from '../cell/index.ts';
 import { accessProtocol } from '../command/index.ts';
 import { type Context, component, type InsideRequired, type Ref } from '../component/index.ts';
-import { Gateway, type GatewayInit, ProgramRunner, pubsubProtocol } from '../gateway/index.ts';
+import { Channels, Gateway, type GatewayInit, ProgramRunner, pubsubProtocol } from '../gateway/index.ts';
 import { Apps, Hosting, type Runner } from '../hosting/index.ts';
 import {
   type Fact,
@@ -105,6 +105,7 @@ const provides = {
   access: StorePort,
   /** The system's own records, which no user reaches. */
   records: StorePort,
+  channels: Channels,
   loops: Loops,
   /** Only of a peer with a runner. */
   apps: Apps,
@@ -309,6 +310,7 @@ class Assembly {
     connect(records.provides.access, gateway.requires.records);
     connect(overlay.provides.membership, gateway.requires.membership);
     connect(transport.provides.pubsub, gateway.requires.pubsub);
+    connect(gateway.provides.channels, inner.provides.channels);
   }
 
   #learn({ topic, version, bytes }: Fact): void {

@@ -77,10 +77,14 @@ export class Subscriptions {
       const encoded: Partial<Record<2 | 3, Bytes>> = {};
       for (const client of this.#subscribers.get(topic) ?? []) {
         if (isAllowed?.(client) === false) continue;
-        const bytes = encoded[client.protocol] ?? encodeMessage(client.protocol, topic, channel, payload);
-        encoded[client.protocol] = bytes;
-        this.#host.push(client, bytes);
+
         receivers++;
+        if (client.onMessage !== undefined) client.onMessage(payload);
+        else
+          this.#host.push(
+            client,
+            (encoded[client.protocol] ??= encodeMessage(client.protocol, topic, channel, payload)),
+          );
       }
     }
     return receivers;

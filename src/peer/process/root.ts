@@ -12,6 +12,7 @@ import { makeState, type RowReader, type ScriptRunner } from '../../state/index.
 import type { RealPlatform } from '../../world/real/index.ts';
 import { type Lifecycle, PeerComponent, type PeerComponentInit, type PeerState } from '../index.ts';
 import { reportMsMax } from './limits.ts';
+import { type ChannelAccess, embeddedChannel } from './network/embeddedChannel.ts';
 import { RecordStore } from './records/recordStore.ts';
 import type { EndReason } from './startup/startupStatus.ts';
 
@@ -67,7 +68,17 @@ export function machineRoot(system: System, init: RootInit): Root {
       let recordBridge!: PeerBridge;
       const peer = context.create(PeerComponent, peerInit(init));
       const { world } = init.platform;
-      const users = context.create(BridgeComponent, { world, systemId, hand: (made) => void (bridge = made) });
+
+      // A component emits only in its own handlers.
+      const tasks = context.ref<() => void>((task) => task());
+      const channels: ChannelAccess = {
+        emit: context.attach(peer.provides.channels).emit,
+        ref: (handler) => context.ref(handler),
+        send: (task) => tasks.tell(task),
+      };
+
+      const listen = embeddedChannel.bind(undefined, channels);
+      const users = context.create(BridgeComponent, { world, systemId, listen, hand: (made) => void (bridge = made) });
       const records = context.create(
         BridgeComponent,
         { world, hand: (made) => void (recordBridge = made) },
@@ -84,8 +95,6 @@ export function machineRoot(system: System, init: RootInit): Root {
       on.trouble(({ reason, isFinal }) => init.startupStatus(reason, isFinal));
       on.ended(({ kind, reason }) => init.endReason(kind === 'left' ? { kind } : { kind, reason }));
 
-      // A component emits only in its own handlers.
-      const tasks = context.ref<() => void>((task) => task());
       root = {
         bridge,
         recordBridge,
