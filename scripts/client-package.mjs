@@ -1,21 +1,21 @@
-// Makes dist/client/package: selfman/client, selfman/app and selfman/component as bundles, with their types. It is
-// the package that peers give to their applications under the name selfman (docs/decisions/0099).
+// Makes dist/client/package: selfman/client, selfman/app, its testing and selfman/component as bundles, with their
+// types. It is the package that peers give to their applications under the name selfman (docs/decisions/0099).
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { rolldown } from 'rolldown';
 
 /** The entry points of the package, with their folders in dist. */
-const entries = { client: 'client/node', app: 'appSdk', component: 'component' };
+const entries = { client: 'client/node', app: 'appSdk', 'app/testing': 'appSdk/testing', component: 'component' };
 
 export async function buildClientPackage(root) {
   const dist = join(root, 'dist');
   const target = join(dist, 'client/package');
   rmSync(target, { recursive: true, force: true });
   // The client stays one file. The others must share one runtime of components.
-  for (const names of [['client'], ['app', 'component']]) {
+  for (const names of [['client'], ['app', 'app/testing', 'component']]) {
     const input = Object.fromEntries(names.map((name) => [name, join(dist, entries[name], 'index.js')]));
     const bundle = await rolldown({ input, cwd: root, platform: 'node' });
-    await bundle.write({ dir: target, format: 'esm', chunkFileNames: 'shared.js' });
+    await bundle.write({ dir: target, format: 'esm', chunkFileNames: 'shared-[name].js' });
     await bundle.close();
   }
   const exports = { './package.json': './package.json' };

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { type Bridge, bridgeOf, json, type Store, type StoreView, textKey } from '../client/index.ts';
 import type { AnyDefinition, AnyEvents, Attributes, Definition, Ports } from '../component/index.ts';
 import { Callables, type Components } from './callable/callables.ts';
@@ -12,8 +11,8 @@ import {
   namePattern,
   problemOfDefinition,
   typesMax,
-  usualTiming,
 } from './core/index.ts';
+import { type Environment, processEnvironment } from './environment.ts';
 import { errorLog, type OnError } from './errorLog.ts';
 import type { Loop } from './loop.ts';
 import { programOf } from './loopProgram.ts';
@@ -56,10 +55,14 @@ export interface AppOptions {
 }
 
 /** Joins the instances that use this store. Rejects if the store cannot be written. */
-export async function openApp(view: StoreView, { onError }: AppOptions = {}): Promise<App> {
+export async function openApp(view: StoreView, options: AppOptions = {}): Promise<App> {
   if (typeof view?.as !== 'function') throw new TypeError('openApp needs a store: (await connect(url)).store.');
 
-  const app = new OpenApp(view.as(textKey, json()), errorLog(onError));
+  return openAppIn(processEnvironment(), view, options);
+}
+
+export async function openAppIn(environment: Environment, view: StoreView, { onError }: AppOptions): Promise<App> {
+  const app = new OpenApp(environment, view.as(textKey, json()), errorLog(onError));
   await app.open();
 
   return {
@@ -74,7 +77,7 @@ class OpenApp {
   readonly #store: Store<string, unknown>;
   readonly #host: AppHost;
   readonly #instance: AppInstance;
-  readonly #name = (process.env['APP_INSTANCE'] ?? `process-${process.pid}`).replace(/[^\w.-]/g, '-').slice(0, 64);
+  readonly #environment: Environment;
   /** Loops, components and types share their names, because `why` and paths use them. */
   readonly #names = new Set<string>();
   #servedTypes = 0;
@@ -84,10 +87,11 @@ class OpenApp {
   /** Resolves to the reasons why states were lost. */
   #closed: Promise<readonly string[]> | undefined;
 
-  constructor(store: Store<string, unknown>, onError: AppHost['onError']) {
+  constructor(environment: Environment, store: Store<string, unknown>, onError: AppHost['onError']) {
+    this.#environment = environment;
     this.#store = store;
-    this.#host = hostOf(bridgeOf(store), onError, (reason) => this.#onRefusal(reason));
-    this.#instance = new AppInstance(this.#host, this.#name);
+    this.#host = hostOf(environment, bridgeOf(store), onError, (reason) => this.#onRefusal(reason));
+    this.#instance = new AppInstance(this.#host, environment.instance);
   }
 
   async open(): Promise<void> {
@@ -126,7 +130,7 @@ class OpenApp {
     this.#check('use the component', isCallable(type) ? undefined : 'pass the result of callable()');
 
     if (this.#callables === undefined) {
-      this.#callables = new Callables(this.#store, this.#host, this.#name);
+      this.#callables = new Callables(this.#store, this.#host, this.#environment);
       this.#instance.attach(this.#callables.core);
     }
 
@@ -174,18 +178,18 @@ function problemOfKind(definition: Partial<Loop & AnyDefinition> | undefined): s
   return type === undefined ? 'pass the result of loop() or component()' : problemOfDefinition(fields);
 }
 
-function hostOf(bridge: Bridge, onError: AppHost['onError'], onRefusal: (reason: string) => void): AppHost {
+function hostOf(
+  { nowMs, steadyMs, uniqueText, after }: Environment,
+  bridge: Bridge,
+  onError: AppHost['onError'],
+  onRefusal: (reason: string) => void,
+): AppHost {
   return {
     onError,
-    nowMs: Date.now,
-    steadyMs: () => performance.now(),
-    uniqueText: () => randomBytes(8).toString('hex'),
-    after(delayMs, run) {
-      const timer = setTimeout(run, delayMs);
-      // The reads keep the program running until `close`. The timeouts of components cannot be cancelled then.
-      if (delayMs > usualTiming.pollMs) timer.unref();
-      return () => clearTimeout(timer);
-    },
+    nowMs,
+    steadyMs,
+    uniqueText,
+    after,
     call: (command, done, options) =>
       void bridge.call(command, callTimeoutMs, options).then((reply) => {
         if (reply.kind === 'done') return done(reply.answer);

@@ -1,7 +1,7 @@
 /** Feedback loops and named components for applications: each runs in exactly one instance, and moves when that ends. */
 
 export { type App, type AppOptions, openApp } from './app.ts';
-export type { Components } from './callable/callables.ts';
+export type { Components, SubscribeOptions } from './callable/callables.ts';
 export {
   type AnyCalls,
   type Callable,
@@ -14,6 +14,7 @@ export {
   type Stub,
   type TimerOptions,
 } from './callable/definition.ts';
+export type { Unsubscribe } from './callable/subscriptions.ts';
 export {
   CallError,
   type Damping,

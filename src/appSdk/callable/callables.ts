@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { getHeapStatistics } from 'node:v8';
+import { assert } from '../../base/index.ts';
 import { type Bridge, bridgeOf, type Store } from '../../client/index.ts';
 import type { AnyDefinition, AnyEvents, PayloadOf } from '../../component/index.ts';
 import {
@@ -14,15 +15,29 @@ import {
   isEmpty,
   RangeKeys,
   rangeCount,
+  shown,
   storedComponent,
   type Turn,
 } from '../core/index.ts';
+import type { Environment } from '../environment.ts';
 import type { AnyCalls, Callable, HasCalls, Stub } from './definition.ts';
 import { HandlerContext, type HandlerContextHost } from './handlerContext.ts';
 import { rowsWith } from './storeReads.ts';
 import { addressOf, type CallSender, request, stubOf } from './stub.ts';
-import { type Subscriber, Subscriptions } from './subscriptions.ts';
+import type { Subscriber } from './subscription.ts';
+import { Subscriptions, type Unsubscribe } from './subscriptions.ts';
 import { values } from './values.ts';
+
+/** Options of `subscribe`. */
+export interface SubscribeOptions {
+  /**
+   * The cursor after which to continue, from any instance. Undefined or empty: begin now. Only with this option do the
+   * listeners get a cursor.
+   */
+  readonly after?: string | undefined;
+  /** Called if events have expired unread, or the component was restored. Read its state again. */
+  readonly onMissed?: (cursor: string) => unknown;
+}
 
 /** All components of one type, wherever they run. */
 export interface Components<C extends AnyCalls = AnyCalls, E extends AnyEvents = AnyEvents> {
@@ -30,15 +45,12 @@ export interface Components<C extends AnyCalls = AnyCalls, E extends AnyEvents =
   get(name: string): Stub<C>;
   /** Deletes the state, timers and attributes of a name. A later call begins with the initial state. */
   delete(name: string): Promise<void>;
-  /**
-   * Passes on each event that is committed after this has resolved, once and in order. Resolves to the function that
-   * ends the subscription. `onMissed` is called if events have expired while this instance was cut off from the store.
-   */
+  /** Passes on each event that is committed after this has resolved, once and in order. */
   subscribe(
     name: string,
-    listeners: { readonly [K in keyof E]?: (payload: PayloadOf<E[K]>) => unknown },
-    options?: { readonly onMissed?: () => unknown },
-  ): Promise<() => void>;
+    listeners: { readonly [K in keyof E]?: (payload: PayloadOf<E[K]>, cursor: string) => unknown },
+    options?: SubscribeOptions,
+  ): Promise<Unsubscribe>;
   /** Yields the names that have a stored state, a timer or an attribute, in no particular order. */
   names(): AsyncIterable<string>;
 }
@@ -49,20 +61,19 @@ const awakeShare = 0.4;
 /** The handler that is running. Its calls must be known as its own, through whichever stub it makes them. */
 const running = new AsyncLocalStorage<{ readonly owner: Callables; readonly turn: Turn } | undefined>();
 
-/** Runs a function without any async context. Otherwise a handler would inherit that of another caller's request. */
-const withoutContext = AsyncLocalStorage.snapshot();
-
 /** The callable components of an instance, with promises. */
 export class Callables implements HandlerContextHost {
   readonly core: CallableComponents;
   readonly bridge: Bridge;
   readonly #subscriptions: Subscriptions;
+  readonly #environment: Environment;
   #isClosed = false;
 
-  constructor(store: Store<string, unknown>, host: AppHost, instance: string) {
+  constructor(store: Store<string, unknown>, host: AppHost, environment: Environment) {
+    this.#environment = environment;
     this.bridge = bridgeOf(store);
-    this.core = new CallableComponents(callableHostOf(host, this.bridge), instance);
-    this.#subscriptions = new Subscriptions(store, host.onError);
+    this.core = new CallableComponents(callableHostOf(host, environment, this.bridge), environment.instance);
+    this.#subscriptions = new Subscriptions(store, host);
   }
 
   readonly senderOf = (): CallSender => {
@@ -77,7 +88,10 @@ export class Callables implements HandlerContextHost {
       calls: Object.keys(type.calls),
       timeoutMs: type.timeoutMs ?? defaultTimeoutMs,
       sleepAfterMs: type.sleepAfterMs ?? defaultSleepAfterMs,
-      run: (turn) => running.run({ owner: this, turn }, HandlerContext.run, turn, type, this),
+      run: (turn) =>
+        this.#environment.runHandler(turn, () =>
+          running.run({ owner: this, turn }, HandlerContext.run, turn, type, this),
+        ),
     };
 
     return new Promise((resolve, reject) =>
@@ -93,8 +107,12 @@ export class Callables implements HandlerContextHost {
       delete: async (name) => {
         await request(this.senderOf(), type, { to: addressOf(type, name), action: 'delete', method: '' }, []);
       },
-      subscribe: async (name, listeners, { onMissed } = {}) =>
-        this.#subscribe({ address: addressOf(type, name), listeners: checkListeners(type, listeners), onMissed }),
+      subscribe: async (name, listeners, options = {}) =>
+        this.#subscribe({
+          address: addressOf(type, name),
+          listeners: checkListeners(type, listeners),
+          ...checkOptions(options),
+        }),
       names: () => this.#namesOf(type.name),
     };
   }
@@ -105,9 +123,9 @@ export class Callables implements HandlerContextHost {
     this.#subscriptions.close();
   }
 
-  #subscribe(subscriber: Subscriber): Promise<() => void> {
+  #subscribe(subscriber: Subscriber): Promise<Unsubscribe> {
     if (this.#isClosed) throw new CallError('unavailable', 'Cannot subscribe: the application is closed.');
-    return withoutContext(() => this.#subscriptions.add(subscriber));
+    return this.#environment.detach(() => this.#subscriptions.add(subscriber));
   }
 
   async *#namesOf(type: string): AsyncGenerator<string> {
@@ -120,18 +138,11 @@ export class Callables implements HandlerContextHost {
   }
 }
 
-function callableHostOf(host: AppHost, { listen }: Bridge): CallableHost {
-  if (listen === undefined)
-    throw new TypeError('Callable components need the store of connect(url), not that of Peer.start.');
+function callableHostOf(host: AppHost, { soon, fraction, canBlock }: Environment, { listen }: Bridge): CallableHost {
+  assert(listen !== undefined, 'the store of a program has no channels');
 
-  return {
-    ...host,
-    listen,
-    values,
-    awakeBytesMax: awakeShare * getHeapStatistics().heap_size_limit,
-    soon: (run) => void withoutContext(() => setImmediate(run)),
-    fraction: Math.random,
-  };
+  const awakeBytesMax = awakeShare * getHeapStatistics().heap_size_limit;
+  return { ...host, listen, values, awakeBytesMax, soon, fraction, canBlock };
 }
 
 function checkListeners({ name, events }: HasCalls, listeners: object): Subscriber['listeners'] {
@@ -141,4 +152,13 @@ function checkListeners({ name, events }: HasCalls, listeners: object): Subscrib
 
   const known = Object.keys(events).join(', ') || 'none';
   throw new TypeError(`Pass an object with a function for each event. The events of ${name}: ${known}.`);
+}
+
+/** Listeners such as `response.write` would take a cursor for an option, so it is passed only on request. */
+function checkOptions(options: SubscribeOptions): Pick<Subscriber, 'after' | 'wantsCursors' | 'onMissed'> {
+  const after = options.after ?? undefined;
+  if (after !== undefined && typeof after !== 'string')
+    throw new TypeError(`The option after must be a cursor, not ${shown(after)}.`);
+
+  return { after: after || undefined, wantsCursors: 'after' in options, onMissed: options.onMissed };
 }

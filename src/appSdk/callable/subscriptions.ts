@@ -1,132 +1,14 @@
 import type { Bytes, Key } from '../../base/index.ts';
-import { ask, type Bridge, bridgeOf, bytes, type Store, textKey, type Watch } from '../../client/index.ts';
-import {
-  type Address,
-  type AppHost,
-  decoded,
-  labelOf,
-  RangeKeys,
-  type StoredEvents,
-  storedComponent,
-  storedEvents,
-} from '../core/index.ts';
-import { patiently, rowsWith } from './storeReads.ts';
-import { values } from './values.ts';
+import { bridgeOf, bytes, type Store, textKey, type Watch } from '../../client/index.ts';
+import { type AppHost, decoded, RangeKeys, storedEvents } from '../core/index.ts';
+import { patiently } from './storeReads.ts';
+import { retryMs, type Subscriber, Subscription, type SubscriptionHost } from './subscription.ts';
 
-/** Pause before a watch or a read that has failed is tried again. */
-const retryMs = 1_000;
-/** The stamp before all others. */
-const beginning = '';
-
-export interface Subscriber {
-  readonly address: Address;
-  readonly listeners: Readonly<Record<string, ((payload: unknown) => unknown) | undefined>>;
-  readonly onMissed: (() => unknown) | undefined;
-}
-
-interface SubscriptionHost extends Pick<AppHost, 'onError'> {
-  readonly bridge: Bridge;
-}
-
-/** Passes the events of one component to one subscriber, each once and in order. It reads gaps from the store. */
-class Subscription {
-  readonly #host: SubscriptionHost;
-  readonly #subscriber: Subscriber;
-  readonly #keys: RangeKeys;
-  /** The stamp of the last events that were passed on. */
-  #stamp = beginning;
-  /** `behind`: more has happened during the read. */
-  #state: 'following' | 'reading' | 'behind' | 'closed' = 'reading';
-
-  constructor(host: SubscriptionHost, subscriber: Subscriber, keys: RangeKeys) {
-    this.#host = host;
-    this.#subscriber = subscriber;
-    this.#keys = keys;
-  }
-
-  async begin(): Promise<void> {
-    this.#stamp = await this.#readLastStamp();
-    this.#endReading();
-  }
-
-  onEvents(events: StoredEvents): void {
-    if (this.#state === 'following' && (events.previous ?? beginning) <= this.#stamp) this.#passOn(events);
-    else this.catchUp();
-  }
-
-  catchUp(): void {
-    if (this.#state === 'reading') this.#state = 'behind';
-    if (this.#state !== 'following') return;
-
-    this.#state = 'reading';
-    void this.#readGap().then(() => this.#endReading());
-  }
-
-  close(): void {
-    this.#state = 'closed';
-  }
-
-  #endReading(): void {
-    const isBehind = this.#state === 'behind';
-    if (this.#state === 'closed' || this.#host.bridge.isOver) return;
-
-    this.#state = 'following';
-    if (isBehind) this.catchUp();
-  }
-
-  async #readGap(): Promise<void> {
-    const { bridge } = this.#host;
-    const prefix = this.#keys.eventsOf(this.#subscriber.address.name);
-
-    try {
-      const last = await this.#readLastStamp();
-      for await (const { value } of rowsWith(bridge, prefix, prefix + this.#stamp)) {
-        const events = decoded(storedEvents, value);
-        this.#skipTo(events?.previous ?? beginning);
-        if (events !== undefined) this.#passOn(events);
-      }
-      this.#skipTo(last);
-    } catch (thrown) {
-      this.#report(thrown);
-      await bridge.sleep(retryMs, true);
-      this.catchUp();
-    }
-  }
-
-  async #readLastStamp(): Promise<string> {
-    const { bridge } = this.#host;
-    const key = this.#keys.record(this.#subscriber.address.name);
-    const answer = await patiently(bridge, () => ask(bridge, { kind: 'get', key }));
-
-    return (answer.kind === 'value' ? decoded(storedComponent, answer.value)?.eventStamp : undefined) ?? beginning;
-  }
-
-  /** Tells the subscriber if events up to this stamp have expired unread. */
-  #skipTo(stamp: string): void {
-    if (stamp <= this.#stamp) return;
-
-    const { onMissed } = this.#subscriber;
-    this.#stamp = stamp;
-    if (onMissed !== undefined) this.#notify(onMissed);
-    else this.#report(new Error('Events have expired before they were read. Pass onMissed to handle that.'));
-  }
-
-  #passOn({ stamp, events }: StoredEvents): void {
-    if (stamp <= this.#stamp) return;
-
-    this.#stamp = stamp;
-    for (const { event, payload } of events)
-      this.#notify(() => this.#subscriber.listeners[event]?.(values.decode(payload)));
-  }
-
-  /** A listener that fails stops no other. */
-  #notify(listener: () => unknown): void {
-    if (this.#state !== 'closed') (async () => listener())().catch((thrown) => this.#report(thrown));
-  }
-
-  #report(thrown: unknown): void {
-    if (this.#state !== 'closed') this.#host.onError(`a subscription of ${labelOf(this.#subscriber.address)}`, thrown);
-  }
+/** Ends a subscription. */
+export interface Unsubscribe {
+  (): void;
+  /** The cursor after all events that were passed on so far. It exists before the first one too. */
+  readonly cursor: string;
 }
 
 /** One watch for the events of a whole range, so that the number of subscriptions is not limited by that of watches. */
@@ -199,13 +81,12 @@ export class Subscriptions {
   readonly #store: Store<string, Bytes>;
   readonly #feeds = new Map<Key, RangeFeed>();
 
-  constructor(store: Store<string, unknown>, onError: AppHost['onError']) {
-    this.#host = { bridge: bridgeOf(store), onError };
+  constructor(store: Store<string, unknown>, { onError, nowMs }: AppHost) {
+    this.#host = { bridge: bridgeOf(store), onError, nowMs };
     this.#store = store.as(textKey, bytes);
   }
 
-  /** Returns the function that ends the subscription. */
-  async add(subscriber: Subscriber): Promise<() => void> {
+  async add(subscriber: Subscriber): Promise<Unsubscribe> {
     const { name } = subscriber.address;
     const keys = RangeKeys.of(subscriber.address);
     const feed = this.#feeds.get(keys.events) ?? new RangeFeed(this.#host, this.#store, keys.events);
@@ -228,7 +109,7 @@ export class Subscriptions {
     try {
       await feed.opened;
       await subscription.begin();
-      return end;
+      return Object.defineProperty(end, 'cursor', { get: () => subscription.cursor }) as Unsubscribe;
     } catch (thrown) {
       end();
       throw thrown;

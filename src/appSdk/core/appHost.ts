@@ -13,8 +13,11 @@ export interface AppHost {
   nowMs(): number;
   /** A monotonic clock, in milliseconds. */
   steadyMs(): number;
-  /** Returns a function that cancels the timer. */
-  after(delayMs: number, run: () => void): () => void;
+  /**
+   * Returns a function that cancels the timer. `idleDelayMs` is how long it may wait if nothing else happens anywhere.
+   * So virtual time can pass over a month of heartbeats.
+   */
+  after(delayMs: number, run: () => void, idleDelayMs?: number): () => void;
   /** `done` is called later. It gets no answer if the command was refused, or its outcome is unknown. */
   call(command: Command, done: (answer: Answer | undefined, refusal?: Refusal) => void, options?: CallOptions): void;
   /** Shows the program's author what its code has thrown. */

@@ -112,7 +112,9 @@ export class AppInstance {
   #readAfter(delayMs: number): void {
     if (this.#state === 'closed') return;
     this.#cancelRead();
-    this.#cancelRead = this.#host.after(delayMs, () => this.#read());
+
+    const isPoll = delayMs === this.#timing.pollMs;
+    this.#cancelRead = this.#host.after(delayMs, () => this.#read(), isPoll ? Infinity : delayMs);
   }
 
   #read(): void {

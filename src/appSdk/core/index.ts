@@ -7,13 +7,24 @@ export { CallableComponents } from './callable/callableComponents.ts';
 export type { CallableHost, ValueEncoding } from './callable/callableHost.ts';
 export { CallError, checkSize } from './callable/callError.ts';
 export type { Call } from './callable/caller.ts';
-export { type Address, labelOf, RangeKeys, rangeOf, readPage, ringKey, ringPrefix } from './callable/keys.ts';
+export {
+  type Address,
+  callableKeyOf,
+  callablePrefix,
+  labelOf,
+  RangeKeys,
+  rangeOf,
+  readPage,
+  ringKey,
+  ringPrefix,
+} from './callable/keys.ts';
 export {
   callsMax,
   defaultSleepAfterMs,
   defaultTimeoutMs,
   nameLengthMax,
   rangeCount,
+  receiptMs,
   storeRetryMs,
   timeoutMsMax,
   typesMax,

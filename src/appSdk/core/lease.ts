@@ -49,7 +49,7 @@ export class Lease {
       }
 
       const everyMs = this.#leaseMs / renewalsPerLease;
-      this.#cancel = this.#host.after(isRenewed ? everyMs : everyMs / 10, () => this.renew());
+      this.#cancel = this.#host.after(isRenewed ? everyMs : everyMs / 10, () => this.renew(), Infinity);
       done(isRenewed);
     });
   }

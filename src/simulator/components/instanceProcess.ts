@@ -97,6 +97,7 @@ export class InstanceProcess {
     return {
       values: { encode, decode: JSON.parse, encodeThrown: encode },
       awakeBytesMax: Number.POSITIVE_INFINITY,
+      canBlock: true,
       nowMs: () => Math.floor(this.#system.nowMs + clockErrorMs),
       steadyMs: () => this.#system.nowMs,
       after: this.#after,

@@ -15,6 +15,8 @@ export interface CallableHost extends AppHost {
   readonly values: ValueEncoding;
   /** Idle components go to sleep early when those that are awake need more memory than this. */
   readonly awakeBytesMax: number;
+  /** False in virtual time, where a late timer does not mean that a handler has blocked the thread. */
+  readonly canBlock: boolean;
   /** Calls `run` after the input that is ready now, so that its work is batched. */
   soon(run: () => void): void;
   /** Returns a random number in [0, 1). */

@@ -12,7 +12,8 @@ export const ringPrefix = 'selfman:ring:';
 export const memberKey = (id: string): Key => `${ringPrefix}member:${id}`;
 export const ringKey = (type: string): Key => `${ringPrefix}type:${type}`;
 export const channelOf = (member: string): string => callChannelPrefix + member;
-export const typePrefix = (type: string): Key => `selfman:callable:${type}:`;
+export const callablePrefix = 'selfman:callable:';
+export const typePrefix = (type: string): Key => `${callablePrefix}${type}:`;
 
 /** Hexadecimal digits for any safe integer. */
 const numberDigits = 14;
@@ -98,4 +99,21 @@ export function labelOf({ type, name }: Address): string {
 
 export function readPage({ from, to }: Range): SimpleCommand & { readonly kind: 'range' } {
   return { kind: 'range', from, to, ...pageLimits, isDown: false, withValues: true };
+}
+
+/** A key of a range, taken apart. */
+export interface CallableKey {
+  readonly type: string;
+  readonly range: number;
+  readonly part: 'fence' | 'state' | 'due' | 'message' | 'event' | 'receipt';
+}
+
+const callableKeyPattern = /^selfman:callable:([^:]+):([0-7][\da-f]):(fence$|(?:state|due|message|event|receipt)(?=:))/;
+
+/** Returns undefined for any other key. */
+export function callableKeyOf(key: Key): CallableKey | undefined {
+  const [, type, range, part] = callableKeyPattern.exec(key) ?? [];
+  return type === undefined
+    ? undefined
+    : { type, range: Number.parseInt(range!, 16), part: part as CallableKey['part'] };
 }

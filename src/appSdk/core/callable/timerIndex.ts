@@ -45,14 +45,16 @@ export class TimerIndex {
     this.#cancel();
     if (this.#nextMs === Number.POSITIVE_INFINITY) return;
 
-    const delayMs = Math.min(timerWaitMsMax, Math.max(0, this.#nextMs - this.#host.nowMs()));
-    this.#cancel = this.#host.after(delayMs, () => {
-      if (this.#host.nowMs() < this.#nextMs) return this.#wait();
+    const leftMs = Math.max(0, this.#nextMs - this.#host.nowMs());
+    this.#cancel = this.#host.after(Math.min(timerWaitMsMax, leftMs), () => this.#readIfDue(), leftMs);
+  }
 
-      this.#state = 'reading';
-      this.#nextMs = Number.POSITIVE_INFINITY;
-      this.#read(prefixRange(this.#keys.dueTimers));
-    });
+  #readIfDue(): void {
+    if (this.#host.nowMs() < this.#nextMs) return this.#wait();
+
+    this.#state = 'reading';
+    this.#nextMs = Number.POSITIVE_INFINITY;
+    this.#read(prefixRange(this.#keys.dueTimers));
   }
 
   #read(rest: Range): void {

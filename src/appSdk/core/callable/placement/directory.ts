@@ -119,9 +119,10 @@ export class Directory {
 
     // Otherwise a handler that blocks its thread for longer than the lease could never commit, in any instance.
     const currentMs = nowMs < this.#longLease.untilMs ? this.#longLease.ms : 2 * leaseMs;
-    if (neededMs > currentMs) this.#longLease = { ms: neededMs, untilMs: nowMs + longLeaseForMs };
+    if (neededMs > currentMs && this.#host.canBlock)
+      this.#longLease = { ms: neededMs, untilMs: nowMs + longLeaseForMs };
 
-    this.#cancelTick = this.#host.after(renewMs, () => this.#tick());
+    this.#cancelTick = this.#host.after(renewMs, () => this.#tick(), Infinity);
     this.renew();
   }
 }
