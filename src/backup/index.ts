@@ -1,5 +1,6 @@
 /** The format of backups: the content of a store as a stream of pieces with checksums. */
 export { type Amount, amountIn } from './amount.ts';
+export { changesAfter, endOfStore, expiredChanges } from './changeSeries.ts';
 export { FolderTimer } from './folderTimer.ts';
 export {
   archiveMagic,
@@ -30,6 +31,7 @@ export { Sequencer } from './sequencer.ts';
 export {
   type BackupPart,
   beginningOf,
+  changesPart,
   currentSnapshots,
   formatTag,
   labelIn,

@@ -48,3 +48,5 @@ export const trialPeriodMs = 30 * 24 * 3_600_000;
 export const trialBytesDefault = 100 * 2 ** 30;
 /** How far trial restores may be ahead of their budget. So those of a small system are retried at once. */
 export const trialAdvanceMsMax = 12 * 3_600_000;
+/** Changes that were uploaded up to this long before a backup of the store count as its continuation, because clocks differ. */
+export const baseMarginMs = 10 * 60_000;

@@ -56,7 +56,7 @@ export function extendSeries<Label extends Pick<SnapshotLabel, 'series' | 'fromM
   return { ...last, series, sequence, fromMs: Math.min(last.fromMs, toMs), toMs };
 }
 
-/** Returns how long after an upload of the log of a database the next one is due. */
+/** Returns how long after an upload of the log of a database or of the store the next one is due. */
 export function uploadPauseMs(hasChanged: boolean): number {
   return hasChanged ? changedUploadMs : idleUploadMs;
 }

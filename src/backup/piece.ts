@@ -16,6 +16,7 @@ import {
   variant,
   varint,
 } from '../base/index.ts';
+import { logPlace } from '../state/index.ts';
 
 /** A cell in a backup: its range, the position in its log, and the log time. */
 export const archivedCell = record({
@@ -55,6 +56,10 @@ export const piece = union({
   }),
   /** Some of the system's own records. They do not count as keys. */
   records: variant(7, { records: list(systemRecord) }),
+  /** Only a peer that is asked for the base of the change log sends these two, so no backup file has them. */
+  logPlace: variant(8, { place: logPlace }),
+  /** The positions of the first elements of some lists, which follow. */
+  listStarts: variant(9, { lists: list(record({ key, first: f64 })) }),
 });
 export type BackupRecord = Infer<typeof piece>;
 

@@ -1,7 +1,7 @@
 import { newestFirst } from './sequence.ts';
 
-/** `system` has the records of the system, with the releases of applications. `store` has the keys of users. */
-const snapshotKinds = ['system', 'store', 'database', 'folder', 'video', 'image'] as const;
+/** `system` has the records of the system, with the releases of applications. `store` has the keys of users, and `changes` their change log. */
+const snapshotKinds = ['system', 'store', 'changes', 'database', 'folder', 'video', 'image'] as const;
 
 /** Describes a snapshot in a repository. No text has a comma or a space. Times are in milliseconds since 1970. */
 export interface SnapshotLabel {
@@ -14,7 +14,7 @@ export interface SnapshotLabel {
   readonly data: string;
   /** Names one full backup. The newest snapshot of a series supersedes the others. */
   readonly series: string;
-  /** The first and the last time to which it can be restored. They differ only for a database. */
+  /** The first and the last time to which it can be restored. They differ only for a database and for changes. */
   readonly fromMs: number;
   readonly toMs: number;
   /** The size of its files. */
@@ -34,6 +34,10 @@ export interface SnapshotLabel {
   readonly runMs?: number | undefined;
   /** The transaction of the mark at `toMs`. */
   readonly markXid?: number | undefined;
+  /** The change log of the store that it belongs to, or that continues it. After a gap another one begins. */
+  readonly chain?: number | undefined;
+  /** The number of its files with changes. */
+  readonly pieces?: number | undefined;
 }
 
 /** A part of a system that has snapshots of its own. */
@@ -41,8 +45,9 @@ export type BackupPart = Pick<SnapshotLabel, 'kind' | 'name' | 'data'>;
 
 export const systemPart: BackupPart = { kind: 'system', name: 'system', data: 'system' };
 export const storePart: BackupPart = { kind: 'store', name: 'store', data: 'store' };
+export const changesPart: BackupPart = { kind: 'changes', name: 'store-changes', data: 'changes' };
 
-/** Each snapshot can be restored without any other, unless it `continues` a series. */
+/** Each snapshot can be restored without any other, unless it `continues` a series or has changes. */
 export interface Snapshot extends SnapshotLabel {
   /** 64 hexadecimal digits. Users name it by a prefix. */
   readonly id: string;
@@ -76,7 +81,7 @@ export interface TrialOutcome {
   readonly runMs?: number | undefined;
 }
 
-const optionalNumbers = ['sequence', 'seriesSequence', 'round', 'runMs', 'markXid'] as const;
+const optionalNumbers = ['sequence', 'seriesSequence', 'round', 'runMs', 'markXid', 'chain', 'pieces'] as const;
 
 /** The tag of all snapshots in format 1. Others in the same repository are left alone. */
 export const formatTag = 'selfman=1';

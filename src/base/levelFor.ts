@@ -98,4 +98,6 @@ export const levelFor = {
   functions: 14,
   /** A large collection goes to another cell page by page. */
   stagedCopies: 14,
+  /** Replicas record their changes for the repository. */
+  changeLog: 14,
 } as const;

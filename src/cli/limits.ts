@@ -37,8 +37,6 @@ export const collectionsAheadMax = 64;
 export const aheadBytesMax = 16 * 1024;
 /** Bytes of one read from a file. */
 export const chunkBytes = 1024 * 1024;
-/** Maximum size of one command, unless a single element is larger. Peers limit the size of commands. */
-export const commandBytesGoal = 1024 * 1024;
 /** Pause before `selfman watch` connects to the next peer after a stream has ended. */
 export const watchRestMs = 500;
 /** Refresh interval of `selfman ring --watch`. */
@@ -93,8 +91,6 @@ export const logPollMs = 500;
 export const ingressPortsAbove = 1_679;
 /** Where a peer serves applications unless it is told otherwise. */
 export const ingressDefault = '127.0.0.1:8080';
-/** Entries of a stream that are read from Redis at once, and items of a stream that one transaction writes. */
-export const streamPageEntries = 256;
 /** How long `apps promote` waits for the new primary. */
 export const leadMsMax = 45_000;
 /** How long `deploy` waits for the feature level that a file needs. */

@@ -16,3 +16,4 @@ export { Gateway, type GatewayInit } from './gateway.ts';
 export { Channels } from './pubsub/localChannels.ts';
 export { pubsubProtocol } from './pubsub/messages.ts';
 export { ProgramRunner } from './scripts/programRunner.ts';
+export { errorsOfRequests, programOfRequests } from './scripts/requestProgram.ts';

@@ -20,3 +20,4 @@ export { kindOf } from './row.ts';
 export { backupWarning } from './rows/backups.ts';
 export { currentCopies, isDegraded } from './rows/data.ts';
 export { isAboutPeer, rowGroups, rowOf, rows } from './table.ts';
+export { counted } from './words.ts';

@@ -18,7 +18,8 @@ export interface RepositoryReport {
 
 /** A part of the system that has backups of its own. */
 export interface BackupPartReport {
-  readonly kind: 'system' | 'store' | 'database' | 'folder' | 'video' | 'image';
+  /** Only snapshots have the kind `changes`. A report counts those to the store. */
+  readonly kind: 'system' | 'store' | 'changes' | 'database' | 'folder' | 'video' | 'image';
   readonly name: string;
   /** When the last full backup began; missing without one. */
   readonly fullMs?: number | undefined;
@@ -30,6 +31,8 @@ export interface BackupPartReport {
   readonly trialWaitMs?: number | undefined;
   /** The repository has all that was written before this time. */
   readonly savedMs?: number | undefined;
+  /** The changes of the store are uploaded all the time, so `savedMs` is recent. */
+  readonly isContinuous?: boolean;
   /** Why the last attempt has failed. */
   readonly problem?: string | undefined;
   /** The end of the last trial restore. It has succeeded unless it has a problem. */

@@ -1,4 +1,4 @@
-import type { Key } from '../base/index.ts';
+import { type Key, prefixRange, type Range } from '../base/index.ts';
 
 const storesPrefix = 'selfman:store:';
 
@@ -11,3 +11,6 @@ export function appStoresPrefixOf(app: string): Key {
 export function storePrefixOf(user: string): Key {
   return `${storesPrefix}${user}:`;
 }
+
+/** The keys of the stores of all applications. */
+export const appStoresRange: Range = prefixRange(storesPrefix);

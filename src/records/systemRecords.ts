@@ -81,6 +81,8 @@ const rows = {
   backups: { name: 'backups', type: 'json', isSaved: false },
   /** The repository that backups use, with its password. */
   repository: { name: 'hosting/repository', type: 'json', isSaved: false },
+  /** The restore of a store that is running. It expires unless its peer renews it. */
+  storeRestore: { name: 'hosting/store-restore', type: 'json', isSaved: false },
   /** The peer that orders certificates and writes regular backups. */
   maintenanceManager: { name: 'hosting/maintenance', type: 'json', isSaved: false },
 

@@ -1,5 +1,6 @@
 import type { Moment, TraceFilter } from '../world/simulated/index.ts';
 import { AppOperators } from './apps/appOperators.ts';
+import { ChangeLogCheck } from './checks/changeLogCheck.ts';
 import { checkExpiries } from './checks/expiryCheck.ts';
 import { History, shortened } from './checks/history.ts';
 import { checkLinearizable } from './checks/linearizability.ts';
@@ -169,8 +170,11 @@ class Run {
     this.#scenario = scenario;
     this.#seed = seed;
     if (scenario.hasApps) this.#apps = new AppOperators(() => this.#subject, seed);
+
+    const changeLog = scenario.hasChangeLog ? new ChangeLogCheck(() => this.#subject) : undefined;
     this.#subject = new SimulatedSystem({
       machines: this.#apps,
+      openChangeLog: changeLog?.open,
       seed,
       peers,
       reads,
@@ -221,7 +225,7 @@ class Run {
     const clients = [this.#watchClients, staleReaders, this.#eventualWriters, this.#lockingClients, this.#apps];
     const pipelines = scenario.hasPipelines ? new PipelineClients(this.#subject, seed) : undefined;
     const tickets = scenario.hasScripts || scenario.hasPipelines ? new TicketWorkers(this.#subject, seed) : undefined;
-    const others = [this.#loopInstances, this.#components, this.#scriptClients, pipelines, tickets];
+    const others = [this.#loopInstances, this.#components, this.#scriptClients, pipelines, tickets, changeLog];
     this.#clients = [...clients, ...others].filter((one) => one !== undefined);
   }
 

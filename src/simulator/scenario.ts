@@ -51,6 +51,8 @@ export interface Scenario {
   readonly hasComponents?: boolean;
   /** Whether Redis clients run scripts over streams and other types, in several databases. */
   readonly hasScripts?: boolean;
+  /** Whether peers record their changes, as for a repository. */
+  readonly hasChangeLog?: boolean;
   /** Whether Redis clients check the order of their pipelines over several keys. */
   readonly hasPipelines?: boolean;
   /** Whether some clients read slightly old data from the nearest member. */
@@ -109,6 +111,7 @@ const overCells = {
   splits: 0.3,
   merges: 0.3,
   divides: 1,
+  hasChangeLog: true,
 } as const;
 
 /** The scenarios of the product, as `selfman simulate` runs them. */
@@ -434,6 +437,7 @@ export const scenarios: readonly Scenario[] = [
     chaosMs: 5_000,
     afterMs: 500,
     hasScripts: true,
+    hasChangeLog: true,
   },
   {
     name: 'pipelines',

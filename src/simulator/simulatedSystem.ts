@@ -9,7 +9,7 @@ import { featureLevel, nameOfPeer } from '../membership/index.ts';
 import { PeerComponent, type PeerState } from '../peer/index.ts';
 import { putOf, systemRecords } from '../records/index.ts';
 import { EventualFigures, type Reply } from '../router/index.ts';
-import { makeState, type RowReader, type ScriptRunner } from '../state/index.ts';
+import { type ChangeLog, makeState, type RowReader, type ScriptRunner } from '../state/index.ts';
 import type { Platform } from '../world/index.ts';
 import { type PeerRun, type SimulatedHost, Universe } from '../world/simulated/index.ts';
 import { viewDisagreements } from './checks/viewAgreement.ts';
@@ -38,6 +38,8 @@ export interface Costs {
 }
 
 export interface SubjectOptions extends Pick<RunOptions, 'trace' | 'until' | 'releasedLevel' | 'onApplied'> {
+  /** Returns the change log of a peer that starts. */
+  readonly openChangeLog?: (() => ChangeLog) | undefined;
   readonly seed: number;
   readonly peers: number;
   readonly reads: 'lease' | 'quorum';
@@ -442,6 +444,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
     const charge = (what: keyof Costs, times: number): void => resident.host.charge(costs[what] * times);
     const { reads, loops = {}, scrubEveryMs, admission, localities } = this.#options;
     const deadMs = this.#options.memberDeadMs ?? memberDeadMs;
+    const changeLog = this.#options.openChangeLog?.();
     return {
       platform,
       redis: '',
@@ -454,7 +457,7 @@ export class SimulatedSystem implements Subject, FaultTarget {
       loopOptions: { memberDeadMs: deadMs, scrubEveryMs: scrubEveryMs ?? Number.POSITIVE_INFINITY, ...loops },
       makeState: (cell: string, range: Range, storage: RowReader, scripts?: ScriptRunner) =>
         charged(
-          observed(makeState({ storage, cell, range, scripts }), cell, name, this.log),
+          observed(makeState({ storage, cell, range, scripts, changeLog }), cell, name, this.log),
           charge,
           this.#options.onRead,
         ),

@@ -237,3 +237,7 @@ export const demandKeysMax = 512;
 export const bytesPerWork = 4096;
 /** An entry takes no further script once its changed rows need this much memory. */
 export const entryChangeBytesMax = 64 * 1024 * 1024;
+
+/** A chunk of the change log ends with the entry that gives it this size. A single entry may make it as large as the second. */
+export const chunkBytesGoal = 256 * 1024;
+export const chunkBytesMax = 256 * 1024 * 1024;

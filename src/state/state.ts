@@ -30,6 +30,7 @@ import {
   type TransactionName,
 } from '../command/index.ts';
 import type { AppliedGroup, CellState, LogPosition, MergedRows, ReadResult, SplitOff } from './cellState.ts';
+import type { ChangeLog } from './changeLog/changeLog.ts';
 import { type Displacement, displacementsOf } from './collections/displacements.ts';
 import { isStagingAcross } from './collections/staging.ts';
 import { done, doneBytes, early, forgotten, keptBytes, locked, malformed } from './commands/cachedResults.ts';
@@ -86,6 +87,7 @@ interface StateOptions {
   readonly range: Range;
   /** Without it scripts are sent again until their timeout. */
   readonly scripts?: ScriptRunner | undefined;
+  readonly changeLog?: ChangeLog | undefined;
 }
 
 export function makeState(options: StateOptions): CellState {
@@ -101,6 +103,7 @@ class State implements CellState {
   readonly #data: StateData;
   readonly #sessions = new Sessions();
   readonly #scripts: ScriptRunner | undefined;
+  readonly #changeLog: ChangeLog | undefined;
   readonly loadSampler = new LoadSampler();
   readonly #effects = new EffectsApplier(this.loadSampler.scriptSpans);
   readonly scriptClock = new ScriptClock();
@@ -115,7 +118,8 @@ class State implements CellState {
   #hasStage = false;
   #entryResultBytes = 0;
 
-  constructor({ storage, cell, range, scripts }: StateOptions) {
+  constructor({ storage, cell, range, scripts, changeLog }: StateOptions) {
+    this.#changeLog = changeLog;
     this.#scripts = scripts;
     this.#storage = storage;
     this.#cell = cell;
@@ -224,6 +228,7 @@ class State implements CellState {
     purge(this.#data);
     if (this.#data.unconvertedFrom !== undefined) this.#trials.revert();
     if (isConversionDue) convertSome(this.#data);
+    this.#endEntry();
 
     // Answers that depend on a damaged row are invalid and must not be sent.
     return this.isDamaged ? [] : groups;
@@ -252,6 +257,7 @@ class State implements CellState {
   skip(position: LogPosition, now?: MergeStage): void {
     this.#moveTo(position);
     this.#stage = now;
+    this.#endEntry();
   }
 
   raise(position: LogPosition, level: number): void {
@@ -260,10 +266,12 @@ class State implements CellState {
 
     const beginsConversion = this.#data.level < levelFor.largeCollections && level >= levelFor.largeCollections;
     this.#data.level = Math.max(this.#data.level, level);
-    if (!beginsConversion) return;
+    if (beginsConversion) {
+      this.#data.unconvertedFrom = this.#range.from;
+      convertSome(this.#data);
+    }
 
-    this.#data.unconvertedFrom = this.#range.from;
-    convertSome(this.#data);
+    this.#endEntry();
   }
 
   examine(upper: CellState): void {
@@ -296,12 +304,18 @@ class State implements CellState {
     const rows: CellRow[] = [];
     const past = this.history.partOf({ from: upper.from, to: this.#range.to });
     this.seeAll();
-    if (!this.isDamaged) this.#data.elements.separateAt(upper.from);
+
+    const { changeWriter, elements } = this.#data;
+    if (!this.isDamaged) changeWriter.mute(() => elements.separateAt(upper.from));
     if (this.isDamaged) return { clear, rows, past };
+
+    this.#endEntry();
+    changeWriter.flush();
 
     const figures = this.#data.splitAt(upper, clear, rows);
     this.#range = { from: this.#range.from, to: upper.from };
     this.#served = servedRange(this.#range);
+    this.#beginChanges();
     this.#hasUncounted = true;
     this.loadSampler.forget();
     rows.push(...metaRows(upper.cell, position, figures), ...aheadRows(upper.cell, past.offset));
@@ -401,6 +415,8 @@ class State implements CellState {
   freeze(): { readonly clear: readonly Range[]; readonly rows: readonly CellRow[] } {
     assert(!this.isDamaged, 'a damaged state is about to become a checkpoint');
     this.#trials.revert();
+    // After a restart only the entries after the checkpoint are recorded again.
+    this.#data.changeWriter.flush();
 
     const clear: Range[] = [];
     const rows: CellRow[] = [];
@@ -422,6 +438,7 @@ class State implements CellState {
   }
 
   load(range: Range): void {
+    this.#data.changeWriter.flush();
     this.#trials.clear();
     this.#range = range;
     this.#served = servedRange(range);
@@ -445,6 +462,15 @@ class State implements CellState {
       loadParts(this.#storage, this.#cell, this.#data),
     ];
     if (!areWhole.every(Boolean) || !this.#loadCourse(meta.index)) this.#data.isDamaged = true;
+    this.#beginChanges();
+  }
+
+  #beginChanges(): void {
+    this.#data.changeWriter.begin(this.#changeLog, this.#range, this.history.currentPosition.index);
+  }
+
+  #endEntry(): void {
+    this.#data.changeWriter.endEntry(this.history.currentPosition.index);
   }
 
   /**

@@ -21,6 +21,7 @@ import {
   type ValueKind,
 } from '../command/index.ts';
 import type { SplitOff } from './cellState.ts';
+import { ChangeWriter } from './changeLog/changeWriter.ts';
 import type { ChangeKind } from './changeRing.ts';
 import { hasLegacyRows } from './collections/collection.ts';
 import { Elements } from './collections/elements.ts';
@@ -85,6 +86,7 @@ export class StateData {
   #isUnreported = false;
   /** The recent changes. */
   history = new History();
+  readonly changeWriter: ChangeWriter = new ChangeWriter(this);
   /** Set during the vote for a run, and while a leader runs scripts. */
   recorder: ChangeRecorder | undefined;
   /** No removed item had a higher version. */
@@ -111,7 +113,7 @@ export class StateData {
 
     this.#range = range;
     this.#items = new Table({ storage, prefix: itemPrefix, range, codec: itemCodec, onDamage });
-    this.elements = new Elements(storage, range, onDamage);
+    this.elements = new Elements(storage, range, onDamage, this.changeWriter);
     this.#expiries = new Expiries(storage, expiryPrefix(cell), onDamage);
   }
 
@@ -266,6 +268,7 @@ export class StateData {
     this.#beginWrite(key, old);
     assert(old === undefined || old.version <= this.version, 'TX-5: what is written is older than what it replaces');
     this.#store(key, old, item, this.isInTrial);
+    this.changeWriter.put(key, item);
     this.#note(kind === 'plain' ? 'put' : 'edit', key, item, old === undefined);
     if (kind === 'sortedSet') this.#checkConverted(key, item);
   }
@@ -328,6 +331,7 @@ export class StateData {
     this.#beginWrite(key, old);
     if (!old.isPlain && hasElements) this.elements.clearOf(key);
     this.#drop(key, old);
+    this.changeWriter.put(key, undefined);
     this.#note('delete', key);
   }
 
@@ -381,6 +385,7 @@ export class StateData {
     assert(this.intents.isFree && this.#trial === undefined, 'TX-10: all is cleared past a transaction');
     assert(this.reservations.isFree, 'TX-20: all is cleared past a reservation');
     this.#note('clear', this.#range.from);
+    this.changeWriter.clear();
     this.newestRemoved = this.version;
     this.#items.clear();
     this.elements.clear();

@@ -13,6 +13,15 @@ export function firstVersionAt(timeMs: number): number {
   return Math.floor(timeMs) * versionsPerMs;
 }
 
+export function lastVersionAt(timeMs: number): number {
+  return firstVersionAt(timeMs + 1) - 1;
+}
+
+/** The last millisecond that has no version above this one. */
+export function lastTimeUpTo(version: number): number {
+  return timeOfVersion(version + 1) - 1;
+}
+
 /** A time in microseconds that is later than that of the operation with that version, and rises with the version. */
 export function microsAfterVersion(version: number): number {
   return timeOfVersion(version) * 1000 + (version % versionsPerMs) + 1;

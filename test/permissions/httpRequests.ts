@@ -113,6 +113,8 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'POST /expel': ['admin', 'none', 'peer=nobody', 404],
   'POST /recover': ['admin', 'none', 'cell=1', 400],
   'GET /backup-pause': ['operate', 'all', 'pause=1', 200],
+  'POST /backup-changes': ['operate', 'all', '', 400],
+  'POST /backups/store': ['admin', 'all', 'store=shop.cache&at=never', 400],
   'GET /backups': ['read', 'none', '', 200],
   'GET /backups/snapshots': ['operate', 'none', '', 409],
   'PUT /backups/recovery': ['admin', 'none', '', 400],

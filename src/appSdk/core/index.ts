@@ -12,6 +12,7 @@ export {
   callableKeyOf,
   callablePrefix,
   labelOf,
+  memberKey,
   RangeKeys,
   rangeOf,
   readPage,
@@ -35,6 +36,14 @@ export type { Outcome } from './callable/messages.ts';
 export { Balance } from './callable/placement/balance.ts';
 export { allRanges, RingView, ringRecord } from './callable/placement/ringView.ts';
 export { type CallableProgram, type DefinitionParts, definitionOf } from './callable/program.ts';
+export {
+  fenceOf,
+  isRestorable,
+  outlastsRestore,
+  restoredValue,
+  restoringWork,
+  stampOfRestore,
+} from './callable/restoredRecords.ts';
 export {
   type Content,
   decoded,
@@ -81,6 +90,7 @@ export {
   jsonIn,
   type LoopDecision,
   type LoopState,
+  leaseKey,
   namePattern,
   type Output,
   printable,

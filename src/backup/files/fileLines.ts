@@ -1,6 +1,35 @@
 import { createReadStream } from 'node:fs';
+import { appendFile } from 'node:fs/promises';
+
+/** Called before each write with its size. It may delay the work, and end it by an error. */
+export type BeforeWrite = (bytes: number) => Promise<void>;
 
 const lineFeed = 10;
+/** A write for each short line would take far longer than making it. */
+const writeLengthMin = 64 * 1024;
+
+/** Appends lines to a file. It exists after the first `flush`. */
+export class LineFile {
+  readonly #path: string;
+  readonly #beforeWrite: BeforeWrite;
+  #text = '';
+
+  constructor(path: string, beforeWrite: BeforeWrite) {
+    this.#path = path;
+    this.#beforeWrite = beforeWrite;
+  }
+
+  async add(lines: readonly string[]): Promise<void> {
+    for (const line of lines) this.#text += `${line}\n`;
+    if (this.#text.length >= writeLengthMin) await this.flush();
+  }
+
+  async flush(): Promise<void> {
+    await this.#beforeWrite(Buffer.byteLength(this.#text));
+    await appendFile(this.#path, this.#text);
+    this.#text = '';
+  }
+}
 
 /** Yields the lines of a file without their ends. Throws if the last one has no end. */
 export async function* linesIn(path: string): AsyncGenerator<Buffer> {

@@ -8,7 +8,11 @@ export {
   recordsOf,
   verifyBackupFile,
 } from './backupFile.ts';
-export { type BeforeWrite, checkStoreFiles, readStoreFiles, writeStoreFiles } from './storeFiles.ts';
+export { pieceNameOf } from './changePieces.ts';
+export type { BeforeWrite } from './fileLines.ts';
+export { bytesOfFile, chunksIn, frameOfChunk } from './frames.ts';
+export { type FetchedStore, fetchStore, StoreRefusal } from './storeAtTime.ts';
+export { checkStoreFiles, type Origin, readStoreFiles, writeStoreFiles } from './storeFiles.ts';
 export {
   checkSystemFiles,
   partsOf,

@@ -1,29 +1,68 @@
 /* The store in a repository: an export of each cell, so that unchanged keys give unchanged bytes. */
-import { appendFile, readFile, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { appendFile, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Key } from '../../base/index.ts';
+import type { RangeProgress } from '../../state/index.ts';
 import { amountIn } from '../index.ts';
 import { isFirst, jsonLineOf, parseJsonLine, type Row, rowsIn, storedKeyOf } from '../lines/index.ts';
 import type { CellStream } from '../writer/index.ts';
 import { openSource, type SystemEntry } from '../writer/index.ts';
-import { linesIn } from './fileLines.ts';
+import { type BeforeWrite, LineFile, linesIn } from './fileLines.ts';
 
-/** Called before each write with its size. It may delay the backup, and end it by an error. */
-export type BeforeWrite = (bytes: number) => Promise<void>;
+/** The places in the change log at which the cells were saved. */
+export type Origin = readonly RangeProgress[];
+
+export interface ListStart {
+  readonly key: Key;
+  readonly first: number;
+}
 
 /** This file has the number of keys in each of the others. */
 const countsName = 'counts.json';
-/** Each small collection is a piece of its own, and a write for each would take far longer than reading it. */
-const writeLengthMin = 64 * 1024;
+const originName = 'origin.json';
+const listsPrefix = 'lists-';
 
-export async function writeStoreFiles(entry: SystemEntry, directory: string, beforeWrite: BeforeWrite): Promise<void> {
+/** Returns the places of the cells in the change log; undefined unless `entry` asks for them, and all cells tell. */
+export async function writeStoreFiles(
+  entry: SystemEntry,
+  directory: string,
+  beforeWrite: BeforeWrite,
+): Promise<Origin | undefined> {
   const { cells } = await openSource(entry);
-  const writing = cells.map((cell, i) => writeCell(cell, pathOf(directory, i), beforeWrite));
+  const writing = cells.map((cell, i) => writeCell(cell, directory, i, beforeWrite));
   try {
-    await writeFile(join(directory, countsName), JSON.stringify(await Promise.all(writing)));
+    const written = await Promise.all(writing);
+    await writeCounts(
+      directory,
+      written.map(({ keys }) => keys),
+    );
+
+    const origin = written.flatMap(({ progress }) => progress ?? []);
+    if (origin.length < cells.length) return undefined;
+
+    await writeFile(join(directory, originName), JSON.stringify(origin));
+    return origin;
   } finally {
     for (const { close } of cells) close();
     await Promise.allSettled(writing);
   }
+}
+
+export function writeCounts(directory: string, counts: readonly number[]): Promise<void> {
+  return writeFile(join(directory, countsName), JSON.stringify(counts));
+}
+
+/** Undefined for a backup that no change log continues. */
+export async function readOrigin(directory: string): Promise<Origin | undefined> {
+  const path = join(directory, originName);
+  return existsSync(path) ? JSON.parse(await readFile(path, 'utf8')) : undefined;
+}
+
+/** Yields the position of the first element of each list, by which the change log names its rows. */
+export async function* readListStarts(directory: string): AsyncGenerator<ListStart> {
+  for (const name of (await readdir(directory)).filter((one) => one.startsWith(listsPrefix)))
+    for await (const line of linesIn(join(directory, name))) yield* JSON.parse(line.toString());
 }
 
 /** Throws if a line is invalid, or a key is missing. */
@@ -32,7 +71,7 @@ export async function* readStoreFiles(directory: string): AsyncGenerator<Row> {
 
   for (const [i, expected] of counts.entries()) {
     let keys = 0;
-    for await (const row of rowsOfFile(pathOf(directory, i))) {
+    for await (const row of rowsOfFile(keysPathOf(directory, i))) {
       if (isFirst(row)) keys++;
       yield row;
     }
@@ -41,7 +80,7 @@ export async function* readStoreFiles(directory: string): AsyncGenerator<Row> {
 }
 
 /** A large set, hash or sorted set has several lines, and only their key shows that they belong together. */
-async function* rowsOfFile(path: string): AsyncGenerator<Row> {
+export async function* rowsOfFile(path: string): AsyncGenerator<Row> {
   let previousKey: string | undefined;
   for await (const line of linesIn(path)) {
     const row = parseJsonLine(line);
@@ -59,26 +98,29 @@ export async function checkStoreFiles(directory: string): Promise<void> {
   while (!(await rows.next()).done);
 }
 
-/** Returns the number of keys. */
-async function writeCell({ pieces }: CellStream, path: string, beforeWrite: BeforeWrite): Promise<number> {
+async function writeCell({ cell, pieces }: CellStream, directory: string, index: number, beforeWrite: BeforeWrite) {
+  const file = new LineFile(keysPathOf(directory, index), beforeWrite);
   let keys = 0;
-  let text = '';
-  const flush = async (): Promise<void> => {
-    await beforeWrite(Buffer.byteLength(text));
-    await appendFile(path, text);
-    text = '';
-  };
+  let progress: RangeProgress | undefined;
 
   for await (const piece of pieces) {
-    for (const row of rowsIn(piece)) text += `${jsonLineOf(row)}\n`;
+    if (piece.kind === 'logPlace')
+      progress = { from: cell.from, to: cell.to, ...piece.place, closedVersion: piece.place.version };
+    if (piece.kind === 'listStarts')
+      await appendFile(
+        join(directory, `${listsPrefix}${index + 1}.jsonl`),
+        `${JSON.stringify(piece.lists)}
+`,
+      );
+
+    await file.add(rowsIn(piece).map(jsonLineOf));
     keys += amountIn(piece).keys;
-    if (text.length >= writeLengthMin) await flush();
   }
 
-  await flush();
-  return keys;
+  await file.flush();
+  return { keys, progress };
 }
 
-function pathOf(directory: string, index: number): string {
+export function keysPathOf(directory: string, index: number): string {
   return join(directory, `keys-${index + 1}.jsonl`);
 }

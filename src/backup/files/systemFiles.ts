@@ -13,8 +13,7 @@ import {
 import { isSavedRecord, nameOfRecord, systemRecords } from '../../records/index.ts';
 import { type BackupPart, type SystemRecord, storePart } from '../index.ts';
 import { openRecords, type SystemEntry } from '../writer/index.ts';
-import { linesIn } from './fileLines.ts';
-import type { BeforeWrite } from './storeFiles.ts';
+import { type BeforeWrite, linesIn } from './fileLines.ts';
 
 /** All that a recovery needs beside the records. */
 export interface SavedSystem {

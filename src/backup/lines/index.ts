@@ -1,6 +1,7 @@
 /** Keys and values as lines of JSON: the format of exports, and of the store in a repository. */
 
-export { bytesOfElements, type CollectionRow, isSequence, textOfScore } from './collectionRow.ts';
+export { commandsOf, partsOf } from './collectionCommands.ts';
+export { bytesOfElements, type CollectionRow, isSequence } from './collectionRow.ts';
 export {
   bytesOfRow,
   encodingAdvice,
@@ -14,5 +15,6 @@ export {
   storedKeyOf,
   toUtf8,
 } from './jsonLine.ts';
+export { commandBytesGoal, streamPageEntries } from './limits.ts';
 export { rowsIn } from './pieceRows.ts';
-export { elementOf, repeatedStreamWrite, streamCommands } from './streamRow.ts';
+export { elementOf, repeatedStreamWrite } from './streamRow.ts';

@@ -170,10 +170,23 @@ export class Repository {
 
   /**
    * Writes the files of a snapshot into an empty or missing directory, and compares them with their checksums. Everything
-   * comes from the repository, and nothing from the cache. After a failure the caller removes the directory.
+   * comes from the repository, and nothing from the cache. After a failure the caller removes the directory. `names`
+   * selects some files of its root.
    */
-  async restore(id: string, directory: string): Promise<void> {
-    const words = ['restore', '--no-lock', '--no-cache', '--quiet', '--verify', '--target', directory, '--', id];
+  async restore(id: string, directory: string, names: readonly string[] = []): Promise<void> {
+    const selection = names.flatMap((name) => ['--include', `/${name}`]);
+    const words = [
+      'restore',
+      '--no-lock',
+      '--no-cache',
+      '--quiet',
+      '--verify',
+      ...selection,
+      '--target',
+      directory,
+      '--',
+      id,
+    ];
     await besidePruning(async (isRepeated) => {
       if (isRepeated) await removeContent(directory);
       await this.#run(words, { msMax: transferMsMax });

@@ -9,6 +9,7 @@ type Kind =
   | 'locked'
   | 'incomplete'
   | 'missing file'
+  | 'damaged'
   | 'other';
 
 /** A failure of restic. The message is a clause without a full stop, and has no secret. */
@@ -23,6 +24,8 @@ export class RepositoryError extends Error {
 
 const noBucket = 'The specified bucket does not exist';
 const missingFile = /(?:Load\(<(?:data|index)\/|pack )([\da-f]{8}).*(?:no such file|does not exist)/;
+const damagedData =
+  /ciphertext verification failed|invalid data returned|not found in (?:repository|index)|[Uu]nknown blob|unexpected EOF|wrong data returned|does not match|no matching ID found/;
 const missingLock = /Load\(<lock\/.*(?:no such file|does not exist)/;
 const notFoundCode = 127;
 const incompleteCode = 3;
@@ -72,10 +75,8 @@ export function errorOf(code: number | null, errors: string, repository: string)
     return new RepositoryError('missing file', `the repository ${repository} lacks its file ${file}`);
 
   const reason = reasonIn(errors) ?? 'it was killed';
-  return new RepositoryError(
-    code === incompleteCode ? 'incomplete' : 'other',
-    `restic failed at ${repository}: ${reason}`,
-  );
+  const kind = code === incompleteCode ? 'incomplete' : damagedData.test(errors) ? 'damaged' : 'other';
+  return new RepositoryError(kind, `restic failed at ${repository}: ${reason}`);
 }
 
 /** The first error is the cause of the others. */

@@ -14,6 +14,8 @@ export interface SystemEntry {
   readonly fetch: PeerFetch;
   /** Called with the reason if a cell cannot be read for some time. */
   onWait(reason: string): void;
+  /** The cells also send what the change log needs to continue them. */
+  readonly isBase?: boolean;
 }
 
 /** The data of all users of a system: a snapshot of each cell. */
@@ -103,7 +105,8 @@ async function openAll(report: StatusReport, entry: SystemEntry): Promise<Source
 /** Peers of another system refuse these requests, wherever the addresses lead from this machine. */
 function fetchOf(report: StatusReport, entry: SystemEntry): PeerFetch {
   const headers = { [systemHeader]: report.systemId };
-  return (peer, path, { signal }) => entry.fetch(peer, path, { signal, headers });
+  const base = entry.isBase ? '&base' : '';
+  return (peer, path, { signal }) => entry.fetch(peer, path + base, { signal, headers });
 }
 
 /** Why a cell is unavailable; undefined if it has a majority of its members. */

@@ -9,6 +9,8 @@ import {
   isStagingKey,
   itemCodec,
   itemPrefix,
+  type LogPlace,
+  logPlaceIn,
   noExpiry,
   rowRange,
   type SlotLayout,
@@ -89,6 +91,11 @@ export class PinnedSnapshot {
 
   get isForgotten(): boolean {
     return this.#world.clock.monotonicMs() - this.#usedMs >= pinIdleMs;
+  }
+
+  /** Its place in the change log; undefined if that row is damaged. */
+  get logPlace(): LogPlace | undefined {
+    return logPlaceIn(this.at.cell, (key) => this.#get(key));
   }
 
   /** The rows after a key, or the first ones. */

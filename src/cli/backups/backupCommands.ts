@@ -31,7 +31,11 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
     (await import('./recoveryFile.ts')).printRecoveryFile(options),
   );
 
-  const restore = add(backups, 'restore', 'restore one database or kept folder, or all data into a new system')
+  const restore = add(
+    backups,
+    'restore',
+    'restore one database, kept folder, store or component, or all data into a new system',
+  )
     .argument('[file]', 'the recovery file: restores all data, by default from the latest backups')
     .option(
       '--take-over',

@@ -1,4 +1,11 @@
-import { currentSnapshots, lastWriters, roundTimes, type Snapshot, wasRepeated } from '../../backup/index.ts';
+import {
+  currentSnapshots,
+  endOfStore,
+  lastWriters,
+  roundTimes,
+  type Snapshot,
+  wasRepeated,
+} from '../../backup/index.ts';
 import { Repository } from '../../backup/repository/index.ts';
 import { refusalIn } from '../../httpApi/client/index.ts';
 import type { BackupPartReport, RepositoryReport, StatusReport } from '../../httpApi/index.ts';
@@ -42,12 +49,14 @@ async function listOffline(path: string, flags: ListFlags): Promise<void> {
 }
 
 function printListing(listing: Listing, system: string, { json }: ListFlags, report: RepositoryReport | null): void {
-  const snapshots = currentSnapshots(listing.snapshots).sort((a, b) => nameOf(a).localeCompare(nameOf(b)));
+  const current = currentSnapshots(listing.snapshots).sort((a, b) => nameOf(a).localeCompare(nameOf(b)));
+  const snapshots = current.filter(({ kind }) => kind !== 'changes');
+  const changes = current.filter(({ kind }) => kind === 'changes');
   const rows = snapshots.map((one) => [
     nameOf(one),
     one.id.slice(0, 8),
     size(one.bytes),
-    timesOf(one) + remarkOn(one, snapshots, system),
+    timesOf(one.kind === 'store' ? { ...one, toMs: endOfStore(changes, one) } : one) + remarkOn(one, snapshots, system),
   ]);
 
   const rounds = roundTimes(snapshots, system);
@@ -55,7 +64,7 @@ function printListing(listing: Listing, system: string, { json }: ListFlags, rep
   const gap = unsaved.length === 0 ? '' : ` (without ${unsaved.join(', ')})`;
   for (const atMs of rounds) rows.push(['all parts', '', '', timesOf({ fromMs: atMs, toMs: atMs }) + gap]);
 
-  if (json) printJson({ ...report, system, snapshots, rounds });
+  if (json) printJson({ ...report, system, snapshots, changes, rounds });
   else if (rows.length === 0) console.log('The repository has no backup yet.');
   else console.log(table(['PART', 'SNAPSHOT', 'SIZE', 'CAN BE RESTORED TO'], rows));
 

@@ -17,7 +17,7 @@ import { restoreFolder } from '../folders/folderRestore.ts';
 import { counted } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { deployPollMs } from '../limits.ts';
-import { bulkWrite, countKeys, filledWords } from '../transfer/bulkWrite.ts';
+import { bulkWrite, clearKeys, countKeys, filledWords } from '../transfer/bulkWrite.ts';
 import { sendRecords } from '../transfer/systemRecords.ts';
 import { imageBytesPerMsMin, imagesMsMin, recordBatchBytes, recordBatchMax } from './limits.ts';
 import { type RecoveryFile, readRecoveryFile } from './recoveryFile.ts';
@@ -71,6 +71,8 @@ export async function recover(
   phase = await announce('', file, plan, peer);
 
   try {
+    // The repository may have later changes by now, which the keys of the first attempt lack.
+    if (phase === 'interrupted') await clearKeys(peer);
     if (phase !== 'serving') await restoreData(recovery);
     await announce('?restored', file, plan, peer);
     await finish(recovery);

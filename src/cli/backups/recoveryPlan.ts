@@ -1,7 +1,15 @@
+import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { checkStoreFiles, checkSystemFiles, type SavedSystem } from '../../backup/files/index.ts';
+import {
+  checkStoreFiles,
+  checkSystemFiles,
+  fetchStore,
+  type SavedSystem,
+  StoreRefusal,
+} from '../../backup/files/index.ts';
 import {
   type BackupPart,
+  endOfStore,
   inheritedSnapshot,
   lastWriters,
   type Snapshot,
@@ -38,6 +46,8 @@ export class RecoveryPlan {
   readonly missing: BackupPart[] = [];
   readonly #request: RecoveryRequest;
   readonly #snapshots: readonly Snapshot[];
+  /** The folder with the store after its changes; undefined if its backup is taken as it is. */
+  #replayed: string | undefined;
 
   private constructor(request: RecoveryRequest, snapshots: readonly Snapshot[], system: Snapshot) {
     this.#request = request;
@@ -72,7 +82,7 @@ export class RecoveryPlan {
 
   /** Returns the folder with the files of the records or of the store. */
   folderOf({ kind }: BackupPart): string {
-    return join(this.#request.scratch, kind);
+    return (kind === 'store' ? this.#replayed : undefined) ?? join(this.#request.scratch, kind);
   }
 
   /** Returns the snapshots that there are of some parts. */
@@ -111,9 +121,34 @@ export class RecoveryPlan {
     if (snapshot === undefined) throw new Error('it has no backup');
 
     if (snapshot.continues !== undefined) await this.#read(this.#baseOf(snapshot));
-    await this.#read(snapshot);
+    if (part.kind === 'store')
+      await this.#replayStore(snapshot, Math.min(this.#request.atMs, endOfStore(this.#snapshots, snapshot)));
+    if (part.kind !== 'store' || this.#replayed === undefined) await this.#read(snapshot);
     if (part.kind === 'store') await checkStoreFiles(this.folderOf(part));
     this.verified.push({ ...snapshot, name: part.name, data: part.data });
+  }
+
+  async #replayStore(base: Snapshot, atMs: number): Promise<void> {
+    const { file, allowsMissing } = this.#request;
+    if (atMs <= base.toMs) return;
+
+    console.error(`Checking the store with its changes as of ${timeText(atMs)}.`);
+    const scratch = await mkdtemp(join(this.#request.scratch, 'changes-'));
+    const source = { repository: new Repository(file), snapshots: this.#snapshots, system: base.system };
+
+    try {
+      this.#replayed = (
+        await fetchStore({ ...source, atMs, scratch, beforeWrite: async () => undefined, selects: () => true })
+      ).directory;
+    } catch (error) {
+      // The first backup has ended a moment after the time at which it began.
+      if (error instanceof StoreRefusal && error.damage === undefined) return;
+      if (!(error instanceof StoreRefusal) || !allowsMissing || error.lastMs === undefined) throw error;
+
+      console.error(`Leaving out the last changes: ${error.message}.`);
+      await rm(scratch, { recursive: true });
+      await this.#replayStore(base, error.lastMs);
+    }
   }
 
   #baseOf({ data, continues }: Snapshot): Snapshot {

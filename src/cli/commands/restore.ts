@@ -4,6 +4,7 @@ import type { Row } from '../../backup/lines/index.ts';
 import { rowsIn } from '../../backup/lines/index.ts';
 import type { AppReport, StatusReport } from '../../httpApi/index.ts';
 import type { PartFlags } from '../backups/partOptions.ts';
+import { isForPart, restorePart } from '../backups/partRestore.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson } from '../httpClient.ts';
 import { asBackup } from '../transfer/backupFile.ts';
@@ -25,23 +26,17 @@ interface Rest {
   readonly policy: SystemRecord[];
 }
 
+const usage =
+  'Name either a file with a backup of the store, or one of --database, --folder and --store with APP.SERVICE --at TIME.';
 const again =
   'If an earlier restore of this backup was interrupted, run it again with --into-filled. It starts from the beginning.';
 
 export async function restore(path: string | undefined, flags: RestoreFlags): Promise<void> {
-  const { database, folder, at, snapshot, as, to, intoFilled, withSystem } = flags;
-  if (path !== undefined && (database ?? folder ?? at ?? snapshot ?? as ?? to) === undefined)
-    return restoreFile(path, flags);
+  const { at, intoFilled, withSystem } = flags;
+  if (path !== undefined && at === undefined && !isForPart(flags)) return restoreFile(path, flags);
+  if ((path ?? intoFilled ?? withSystem) !== undefined) throw new Exit(2, usage);
 
-  if (folder !== undefined && (database ?? path ?? intoFilled ?? withSystem) === undefined)
-    return (await import('../folders/folderRestore.ts')).restoreFolder(folder, flags);
-
-  if (database === undefined || (folder ?? path ?? intoFilled ?? withSystem) !== undefined)
-    throw new Exit(
-      2,
-      'Name either a file with a backup of the store, or one of --database and --folder with APP.SERVICE --at TIME.',
-    );
-  return (await import('../apps/databaseRestore.ts')).restoreDatabase(database, flags);
+  return restorePart(flags, usage);
 }
 
 /**

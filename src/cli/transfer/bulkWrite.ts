@@ -61,6 +61,11 @@ export async function countKeys(flags: PeerFlags): Promise<number> {
   return writer.countKeys().finally(() => writer.close());
 }
 
+export async function clearKeys(flags: PeerFlags): Promise<void> {
+  const writer = await openWriter(flags);
+  await writer.clear().finally(() => writer.close());
+}
+
 async function openWriter(flags: PeerFlags): Promise<RedisWriter> {
   return new RedisWriter(await redisAddresses(await fetchJson<StatusReport>('/status', flags), flags));
 }

@@ -5,6 +5,7 @@ import {
   bytesOfElements,
   bytesOfRow,
   type CollectionRow,
+  commandBytesGoal,
   elementOf,
   type Row,
   storedKeyOf,
@@ -20,7 +21,7 @@ import {
 import { foreignReply, type RedisReply } from '../../resp/index.ts';
 import { keyBytesMax, longKeyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
 import { Exit } from '../exit.ts';
-import { aheadBytesMax, collectionsAheadMax, commandBytesGoal, scanElementsMax, scanKeys } from '../limits.ts';
+import { aheadBytesMax, collectionsAheadMax, scanElementsMax, scanKeys } from '../limits.ts';
 import type { Words } from './redisConnection.ts';
 import { keyCountsIn } from './redisReply.ts';
 import { opened } from './redisSocket.ts';

@@ -1,9 +1,16 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { bytesOfRow, isFirst, isSequence, type Row, repeatedStreamWrite } from '../../backup/lines/index.ts';
+import {
+  bytesOfRow,
+  commandsOf,
+  isFirst,
+  isSequence,
+  partsOf,
+  type Row,
+  repeatedStreamWrite,
+} from '../../backup/lines/index.ts';
 import type { RedisReply } from '../../resp/index.ts';
 import { Exit } from '../exit.ts';
 import { batchBytesMax, batchCommandsMax, writeAgainMs, writerPatienceMs } from '../limits.ts';
-import { commandsOf, partsOf } from './collectionCommands.ts';
 import { RedisConnection, type Words } from './redisConnection.ts';
 import { keyCountsIn } from './redisReply.ts';
 
@@ -54,6 +61,11 @@ export class RedisWriter {
     );
     const others = [...keyCountsIn(info)].reduce((sum, [database, keys]) => sum + (database > 0 ? keys : 0), 0);
     return others + (size?.kind === 'integer' ? Number(size.text) : 0);
+  }
+
+  /** Deletes the keys of all databases. */
+  async clear(): Promise<void> {
+    await this.#untilDone([['FLUSHALL']]);
   }
 
   /** Adds a row to a batch. Resolves when the next row can be added. */

@@ -1,6 +1,7 @@
+import { streamPageEntries } from '../../backup/lines/index.ts';
 import { idAfter, parseId, type StreamId, type StreamItem, textOfId } from '../../command/index.ts';
 import type { RedisReply } from '../../resp/index.ts';
-import { scanElementsMax, streamPageEntries } from '../limits.ts';
+import { scanElementsMax } from '../limits.ts';
 import type { Words } from './redisConnection.ts';
 
 type Ask = (command: Words) => Promise<RedisReply | undefined>;

@@ -44,13 +44,14 @@ export const repositoryRows: readonly Row[] = [
     id: 'repository-backup/NAME',
     severity: 'warning',
     alert: { name: 'RepositoryBackupFailing', afterMs: 30 * secondMs },
-    when: 'the backups of a part fail or are overdue, or the log of a database is more than 5 minutes behind',
+    when: 'the backups of a part fail or are overdue, or the log of a database or of the store is more than 5 minutes behind',
     nextStep: 'Remove the cause, and run `selfman backups now`.',
     source: 'repository',
     *find(report, { nowMs }) {
       for (const part of report?.parts ?? []) {
         const { kind, problem, fullMs, savedMs } = part;
-        const isLogLate = kind === 'database' && savedMs !== undefined && Math.abs(nowMs - savedMs) > savedLogMsMax;
+        const hasLog = kind === 'database' || part.isContinuous;
+        const isLogLate = hasLog && savedMs !== undefined && Math.abs(nowMs - savedMs) > savedLogMsMax;
 
         if (problem !== undefined) yield about(part, `has failed: ${problem}`);
         else if (isLogLate) yield about(part, `has no commits after ${timeOf(savedMs)}`);

@@ -40,6 +40,7 @@ import { type CheckedOptions, checkOptions, type PeerOptions } from './options.t
 import { MaintenanceTerm } from './records/maintenanceTerm.ts';
 import { SystemPolicy } from './records/systemPolicy.ts';
 import { RepositoryService } from './repository/repositoryService.ts';
+import { repositoryFolderIn } from './repository/scratch.ts';
 import { expelledText, isOpen } from './security/ownKeys.ts';
 import { PeerKeyService } from './security/peerKeyService.ts';
 import type { SecurityHost } from './security/peerSecurity.ts';
@@ -107,7 +108,10 @@ export class Peer {
       peer: this.name,
       records: root.records,
       seal: runtime.seal,
-      folder: resolve(options.data, 'repository'),
+      folder: repositoryFolderIn(options.data),
+      root,
+      log,
+      spool: parts.spool,
       systemId: () => this.#systemId ?? '',
       manager,
       policy: this.#policy,
@@ -411,6 +415,7 @@ export class Peer {
     if (!options.holds) await this.#leaveAtOnce();
     this.#peerKey?.stop();
     root.stop();
+    await withTimeLimit(this.#parts.spool.close(), backupStopMsMax);
     this.#parts.network.close();
     await platform.close();
     await http?.close();

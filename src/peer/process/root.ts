@@ -8,7 +8,7 @@ import type { Figures, StoreUsers, UserDirectory } from '../../gateway/index.ts'
 import type { Apps } from '../../hosting/index.ts';
 import { version } from '../../httpApi/index.ts';
 import { featureLevel } from '../../membership/index.ts';
-import { makeState, type RowReader, type ScriptRunner } from '../../state/index.ts';
+import { type ChangeLog, makeState, type RowReader, type ScriptRunner } from '../../state/index.ts';
 import type { RealPlatform } from '../../world/real/index.ts';
 import { type Lifecycle, PeerComponent, type PeerComponentInit, type PeerState } from '../index.ts';
 import { reportMsMax } from './limits.ts';
@@ -23,6 +23,7 @@ export interface RootInit extends Omit<PeerComponentInit, 'redis' | 'version' | 
   readonly users?: UserDirectory | undefined;
   /** The users of the stores of applications. */
   readonly stores?: StoreUsers | undefined;
+  readonly changeLog: ChangeLog;
   readonly clientsMax: number;
   readonly figures: Figures;
   readonly joined: (isFounding: boolean) => void;
@@ -153,7 +154,7 @@ function peerInit(init: RootInit): PeerComponentInit {
     redis,
     version: { program: version, level: featureLevel },
     makeState: (cell: string, range: Range, storage: RowReader, scripts?: ScriptRunner) =>
-      makeState({ storage, cell, range, scripts }),
+      makeState({ storage, cell, range, scripts, changeLog: init.changeLog }),
     gateway: { users, stores, figures, clientsMax, identity },
   };
 }

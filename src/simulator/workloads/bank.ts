@@ -5,7 +5,7 @@ import { Actor } from './actor.ts';
 import type { Home } from './workload.ts';
 import { increment, put } from './workloadCommands.ts';
 
-const prefix = 'bank/';
+export const accountPrefix = 'bank/';
 
 export interface BankOptions {
   readonly accounts: number;
@@ -74,9 +74,9 @@ export class Bank extends Actor {
   /** Creates the accounts in one transaction that succeeds only if there are none yet, so that it can be retried. */
   #found(then: () => void): void {
     if (!this.isRunning) return;
-    const range = { ...prefixRange(prefix), count: 0, newestVersion: 0 };
+    const range = { ...prefixRange(accountPrefix), count: 0, newestVersion: 0 };
     const commands = Array.from({ length: this.#options.accounts }, (_, i) =>
-      put(`${prefix}${i}`, this.#options.balance),
+      put(`${accountPrefix}${i}`, this.#options.balance),
     );
     this.#ask({ kind: 'transaction', checks: [], ranges: [range], commands }, (answer) => {
       if (answer?.kind === 'executed' || answer?.kind === 'conflict') {
@@ -141,7 +141,7 @@ export class Bank extends Actor {
   }
 
   #readAccounts(then: (accounts: Account[] | undefined) => void): void {
-    const { from, to } = prefixRange(prefix);
+    const { from, to } = prefixRange(accountPrefix);
     const limits = { rowsMax: 1000, bytesMax: 1_000_000, isDown: false, withValues: true };
     const range = { kind: 'range', from, to, ...limits } as const;
     const asOne = { kind: 'transaction', checks: [], ranges: [], commands: [range] } as const;

@@ -13,6 +13,7 @@ import {
   SlabAllocator,
 } from '../../base/index.ts';
 import type { IntendedElement, ValueKind } from '../../command/index.ts';
+import type { ChangeWriter } from '../changeLog/changeWriter.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';
 import type { CellRow } from '../storage/cellRow.ts';
 import { ElementTable } from '../storage/elementTable.ts';
@@ -49,6 +50,7 @@ export interface ElementTrial {
 export class Elements {
   readonly homes = new Homes();
   readonly #rows: ElementTable;
+  readonly #changeWriter: ChangeWriter;
   readonly #slabs = new SlabAllocator();
   /** Undefined if there is no trial. */
   #trial: UndoLog | undefined;
@@ -60,7 +62,8 @@ export class Elements {
   /** Write intents that the trial has not executed. */
   #moves: IntendedElement[] = [];
 
-  constructor(storage: RowReader, range: Range, onDamage: () => void) {
+  constructor(storage: RowReader, range: Range, onDamage: () => void, changeWriter: ChangeWriter) {
+    this.#changeWriter = changeWriter;
     this.#rows = new ElementTable(storage, range, onDamage);
   }
 
@@ -104,6 +107,8 @@ export class Elements {
   /** The value is kept without a copy, so it must not be a view of temporary bytes. `isNew`: `get` finds nothing. */
   set(owner: Key, name: Key, value: Bytes, isNew = false): void {
     this.#write(this.homes.of(owner), name, value, isNew);
+    if (this.#changeWriter.isOn)
+      this.#changeWriter.putElement(owner, name, { bytes: value, at: 0, end: value.length }, isNew);
   }
 
   /** A view of a slab is one object for the collector, and an array of its own is three. A checkpoint copies what stays. */
@@ -115,6 +120,7 @@ export class Elements {
   /** A caller that knows the `content` of the row saves a trial a read. */
   delete(owner: Key, name: Key, content?: Bytes): void {
     this.#write(this.homes.of(owner), name, undefined, false, content);
+    this.#changeWriter.putElement(owner, name, undefined, false);
   }
 
   #write(home: Key, name: Key, value: Bytes | undefined, isNew: boolean, content?: Bytes): void {
@@ -142,6 +148,7 @@ export class Elements {
   swapHomes(one: Key, other: Key): void {
     this.homes.swap(one, other);
     this.#swaps?.push([one, other]);
+    this.#changeWriter.swapElements(one, other);
   }
 
   /** Ends a trial's work on two keys with the intent that the second one takes the elements of the first. */
@@ -166,6 +173,8 @@ export class Elements {
 
   /** Removes all elements of a collection. The time for a large one does not depend on its size in the engine. */
   clearOf(owner: Key): void {
+    this.#changeWriter.removeElements(owner);
+
     const home = this.homes.of(owner);
     const mayBulk = this.#trial === undefined || this.#bulkRemovals !== undefined;
     // Nothing may change while rows are read, and all their values together may not fit in memory.

@@ -53,7 +53,9 @@ export class ChangeApplier {
 
     const items = kept?.items ?? this.#itemsOf(change);
     const lastItems = lastItemsOf(change, items);
-    if (kept === undefined) this.#write(change, lastItems);
+    if (data.changeWriter.isOn) this.#record(change, lastItems);
+
+    if (kept === undefined) data.changeWriter.mute(() => this.#write(change, lastItems));
     else this.#adopt(kept.trial.oldItems, lastItems);
 
     data.lastChange = change.firstVersion;
@@ -111,6 +113,22 @@ export class ChangeApplier {
     );
   }
 
+  /** The rows of its scripts cannot be told apart, so all changes get one version. */
+  #record({ firstVersion, keys, emptied, rows }: NetChange, lastItems: ReadonlyMap<Key, Item | undefined>): void {
+    const { data, trials } = this.#cell;
+    const { changeWriter } = data;
+    for (const index of emptied) changeWriter.removeElements(keys[index]!.key, firstVersion);
+
+    for (const [key, item] of lastItems) {
+      const old = trials.appliedItemOf(key, data.find(key));
+      if (item?.isPlain === false && !keepsRows(old, item, data.timeMs)) changeWriter.removeElements(key, firstVersion);
+      changeWriter.put(key, item, firstVersion);
+    }
+
+    for (const { key, name, value, isNew } of rows)
+      changeWriter.putElement(keys[key]!.key, name, value, isNew, firstVersion);
+  }
+
   #write({ keys, emptied, rows }: NetChange, lastItems: ReadonlyMap<Key, Item | undefined>): void {
     const { data } = this.#cell;
     const { elements } = data;
@@ -118,10 +136,9 @@ export class ChangeApplier {
 
     for (const [key, item] of lastItems) {
       const old = data.find(key);
-      const hadRows = old?.isPlain === false;
-      const keepsRows = hadRows && item?.isPlain === false && old.endsAtMs > data.timeMs;
-      if (hadRows && !keepsRows) elements.clearOf(key);
-      if (item?.isPlain === false && !keepsRows) elements.admitEmpty(key, item.kind);
+      const isKept = keepsRows(old, item, data.timeMs);
+      if (old?.isPlain === false && !isKept) elements.clearOf(key);
+      if (item?.isPlain === false && !isKept) elements.admitEmpty(key, item.kind);
 
       data.exchange(key, old, item);
     }
@@ -178,6 +195,10 @@ export class ChangeApplier {
 
     return results;
   }
+}
+
+function keepsRows(old: Item | undefined, item: Item | undefined, timeMs: number): boolean {
+  return old?.isPlain === false && item?.isPlain === false && old.endsAtMs > timeMs;
 }
 
 function lastItemsOf({ keys, writes }: NetChange, items: Items): ReadonlyMap<Key, Item | undefined> {

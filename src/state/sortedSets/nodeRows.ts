@@ -1,5 +1,6 @@
 import { type Bytes, type Key, keyOfBytes } from '../../base/index.ts';
 import type { Collection } from '../collections/collection.ts';
+import { nameOfRow, rowOfName } from '../collections/namedRows.ts';
 import { idBytes, readNumber, TreeNode, writeNumber } from './treeNode.ts';
 
 /** The root is the first row of its collection, so a script over several cells gets it with the first page. */
@@ -76,4 +77,13 @@ function bytesOfId(id: number): Bytes {
   const bytes = new Uint8Array(idBytes);
   writeNumber(bytes, 0, idBytes, id);
   return bytes;
+}
+
+/** Whether a row of any collection is certainly one of these. A name of three bytes may have a row of the same shape. */
+export function isNodeRow(row: Key): boolean {
+  if (!row.startsWith(nodePrefix)) return false;
+  return (
+    row.length <= nodePrefix.length + lastIdRow.length ||
+    (row.length === nodePrefix.length + idBytes && rowOfName(nameOfRow(row)) !== row)
+  );
 }

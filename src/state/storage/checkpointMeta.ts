@@ -1,5 +1,6 @@
 import { type Bytes, bytesOfKey, encode, f64, type Key, levelFor, parse, record, varint } from '../../base/index.ts';
 import type { LogPosition } from '../cellState.ts';
+import type { LogPlace } from '../changeLog/changeChunk.ts';
 import type { StateFigures } from '../figures.ts';
 import { type MergeStage, stage } from '../mergeStage.ts';
 import { metaPrefix } from '../stateRanges.ts';
@@ -80,6 +81,15 @@ export function numberIn(row: Bytes | undefined | 'damaged'): number | 'damaged'
   if (row === undefined || row === 'damaged') return row ?? 0;
   const parsed = parse(varint, row);
   return parsed.ok ? parsed.value : 'damaged';
+}
+
+/** The place of a checkpoint in the change log. Undefined if its rows are damaged. */
+export function logPlaceIn(cell: string, get: (key: Key) => Bytes | undefined | 'damaged'): LogPlace | undefined {
+  const row = get(metaPrefix(cell));
+  const meta = row instanceof Uint8Array ? parse(metaRow, row) : undefined;
+  const ahead = numberIn(get(metaPrefix(cell) + aheadSuffix));
+
+  return meta?.ok && ahead !== 'damaged' ? { index: meta.value.index + ahead, version: meta.value.version } : undefined;
 }
 
 export function stageIn(row: Bytes | undefined | 'damaged'): MergeStage | undefined | 'damaged' {

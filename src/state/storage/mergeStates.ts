@@ -58,6 +58,8 @@ export function mergeStates(cell: string, position: LogPosition, lower: MergeSid
 
   const gone = [...lower.data.intents.records].map(({ name }) => ({ key: prefix + name.id, value: undefined }));
   const figures = unitedFigures(lower.data.figures(), upper.data.figures());
+  for (const { data } of [lower, upper]) data.changeWriter.endEntry(past.currentPosition.index, figures.version);
+
   const own = lower.freeze();
   const theirs = upper.freeze();
   const rows = new Map<Key, CellRow>();

@@ -74,6 +74,15 @@ export class Intents {
     return this.#prepared;
   }
 
+  /** The lowest version that one of those can get; Infinity without any. */
+  get lowestUndecided(): number {
+    if (this.isFree) return Infinity;
+    return this.records.reduce(
+      (least, { state, version }) => (state === 'prepared' ? Math.min(least, version) : least),
+      Infinity,
+    );
+  }
+
   /** Number of yes votes since the peer started. */
   get votes(): number {
     return this.#votes;

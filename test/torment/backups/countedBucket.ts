@@ -20,6 +20,8 @@ export interface CountedBucket {
   requests: number;
   /** How long each request for a snapshot waits. */
   delayMs: number;
+  /** False: each request breaks off. */
+  isReachable: boolean;
   stop(): Promise<void>;
 }
 
@@ -42,6 +44,7 @@ export async function startCountedBucket(): Promise<CountedBucket> {
 
   const proxy = createServer(async (incoming, response) => {
     bucket.requests++;
+    if (!bucket.isReachable) return response.destroy();
     if (incoming.url!.includes('/snapshots/')) await pause(bucket.delayMs);
 
     const { method, url: path, headers } = incoming;
@@ -56,6 +59,7 @@ export async function startCountedBucket(): Promise<CountedBucket> {
     origin: `http://${login.accessKey}:${login.secretKey}@${host}:${(proxy.address() as AddressInfo).port}`,
     requests: 0,
     delayMs: 0,
+    isReachable: true,
     async stop() {
       proxy.close().closeAllConnections();
       weed.kill('SIGKILL');

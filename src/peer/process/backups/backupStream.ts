@@ -1,7 +1,7 @@
 import { type BackupRecord, PieceWriter, pieceBytesGoal } from '../../../backup/index.ts';
 import { userEnd } from '../../../base/index.ts';
 import type { PinnedRow, PinnedSnapshot } from '../../../cell/index.ts';
-import type { Field } from '../../../command/index.ts';
+import { type Field, headOf } from '../../../command/index.ts';
 import { keyOfRecord, systemRecords } from '../../../records/index.ts';
 import { backupElementsMax, backupRowsMax } from '../limits.ts';
 import { collectionRecords } from './collectionPieces.ts';
@@ -11,11 +11,12 @@ const withheldKeys = [systemRecords.deployKey, systemRecords.peerKey].map(({ nam
 
 /**
  * The backup of one pinned cell as a stream of records. The next page is read after the previous one was sent, so only
- * one is in memory. A stream that ends without `cellEnd` is incomplete.
+ * one is in memory. A stream that ends without `cellEnd` is incomplete. `isBase`: it also has what the change log needs to
+ * continue it.
  */
-export function backupStream(pinnedSnapshot: PinnedSnapshot): ReadableStream<Uint8Array> {
+export function backupStream(pinnedSnapshot: PinnedSnapshot, isBase: boolean): ReadableStream<Uint8Array> {
   const writer = new PieceWriter();
-  const pieces = piecesOf(pinnedSnapshot);
+  const pieces = piecesOf(pinnedSnapshot, isBase);
   return new ReadableStream<Uint8Array>({
     pull(controller) {
       const { done, value } = pieces.next();
@@ -41,10 +42,13 @@ function* pagesOf(pinnedSnapshot: PinnedSnapshot, row: PinnedRow): Generator<rea
   }
 }
 
-function* piecesOf(pinnedSnapshot: PinnedSnapshot): Generator<BackupRecord, void> {
+function* piecesOf(pinnedSnapshot: PinnedSnapshot, isBase: boolean): Generator<BackupRecord, void> {
   const { at } = pinnedSnapshot;
   const { cell } = at;
   yield { kind: 'cell', cell: { ...at, to: userEnd(at.to) } };
+
+  const place = isBase ? pinnedSnapshot.logPlace : undefined;
+  if (place !== undefined) yield { kind: 'logPlace', place };
 
   let keys = 0;
   for (let last: string | undefined, more = true; more; ) {
@@ -58,6 +62,11 @@ function* piecesOf(pinnedSnapshot: PinnedSnapshot): Generator<BackupRecord, void
 
     const plain = rows.filter(({ kind }) => kind === 'plain');
     if (plain.length > 0) yield { kind: 'rows', rows: plain };
+
+    const lists = isBase ? rows.filter(({ kind }) => kind === 'list') : [];
+    if (lists.length > 0)
+      yield { kind: 'listStarts', lists: lists.map(({ key, value }) => ({ key, first: headOf(value).first })) };
+
     for (const row of rows) yield* elementsOf(pinnedSnapshot, row);
   }
 

@@ -7,9 +7,11 @@ import { reachesLevel } from '../featureLevel.ts';
 import { lines } from '../http/lineStream.ts';
 import { publishBytesMax } from '../limits.ts';
 import { recoveryBytesMax } from '../repository/limits.ts';
+import { parseRestoreRequest } from '../repository/restore/restoreRequest.ts';
+import { PartialRestore } from '../repository/restore/storeRestore.ts';
 import { sitesSchema, srtAddressSchema } from '../video/streamInput.ts';
 import { jsonOr, type Operation, operation, reply } from './operation.ts';
-import { flag, textOrEmpty } from './parameters.ts';
+import { flag, optional, required, textOrEmpty } from './parameters.ts';
 import { isLoopbackPort } from './streamOperations.ts';
 
 const recovering = { role: 'admin', needsDeployKey: true, bodyBytesMax: recoveryBytesMax } as const;
@@ -72,6 +74,41 @@ export const backupOperations: readonly Operation[] = [
     summary: 'JSON: the `address` and the `password` of the repository. `save` says that they go into a recovery file',
     run: async ({ repository }, { save }) =>
       jsonOr('Cannot read the key of the backups', await repository.access(save), 409),
+  }),
+  operation({
+    route: 'POST /backups/store',
+    role: 'admin',
+    needsDeployKey: true,
+    keys: 'all',
+    input: {
+      store: required('APP.SERVICE'),
+      at: required('TIME'),
+      component: optional('TYPE/NAME'),
+      as: optional('NAME'),
+    },
+    auditedInput: ['store', 'at'],
+    summary:
+      '[Restores a store](../operate/backup.md#undo-a-mistake), or one component in it, to a time. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
+    run({ repository, apps }, query, context) {
+      const request = parseRestoreRequest(query);
+      if (!request.ok) return reply(request.error, 400);
+
+      return lines(context, async (say) => {
+        try {
+          await repository.restoreStore(request.value, {
+            apps,
+            say: (text) => say({ kind: 'text', text: `${text}\n` }),
+          });
+          await say({ kind: 'exit', code: 0 });
+        } catch (error) {
+          const { message } = error as Error;
+          await say({
+            kind: 'error',
+            error: error instanceof PartialRestore ? message : `Nothing was restored: ${message}`,
+          });
+        }
+      });
+    },
   }),
   operation({
     ...recovering,

@@ -1,14 +1,17 @@
+import { Readable } from 'node:stream';
 import { parsePolicy, textOfProblem } from '../../../autopilot/document/index.ts';
 import { PieceReader, type SystemRecord } from '../../../backup/index.ts';
-import { bytesOfKey, type Result } from '../../../base/index.ts';
+import { bytesOfKey, parse, type Result } from '../../../base/index.ts';
 import type { PinReply } from '../../../cell/index.ts';
 import { bytes, bytesKey } from '../../../client/index.ts';
 import { systemRecords } from '../../../records/index.ts';
+import { logProgress } from '../../../state/index.ts';
 import { backupStream } from '../backups/backupStream.ts';
 import { lateStream, type WatchBegin } from '../http/lateStream.ts';
 import { pinMsMax, recordsBytesMax, watchBeginMs } from '../limits.ts';
 import { restoreRecords } from '../records/recordRestore.ts';
 import { isOfApps, problemOf } from '../records/savedRecord.ts';
+import { progressBytesMax } from '../repository/changes/limits.ts';
 import type { Root } from '../root.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 import { eventStream, type Operation, operation, type PeerServices, reply } from './operation.ts';
@@ -41,13 +44,15 @@ export const dataOperations: readonly Operation[] = [
     role: 'operate',
     keys: 'all',
     isAuditedRead: true,
-    input: { cell: required('CELL'), pause: optional('ID') },
+    input: { cell: required('CELL'), pause: optional('ID'), base: flag },
     summary:
-      'The rows of a cell that this peer leads, in the backup format. With `pause` the cell delays transactions over several cells, until `/backup-pause` or for 2.5 s',
-    async run({ root }, { cell, pause }) {
+      'The rows of a cell that this peer leads, in the backup format. With `pause` the cell delays transactions over several cells, until `/backup-pause` or for 2.5 s. `base` adds its place in the change log',
+    async run({ root, repository }, { cell, pause, base }) {
+      if (base) await repository.followRecord();
+
       const pinned = await pinSnapshot(root, cell, pause);
       if (pinned.kind === 'refused') return reply(`Cannot back up cell ${cell} now: ${pinned.reason}.`, 503);
-      return new Response(backupStream(pinned.pinnedSnapshot), {
+      return new Response(backupStream(pinned.pinnedSnapshot, base), {
         headers: { 'content-type': 'application/octet-stream' },
       });
     },
@@ -60,6 +65,22 @@ export const dataOperations: readonly Operation[] = [
     input: { pause: required('ID') },
     summary: 'Ends that delay. JSON: true if the cell has taken part in no such transaction since its snapshot',
     run: async ({ root }, { pause }) => Response.json(await root.request(root.lifecycle.endPause, { pause })),
+  }),
+  operation({
+    route: 'POST /backup-changes',
+    role: 'operate',
+    keys: 'all',
+    keepsStatus: true,
+    isUnaudited: true,
+    bodyBytesMax: progressBytesMax,
+    summary: 'The part of the [change log](../internals/change-log.md) that this peer has after the places in the body',
+    async run({ repository }, _input, { req }) {
+      const ranges = parse(logProgress, new Uint8Array(await req.arrayBuffer()));
+      if (!ranges.ok) return reply('The body has no places in the change log.', 400);
+
+      const changes = Readable.toWeb(Readable.from(repository.changesAfter(ranges.value), { objectMode: false }));
+      return new Response(changes as ReadableStream, { headers: { 'content-type': 'application/octet-stream' } });
+    },
   }),
   operation({
     route: 'PUT /records',

@@ -1,31 +1,26 @@
 import type { BackupPolicy, PolicyRecord } from '../../../autopilot/index.ts';
 import { Backoff } from '../../../backup/cycle/index.ts';
+import type { Origin } from '../../../backup/files/index.ts';
 import { countTrials, isPruningDue, isRoundDue, nextRound, RunClock } from '../../../backup/index.ts';
 import { Repository, RepositoryError } from '../../../backup/repository/index.ts';
-import type { SystemEntry } from '../../../backup/writer/index.ts';
+import { levelFor } from '../../../base/index.ts';
 import type { RepositoryOrder } from '../../../hosting/index.ts';
 import { hasFinishedRound } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
+import { reachesLevel } from '../featureLevel.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { RecordStore } from '../records/recordStore.ts';
+import { ChangeUploads, type ChangeUploadsInit } from './changes/changeUploads.ts';
 import { fingerprintOf, type Inventory, newChecks, partStates, readInventory } from './inventory.ts';
 import { recordsCheckMs } from './limits.ts';
 import { localStore, localSystem } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
 import { prune } from './pruning.ts';
 import { asClause } from './repositoryRecord.ts';
-import type { Scratch } from './scratch.ts';
-import type { SystemRepository } from './systemRepository.ts';
 
-export interface BackupRoundsInit {
-  /** The name of this peer. */
-  readonly peer: string;
+export interface BackupRoundsInit extends ChangeUploadsInit {
   readonly records: RecordStore;
   readonly seal: SecretSeal;
-  readonly entry: SystemEntry;
-  readonly repository: SystemRepository;
-  readonly scratch: Scratch;
-  readonly signal: AbortSignal;
   /** Returns the key and the certificate of a system with TLS. */
   authority(): string | undefined;
 }
@@ -35,6 +30,7 @@ const foreignRepository =
 
 /** The jobs of one peer: it opens the repository, begins rounds, saves the records and the store, and prunes. */
 export class BackupRounds {
+  readonly changes: ChangeUploads;
   readonly #init: BackupRoundsInit;
   readonly #opening = new Backoff();
   readonly #pruning = new Backoff();
@@ -45,6 +41,7 @@ export class BackupRounds {
 
   constructor(init: BackupRoundsInit) {
     this.#init = init;
+    this.changes = new ChangeUploads(init);
     this.#system = new PartBackups(init);
     this.#store = new PartBackups(init);
   }
@@ -101,6 +98,7 @@ export class BackupRounds {
     const fresh = {
       problem: undefined,
       parts: undefined,
+      changes: undefined,
       otherWriter: undefined,
       trials: undefined,
       expired: undefined,
@@ -115,7 +113,7 @@ export class BackupRounds {
   async #runRound(order: RepositoryOrder & { dueMs: number }, settings: BackupPolicy, policyVersion: number) {
     const { records, seal, authority } = this.#init;
     const { dueMs } = order;
-    this.#store.follow([localStore(this.#init, String(dueMs))], order);
+    await this.#saveStore(order);
 
     if (this.#seen?.dueMs !== dueMs || performance.now() - this.#seen.atMs >= recordsCheckMs) {
       const [inventory, users] = await Promise.all([readInventory(records), records.list(systemRecords.users)]);
@@ -130,6 +128,16 @@ export class BackupRounds {
 
     const secrets = { authority: authority(), exported: (json: string) => seal.exported(json) };
     this.#system.follow([localSystem(this.#init, secrets, this.#seen.fingerprint)], order);
+  }
+
+  async #saveStore(order: RepositoryOrder & { dueMs: number }): Promise<void> {
+    const { root, repository } = this.#init;
+    if (await reachesLevel(root, levelFor.changeLog)) await this.changes.reconcile(order);
+
+    const chain = repository.record?.changes?.chain;
+    const log =
+      chain === undefined ? undefined : { chain, onBase: (origin: Origin) => this.changes.onBase(chain, origin) };
+    this.#store.follow([localStore(this.#init, order.dueMs, log)], order);
   }
 
   async #storeChecks(inventory: Inventory): Promise<void> {

@@ -4,6 +4,7 @@ import {
   type BeforeWrite,
   checkStoreFiles,
   checkSystemFiles,
+  type Origin,
   type SystemSecrets,
   writeStoreFiles,
   writeSystemFiles,
@@ -25,9 +26,24 @@ interface Writer {
   readonly signal: AbortSignal;
 }
 
-export function localStore(writer: Writer, version: string): LocalPart {
-  const provide = fromScratch(writer, (...target) => writeStoreFiles(writer.entry, ...target));
-  return { ...storePart, version, provide, check: checkStoreFiles };
+/** The change log that a backup of the store belongs to. */
+interface Chain {
+  readonly chain: number;
+  onBase(origin: Origin): Promise<void>;
+}
+
+/** A new chain needs another backup within the round. */
+export function localStore(writer: Writer, dueMs: number, log: Chain | undefined): LocalPart {
+  const provide = fromScratch(writer, async (...target) => {
+    const origin = await writeStoreFiles({ ...writer.entry, isBase: log !== undefined }, ...target);
+    if (log === undefined) return;
+
+    if (origin === undefined) throw new Error('a cell has not told its place in the change log');
+    await log.onBase(origin);
+  });
+
+  const version = log === undefined ? String(dueMs) : `${dueMs} ${log.chain}`;
+  return { ...storePart, version, chain: log?.chain, provide, check: checkStoreFiles };
 }
 
 export function localSystem(writer: Writer, secrets: SystemSecrets, version: string): LocalPart {

@@ -10,6 +10,8 @@ import type { SystemRepository } from './systemRepository.ts';
 export interface LocalPart extends BackupPart {
   /** Another version needs another backup. */
   readonly version: string;
+  /** The change log that continues its backups. */
+  readonly chain?: number | undefined;
   /** How long a trial restore holds; missing: until the next backup. */
   readonly checkMs?: number;
   /** Passes a folder with its files to `save`. */
@@ -82,7 +84,7 @@ export class PartBackups {
         directory,
       );
 
-      const saved = { fullMs: atMs, savedMs: atMs, snapshot: { id, bytes, sequence, round } };
+      const saved = { fullMs: atMs, savedMs: atMs, snapshot: { id, bytes, sequence, round, chain: part.chain } };
       await this.#update(part, order, { ...saved, version: part.version, problem: undefined }, former);
       return saved;
     });

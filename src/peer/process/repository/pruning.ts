@@ -1,5 +1,12 @@
 import type { BackupPolicy } from '../../../autopilot/index.ts';
-import { type BackupPart, expiredImages, expiredSnapshots, nextSequence, otherWriter } from '../../../backup/index.ts';
+import {
+  type BackupPart,
+  expiredChanges,
+  expiredImages,
+  expiredSnapshots,
+  nextSequence,
+  otherWriter,
+} from '../../../backup/index.ts';
 import { Repository } from '../../../backup/repository/index.ts';
 import type { RepositoryOrder } from '../../../hosting/index.ts';
 import type { PartReport } from './inventory.ts';
@@ -25,7 +32,9 @@ export async function prune({ repository, order, parts, settings, signal }: Prun
 
   const own = snapshots.filter((one) => one.system === system);
   const images = expiredImages(own, parts, unusedImages, Date.now());
-  const expired = [...expiredSnapshots(snapshots, parts, { ...settings, system, trials }), ...images.expired];
+  const ofParts = new Set(expiredSnapshots(snapshots, parts, { ...settings, system, trials }));
+  const kept = own.filter((one) => !ofParts.has(one));
+  const expired = [...ofParts, ...images.expired, ...expiredChanges(kept, system, repository.record?.changes?.chain)];
 
   await repository.update((record) => ({
     otherWriter: otherWriter(snapshots, system, pruned?.sequence ?? pruned?.atMs ?? 0),

@@ -7,11 +7,12 @@ import {
   type Snapshot,
   type TrialAccounts,
 } from '../../../backup/index.ts';
+import type { ChangesRecord } from './changes/changesRecord.ts';
 
 /** The backups of a part that a peer saves itself: the records, the store, or a video. */
 export interface PartState extends RepositoryState {
   /** The last snapshot, and the `version` of its part. */
-  readonly snapshot?: Pick<Snapshot, 'id' | 'bytes' | 'sequence' | 'round'>;
+  readonly snapshot?: Pick<Snapshot, 'id' | 'bytes' | 'sequence' | 'round' | 'chain'>;
   readonly version?: string;
 }
 
@@ -32,6 +33,8 @@ export interface RepositoryRecord extends RoundTimes {
   readonly problem?: string | undefined;
   /** By the id of the data. Of databases and folders it has the last trial restore, and peers report the rest. */
   readonly parts?: Readonly<Record<string, PartState>> | undefined;
+  /** Missing until all peers record their changes. */
+  readonly changes?: ChangesRecord | undefined;
   /** A recovery that has not ended. The id names its snapshots. `hasData`: it has restored them all. */
   readonly recovery?: { readonly id: string; readonly hasData: boolean } | undefined;
   /** By digest: the next sequence number when a pruning first found that no release has an image. */

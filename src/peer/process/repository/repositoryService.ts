@@ -2,29 +2,34 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Backoff } from '../../../backup/cycle/index.ts';
+import { frameOfChunk } from '../../../backup/files/index.ts';
 import { locationOf, type RepositoryAccess } from '../../../backup/index.ts';
 import { Repository } from '../../../backup/repository/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
-import type { RepositoryReport } from '../../../httpApi/index.ts';
+import type { BackupPartReport, RepositoryReport } from '../../../httpApi/index.ts';
+import { LogProgress, type RangeProgress } from '../../../state/index.ts';
 import type { SavedImage } from '../hosting/hostRunner.ts';
 import { policyMsMax } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';
 import type { StoredVideo } from '../video/hostedStreams.ts';
 import { BackupRounds, type BackupRoundsInit } from './backupRounds.ts';
-import { partStates, readInventory } from './inventory.ts';
+import { type ChangesRecord, closedVersionOf } from './changes/changesRecord.ts';
+import { type PartReport, partStates, readInventory } from './inventory.ts';
 import { repositoryTickMs } from './limits.ts';
 import { localImage, localVideo } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
 import { backlogIn } from './pruning.ts';
 import { Recovery } from './recovery.ts';
 import { hashOfAddress } from './repositoryRecord.ts';
+import type { RestoreRequest } from './restore/restoreRequest.ts';
+import { StoreRestore, type StoreRestoreInit } from './restore/storeRestore.ts';
 import { Scratch } from './scratch.ts';
 import { noRepository, SystemRepository, type SystemRepositoryInit } from './systemRepository.ts';
 
 export interface RepositoryServiceInit
   extends SystemRepositoryInit,
-    Pick<BackupRoundsInit, 'peer' | 'entry' | 'authority'> {
+    Pick<BackupRoundsInit, 'peer' | 'entry' | 'authority' | 'root' | 'spool' | 'log'> {
   readonly manager: MaintenanceTerm;
   readonly policy: SystemPolicy;
   storedVideos(): readonly StoredVideo[];
@@ -37,6 +42,7 @@ export class RepositoryService {
   readonly recovery: Recovery;
   readonly #init: RepositoryServiceInit;
   readonly #stopping = new AbortController();
+  readonly #scratch: Scratch;
   readonly #rounds: BackupRounds;
   readonly #storedParts: PartBackups;
   readonly #tidying = new Backoff();
@@ -49,6 +55,7 @@ export class RepositoryService {
 
     const scratch = new Scratch(join(init.folder, 'scratch'));
     const parts = { ...init, repository: this.repository, scratch, signal: this.#stopping.signal };
+    this.#scratch = scratch;
     this.recovery = new Recovery(parts);
     this.#rounds = new BackupRounds(parts);
     this.#storedParts = new PartBackups(parts);
@@ -57,6 +64,35 @@ export class RepositoryService {
 
   stop(): void {
     this.#stopping.abort();
+  }
+
+  /** Reads the record, and begins or ends the recording of changes as that says. Returns whether it was read. */
+  async followRecord(): Promise<boolean> {
+    const { spool } = this.#init;
+    const found = await this.repository.read();
+    if (!found.ok || this.#stopping.signal.aborted) return false;
+
+    const { dueMs, changes } = found.value ?? {};
+    if (dueMs === undefined || changes === undefined) spool.discard();
+    else spool.start();
+
+    spool.trim(closedVersionOf(changes));
+    return true;
+  }
+
+  /** Yields the changes that this peer has after some places, as frames. */
+  async *changesAfter(ranges: readonly RangeProgress[]): AsyncGenerator<Uint8Array> {
+    for await (const chunk of this.#init.spool.chunksAfter(new LogProgress(ranges))) yield frameOfChunk(chunk);
+  }
+
+  restoreStore(request: RestoreRequest, parts: Pick<StoreRestoreInit, 'apps' | 'say'>): Promise<void> {
+    const own = {
+      root: this.#init.root,
+      repository: this.repository,
+      scratch: this.#scratch,
+      signal: this.#stopping.signal,
+    };
+    return new StoreRestore({ ...own, ...parts }, request).run();
   }
 
   /** Returns the address and the password. `isSaved`: they go into a recovery file. */
@@ -95,7 +131,7 @@ export class RepositoryService {
       problem: record?.problem ?? (pruning && `old backups cannot be removed: ${pruning}`),
       otherWriter: isOpen ? record.otherWriter : undefined,
       backlog: isOpen ? backlogIn(record) : undefined,
-      parts: isOpen ? partStates(inventory.value, record) : [],
+      parts: isOpen ? partStates(inventory.value, record).map((part) => withChanges(part, record.changes)) : [],
     });
   }
 
@@ -105,8 +141,7 @@ export class RepositoryService {
       await pause(repositoryTickMs, undefined, { ref: false, signal }).catch(() => undefined);
       if (signal.aborted) return;
 
-      const found = await this.repository.read();
-      if (found.ok) await this.#reconcile();
+      if (await this.followRecord()) await this.#reconcile();
     }
   }
 
@@ -132,9 +167,17 @@ export class RepositoryService {
     this.#tidyIfDue();
 
     const isUnused = order?.dueMs === undefined && policy.lastValues?.backup?.repository === undefined;
-    if (isUnused || (await manager.acquire()) === undefined) return;
+    if (isUnused || (await manager.acquire()) === undefined) return this.#rounds.changes.release();
 
     const found = await policy.read(policyMsMax);
     if (found.ok) await this.#rounds.reconcile(found.value);
   }
+}
+
+function withChanges(part: PartReport, changes: ChangesRecord | undefined): BackupPartReport {
+  if (part.kind !== 'store' || changes === undefined) return part;
+
+  const problem = part.problem ?? changes.problem;
+  if (changes.savedMs === undefined) return { ...part, problem };
+  return { ...part, problem, savedMs: Math.max(changes.savedMs, part.savedMs ?? 0), isContinuous: true };
 }

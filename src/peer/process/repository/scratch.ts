@@ -1,8 +1,13 @@
 import { mkdir, mkdtemp, rm, statfs } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { usableSpaceIn } from '../../../base/index.ts';
 import { size } from '../../../httpApi/index.ts';
 import { scratchReserveBytes } from './limits.ts';
+
+/** Returns the folder for all files of the backups to a repository. `data`: the folder of the peer. */
+export function repositoryFolderIn(data: string): string {
+  return resolve(data, 'repository');
+}
 
 /** Private folders for files on their way to or from the repository. */
 export class Scratch {
@@ -17,8 +22,6 @@ export class Scratch {
 
   /** Passes an empty folder with room for `bytes` to `work`, and removes it afterwards. */
   async use<T>(bytes: number, work: (directory: string) => Promise<T>): Promise<T> {
-    await this.#isClean;
-    await mkdir(this.#root, { recursive: true, mode: 0o700 });
     await this.requireRoom(bytes);
 
     const directory = await mkdtemp(join(this.#root, 'files-'));
@@ -26,6 +29,9 @@ export class Scratch {
   }
 
   async requireRoom(bytes: number): Promise<void> {
+    await this.#isClean;
+    await mkdir(this.#root, { recursive: true, mode: 0o700 });
+
     if (usableSpaceIn(await statfs(this.#root)).freeBytes < bytes + scratchReserveBytes)
       throw new Error(`its disk has no room for a temporary copy, with ${size(scratchReserveBytes)} to spare`);
   }

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { effectiveSettings } from '../../../autopilot/index.ts';
 import { assert, formatAddress, parseAddress } from '../../../base/index.ts';
 import { type CellPolicy, checkpointBytes, usualReplicas } from '../../../cell/index.ts';
@@ -17,6 +18,8 @@ import type { PeerServices } from '../operations/operation.ts';
 import { settingsIn } from '../optionSettings.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { Peer } from '../peer.ts';
+import { ChangeSpool } from '../repository/changes/changeSpool.ts';
+import { repositoryFolderIn } from '../repository/scratch.ts';
 import { machineRoot, type Root } from '../root.ts';
 import { PeerThreads } from '../threads/peerThreads.ts';
 import { type Machine, openMachine } from './machine.ts';
@@ -42,6 +45,7 @@ export interface PeerParts extends Foundation {
   readonly root: Root;
   readonly http: HttpServer | undefined;
   readonly network: NetworkService;
+  readonly spool: ChangeSpool;
 }
 
 type CreatePeer = (parts: PeerParts) => { readonly peer: Peer; readonly services: PeerServices };
@@ -105,8 +109,10 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     onHalt: (fault) => startupStatus.end({ kind: 'failed', reason: `A bug stopped this peer, at ${describe(fault)}` }),
   });
 
+  const spool = new ChangeSpool(resolve(repositoryFolderIn(options.data), 'changes'));
   const root = machineRoot(system, {
     platform,
+    changeLog: spool.log,
     users: security?.directory,
     runner: runtime.runner,
     stores: runtime.stores,
@@ -139,7 +145,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     endReason: (endReason) => startupStatus.end(endReason),
   });
 
-  const { peer, services } = create({ ...foundation, ...meters, runtime, system, root, http, network });
+  const { peer, services } = create({ ...foundation, ...meters, runtime, system, root, http, network, spool });
   meters.monitor.start();
   // A peer that restarts without a majority never gets ready, and must report that.
   services.health.start(services);

@@ -1,6 +1,7 @@
-import { type CollectionRow, isSequence, streamCommands, textOfScore } from '../../backup/lines/index.ts';
 import type { CollectionKind } from '../../command/index.ts';
-import { commandBytesGoal, streamPageEntries } from '../limits.ts';
+import { type CollectionRow, isSequence, textOfScore } from './collectionRow.ts';
+import { commandBytesGoal, streamPageEntries } from './limits.ts';
+import { streamCommands } from './streamRow.ts';
 
 type Words = (string | Buffer)[];
 type Elements = CollectionRow['elements'];

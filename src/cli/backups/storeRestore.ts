@@ -1,0 +1,23 @@
+import { sinceMsOf } from '../apps/appLogs.ts';
+import { followLines } from '../apps/deployLines.ts';
+import { Exit } from '../exit.ts';
+import type { PeerFlags } from '../httpClient.ts';
+import type { PartFlags } from './partOptions.ts';
+
+const afterBreak =
+  'the store may have only some of its keys, and its application may be stopped. Run the command again';
+
+/** Lets a peer restore a store, or one component in it. `store`: `APP.SERVICE`. */
+export async function restoreStore(store: string, flags: PartFlags & PeerFlags): Promise<void> {
+  const { at, component, as, snapshot, to } = flags;
+  if ((snapshot ?? to) !== undefined) throw new Exit(2, '--snapshot and --to are for databases and folders.');
+  if (at === undefined) throw new Exit(2, 'Name the time with --at, such as --at 2026-12-22T13:00Z or --at 10m.');
+
+  const time = new Date(Math.max(0, sinceMsOf(at, Date.now(), '--at'))).toISOString();
+  const query = new URLSearchParams({ store, at: time });
+  if (component !== undefined) query.set('component', component);
+  if (as !== undefined) query.set('as', as);
+
+  const end = await followLines(`/backups/store?${query}`, 'POST', flags, undefined, { afterBreak });
+  if (end.kind === 'error') throw new Exit(1, `${end.error}.`);
+}
