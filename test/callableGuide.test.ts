@@ -21,23 +21,31 @@ async function startChat() {
   return { child, request };
 }
 
-test('the chat has under 40 lines, and works over two instances and after one has stopped', async () => {
+async function readUntil(response: Response, end: string): Promise<string> {
+  let text = '';
+  for await (const part of response.body.pipeThrough(new TextDecoderStream())) if ((text += part).includes(end)) break;
+  return text;
+}
+
+test('the chat has under 50 lines, and a reader continues at another instance', async () => {
   expect(wrongBlocks('program/callable', '', ['chat', 'accounts'])).toEqual([]);
-  expect(programIn(page, 'chat').split('\n').length).toBeLessThan(40);
+  expect(programIn(page, 'chat').split('\n').length).toBeLessThan(50);
 
   const [first, second] = await Promise.all([startChat(), startChat()]);
-  let events: Response;
-  let count = 0;
-  second.request('/lobby?follow').then((response) => (events = response));
-  while (events === undefined) count = await (await first.request('/lobby?text=hi', { method: 'POST' })).json();
+  const post = (text: string) => second.request(`/lobby?text=${text}`, { method: 'POST' });
 
-  const reader = events.body.pipeThrough(new TextDecoderStream()).getReader();
-  expect((await reader.read()).value).toMatch(/^"hi"\n/);
-  await reader.cancel();
-
+  await post('earlier');
+  const begun = await readUntil(await first.request('/lobby?follow'), 'event: begun');
   first.child.kill('SIGTERM');
   expect(await once(first.child, 'exit')).toEqual([0, null]);
-  expect(await (await second.request('/lobby')).json()).toEqual(Array(count).fill('hi'));
+  await post('meanwhile');
+
+  const follow = (cursor: string) => second.request('/lobby?follow', { headers: { 'last-event-id': cursor } });
+  expect(await readUntil(await follow(/id: (\S+)/.exec(begun)![1]!), 'event: begun')).toMatch(
+    /^id: \S+\nevent: posted\ndata: "meanwhile"/,
+  );
+  expect(await readUntil(await follow('unknown'), 'event: begun')).toContain('event: missed');
+  expect(await (await second.request('/lobby')).json()).toEqual(['earlier', 'meanwhile']);
 });
 
 test('the accounts continue in the next program', async () => {

@@ -7,7 +7,7 @@ export const slowTests = [
   'src/video/swarm/homeLines.test.ts',
   'src/video/swarm/offices.test.ts',
   'test/years/{cleanUp,hosting}.test.ts',
-  'test/callableGuide.test.ts',
+  'test/{appTests,callable}Guide.test.ts',
   'test/callableTools.test.ts',
   'src/cell/{cells,cellsChaos}.test.ts',
   'src/cli/spellings.test.ts',

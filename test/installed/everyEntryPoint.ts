@@ -13,6 +13,7 @@ import {
   type Transaction,
 } from 'selfman';
 import { type App, loop, openApp } from 'selfman/app';
+import { simulateApp } from 'selfman/app/testing';
 import { type Client, connect } from 'selfman/client';
 import { component, event, port, type Scheduler, System, state, upgrade } from 'selfman/component';
 import { exclusive } from 'selfman/component/async';
@@ -133,3 +134,5 @@ export const outputs = [
     act: (output, { tx }) => tx.put('rate', output.toFixed()),
   }),
 ];
+
+export const simulated: Promise<void> = simulateApp((app) => app.advance(1), { seeds: 2 });

@@ -488,7 +488,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: the backups of a part fail or are overdue, or the log of a database is more than 5 minutes behind."
+          summary: "{{ $labels.subject }}: the backups of a part fail or are overdue, or the log of a database or of the store is more than 5 minutes behind."
           description: selfman status has the cause. Remove the cause, and run selfman backups now.
       - alert: SelfmanBackupNotRestorable
         expr: max by (job, subject, app) (selfman_condition{kind="backup-check"} or (ALERTS{alertname="SelfmanBackupNotRestorable", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))

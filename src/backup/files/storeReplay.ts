@@ -36,7 +36,7 @@ export async function* continuingChunks(progress: LogProgress, pieces: readonly 
   for (const path of pieces) for await (const chunk of chunksIn(bytesOfFile(path))) yield* progress.take(chunk);
 }
 
-/** Writes the keys as they were at a time. The changes must reach it. `partitionBytes` is for tests. */
+/** Writes the keys as they were at a time. The changes must reach it. `partitionBytes`: those of them in memory at once. */
 export async function replayStore(replay: StoreReplay, partitionBytes?: number): Promise<void> {
   const { origin, pieces, atMs, target, beforeWrite, selects } = replay;
   const directory = join(target, 'partitions');

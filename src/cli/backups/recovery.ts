@@ -72,7 +72,7 @@ export async function recover(
 
   try {
     // The repository may have later changes by now, which the keys of the first attempt lack.
-    if (phase === 'interrupted') await clearKeys(peer);
+    if (phase === 'interrupted' && plan.hasChanges) await clearKeys(peer);
     if (phase !== 'serving') await restoreData(recovery);
     await announce('?restored', file, plan, peer);
     await finish(recovery);

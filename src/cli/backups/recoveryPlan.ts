@@ -80,6 +80,11 @@ export class RecoveryPlan {
     return this.#snapshots.every((one) => one.kind !== 'system' || sequenceOf(one) <= sequenceOf(this.system));
   }
 
+  /** Whether the store has changes after its backup. */
+  get hasChanges(): boolean {
+    return this.#replayed !== undefined;
+  }
+
   /** Returns the folder with the files of the records or of the store. */
   folderOf({ kind }: BackupPart): string {
     return (kind === 'store' ? this.#replayed : undefined) ?? join(this.#request.scratch, kind);
