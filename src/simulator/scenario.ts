@@ -216,6 +216,7 @@ export const scenarios: readonly Scenario[] = [
     splits: 0.5,
     merges: 0.4,
     divides: 0.5,
+    hasChangeLog: true,
   },
   {
     name: 'cells',

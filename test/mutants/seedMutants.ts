@@ -1,4 +1,5 @@
 import { appMutants } from './appMutants.ts';
+import { changeLogSeedMutants } from './changeLogMutants.ts';
 import { clientSeedMutants } from './clientMutants.ts';
 import { dataMutants } from './dataMutants.ts';
 import { mergeMutants } from './mergeMutants.ts';
@@ -27,4 +28,5 @@ export const seedMutants = [
   ...dataMutants,
   ...volumeMutants,
   ...quarantineSeedMutants,
+  ...changeLogSeedMutants,
 ];

@@ -1,4 +1,5 @@
 import { backupMutants } from './backupMutants.ts';
+import { changeLogMutants } from './changeLogMutants.ts';
 import { clientMutants } from './clientMutants.ts';
 import { folderMutants } from './dataMutants.ts';
 import { maintenanceMutants } from './maintenanceMutants.ts';
@@ -356,4 +357,5 @@ export const storyMutants: readonly StoryMutant[] = [
     replace: 'this.#holds(key, version, versionOf(data, key)) || true)',
     story: 'state/scripts/scriptEffects.test.ts',
   },
+  ...changeLogMutants,
 ];

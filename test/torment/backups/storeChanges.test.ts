@@ -100,7 +100,10 @@ test('random commands of all types are restored to each time, from two base back
 
   for (const { at, contents } of moments) {
     await restore(at);
-    expect(contentsOf(await exported())).toEqual(contents);
+    const restored = contentsOf(await exported());
+
+    expect([...restored.keys()].sort()).toEqual([...contents.keys()].sort());
+    for (const [key, expected] of contents) expect(restored.get(key), `${key} at ${at}`).toEqual(expected);
   }
 });
 

@@ -103,11 +103,7 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
     runner: runtime.runner?.sockets,
     serveHttp: http?.servePeer,
   });
-  const system = new System({
-    scheduler: platform.scheduler,
-    onFault: (fault) => platform.world.log.note('error', 'fault', () => describe(fault)),
-    onHalt: (fault) => startupStatus.end({ kind: 'failed', reason: `A bug stopped this peer, at ${describe(fault)}` }),
-  });
+  const system = systemOf(foundation);
 
   const spool = new ChangeSpool(resolve(repositoryFolderIn(options.data), 'changes'));
   const root = machineRoot(system, {
@@ -156,6 +152,14 @@ async function assemble(create: CreatePeer, foundation: Foundation): Promise<Pee
   void http?.load();
   startupStatus.isComplete = true;
   return peer;
+}
+
+function systemOf({ platform, startupStatus }: Foundation): System {
+  return new System({
+    scheduler: platform.scheduler,
+    onFault: (fault) => platform.world.log.note('error', 'fault', () => describe(fault)),
+    onHalt: (fault) => startupStatus.end({ kind: 'failed', reason: `A bug stopped this peer, at ${describe(fault)}` }),
+  });
 }
 
 /** Returns undefined if the peer has no HTTP interface. */
