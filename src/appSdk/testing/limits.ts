@@ -7,6 +7,8 @@ export const seedMax = 2 ** 32 - 1;
 
 /** More events without any time between them are an endless loop. */
 export const eventsPerInstantMax = 2_000_000;
+/** The same for the runs of one timer, which are found much sooner. */
+export const timerRunsPerInstantMax = 10_000;
 /** After an instance has come or gone, heartbeats have work to do for this long, and are not skipped. */
 export const settlingMs = 10_000;
 /** The time in which all instances learn of a new type, and in which they take over from those that have crashed. */

@@ -5,7 +5,7 @@ import { currentPlace, type Scheduler } from './scheduler.ts';
 /** Node names its own requests and handles in capitals. */
 const nativeType = /^(?!PROMISE$)[A-Z\d_]+$/;
 
-/** Finds the handlers of a simulation that have started real I/O, which never completes there. */
+/** Finds the handlers of a simulation that have started real I/O, which never completes there. It also sees their ticks. */
 export class RealIo {
   /** The first request of each. */
   readonly #started = new Map<Turn, string>();
@@ -14,9 +14,10 @@ export class RealIo {
   constructor(scheduler: Scheduler) {
     const init = (_id: number, type: string): void => {
       const place = type === 'PROMISE' ? undefined : currentPlace.getStore();
-      if (place?.turn === undefined || place.process.scheduler !== scheduler || !nativeType.test(type)) return;
+      if (place?.turn === undefined || place.process.scheduler !== scheduler) return;
 
-      if (!this.#started.has(place.turn)) this.#started.set(place.turn, type);
+      if (type === 'TickObject') scheduler.hasTicks = true;
+      if (nativeType.test(type) && !this.#started.has(place.turn)) this.#started.set(place.turn, type);
     };
     this.#hook = createHook({ init }).enable();
   }
@@ -31,7 +32,7 @@ export class RealIo {
     const subject = `The handler ${turn.invocation.handler} of ${labelOf(turn.address)}`;
     return new Error(
       `${subject} waits for real I/O (${this.#started.get(turn)}), which cannot complete in virtual time. ` +
-        'Give it a fake that answers from memory, for example with vi.stubGlobal or mock.method for fetch.',
+        'Give it a fake that answers from memory, for example with vi.stubGlobal or mock.method for fetch. Import modules before the test.',
     );
   }
 

@@ -57,6 +57,8 @@ export class Scheduler {
   /** Heartbeats are not skipped before this time. */
   busyUntilMs = 0;
   isOver = false;
+  /** A handler has called `process.nextTick`, as streams do. */
+  hasTicks = false;
   /** By time, and those of one time in the order in which they were added. */
   #events: TimedEvent[] = [];
   readonly #lastOfInstant: (() => void)[] = [];
@@ -116,14 +118,14 @@ export class Scheduler {
   /** Runs events until the end, or until nothing is due and nothing waits. `mayYield`: real I/O may complete now. */
   async run(mayYield: () => boolean): Promise<void> {
     for (;;) {
-      await real.afterPromises();
+      await this.#settle();
       const step = this.isOver ? undefined : this.#takeNext();
       if (step === undefined) return;
 
       step();
       if (real.steadyMs() - this.#yieldedMs < yieldEveryMs) continue;
 
-      await real.afterPromises();
+      await this.#settle();
       if (mayYield()) await real.nextTurn();
       this.#yieldedMs = real.steadyMs();
     }
@@ -140,6 +142,15 @@ export class Scheduler {
         resolve(true);
       };
     });
+  }
+
+  /** Waits until neither promises nor ticks have work left. */
+  async #settle(): Promise<void> {
+    for (let isBusy = true; isBusy; isBusy ||= this.hasTicks) {
+      isBusy = this.hasTicks;
+      this.hasTicks = false;
+      await real.afterPromises();
+    }
   }
 
   #insert(event: TimedEvent): void {

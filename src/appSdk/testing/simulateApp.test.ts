@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { must } from '../../client/node/index.ts';
@@ -156,6 +157,17 @@ test('real I/O in a handler gets a clear message', async () => {
 
   await expect(running).rejects.toThrow('The handler pay of order "a" waits for real I/O');
 });
+
+test('streams in a handler take no time, and dates keep their class', () =>
+  simulateApp(async (app) => {
+    const orders = await app.serve(orderCharging(() => Readable.from(Array(50).fill('x')).toArray()));
+    const before = Date();
+    const beforeMs = Date.now();
+    await orders.get('a').pay();
+
+    expect([Date.now(), before]).toEqual([beforeMs, new Date(beforeMs).toString()]);
+    expect(new Date().constructor).toBe(Date);
+  }));
 
 test('an error that no caller gets fails the test, unless onError takes it', async () => {
   let failures = 0;

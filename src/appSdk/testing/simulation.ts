@@ -13,7 +13,7 @@ import {
 import type { OnError } from '../errorLog.ts';
 import { Deployment } from './deployment.ts';
 import { Faults } from './faults.ts';
-import { catchUpMsMax, catchUpStepMs, outsideWaitMsMax } from './limits.ts';
+import { catchUpMsMax, catchUpStepMs, outsideWaitMsMax, timerRunsPerInstantMax } from './limits.ts';
 import { MemoryStore } from './memoryStore.ts';
 import { RealIo } from './realIo.ts';
 import { Scheduler, VirtualProcess } from './scheduler.ts';
@@ -46,6 +46,8 @@ export class Simulation {
   readonly #realIo: RealIo;
   /** The last handler with each subject of `onError`. */
   readonly #turns = new Map<string, Turn>();
+  /** How often each timer has run at the present time. */
+  #timerRuns = { atMs: 0, counts: new Map<string, number>() };
   #failure: { readonly error: unknown } | undefined;
 
   constructor(init: SimulationInit) {
@@ -66,8 +68,7 @@ export class Simulation {
     this.#backend = backend;
 
     const onError = this.#onError.bind(this);
-    const onHandler = (turn: Turn): void =>
-      void this.#turns.set(`${labelOf(turn.address)}, ${turn.invocation.handler}`, turn);
+    const onHandler = this.#onHandler.bind(this);
     this.deployment = new Deployment(
       { scheduler, random, backend, trace: this.trace, faults, onHandler, onError },
       init.instances,
@@ -143,6 +144,22 @@ export class Simulation {
 
     // Subscribers get the last events.
     if (!this.scheduler.isOver) await this.#sleep(catchUpStepMs);
+  }
+
+  #onHandler(turn: Turn): void {
+    const subject = `${labelOf(turn.address)}, ${turn.invocation.handler}`;
+    this.#turns.set(subject, turn);
+    if (causeOf(turn) !== 'timer') return;
+
+    const atMs = this.scheduler.elapsedMs;
+    if (this.#timerRuns.atMs !== atMs) this.#timerRuns = { atMs, counts: new Map() };
+
+    const runs = (this.#timerRuns.counts.get(subject) ?? 0) + 1;
+    this.#timerRuns.counts.set(subject, runs);
+    if (runs > timerRunsPerInstantMax)
+      this.#fail(
+        new Error(`Time cannot pass, because the timer ${subject} sets itself again at once. Give it a delay.`),
+      );
   }
 
   #onError(process: string, error: unknown, subject: string): void {

@@ -51,8 +51,11 @@ function replace(holder: object, name: string, replacement: Replacement): () => 
 }
 
 function install(holder: object, name: string, traps: ProxyHandler<AnyFunction>): () => void {
+  return define(holder, name, new Proxy(Reflect.get(holder, name) as AnyFunction, traps));
+}
+
+function define(holder: object, name: string, value: unknown): () => void {
   const before = Object.getOwnPropertyDescriptor(holder, name);
-  const value = new Proxy(Reflect.get(holder, name) as AnyFunction, traps);
   Object.defineProperty(holder, name, {
     value,
     configurable: true,
@@ -73,7 +76,8 @@ function replaceClocks(): (() => void)[] {
   return [
     replace(Date, 'now', ({ scheduler }) => scheduler.nowMs),
     replace(performance, 'now', ({ scheduler }) => scheduler.elapsedMs),
-    install(globalThis, 'Date', { construct }),
+    install(globalThis, 'Date', { construct, apply: () => new Date().toString() }),
+    define(Date.prototype, 'constructor', Date),
   ];
 }
 
@@ -145,8 +149,10 @@ function timeoutSignal(process: VirtualProcess, delayMs: number): AbortSignal {
 function replaceRandomness(): (() => void)[] {
   const randomBytes: Replacement = ({ random }, size: number, callback: unknown) =>
     callback === undefined ? fill(random, Buffer.alloc(size)) : useOriginal;
-  const randomInt: Replacement = ({ random }, first: number, second: unknown) =>
-    typeof second === 'number' ? random.between(first, second - 1) : random.below(first);
+  const randomInt: Replacement = ({ random }, first: number, second: unknown, callback: unknown) => {
+    if (typeof second === 'function' || callback !== undefined) return useOriginal;
+    return typeof second === 'number' ? random.between(first, second - 1) : random.below(first);
+  };
 
   return [
     replace(Math, 'random', ({ random }) => random.fraction()),
