@@ -56,10 +56,12 @@ export const piece = union({
   }),
   /** Some of the system's own records. They do not count as keys. */
   records: variant(7, { records: list(systemRecord) }),
-  /** Only a peer that is asked for the base of the change log sends these two, so no backup file has them. */
+  /** Only a peer that is asked for the base of the change log sends the following ones, so no backup file has them. */
   logPlace: variant(8, { place: logPlace }),
   /** The positions of the first elements of some lists, which follow. */
   listStarts: variant(9, { lists: list(record({ key, first: f64 })) }),
+  /** Some rows of a copy that is under way. */
+  stagedRows: variant(10, { key, rows: list(record({ name: key, value: bytes })) }),
 });
 export type BackupRecord = Infer<typeof piece>;
 

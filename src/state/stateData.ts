@@ -410,7 +410,7 @@ export class StateData {
   }
 
   removeExpired(key: Key, item: Item): void {
-    if (!item.isPlain) this.elements.clearOf(key);
+    if (!item.isPlain) this.changeWriter.expireElements(key, item, () => this.elements.clearOf(key));
     this.#drop(key, item);
     this.#note('expire', key);
   }

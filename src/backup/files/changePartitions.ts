@@ -6,6 +6,8 @@ import type { BeforeWrite } from './fileLines.ts';
 import { bodiesIn, bytesOfFile, frameOf } from './frames.ts';
 import { partitionBytesGoal, partitionsMax, spillBytesMax } from './limits.ts';
 
+export type Changes = Pick<ChangeChunk, 'from' | 'to' | 'hasChanges' | 'hasSwaps' | 'body'>;
+
 export interface PartitionsInit {
   readonly directory: string;
   readonly beforeWrite: BeforeWrite;
@@ -14,7 +16,7 @@ export interface PartitionsInit {
   /** Whether a stored key is wanted. */
   selects(key: Key): boolean;
   /** Yields the chunks after the base backup, without a gap. It is called twice. */
-  chunks(): AsyncIterable<ChangeChunk>;
+  chunks(): AsyncIterable<Changes>;
 }
 
 /** Keys that have swapped their elements, as a rename does. They are replayed together. */
@@ -102,7 +104,7 @@ export class ChangePartitions {
   }
 
   /** LOG-3: a transaction has one version in all its cells, so this has all of it or nothing. */
-  *#changesOf(chunk: ChangeChunk): Generator<RowChange> {
+  *#changesOf(chunk: Changes): Generator<RowChange> {
     for (const change of chunk.hasChanges ? changesIn(chunk.body) : []) {
       if (change.kind === 'entryEnd' || change.version > this.#init.lastVersion) continue;
 

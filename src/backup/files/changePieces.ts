@@ -1,4 +1,4 @@
-import { rm } from 'node:fs/promises';
+import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { newestFirst, type Snapshot } from '../index.ts';
 import { type Repository, RepositoryError } from '../repository/index.ts';
@@ -32,19 +32,20 @@ export async function fetchPieces(
 
   for (const { id, pieces = 0 } of ofSeries.sort(newestFirst).slice(0, snapshotTriesMax)) {
     const names = Array.from({ length: pieces }, (_, i) => pieceNameOf(i + 1));
+    const folder = join(directory, id);
+    const attempt = join(directory, 'attempt');
+
     const tryFirst = async (count: number): Promise<boolean> => {
-      const problem = await problemOf(() =>
-        repository.restore(id, join(directory, `${id}-${count}`), names.slice(0, count)),
-      );
-      if (problem !== undefined) await rm(join(directory, `${id}-${count}`), { recursive: true, force: true });
+      const problem = await problemOf(() => repository.restore(id, attempt, names.slice(0, count)));
+      await rm(problem === undefined ? folder : attempt, { recursive: true, force: true });
+      if (problem === undefined) await rename(attempt, folder);
 
       damage ??= problem;
       return problem === undefined;
     };
 
     const count = await highestPassing(pieces, tryFirst);
-    if (count > 0)
-      return { paths: names.slice(0, count).map((name) => join(directory, `${id}-${count}`, name)), damage };
+    if (count > 0) return { paths: names.slice(0, count).map((name) => join(folder, name)), damage };
   }
 
   return { paths: [], damage };

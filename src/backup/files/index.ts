@@ -11,7 +11,7 @@ export {
 export { pieceNameOf } from './changePieces.ts';
 export type { BeforeWrite } from './fileLines.ts';
 export { bytesOfFile, chunksIn, frameOfChunk } from './frames.ts';
-export { type FetchedStore, fetchStore, StoreRefusal } from './storeAtTime.ts';
+export { type Damage, type FetchedStore, fetchStore, type StoreQuery, StoreRefusal } from './storeAtTime.ts';
 export { checkStoreFiles, type Origin, readStoreFiles, writeStoreFiles } from './storeFiles.ts';
 export {
   checkSystemFiles,

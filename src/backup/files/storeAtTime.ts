@@ -22,22 +22,31 @@ export interface StoreQuery {
   selects(key: Key): boolean;
 }
 
+export interface Damage {
+  /** A clause. */
+  readonly text: string;
+  /** That of the base backup from which it was met. */
+  readonly chain: number | undefined;
+}
+
 export interface FetchedStore {
   /** `readStoreFiles` reads it. */
   readonly directory: string;
   /** What was unreadable on the way, although the time was reached. */
-  readonly damage: string | undefined;
+  readonly damage: Damage | undefined;
 }
 
 /** The backups do not reach a time. The message is a clause. */
 export class StoreRefusal extends Error {
   /** The last time before it that works; undefined if there is none. */
   readonly lastMs: number | undefined;
-  readonly damage: string | undefined;
+  readonly damage: Damage | undefined;
 
   constructor(atMs: number, { lastMs, nextMs, damage }: Findings) {
     const cause =
-      damage === undefined ? 'the backups of the store do not have' : `${damage}. So the store cannot be restored to`;
+      damage === undefined
+        ? 'the backups of the store do not have'
+        : `${damage.text}. So the store cannot be restored to`;
     const last =
       lastMs === undefined ? '' : ` The last time before it that works is ${new Date(lastMs).toISOString()}.`;
     const next = nextMs === undefined ? '' : ` The next backup is from ${new Date(nextMs).toISOString()}.`;
@@ -51,7 +60,7 @@ export class StoreRefusal extends Error {
 interface Findings {
   lastMs?: number | undefined;
   nextMs?: number | undefined;
-  damage?: string | undefined;
+  damage?: Damage | undefined;
 }
 
 /** Downloads a base backup and its changes, and writes the keys as they were at a time. Throws a `StoreRefusal`. */
@@ -95,7 +104,7 @@ class StoreSearch {
     await beforeWrite(snapshot.bytes);
     const damage = await problemOf(() => repository.restore(snapshot.id, base));
     const origin = damage === undefined ? await readOrigin(base) : undefined;
-    this.#findings.damage ??= damage;
+    this.#noteDamage(snapshot, damage);
     if (origin === undefined) return 'unusable';
 
     const firstMs = Math.max(snapshot.fromMs, ...origin.map(({ version }) => timeOfVersion(version)));
@@ -117,7 +126,7 @@ class StoreSearch {
     } catch (error) {
       if (!(error instanceof IncompleteKey)) throw error;
 
-      this.#findings.damage ??= error.message;
+      this.#noteDamage(snapshot, error.message);
       return 'unusable';
     }
   }
@@ -136,10 +145,14 @@ class StoreSearch {
       pieces.push(...paths);
 
       const isShort = series.toMs >= base.fromMs && lastTimeUpTo(progress.closedVersion) < series.toMs;
-      this.#findings.damage ??= damage ?? (isShort ? 'a snapshot with changes of the store is missing' : undefined);
+      this.#noteDamage(base, damage ?? (isShort ? 'a snapshot with changes of the store is missing' : undefined));
     }
 
     return { pieces, lastMs: lastTimeUpTo(progress.closedVersion) };
+  }
+
+  #noteDamage({ chain }: Snapshot, text: string | undefined): void {
+    if (text !== undefined) this.#findings.damage ??= { text, chain };
   }
 
   async #fetchSeries(newest: Snapshot): Promise<FetchedPieces> {

@@ -2,13 +2,14 @@
 import { existsSync } from 'node:fs';
 import { appendFile, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Key } from '../../base/index.ts';
-import type { RangeProgress } from '../../state/index.ts';
-import { amountIn } from '../index.ts';
+import { type Bytes, type Key, Writer } from '../../base/index.ts';
+import { isNodeRow, type RangeProgress, rowChange } from '../../state/index.ts';
+import { amountIn, type BackupRecord } from '../index.ts';
 import { isFirst, jsonLineOf, parseJsonLine, type Row, rowsIn, storedKeyOf } from '../lines/index.ts';
 import type { CellStream } from '../writer/index.ts';
 import { openSource, type SystemEntry } from '../writer/index.ts';
 import { type BeforeWrite, LineFile, linesIn } from './fileLines.ts';
+import { bodiesIn, bytesOfFile, frameOf } from './frames.ts';
 
 /** The places in the change log at which the cells were saved. */
 export type Origin = readonly RangeProgress[];
@@ -22,6 +23,7 @@ export interface ListStart {
 const countsName = 'counts.json';
 const originName = 'origin.json';
 const listsPrefix = 'lists-';
+const stagedPrefix = 'staged-';
 
 /** Returns the places of the cells in the change log; undefined unless `entry` asks for them, and all cells tell. */
 export async function writeStoreFiles(
@@ -63,6 +65,12 @@ export async function readOrigin(directory: string): Promise<Origin | undefined>
 export async function* readListStarts(directory: string): AsyncGenerator<ListStart> {
   for (const name of (await readdir(directory)).filter((one) => one.startsWith(listsPrefix)))
     for await (const line of linesIn(join(directory, name))) yield* JSON.parse(line.toString());
+}
+
+/** Yields the rows of copies that were under way, in the form of a chunk's body. */
+export async function* readStagedRows(directory: string): AsyncGenerator<Bytes> {
+  for (const name of (await readdir(directory)).filter((one) => one.startsWith(stagedPrefix)))
+    yield* bodiesIn(bytesOfFile(join(directory, name)));
 }
 
 /** Throws if a line is invalid, or a key is missing. */
@@ -107,11 +115,8 @@ async function writeCell({ cell, pieces }: CellStream, directory: string, index:
     if (piece.kind === 'logPlace')
       progress = { from: cell.from, to: cell.to, ...piece.place, closedVersion: piece.place.version };
     if (piece.kind === 'listStarts')
-      await appendFile(
-        join(directory, `${listsPrefix}${index + 1}.jsonl`),
-        `${JSON.stringify(piece.lists)}
-`,
-      );
+      await appendFile(join(directory, `${listsPrefix}${index + 1}.jsonl`), `${JSON.stringify(piece.lists)}\n`);
+    if (piece.kind === 'stagedRows') await appendStagedRows(directory, index, piece);
 
     await file.add(rowsIn(piece).map(jsonLineOf));
     keys += amountIn(piece).keys;
@@ -119,6 +124,20 @@ async function writeCell({ cell, pieces }: CellStream, directory: string, index:
 
   await file.flush();
   return { keys, progress };
+}
+
+export async function appendStagedRows(
+  directory: string,
+  index: number,
+  { key, rows }: BackupRecord & { readonly kind: 'stagedRows' },
+): Promise<void> {
+  const writer = new Writer();
+  for (const { name, value: bytes } of rows.filter((row) => !isNodeRow(row.name))) {
+    const value = { bytes, at: 0, end: bytes.length };
+    rowChange.write(writer, { kind: 'putElement', version: 0, key, name, value, isNew: true });
+  }
+
+  if (writer.length > 0) await appendFile(join(directory, `${stagedPrefix}${index + 1}.log`), frameOf(writer.peek()));
 }
 
 export function keysPathOf(directory: string, index: number): string {

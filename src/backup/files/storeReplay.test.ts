@@ -5,12 +5,13 @@ import { expect, onTestFinished, test } from 'vitest';
 import { LoggedState, startMs } from '../../../test/loggedState.ts';
 import { bytesOfText, fullRange, levelFor } from '../../base/index.ts';
 import { middle } from '../../state/collections/listEdits.ts';
-import { ChangeLog, makeState } from '../../state/index.ts';
+import { ChangeLog, makeState, stagingKeyOf } from '../../state/index.ts';
 import { frameOfChunk } from './frames.ts';
-import { keysPathOf, readStoreFiles, writeCounts } from './storeFiles.ts';
+import { appendStagedRows, keysPathOf, readStoreFiles, writeCounts } from './storeFiles.ts';
 import { replayStore } from './storeReplay.ts';
 
 const long = 'x'.repeat(40_000);
+const idle = {};
 const put = (key: string, value: string) => ({
   kind: 'put',
   key,
@@ -24,7 +25,7 @@ const push = (key: string, ...texts: string[]) =>
   edit(key, { kind: 'push', values: texts.map(bytesOfText), atEnd: true, whenPresent: false });
 
 /** Returns a function that replays the first commands, each of which has a millisecond of its own, on a base backup. */
-async function recorded(commands: readonly object[]) {
+async function recorded(commands: readonly object[], prepare = async (_cell: LoggedState, _base: string) => {}) {
   const folder = mkdtempSync(join(tmpdir(), 'selfman-replay-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
 
@@ -44,13 +45,15 @@ async function recorded(commands: readonly object[]) {
   writeFileSync(keysPathOf(base, 0), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
   writeFileSync(join(base, 'lists-1.jsonl'), `${JSON.stringify([{ key: 'list', first: middle }])}\n`);
   await writeCounts(base, [lines.length]);
+  await prepare(cell, base);
 
   const origin = [{ ...fullRange, index: cell.index, version: cell.state.version, closedVersion: 0 }];
   const pieces = [join(folder, 'piece')];
   changeLog.receiver = (chunk) => writeFileSync(pieces[0], frameOfChunk(chunk));
   for (const command of commands) {
     cell.timeMs++;
-    expect(cell.run(command).kind).not.toBe('error');
+    if (command === idle) cell.apply([]);
+    else expect(cell.run(typeof command === 'function' ? command() : command).kind).not.toBe('error');
   }
   changeLog.flush();
 
@@ -89,3 +92,32 @@ test.each([undefined, 10])(
     expect(await replay(7, partitionBytes)).toEqual({ kept: '3' });
   },
 );
+
+test('a collection is whole until it expires, also if its cell is idle', async () => {
+  const expiry = { kind: 'after', afterMs: 3 };
+  const replay = await recorded([{ kind: 'setExpiry', key: 'list', expiry, when: 'always' }, idle, idle, idle, idle]);
+
+  expect(await replay(3)).toEqual({ changed: '1', kept: '1', list: 'axx' });
+  expect(await replay(4)).toEqual({ changed: '1', kept: '1' });
+});
+
+test('a copy has the rows that were staged before the base backup', async () => {
+  const key = stagingKeyOf('copy');
+  let stored;
+
+  const replay = await recorded(
+    [
+      () => ({ kind: 'stageRows', key, rows: stored.rows.slice(1), isFirst: false }),
+      () => ({ kind: 'adoptRows', key, to: 'copy', item: stored.item }),
+    ],
+    async (cell, base) => {
+      stored = cell.run({ kind: 'readStored', key: 'list', from: '', isDown: false, rowsMax: 9 });
+      const rows = stored.rows.slice(0, 1);
+      cell.run({ kind: 'stageRows', key, rows, isFirst: true });
+      await appendStagedRows(base, 0, { kind: 'stagedRows', key, rows });
+    },
+  );
+
+  expect(await replay(1)).toEqual({ changed: '1', kept: '1', list: 'axx' });
+  expect(await replay(2)).toEqual({ changed: '1', kept: '1', list: 'axx', copy: 'axx' });
+});

@@ -1,10 +1,10 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Key } from '../../base/index.ts';
+import { fullRange, type Key } from '../../base/index.ts';
 import { type ChangeChunk, LogProgress, lastVersionAt } from '../../state/index.ts';
 import { jsonLineOf, type Row, storedKeyOf } from '../lines/index.ts';
 import { changedRows } from './changedRows.ts';
-import { ChangePartitions } from './changePartitions.ts';
+import { ChangePartitions, type Changes } from './changePartitions.ts';
 import { type BeforeWrite, LineFile, linesIn } from './fileLines.ts';
 import { bytesOfFile, chunksIn } from './frames.ts';
 import {
@@ -12,6 +12,7 @@ import {
   type ListStart,
   type Origin,
   readListStarts,
+  readStagedRows,
   readStoreFiles,
   rowsOfFile,
   writeCounts,
@@ -38,17 +39,16 @@ export async function* continuingChunks(progress: LogProgress, pieces: readonly 
 
 /** Writes the keys as they were at a time. The changes must reach it. `partitionBytes`: those of them in memory at once. */
 export async function replayStore(replay: StoreReplay, partitionBytes?: number): Promise<void> {
-  const { origin, pieces, atMs, target, beforeWrite, selects } = replay;
+  const { atMs, target, beforeWrite, selects } = replay;
   const directory = join(target, 'partitions');
   await mkdir(directory, { recursive: true });
 
-  const chunks = () => continuingChunks(new LogProgress(origin), pieces);
   const partitions = new ChangePartitions({
     directory,
     beforeWrite,
     lastVersion: lastVersionAt(atMs),
     selects,
-    chunks,
+    chunks: () => changesAfterBase(replay),
   });
   await partitions.write(partitionBytes);
   await divideBase(replay, partitions, directory);
@@ -74,6 +74,11 @@ export async function replayStore(replay: StoreReplay, partitionBytes?: number):
   await result.flush();
   await writeCounts(target, [keys]);
   await rm(directory, { recursive: true });
+}
+
+async function* changesAfterBase({ base, origin, pieces }: StoreReplay): AsyncGenerator<Changes> {
+  for await (const body of readStagedRows(base)) yield { ...fullRange, hasChanges: true, hasSwaps: false, body };
+  yield* continuingChunks(new LogProgress(origin), pieces);
 }
 
 async function divideBase(

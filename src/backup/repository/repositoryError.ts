@@ -24,8 +24,13 @@ export class RepositoryError extends Error {
 
 const noBucket = 'The specified bucket does not exist';
 const missingFile = /(?:Load\(<(?:data|index)\/|pack )([\da-f]{8}).*(?:no such file|does not exist)/;
-const damagedData =
-  /ciphertext verification failed|invalid data returned|not found in (?:repository|index)|[Uu]nknown blob|unexpected EOF|wrong data returned|does not match|no matching ID found/;
+/** The snapshot, the index or the pack is not what it should be. Versions of restic differ in their words. */
+const damagedData = [
+  /ciphertext verification failed|(?:invalid|wrong) data returned|(?:hash|ID) does not match/,
+  /not found in (?:repository|index)|[Uu]nknown blob|no matching ID found|failed to load snapshot.*(?:not exist|no such)/,
+  /unexpected EOF|ReadFull: EOF|file.(?:is.)?too.short/,
+];
+const retry = /retrying after/;
 const missingLock = /Load\(<lock\/.*(?:no such file|does not exist)/;
 const notFoundCode = 127;
 const incompleteCode = 3;
@@ -75,8 +80,13 @@ export function errorOf(code: number | null, errors: string, repository: string)
     return new RepositoryError('missing file', `the repository ${repository} lacks its file ${file}`);
 
   const reason = reasonIn(errors) ?? 'it was killed';
-  const kind = code === incompleteCode ? 'incomplete' : damagedData.test(errors) ? 'damaged' : 'other';
+  const kind = code === incompleteCode ? 'incomplete' : isDamage(errors) ? 'damaged' : 'other';
   return new RepositoryError(kind, `restic failed at ${repository}: ${reason}`);
+}
+
+/** A connection that breaks gives the same words as a file that is cut short, but a retry gets past it. */
+function isDamage(errors: string): boolean {
+  return errors.split('\n').some((line) => !retry.test(line) && damagedData.some((pattern) => pattern.test(line)));
 }
 
 /** The first error is the cause of the others. */

@@ -48,6 +48,8 @@ export interface PinnedRow {
 /** One page of a pinned cell. If there is more, continue after `last`. */
 interface PinnedPage {
   readonly rows: readonly PinnedRow[];
+  /** The hidden keys that collect the rows of a copy. */
+  readonly stagingKeys: readonly Key[];
   readonly last: Key | undefined;
   readonly more: boolean;
 }
@@ -108,17 +110,24 @@ export class PinnedSnapshot {
     if (page === 'damaged') return 'damaged';
 
     const rows: PinnedRow[] = [];
+    const stagingKeys: Key[] = [];
     for (const { key, value } of page.rows) {
       const item = itemCodec.decode(value);
       if (item === undefined) return 'damaged';
-      if (item.endsAtMs <= this.at.timeMs || isStagingKey(key, levelFor.stagedCopies)) continue;
+      if (item.endsAtMs <= this.at.timeMs) continue;
+
+      if (isStagingKey(key, levelFor.stagedCopies)) {
+        stagingKeys.push(key.slice(itemPrefix.length));
+        continue;
+      }
+
       const expiresAtMs = item.expiresAtMs === noExpiry ? undefined : item.expiresAtMs;
       const hasExpiryRows = item.kind === 'hash' && item.collectionHeader.expiring !== undefined;
       rows.push({ key: key.slice(itemPrefix.length), kind: item.kind, value: item.value, expiresAtMs, hasExpiryRows });
     }
 
     reachFailpoint(this.#world.log, 'backup/3 a page is read');
-    return { rows, last: page.rows.at(-1)?.key.slice(itemPrefix.length), more: page.more };
+    return { rows, stagingKeys, last: page.rows.at(-1)?.key.slice(itemPrefix.length), more: page.more };
   }
 
   /** The elements of a collection after one of them, or the first ones. */
@@ -127,6 +136,31 @@ export class PinnedSnapshot {
     after: Key | undefined,
     limit: ScanLimit,
   ): PinnedElements | 'damaged' | 'closed' {
+    const page = this.readRows({ key, hasExpiryRows }, after, limit);
+    if (typeof page === 'string') return page;
+
+    const { home, last, more } = page;
+    const elements: Field[] = [];
+
+    for (const { name: row, value } of page.elements) {
+      const element = elementIn(kind, row, value);
+      const expiry = hasExpiryRows ? this.#get(elementPrefix + rowOf(home, expiryRowOf(row))) : undefined;
+      if (expiry === 'damaged') return 'damaged';
+      if (element === undefined) continue;
+
+      if (expiry === undefined) elements.push(element);
+      else if (expiryInRow(expiry) > this.at.timeMs) elements.push({ ...element, expiresAtMs: expiryInRow(expiry) });
+    }
+
+    return { elements, last, more };
+  }
+
+  /** The same as they are stored: each one has the name of its row. */
+  readRows(
+    { key, hasExpiryRows }: Pick<PinnedRow, 'key' | 'hasExpiryRows'>,
+    after: Key | undefined,
+    limit: ScanLimit,
+  ): (PinnedElements & { readonly home: Key }) | 'damaged' | 'closed' {
     if (!this.#isOpen) return 'closed';
 
     this.#usedMs = this.#world.clock.monotonicMs();
@@ -139,20 +173,11 @@ export class PinnedSnapshot {
     const page = scanSlot(this.#slot, this.#snapshot, range, limit);
     if (page === 'damaged') return 'damaged';
 
-    const rows = page.rows.map((row) => ({ row: namesIn(row.key.slice(elementPrefix.length)).name, value: row.value }));
-    const elements: Field[] = [];
-
-    for (const { row, value } of rows) {
-      const element = elementIn(kind, row, value);
-      const expiry = hasExpiryRows ? this.#get(elementPrefix + rowOf(home, expiryRowOf(row))) : undefined;
-      if (expiry === 'damaged') return 'damaged';
-      if (element === undefined) continue;
-
-      if (expiry === undefined) elements.push(element);
-      else if (expiryInRow(expiry) > this.at.timeMs) elements.push({ ...element, expiresAtMs: expiryInRow(expiry) });
-    }
-
-    return { elements, last: rows.at(-1)?.row, more: page.more };
+    const elements = page.rows.map(({ key, value }) => ({
+      name: namesIn(key.slice(elementPrefix.length)).name,
+      value,
+    }));
+    return { home, elements, last: elements.at(-1)?.name, more: page.more };
   }
 
   #get(key: Key): Bytes | undefined | 'damaged' {

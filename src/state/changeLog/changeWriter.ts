@@ -2,6 +2,7 @@ import { type ByteSlice, type Key, type Range, reservedFrom, userEnd, Writer } f
 import type { Item } from '../item.ts';
 import { chunkBytesGoal, chunkBytesMax } from '../limits.ts';
 import { isNodeRow } from '../sortedSets/nodeRows.ts';
+import { firstVersionAt } from '../versions.ts';
 import { type LogPlace, type RowChange, rowChange } from './changeChunk.ts';
 import type { ChangeLog } from './changeLog.ts';
 
@@ -73,6 +74,12 @@ export class ChangeWriter {
 
   removeElements(key: Key, version = this.#source.version): void {
     if (this.isOn) this.#add({ kind: 'removeElements', version, key });
+  }
+
+  /** An expiry has no version. That of the last operation may be from a time at which the key was still there. */
+  expireElements(key: Key, { endsAtMs }: Item, remove: () => void): void {
+    this.mute(remove);
+    this.removeElements(key, Math.max(this.#source.version, firstVersionAt(endsAtMs)));
   }
 
   swapElements(key: Key, other: Key): void {

@@ -69,7 +69,16 @@ function contentsOf(exported: string) {
     }
   }
 
+  for (const found of keys.values()) found.items = withoutDeletedPending(found.items);
   return keys;
+}
+
+/** No restore has a pending entry that was deleted from its stream. */
+function withoutDeletedPending(items: readonly string[]): string[] {
+  const idIn = (item: string) => /"id":"(\d+-\d+)"/.exec(item)?.[1];
+  const entries = new Set(items.filter((item) => item.startsWith('{"id":')).map(idIn));
+
+  return items.filter((item) => !item.includes('"deliveries":') || entries.has(idIn(item)));
 }
 
 test('random commands of all types are restored to each time, from two base backups and while cells split', async () => {

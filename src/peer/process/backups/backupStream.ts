@@ -1,5 +1,5 @@
 import { type BackupRecord, PieceWriter, pieceBytesGoal } from '../../../backup/index.ts';
-import { userEnd } from '../../../base/index.ts';
+import { type Key, userEnd } from '../../../base/index.ts';
 import type { PinnedRow, PinnedSnapshot } from '../../../cell/index.ts';
 import { type Field, headOf } from '../../../command/index.ts';
 import { keyOfRecord, systemRecords } from '../../../records/index.ts';
@@ -29,12 +29,23 @@ export function backupStream(pinnedSnapshot: PinnedSnapshot, isBase: boolean): R
 
 function* elementsOf(pinnedSnapshot: PinnedSnapshot, row: PinnedRow): Generator<BackupRecord, void> {
   const { key, kind, expiresAtMs } = row;
-  if (kind !== 'plain') yield* collectionRecords({ key, of: kind, expiresAtMs }, pagesOf(pinnedSnapshot, row));
+  if (kind !== 'plain')
+    yield* collectionRecords({ key, of: kind, expiresAtMs }, pagesOf(pinnedSnapshot, 'readElements', row));
 }
 
-function* pagesOf(pinnedSnapshot: PinnedSnapshot, row: PinnedRow): Generator<readonly Field[], void> {
+/** A copy that ends after the snapshot adopts these rows, and the change log does not repeat them. */
+function* stagedRowsOf(pinnedSnapshot: PinnedSnapshot, key: Key): Generator<BackupRecord, void> {
+  for (const rows of pagesOf(pinnedSnapshot, 'readRows', { key, kind: 'list', hasExpiryRows: false }))
+    yield { kind: 'stagedRows', key, rows };
+}
+
+function* pagesOf(
+  pinnedSnapshot: PinnedSnapshot,
+  read: 'readElements' | 'readRows',
+  row: Pick<PinnedRow, 'key' | 'kind' | 'hasExpiryRows'>,
+): Generator<readonly Field[], void> {
   for (let last: string | undefined, more = true; more; ) {
-    const page = pinnedSnapshot.readElements(row, last, { rowsMax: backupElementsMax, bytesMax: pieceBytesGoal });
+    const page = pinnedSnapshot[read](row, last, { rowsMax: backupElementsMax, bytesMax: pieceBytesGoal });
     if (typeof page === 'string')
       throw new Error(`cell ${pinnedSnapshot.at.cell} cannot be read to its end: it is ${page}`);
     ({ last, more } = page);
@@ -68,6 +79,7 @@ function* piecesOf(pinnedSnapshot: PinnedSnapshot, isBase: boolean): Generator<B
       yield { kind: 'listStarts', lists: lists.map(({ key, value }) => ({ key, first: headOf(value).first })) };
 
     for (const row of rows) yield* elementsOf(pinnedSnapshot, row);
+    for (const key of isBase ? page.stagingKeys : []) yield* stagedRowsOf(pinnedSnapshot, key);
   }
 
   pinnedSnapshot.close();

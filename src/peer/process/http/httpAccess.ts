@@ -120,10 +120,10 @@ async function refusalOfToken(
 }
 
 function isAudited(operation: Operation | undefined, user: string, { req, env }: Context): boolean {
-  if (!isRead(req.method)) return !operation?.isUnaudited;
+  if (!operation?.isAuditedRead) return !isRead(req.method) && !operation?.isUnaudited;
 
   // The peer that forwards a read has recorded it, with the address of the client.
-  return operation?.isAuditedRead === true && user !== localUser && !isFromPeer((env as HttpBindings).incoming.socket);
+  return user !== localUser && !isFromPeer((env as HttpBindings).incoming.socket);
 }
 
 function permissionOf(role: Permission['role'], keys: Operation['keys'], { req }: Context): Permission {

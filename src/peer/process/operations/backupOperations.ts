@@ -86,7 +86,7 @@ export const backupOperations: readonly Operation[] = [
       component: optional('TYPE/NAME'),
       as: optional('NAME'),
     },
-    auditedInput: ['store', 'at'],
+    auditedInput: ['store', 'at', 'as'],
     summary:
       '[Restores a store](../operate/backup.md#undo-a-mistake), or one component in it, to a time. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
     run({ repository, apps }, query, context) {

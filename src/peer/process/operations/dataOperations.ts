@@ -71,7 +71,7 @@ export const dataOperations: readonly Operation[] = [
     role: 'operate',
     keys: 'all',
     keepsStatus: true,
-    isUnaudited: true,
+    isAuditedRead: true,
     bodyBytesMax: progressBytesMax,
     summary: 'The part of the [change log](../internals/change-log.md) that this peer has after the places in the body',
     async run({ repository }, _input, { req }) {

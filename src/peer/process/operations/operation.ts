@@ -77,7 +77,7 @@ export interface Operation<Input = unknown> {
   readonly needsDeployKey?: true;
   /** Keeps a request other than GET out of the audit trail. */
   readonly isUnaudited?: true;
-  /** Puts a GET into the audit trail, unless it has the login of a peer, which scheduled backups use too. */
+  /** Puts a request that only reads into the audit trail, unless it has the login of a peer, which scheduled backups use too. */
   readonly isAuditedRead?: true;
   /** With `at=PEER` that peer answers this request. */
   readonly isForwardable?: true;

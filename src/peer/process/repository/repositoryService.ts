@@ -23,7 +23,7 @@ import { backlogIn } from './pruning.ts';
 import { Recovery } from './recovery.ts';
 import { hashOfAddress } from './repositoryRecord.ts';
 import type { RestoreRequest } from './restore/restoreRequest.ts';
-import { StoreRestore, type StoreRestoreInit } from './restore/storeRestore.ts';
+import { restoreStore, type StoreRestoreInit } from './restore/storeRestore.ts';
 import { Scratch } from './scratch.ts';
 import { noRepository, SystemRepository, type SystemRepositoryInit } from './systemRepository.ts';
 
@@ -92,7 +92,7 @@ export class RepositoryService {
       scratch: this.#scratch,
       signal: this.#stopping.signal,
     };
-    return new StoreRestore({ ...own, ...parts }, request).run();
+    return restoreStore({ ...own, ...parts }, request);
   }
 
   /** Returns the address and the password. `isSaved`: they go into a recovery file. */

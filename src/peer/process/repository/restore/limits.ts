@@ -1,5 +1,6 @@
-/** The record of a running restore expires after this time. It is renewed four times as often. */
+/** The record of a running restore expires after this time, unless it is renewed. */
 export const lockMs = 20_000;
+export const lockRenewalMs = lockMs / 8;
 /** How long the instances of an application get to stop, and their leases to end. */
 export const stopMsMax = 5 * 60_000;
 export const leaseWaitMsMax = 15_000;
@@ -14,3 +15,5 @@ export const commandMsMax = 60_000;
 export const commandPauseMs = 200;
 /** How often the owner of a component may take its range back before the restore has written it. */
 export const componentTriesMax = 100;
+/** How often a restore lists the snapshots if a pruning gets in its way. */
+export const listingsMax = 3;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { systemRecords } from '../../../../records/index.ts';
 import type { RecordStore } from '../../records/recordStore.ts';
-import { lockMs } from './limits.ts';
+import { lockMs, lockRenewalMs } from './limits.ts';
 
 interface RestoreRecord {
   readonly id: string;
@@ -15,31 +15,45 @@ declare module '../../../../records/index.ts' {
   }
 }
 
-/** Runs one restore at a time in the whole system. Two in one store would mix their keys. */
-export async function withRestoreLock(records: RecordStore, subject: string, work: () => Promise<void>): Promise<void> {
+/**
+ * Runs one restore at a time in the whole system. Two in one store would mix their keys. `work` calls `requireLock`
+ * before each write, which throws once another restore may have begun.
+ */
+export async function withRestoreLock(
+  records: RecordStore,
+  subject: string,
+  work: (requireLock: () => void) => Promise<void>,
+): Promise<void> {
   const ref = systemRecords.storeRestore;
   const own = { id: randomUUID(), subject };
+  let heldUntilMs = 0;
 
-  /** Returns the record of another restore, if there is one. */
-  const update = (isOver: boolean) =>
-    records.transact(async (tx) => {
-      const found = await tx.get(ref);
-      if (found !== undefined && found.id !== own.id) return found;
+  const update = async (step: 'take' | 'renew' | 'release') => {
+    const beganMs = performance.now();
+    const found = await records.transact(async (tx) => {
+      const stored = await tx.get(ref);
+      const isOwn = stored === undefined ? step === 'take' : stored.id === own.id;
 
-      if (isOver) tx.delete(ref);
-      else tx.put(ref, own, { expiresAfterMs: lockMs });
-      return undefined;
+      if (isOwn && step === 'release') tx.delete(ref);
+      else if (isOwn) tx.put(ref, own, { expiresAfterMs: lockMs });
+      return { isOwn, stored };
     });
 
-  const taken = await update(false);
-  if (!taken.ok) throw new Error(taken.error);
-  if (taken.value !== undefined) throw new Error(`${taken.value.subject} is being restored. Try again after that`);
+    if (found.ok && found.value.isOwn) heldUntilMs = Math.max(heldUntilMs, beganMs + lockMs - lockRenewalMs);
+    return found;
+  };
 
-  const renewal = setInterval(() => void update(false), lockMs / 4);
+  const taken = await update('take');
+  if (!taken.ok) throw new Error(taken.error);
+  if (!taken.value.isOwn) throw new Error(`${taken.value.stored?.subject} is being restored. Try again after that`);
+
+  const renewal = setInterval(() => void update('renew'), lockRenewalMs);
   try {
-    await work();
+    await work(() => {
+      if (performance.now() > heldUntilMs) throw new Error('this peer was cut off from the others for too long');
+    });
   } finally {
     clearInterval(renewal);
-    await update(true);
+    await update('release');
   }
 }

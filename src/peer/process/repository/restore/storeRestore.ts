@@ -12,7 +12,7 @@ import {
   stampOfRestore,
   storedComponent,
 } from '../../../../appSdk/core/index.ts';
-import { fetchStore, readStoreFiles, StoreRefusal } from '../../../../backup/files/index.ts';
+import { type Damage, type FetchedStore, readStoreFiles, StoreRefusal } from '../../../../backup/files/index.ts';
 import type { Row } from '../../../../backup/lines/index.ts';
 import { Repository } from '../../../../backup/repository/index.ts';
 import { type Key, levelFor, shellWord } from '../../../../base/index.ts';
@@ -29,6 +29,7 @@ import { readRecord, replaceComponent } from './componentRestore.ts';
 import { withRestoreLock } from './restoreLock.ts';
 import type { RestoreRequest } from './restoreRequest.ts';
 import { writeRows } from './rowWriter.ts';
+import { fetchSavedStore } from './savedStore.ts';
 import { StoreSpace } from './storeSpace.ts';
 import { StoreUser } from './storeUser.ts';
 
@@ -46,45 +47,53 @@ export interface StoreRestoreInit {
 export class PartialRestore extends Error {}
 
 /** Brings a store, or one component in it, back to a time. Throws the reason why it has changed nothing. */
-export class StoreRestore {
-  readonly #init: StoreRestoreInit;
+export async function restoreStore(init: StoreRestoreInit, request: RestoreRequest): Promise<void> {
+  const { root, scratch } = init;
+  if (!(await reachesLevel(root, levelFor.changeLog)))
+    throw new Error('some peers run an earlier version. Upgrade them first');
+
+  await withRestoreLock(root.records, `the store ${request.store}`, (requireLock) =>
+    scratch.use(0, (folder) => new StoreRestore({ ...init, folder, requireLock }, request).run()),
+  );
+}
+
+interface Locked extends StoreRestoreInit {
+  /** For scratch files. */
+  readonly folder: string;
+  requireLock(): void;
+}
+
+class StoreRestore {
+  readonly #init: Locked;
   readonly #request: RestoreRequest;
   readonly #source: StoreSpace;
+  #hasMetDamage = false;
 
-  constructor(init: StoreRestoreInit, request: RestoreRequest) {
+  constructor(init: Locked, request: RestoreRequest) {
     this.#init = init;
     this.#request = request;
-    this.#source = new StoreSpace(init.root.bridge, request.store);
+    this.#source = new StoreSpace(init.root.bridge, request.store, init.requireLock);
   }
 
-  async run(): Promise<void> {
-    const { root, scratch } = this.#init;
+  run(): Promise<void> {
     const { target } = this.#request;
-    if (!(await reachesLevel(root, levelFor.changeLog)))
-      throw new Error('some peers run an earlier version. Upgrade them first');
-
-    await withRestoreLock(root.records, `the store ${this.#source.name}`, () =>
-      scratch.use(0, (folder) =>
-        'store' in target
-          ? this.#restoreStore(target.store, folder)
-          : this.#restoreComponent(target.from, target.to, folder),
-      ),
-    );
+    return 'store' in target ? this.#restoreStore(target.store) : this.#restoreComponent(target.from, target.to);
   }
 
-  async #restoreStore(name: string, folder: string): Promise<void> {
-    const { root, apps, say } = this.#init;
-    const space = new StoreSpace(root.bridge, name);
+  async #restoreStore(name: string): Promise<void> {
+    const { root, apps, say, requireLock } = this.#init;
+    const space = new StoreSpace(root.bridge, name, requireLock);
     const user = new StoreUser(apps, space);
     if (!(await user.hasStore())) throw new Error(`there is no store ${name}. selfman apps lists the services`);
 
-    const directory = await this.#fetch(folder, (key) => this.#source.has(key));
+    const directory = await this.#fetch((key) => this.#source.has(key));
     const isBlank = await readStoreFiles(directory)
       .next()
       .then(({ done }) => done);
     if (isBlank && !(await new StoreUser(apps, this.#source).hasStore()))
       throw new Error(`there was no store ${this.#source.name} at that time`);
 
+    await this.#requireUndo();
     const wasRunning = await user.isRunning();
     const mark = await this.#quiesce(user, wasRunning);
     await say(`To undo this restore: selfman restore --store ${name} --at ${textOf(lastTimeUpTo(mark))}`);
@@ -137,18 +146,17 @@ export class StoreRestore {
     }
   }
 
-  async #restoreComponent(from: Address, to: Address, folder: string): Promise<void> {
+  async #restoreComponent(from: Address, to: Address): Promise<void> {
     const { say } = this.#init;
     const space = this.#source;
     const isCopy = from.name !== to.name;
-    const saved = await this.#fetchContent(from, folder);
+    const saved = await this.#fetchContent(from);
 
     const isKnown =
       !isEmpty(saved) || (!isCopy && !isEmpty((await readRecord(space, from)).stored?.content ?? noContent));
     if (!isKnown) throw new Error(`${space.name} had no ${labelOf(from)} at that time`);
 
-    // BACKUP-13: the change log works, so it will have the state that this replaces.
-    await this.#saveNow();
+    await this.#requireUndo();
     const undoMs = await replaceComponent(space, to, isCopy ? { ...saved, timers: [] } : saved);
 
     await say(
@@ -160,17 +168,17 @@ export class StoreRestore {
     );
   }
 
-  async #fetchContent(address: Address, folder: string): Promise<Content> {
+  async #fetchContent(address: Address): Promise<Content> {
     const record = this.#source.prefix + RangeKeys.of(address).record(address.name);
 
-    for await (const row of readStoreFiles(await this.#fetch(folder, (key) => key === record)))
+    for await (const row of readStoreFiles(await this.#fetch((key) => key === record)))
       if ('value' in row) return decoded(storedComponent, row.value)?.content ?? noContent;
     return noContent;
   }
 
   /** Returns the folder with the selected keys of that time. */
-  async #fetch(folder: string, selects: (key: Key) => boolean): Promise<string> {
-    const { repository, scratch, signal, say } = this.#init;
+  async #fetch(selects: (key: Key) => boolean): Promise<string> {
+    const { repository, say } = this.#init;
     const { atMs } = this.#request;
     await repository.read();
 
@@ -178,36 +186,52 @@ export class StoreRestore {
     if (!isSaved(closedVersionOf(repository.record?.changes)) && !isSaved(await this.#saveNow()))
       throw new Error(`${textOf(atMs)} is in the future`);
 
+    await say(`Reading the backups of ${this.#source.name} up to ${textOf(atMs)}.`);
+    const outcome = await this.#read(atMs, selects);
+    if (outcome.damage !== undefined) await this.#onDamage(outcome.damage);
+    if (outcome instanceof StoreRefusal) throw outcome;
+
+    return outcome.directory;
+  }
+
+  #read(atMs: number, selects: (key: Key) => boolean): Promise<FetchedStore | StoreRefusal> {
+    const { repository, scratch, signal, folder } = this.#init;
     const { order } = repository;
     if (order?.dueMs === undefined) throw new Error(noRepository);
 
-    await say(`Reading the backups of ${this.#source.name} up to ${textOf(atMs)}.`);
-    const restic = new Repository(order.access, { cache: order.cache, signal });
-    const { snapshots } = await restic.list();
-    const beforeWrite = (bytes: number) => scratch.requireRoom(bytes).then(() => signal.throwIfAborted());
-
-    try {
-      const fetched = await fetchStore({
-        repository: restic,
-        snapshots,
-        system: order.system,
-        atMs,
-        scratch: folder,
-        beforeWrite,
-        selects,
-      });
-      if (fetched.damage !== undefined) await this.#onDamage(fetched.damage);
-      return fetched.directory;
-    } catch (error) {
-      if (error instanceof StoreRefusal && error.damage !== undefined) await this.#onDamage(error.damage);
-      throw error;
-    }
+    return fetchSavedStore({
+      repository: new Repository(order.access, { cache: order.cache, signal }),
+      system: order.system,
+      atMs,
+      scratch: folder,
+      beforeWrite: (bytes) => scratch.requireRoom(bytes).then(() => signal.throwIfAborted()),
+      selects,
+    });
   }
 
-  /** No time after the damage could be restored, so a new chain begins. */
-  async #onDamage(damage: string): Promise<void> {
-    await this.#init.say(`Warning: ${damage}. The whole store is saved again.`);
-    await this.#init.repository.update(({ changes }) => ({ changes: newChain(changes) }));
+  /** No later time of its chain could be restored, so the present chain ends there. */
+  async #onDamage({ text, chain }: Damage): Promise<void> {
+    const { repository, say } = this.#init;
+    const isPresent = repository.record?.changes?.chain === chain;
+    this.#hasMetDamage = true;
+    if (!isPresent) return say(`Warning: ${text}.`);
+
+    await say(`Warning: ${text}. The whole store is saved again.`);
+    await repository.update(({ changes }) => (changes?.chain === chain ? { changes: newChain(changes) } : {}));
+  }
+
+  /**
+   * BACKUP-13: the change log works, so it will have the state that is replaced. After damage that is tried, because
+   * restic does not upload again what its index lists.
+   */
+  async #requireUndo(): Promise<void> {
+    const mark = await this.#saveNow();
+    const outcome = this.#hasMetDamage ? await this.#read(lastTimeUpTo(mark), () => false) : undefined;
+
+    if (outcome instanceof StoreRefusal && outcome.damage !== undefined)
+      throw new Error(
+        `the present state cannot be saved first: ${outcome.damage.text}. Delete the files that restic check --read-data names, and run restic rebuild-index and selfman backups now`,
+      );
   }
 
   #saveNow(): Promise<number> {

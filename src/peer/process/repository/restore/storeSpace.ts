@@ -19,9 +19,12 @@ export class StoreSpace {
   readonly name: string;
   readonly prefix: Key;
   readonly #bridge: Bridge;
+  readonly #requireLock: () => void;
 
-  constructor(bridge: Bridge, name: string) {
+  /** `requireLock` throws if no command may be sent any more. */
+  constructor(bridge: Bridge, name: string, requireLock: () => void) {
     this.#bridge = bridge;
+    this.#requireLock = requireLock;
     this.name = name;
     this.prefix = name === localApp ? '' : storePrefixOf(name);
   }
@@ -40,6 +43,7 @@ export class StoreSpace {
   /** The same with stored keys. Throws if the store refuses it. */
   async askStored(command: Command): Promise<Answer> {
     for (const endMs = performance.now() + commandMsMax; ; await pause(commandPauseMs)) {
+      this.#requireLock();
       const answer = await ask(this.#bridge, command);
       if (answer.ok) return answer.value;
 
