@@ -49,7 +49,7 @@ test('it passes with the package that peers give to applications', () => {
 });
 
 test('the double charge fails as the guide shows, and its fix passes', () => {
-  const { status, stdout } = run(scriptIn(page, 'charge'));
+  const { status, stdout } = run(scriptIn(page, 'charge'), ['--test', '--test-reporter=spec']);
   expect(status).toBe(1);
   for (const line of /```text\n(.*?)```/s.exec(readGuide('program/app-tests'))![1]!.split('\n'))
     expect(stdout).toContain(line);

@@ -13,6 +13,8 @@ export interface RepositoryReport {
   readonly otherWriter?: string | undefined;
   /** The number of expired snapshots, if their removal has been pending for more than an hour. */
   readonly backlog?: number | undefined;
+  /** The stores whose restore to a time runs or was interrupted. Earlier versions leave it out. */
+  readonly partialStores?: readonly string[] | undefined;
   readonly parts: readonly BackupPartReport[];
 }
 

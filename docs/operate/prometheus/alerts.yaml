@@ -498,6 +498,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: the trial restore of a backup has failed, or is overdue."
           description: selfman status has the cause. Run selfman backups now. If the repository is damaged, name a new path in the policy.
+      - alert: SelfmanStorePartlyRestored
+        expr: max by (job, subject, app) (selfman_condition{kind="partial-store"} or (ALERTS{alertname="SelfmanStorePartlyRestored", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 600s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the restore of a store to a time runs, or was interrupted in the last week."
+          description: selfman status has the cause. If none runs, repeat selfman restore --store NAME with its time.
       - alert: SelfmanFirstBackupMissing
         expr: max by (job, subject, app) (selfman_condition{kind="first-backup"} or (ALERTS{alertname="SelfmanFirstBackupMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 2700s

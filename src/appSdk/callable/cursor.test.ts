@@ -9,10 +9,11 @@ const cursors = fc.oneof(
   fc.record({ kind: fc.constant('within'), stamp, count: fc.integer({ min: 1, max: 1e8 }) }),
 );
 
-test('a cursor survives as text, and nothing that is added to it does', () => {
+test('a cursor survives as text, but not with an addition or at another component', () => {
   const property = fc.property(cursors, fc.stringMatching(/^[^\d-]+$/), (cursor, more) => {
-    expect(cursorIn(textOfCursor(cursor))).toEqual(cursor);
-    expect(cursorIn(textOfCursor(cursor) + more)).toBeUndefined();
+    expect(cursorIn('a', textOfCursor('a', cursor))).toEqual(cursor);
+    expect(cursorIn('a', textOfCursor('a', cursor) + more)).toBeUndefined();
+    expect(cursorIn('b', textOfCursor('a', cursor))).toBeUndefined();
   });
   fc.assert(property, { seed: 1 });
 });

@@ -49,8 +49,8 @@ export class Subscription {
   }
 
   get cursor(): string {
-    if (this.#stamp === beginning) return textOfCursor({ kind: 'beginning', atMs: this.#host.nowMs() });
-    return textOfCursor({ kind: 'after', stamp: this.#stamp });
+    if (this.#stamp === beginning) return textOfCursor(this.#prefix, { kind: 'beginning', atMs: this.#host.nowMs() });
+    return textOfCursor(this.#prefix, { kind: 'after', stamp: this.#stamp });
   }
 
   async begin(): Promise<void> {
@@ -58,7 +58,7 @@ export class Subscription {
     const last = await this.#readLastStamp();
 
     if (after === undefined) this.#stamp = last;
-    else if (await this.#resume(cursorIn(after), last)) await this.#readUpTo(last);
+    else if (await this.#resume(cursorIn(this.#prefix, after), last)) await this.#readUpTo(last);
     else this.#continueAfterLoss(last);
 
     this.#endReading();
@@ -169,7 +169,7 @@ export class Subscription {
     for (let count = known + 1; count <= events.length; count++) {
       const { event, payload } = events[count - 1]!;
       const cursor: Cursor = count < events.length ? { kind: 'within', stamp, count } : { kind: 'after', stamp };
-      const more = wantsCursors ? [textOfCursor(cursor)] : [];
+      const more = wantsCursors ? [textOfCursor(this.#prefix, cursor)] : [];
       this.#notify(() => listeners[event]?.(values.decode(payload), ...more));
     }
   }

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { must } from '../../client/node/index.ts';
 import { event, upgrade } from '../../component/index.ts';
 import { callable, loop } from '../index.ts';
@@ -203,4 +203,17 @@ test('only the simulation has virtual time, and its test may read files', async 
   await simulated;
   expect(globalThis.setTimeout).toBe(before);
   await expect(simulateApp(() => {}, { seeds: 0 })).rejects.toThrow('seeds must be a whole number from 1');
+});
+
+test('fake timers inside a simulation get a message, and the real ones return with them', async () => {
+  const running = simulateApp(async (app) => {
+    const bookings = await app.serve(Booking);
+    vi.useFakeTimers();
+    await bookings.get('a').reserve();
+  });
+
+  await expect(running).rejects.toThrow('A simulation has its own clock');
+  vi.useRealTimers();
+  await delay(1);
+  expect(Math.abs(Date.now() - performance.timeOrigin - performance.now())).toBeLessThan(dayMs);
 });

@@ -21,7 +21,7 @@ import { type SimulatedApp, simulatedApp } from './simulatedApp.ts';
 import type { Backend } from './simulatedClient.ts';
 import { SimulatedInstance } from './simulatedInstance.ts';
 import { causeOf, Trace } from './trace.ts';
-import { testProcessName } from './virtualGlobals.ts';
+import { areGlobalsHidden, testProcessName } from './virtualGlobals.ts';
 
 export interface SimulationInit {
   readonly seed: number;
@@ -33,6 +33,7 @@ export interface SimulationInit {
 
 const stalled =
   'The test waits for something that does not happen. Time passes only during its calls, its timeouts and app.advance.';
+const fakeTimers = 'The test has turned on fake timers. A simulation has its own clock: use app.advance and startAt.';
 const timeoutHint = 'Real I/O never completes in a simulation.';
 
 /** One run of a test: its instances, its store and its virtual time. */
@@ -149,6 +150,7 @@ export class Simulation {
   #onHandler(turn: Turn): void {
     const subject = `${labelOf(turn.address)}, ${turn.invocation.handler}`;
     this.#turns.set(subject, turn);
+    if (areGlobalsHidden()) this.#fail(new Error(fakeTimers));
     if (causeOf(turn) !== 'timer') return;
 
     const atMs = this.scheduler.elapsedMs;

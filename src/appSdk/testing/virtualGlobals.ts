@@ -19,11 +19,13 @@ const delayMsMax = 2 ** 31 - 1;
 
 let users = 0;
 let restorers: (() => void)[] = [];
+let installed = { Date, setTimeout };
 
 /** Returns the function that ends this use. Simulations may overlap. */
 export function useVirtualGlobals(): () => void {
   if (users++ === 0) {
     restorers = [...replaceClocks(), ...replaceTimers(), ...replaceRandomness()];
+    installed = { Date, setTimeout };
     syncBuiltinESMExports();
   }
 
@@ -33,6 +35,11 @@ export function useVirtualGlobals(): () => void {
     for (const restore of restorers.reverse()) restore();
     syncBuiltinESMExports();
   };
+}
+
+/** Whether the fake timers of a test runner hide the virtual ones. */
+export function areGlobalsHidden(): boolean {
+  return installed.Date !== Date || installed.setTimeout !== setTimeout;
 }
 
 function simulatedProcess(): VirtualProcess | undefined {
@@ -63,8 +70,13 @@ function define(holder: object, name: string, value: unknown): () => void {
     enumerable: before?.enumerable ?? false,
   });
 
-  return () =>
-    before === undefined ? Reflect.deleteProperty(holder, name) : Object.defineProperty(holder, name, before);
+  return () => {
+    // Who has replaced it since will put it back. Outside of a simulation it acts like the original.
+    if (Reflect.get(holder, name) !== value) return;
+
+    if (before === undefined) Reflect.deleteProperty(holder, name);
+    else Object.defineProperty(holder, name, before);
+  };
 }
 
 function replaceClocks(): (() => void)[] {

@@ -14,7 +14,8 @@ export function sinceMsOf(text: string, nowMs: number, option = '--since'): numb
   const [, day, time = '00:00', zone = 'Z'] =
     /^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+)(Z|[+-]\d\d:\d\d)?)?$/.exec(text) ?? [];
   const atMs = day === undefined ? Number.NaN : Date.parse(`${day}T${time}${zone}`);
-  if (Number.isNaN(atMs))
+  // `Date.parse` takes February 30 for a day in March.
+  if (Number.isNaN(atMs) || new Date(day!).getUTCDate() !== Number(day!.slice(-2)))
     throw new Exit(
       2,
       `Invalid option ${option}: ${text}. Use a duration such as 10m or 2h, or a time in UTC such as 2026-12-21T03:00.`,

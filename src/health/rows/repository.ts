@@ -77,6 +77,18 @@ export const repositoryRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'partial-store/NAME',
+    severity: 'warning',
+    alert: { name: 'StorePartlyRestored', afterMs: 10 * minuteMs },
+    when: 'the restore of a store to a time runs, or was interrupted in the last week',
+    nextStep: 'If none runs, repeat `selfman restore --store NAME` with its time.',
+    source: 'repository',
+    *find(report) {
+      for (const name of report?.partialStores ?? [])
+        yield { name, cause: `The store ${name} has only some of its keys, because its restore has not ended` };
+    },
+  }),
+  row({
     id: 'first-backup',
     severity: 'warning',
     alert: { name: 'FirstBackupMissing', afterMs: 45 * minuteMs },

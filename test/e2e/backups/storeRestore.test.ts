@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { transformSync } from 'rolldown/utils';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { leaseKey } from '../../../src/appSdk/core/index.ts';
 import { ask, HostedApps } from '../hostedApps.ts';
 import { pause } from '../processes.ts';
 
@@ -96,9 +97,28 @@ test('one component returns to a time: a running handler is fenced, and no messa
   expect(await call('/cat')).toBe(70);
 });
 
+test('an application does not start or run a command while its store is restored (BACKUP-14)', () =>
+  withCache('other', async (redis) => {
+    // The restore waits for the end of this lease.
+    const lease = Buffer.from(leaseKey('outside'), 'latin1');
+    const at = await now();
+    await redis.set(lease, 'held');
+    const restoring = system.selfman('restore', '--store', 'other.cache', '--at', at);
+
+    await expect.poll(() => system.selfman('apps', 'other'), { timeout: 60_000 }).toContain('stopped');
+    await Promise.all([
+      expect(system.selfman('apps', 'start', 'other')).rejects.toThrow('is being restored'),
+      expect(system.selfman('run', 'other', '--', 'true')).rejects.toThrow('is being restored'),
+    ]);
+
+    await redis.del(lease);
+    expect(await restoring).toContain('other starts again');
+  }));
+
 test.each([
   ['--store bank.cache --at 2020-01-01', 'The next backup is from 20'],
   ['--store bank.cache --at 2999-01-01', 'is in the future'],
+  ['--store bank.cache --at 2027-02-30', 'Invalid option --at'],
   ['--store bank.web --at 1s', 'there is no store bank.web'],
   ['--store bank.cache --component account/nobody --at 1s', 'had no account "nobody"'],
   ['--store bank --at 1s', 'Invalid store'],

@@ -317,6 +317,9 @@ export class AppAdmin {
     if (app === undefined || release === undefined)
       return failure(app === undefined ? unknown(name) : `${name} does not run`);
 
+    const problem = await this.#store.restoreProblemOf(app);
+    if (problem !== undefined) return failure(problem);
+
     const keeper = keeperFor(release, [], service);
     const chosen = release.services.find((one) => one.name === service);
     const id = `run-${randomBytes(idBytes).toString('hex')}`;

@@ -6,9 +6,11 @@ import { systemRecords } from '../../../records/index.ts';
 import { filesPauseMs } from '../limits.ts';
 import type { RecordStore, RecordTransaction } from '../records/recordStore.ts';
 
-const { apps, deployKey, files, hostReports, placements } = systemRecords;
+const { apps, deployKey, files, hostReports, placements, storeRestore } = systemRecords;
 const deployKeyBytes = 24;
 const partDigits = 6;
+
+const beingRestored = (name: string): string => `a store of ${name} is being restored. Try again after that`;
 
 type Changed = Result<App | undefined, string>;
 
@@ -52,6 +54,12 @@ export class AppStore {
     return found.ok ? hostsIn([...found.value.values()], view) : undefined;
   }
 
+  /** Says why no code of a stopped application may run, if its store is being restored (BACKUP-14). */
+  async restoreProblemOf({ name, isStopped }: App): Promise<string | undefined> {
+    const found = isStopped ? await this.#records.transact((tx) => tx.get(storeRestore)) : undefined;
+    return found?.ok && found.value?.app === name ? beingRestored(name) : undefined;
+  }
+
   /** Changes an application in one transaction with reading it. `change` may throw a sentence. */
   change(name: string, change: (app: App | undefined) => App | undefined): Promise<Changed> {
     return this.#change(name, async () => change);
@@ -81,6 +89,9 @@ export class AppStore {
 
       if (known === undefined && (await tx.list(apps)).size >= appsMax)
         return failure(`a system has at most ${appsMax} applications. Remove one first`);
+
+      const isStarted = known?.isStopped && app?.isStopped === false;
+      if (isStarted && (await tx.get(storeRestore))?.app === name) return failure(beingRestored(name));
 
       if (app === undefined) tx.delete(record);
       else tx.put(record, app);

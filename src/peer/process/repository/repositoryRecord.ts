@@ -8,6 +8,7 @@ import {
   type TrialAccounts,
 } from '../../../backup/index.ts';
 import type { ChangesRecord } from './changes/changesRecord.ts';
+import type { UnfinishedRestore } from './restore/unfinishedRestores.ts';
 
 /** The backups of a part that a peer saves itself: the records, the store, or a video. */
 export interface PartState extends RepositoryState {
@@ -35,6 +36,7 @@ export interface RepositoryRecord extends RoundTimes {
   readonly parts?: Readonly<Record<string, PartState>> | undefined;
   /** Missing until all peers record their changes. */
   readonly changes?: ChangesRecord | undefined;
+  readonly unfinishedRestores?: readonly UnfinishedRestore[] | undefined;
   /** A recovery that has not ended. The id names its snapshots. `hasData`: it has restored them all. */
   readonly recovery?: { readonly id: string; readonly hasData: boolean } | undefined;
   /** By digest: the next sequence number when a pruning first found that no release has an image. */

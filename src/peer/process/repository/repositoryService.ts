@@ -24,6 +24,7 @@ import { Recovery } from './recovery.ts';
 import { hashOfAddress } from './repositoryRecord.ts';
 import type { RestoreRequest } from './restore/restoreRequest.ts';
 import { restoreStore, type StoreRestoreInit } from './restore/storeRestore.ts';
+import { unfinishedIn } from './restore/unfinishedRestores.ts';
 import { Scratch } from './scratch.ts';
 import { noRepository, SystemRepository, type SystemRepositoryInit } from './systemRepository.ts';
 
@@ -131,6 +132,7 @@ export class RepositoryService {
       problem: record?.problem ?? (pruning && `old backups cannot be removed: ${pruning}`),
       otherWriter: isOpen ? record.otherWriter : undefined,
       backlog: isOpen ? backlogIn(record) : undefined,
+      partialStores: unfinishedIn(record).map(({ store }) => store),
       parts: isOpen ? partStates(inventory.value, record).map((part) => withChanges(part, record.changes)) : [],
     });
   }

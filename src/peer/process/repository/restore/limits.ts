@@ -17,3 +17,5 @@ export const commandPauseMs = 200;
 export const componentTriesMax = 100;
 /** How often a restore lists the snapshots if a pruning gets in its way. */
 export const listingsMax = 3;
+/** How long an interrupted restore is reported. */
+export const unfinishedKeptMs = 7 * 86_400_000;

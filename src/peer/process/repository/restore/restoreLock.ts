@@ -5,8 +5,10 @@ import { lockMs, lockRenewalMs } from './limits.ts';
 
 interface RestoreRecord {
   readonly id: string;
-  /** What it restores, for people. */
-  readonly subject: string;
+  /** The store that it reads. */
+  readonly store: string;
+  /** The application whose keys it replaces. Once stopped, that does not start (BACKUP-14). */
+  readonly app: string | undefined;
 }
 
 declare module '../../../../records/index.ts' {
@@ -21,11 +23,11 @@ declare module '../../../../records/index.ts' {
  */
 export async function withRestoreLock(
   records: RecordStore,
-  subject: string,
+  subject: Omit<RestoreRecord, 'id'>,
   work: (requireLock: () => void) => Promise<void>,
 ): Promise<void> {
   const ref = systemRecords.storeRestore;
-  const own = { id: randomUUID(), subject };
+  const own = { id: randomUUID(), ...subject };
   let heldUntilMs = 0;
 
   const update = async (step: 'take' | 'renew' | 'release') => {
@@ -45,7 +47,10 @@ export async function withRestoreLock(
 
   const taken = await update('take');
   if (!taken.ok) throw new Error(taken.error);
-  if (!taken.value.isOwn) throw new Error(`${taken.value.stored?.subject} is being restored. Try again after that`);
+  if (!taken.value.isOwn)
+    throw new Error(
+      `the store ${taken.value.stored?.store} is being restored. Try again after that, or ${lockMs / 1000} s after its peer has died`,
+    );
 
   const renewal = setInterval(() => void update('renew'), lockRenewalMs);
   try {

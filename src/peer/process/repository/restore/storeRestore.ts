@@ -31,7 +31,8 @@ import type { RestoreRequest } from './restoreRequest.ts';
 import { writeRows } from './rowWriter.ts';
 import { fetchSavedStore } from './savedStore.ts';
 import { StoreSpace } from './storeSpace.ts';
-import { StoreUser } from './storeUser.ts';
+import { appOfStore, StoreUser } from './storeUser.ts';
+import { type UnfinishedRestore, unfinishedIn, withUnfinished } from './unfinishedRestores.ts';
 
 export interface StoreRestoreInit {
   readonly root: Root;
@@ -52,9 +53,20 @@ export async function restoreStore(init: StoreRestoreInit, request: RestoreReque
   if (!(await reachesLevel(root, levelFor.changeLog)))
     throw new Error('some peers run an earlier version. Upgrade them first');
 
-  await withRestoreLock(root.records, `the store ${request.store}`, (requireLock) =>
-    scratch.use(0, (folder) => new StoreRestore({ ...init, folder, requireLock }, request).run()),
-  );
+  const { store, target } = request;
+  const app = 'store' in target ? appOfStore(target.store) : undefined;
+  let restore: StoreRestore | undefined;
+
+  try {
+    await withRestoreLock(root.records, { store, app }, (requireLock) =>
+      scratch.use(0, (folder) => {
+        restore = new StoreRestore({ ...init, folder, requireLock }, request);
+        return restore.run();
+      }),
+    );
+  } finally {
+    await restore?.startApp();
+  }
 }
 
 interface Locked extends StoreRestoreInit {
@@ -68,6 +80,8 @@ class StoreRestore {
   readonly #request: RestoreRequest;
   readonly #source: StoreSpace;
   #hasMetDamage = false;
+  /** The application that a restore has stopped, while its store is whole. */
+  #toStart: StoreUser | undefined;
 
   constructor(init: Locked, request: RestoreRequest) {
     this.#init = init;
@@ -80,6 +94,15 @@ class StoreRestore {
     return 'store' in target ? this.#restoreStore(target.store) : this.#restoreComponent(target.from, target.to);
   }
 
+  /** It works only after the lock has ended. */
+  async startApp(): Promise<void> {
+    const user = this.#toStart;
+    if (user === undefined) return;
+
+    await user.change('start').catch(({ message }: Error) => Promise.reject(new PartialRestore(message)));
+    await this.#init.say(`${user.app} starts again.`);
+  }
+
   async #restoreStore(name: string): Promise<void> {
     const { root, apps, say, requireLock } = this.#init;
     const space = new StoreSpace(root.bridge, name, requireLock);
@@ -90,49 +113,60 @@ class StoreRestore {
     const isBlank = await readStoreFiles(directory)
       .next()
       .then(({ done }) => done);
-    if (isBlank && !(await new StoreUser(apps, this.#source).hasStore()))
+    const owner = new StoreUser(apps, this.#source);
+    if (isBlank && (!(await owner.hasStore()) || (await owner.isNewerThan(this.#request.atMs))))
       throw new Error(`there was no store ${this.#source.name} at that time`);
 
     await this.#requireUndo();
-    const wasRunning = await user.isRunning();
-    const mark = await this.#quiesce(user, wasRunning);
-    await say(`To undo this restore: selfman restore --store ${name} --at ${textOf(lastTimeUpTo(mark))}`);
+    const earlier = unfinishedIn(this.#init.repository.record).find(({ store }) => store === name);
+    const isRunning = await user.isRunning();
+    const wasRunning = isRunning || (earlier?.wasRunning ?? false);
+    const mark = await this.#quiesce(user, isRunning);
+
+    // While the application was stopped, nothing but the interrupted restore has changed the store.
+    const undoMs = earlier?.wasRunning && !isRunning ? earlier.undoMs : lastTimeUpTo(mark);
+    await say(`To undo this restore: selfman restore --store ${name} --at ${textOf(undoMs)}`);
+    if (earlier !== undefined && earlier.undoMs !== undoMs)
+      await say(`An interrupted restore had replaced the state of ${textOf(earlier.undoMs)}.`);
+
+    this.#toStart = undefined;
+    await this.#replaceKeys(space, directory, mark, { store: name, undoMs, wasRunning });
+
+    if (wasRunning) this.#toStart = user;
+    else if (user.app !== undefined) await say(`${user.app} is stopped. To start it: selfman apps start ${user.app}`);
+  }
+
+  async #replaceKeys(space: StoreSpace, directory: string, mark: number, restore: UnfinishedRestore): Promise<void> {
+    const { repository, say } = this.#init;
+    const { name } = space;
+    const noteUnfinished = async (unfinished?: UnfinishedRestore): Promise<void> => {
+      const stored = await repository.update((record) => withUnfinished(record, name, unfinished));
+      if (!stored.ok) throw new Error(stored.error);
+    };
 
     try {
+      await noteUnfinished(restore);
       await space.clear(outlastsRestore);
       const keys = await writeRows(space, this.#rowsFor(space, readStoreFiles(directory), stampOfRestore(mark)));
+      await noteUnfinished();
       await say(
         `${name} is restored to ${textOf(this.#request.atMs)}, with ${counted(keys, 'key')}. Databases, folders and other stores keep their later changes.`,
       );
     } catch (error) {
-      const next = wasRunning ? `, and then selfman apps start ${user.app}` : '';
-      throw new PartialRestore(
-        `${name} has only some of its keys: ${(error as Error).message}. Run the command again${next}`,
-      );
+      throw new PartialRestore(`${name} has only some of its keys: ${(error as Error).message}. Run the command again`);
     }
-
-    if (wasRunning)
-      await user.change('start').catch(({ message }: Error) => Promise.reject(new PartialRestore(message)));
-    if (user.app !== undefined)
-      await say(
-        wasRunning
-          ? `${user.app} starts again.`
-          : `${user.app} is stopped. To start it: selfman apps start ${user.app}`,
-      );
   }
 
   /** Stops all use of a store, and saves it as it is then (BACKUP-13). Returns the version of that state. */
   async #quiesce(user: StoreUser, isRunning: boolean): Promise<number> {
-    if (isRunning) await this.#init.say(`Stopping ${user.app}.`);
-    if (isRunning) await user.change('stop');
-
-    try {
-      await user.whenUnused();
-      return await this.#saveNow();
-    } catch (error) {
-      if (isRunning) await user.change('start');
-      throw error;
+    if (isRunning) {
+      await this.#init.say(`Stopping ${user.app}.`);
+      await user.change('stop');
+      this.#toStart = user;
     }
+
+    await user.whenUnused();
+    return this.#saveNow();
   }
 
   async *#rowsFor(target: StoreSpace, rows: AsyncIterable<Row>, stamp: string): AsyncGenerator<Row> {
@@ -152,8 +186,8 @@ class StoreRestore {
     const isCopy = from.name !== to.name;
     const saved = await this.#fetchContent(from);
 
-    const isKnown =
-      !isEmpty(saved) || (!isCopy && !isEmpty((await readRecord(space, from)).stored?.content ?? noContent));
+    const hasPresent = !isEmpty((await readRecord(space, to)).stored?.content ?? noContent);
+    const isKnown = !isEmpty(saved) || (!isCopy && hasPresent);
     if (!isKnown) throw new Error(`${space.name} had no ${labelOf(from)} at that time`);
 
     await this.#requireUndo();
@@ -162,6 +196,7 @@ class StoreRestore {
     await say(
       `${labelOf(to)} is restored to ${textOf(this.#request.atMs)}${isEmpty(saved) ? ', when it had no state' : ''}.`,
     );
+    if (isCopy && hasPresent) await say(`Warning: ${labelOf(to)} had a state of its own, which this has replaced.`);
     for (const text of warningsOf(saved, isCopy)) await say(text);
     await say(
       `To undo this restore: selfman restore --store ${space.name} --component ${shellWord(`${to.type}/${to.name}`)} --at ${textOf(undoMs)}`,

@@ -6,9 +6,13 @@ import { poll } from '../../timeLimit.ts';
 import { leaseWaitMsMax, stopMsMax } from './limits.ts';
 import type { StoreSpace } from './storeSpace.ts';
 
+/** Undefined for the keys of no application. */
+export function appOfStore(name: string): string | undefined {
+  return name === localApp ? undefined : partsOfDataName(name).app;
+}
+
 /** The application that uses a store. It must not see the store while only some keys are restored. */
 export class StoreUser {
-  /** Undefined for the keys of no application. */
   readonly app: string | undefined;
   readonly #apps: HostedApps;
   readonly #space: StoreSpace;
@@ -16,7 +20,7 @@ export class StoreUser {
   constructor(apps: HostedApps, space: StoreSpace) {
     this.#apps = apps;
     this.#space = space;
-    this.app = space.name === localApp ? undefined : partsOfDataName(space.name).app;
+    this.app = appOfStore(space.name);
   }
 
   async hasStore(): Promise<boolean> {
@@ -24,6 +28,11 @@ export class StoreUser {
     return (
       this.app === undefined || (report?.services.some(({ keyPrefix }) => keyPrefix === this.#space.prefix) ?? false)
     );
+  }
+
+  /** Whether the first release of the application is from after a time. */
+  async isNewerThan(atMs: number): Promise<boolean> {
+    return (await this.#report())?.releases.some((one) => one.number === 1 && one.atMs > atMs) ?? false;
   }
 
   async isRunning(): Promise<boolean> {
