@@ -155,7 +155,8 @@ function isRead(method: string): boolean {
  * Returns the text of a request for the audit trail. Its other parameters are left out, because they may contain keys.
  */
 function auditTextOf(operation: Operation | undefined, { req }: Context): string {
-  const peer = req.query('peer') ?? (isRead(req.method) ? undefined : req.query(atParameter));
+  const namesPeer = !isRead(req.method) && !operation?.auditedInput?.includes(atParameter);
+  const peer = req.query('peer') ?? (namesPeer ? req.query(atParameter) : undefined);
   const given = operation?.auditedInput?.filter((name) => req.query(name) !== undefined) ?? [];
   const query = given.map((name) => `${name}=${encodeURI(req.query(name)!.slice(0, auditedLengthMax))}`).join('&');
 
