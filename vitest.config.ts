@@ -13,6 +13,8 @@ const isolated = [
   'src/client/transactions/transactionScope.test.ts',
   'src/peer/process/dns/managedNames.test.ts',
   'src/runner/folders/folderSync.test.ts',
+  // Its handler turns on the promise hooks of Node for good, which changes stacks.
+  'src/appSdk/app.test.ts',
   // These set a flag of V8 to collect garbage.
   'src/client/watch.test.ts',
   'src/gateway/protocol/requestParser.test.ts',

@@ -3,7 +3,8 @@
  * `npm test`. Each package keeps other tests there.
  */
 export const slowTests = [
-  'src/appSdk/callable/callables.test.ts',
+  'src/appSdk/callable/{callables,subscription}.test.ts',
+  'src/appSdk/testing/simulateApp.test.ts',
   'src/video/swarm/homeLines.test.ts',
   'src/video/swarm/offices.test.ts',
   'test/years/{cleanUp,hosting}.test.ts',

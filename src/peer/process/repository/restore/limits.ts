@@ -15,7 +15,7 @@ export const commandMsMax = 60_000;
 export const commandPauseMs = 200;
 /** How often the owner of a component may take its range back before the restore has written it. */
 export const componentTriesMax = 100;
-/** How often a restore lists the snapshots if a pruning gets in its way. */
-export const listingsMax = 3;
+/** How often a restore reads the backups if it meets damage. */
+export const fetchesMax = 3;
 /** How long an interrupted restore is reported. */
 export const unfinishedKeptMs = 7 * 86_400_000;

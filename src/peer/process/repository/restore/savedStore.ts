@@ -1,28 +1,25 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type FetchedStore, fetchStore, type StoreQuery, StoreRefusal } from '../../../../backup/files/index.ts';
-import type { Snapshot } from '../../../../backup/index.ts';
 import type { Repository } from '../../../../backup/repository/index.ts';
-import { listingsMax } from './limits.ts';
+import { fetchesMax } from './limits.ts';
 
 /**
- * Like `fetchStore`, with the snapshots that the repository lists. A pruning removes superseded snapshots at any time,
- * which looks like damage. So it begins again if one has gone meanwhile.
+ * Like `fetchStore`, with the snapshots that the repository lists. A pruning removes snapshots and moves data at any
+ * time, which looks like damage. So damage counts only if the next attempt finds the same.
  */
 export async function fetchSavedStore(
   query: Omit<StoreQuery, 'snapshots'> & { readonly repository: Repository },
 ): Promise<FetchedStore | StoreRefusal> {
-  let { snapshots } = await query.repository.list();
+  let suspicion: string | undefined;
 
-  for (let listings = 1; ; listings++) {
+  for (let fetches = 1; ; fetches++) {
+    const { snapshots } = await query.repository.list();
     const scratch = await mkdtemp(join(query.scratch, 'store-'));
     const outcome = await fetchStore({ ...query, snapshots, scratch }).catch(asRefusal);
-    if (outcome.damage === undefined || listings === listingsMax) return outcome;
+    if (outcome.damage === undefined || outcome.damage.text === suspicion || fetches === fetchesMax) return outcome;
 
-    const present = (await query.repository.list()).snapshots;
-    if (hasAll(present, snapshots)) return outcome;
-
-    snapshots = present;
+    suspicion = outcome.damage.text;
     await rm(scratch, { recursive: true });
   }
 }
@@ -30,9 +27,4 @@ export async function fetchSavedStore(
 function asRefusal(error: unknown): StoreRefusal {
   if (error instanceof StoreRefusal) return error;
   throw error;
-}
-
-function hasAll(present: readonly Snapshot[], earlier: readonly Snapshot[]): boolean {
-  const ids = new Set(present.map(({ id }) => id));
-  return earlier.every(({ id }) => ids.has(id));
 }

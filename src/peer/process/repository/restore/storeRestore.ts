@@ -1,6 +1,7 @@
 import {
   type Address,
   type Content,
+  callableKeyOf,
   decoded,
   isEmpty,
   isRestorable,
@@ -80,6 +81,8 @@ class StoreRestore {
   readonly #request: RestoreRequest;
   readonly #source: StoreSpace;
   #hasMetDamage = false;
+  /** The restored keys have timers or messages of components. */
+  #hasWork = false;
   /** The application that a restore has stopped, while its store is whole. */
   #toStart: StoreUser | undefined;
 
@@ -107,7 +110,8 @@ class StoreRestore {
     const { root, apps, say, requireLock } = this.#init;
     const space = new StoreSpace(root.bridge, name, requireLock);
     const user = new StoreUser(apps, space);
-    if (!(await user.hasStore())) throw new Error(`there is no store ${name}. selfman apps lists the services`);
+    if (!(await user.hasStore()))
+      throw new Error(`there is no store ${name}. selfman apps lists the services, and --as restores into one of them`);
 
     const directory = await this.#fetch((key) => this.#source.has(key));
     const isBlank = await readStoreFiles(directory)
@@ -132,7 +136,11 @@ class StoreRestore {
     this.#toStart = undefined;
     await this.#replaceKeys(space, directory, mark, { store: name, undoMs, wasRunning });
 
-    if (wasRunning) this.#toStart = user;
+    const repeatsWork = this.#hasWork && name !== this.#source.name;
+    if (repeatsWork)
+      await say(`Warning: the copy has timers or messages of ${this.#source.name}, which would run again.`);
+
+    if (wasRunning && !repeatsWork) this.#toStart = user;
     else if (user.app !== undefined) await say(`${user.app} is stopped. To start it: selfman apps start ${user.app}`);
   }
 
@@ -175,6 +183,9 @@ class StoreRestore {
       const key = Buffer.from(target.prefix + name, 'latin1');
       const isOfLibrary = !row.database && !('of' in row);
       if ((row.expiresAtMs ?? Infinity) <= Date.now() || (isOfLibrary && !isRestorable(name))) continue;
+
+      const part = isOfLibrary ? callableKeyOf(name)?.part : undefined;
+      this.#hasWork ||= part === 'due' || part === 'message';
 
       yield isOfLibrary ? { ...row, key, value: Buffer.from(restoredValue(name, row.value, stamp)) } : { ...row, key };
     }
