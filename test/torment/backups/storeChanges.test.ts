@@ -207,8 +207,8 @@ test.each(['missing', 'damaged'])('a %s piece gives a refusal with the last time
       .sort((a, b) => statSync(b).size - statSync(a).size)[0]!;
   };
 
-  // The pruning after the round moves data to other files.
-  for (let quietSeconds = 0; quietSeconds < 10; await pause(1_000))
+  // A pruning begins within 23 s after the round, and moves data to other files.
+  for (let quietSeconds = 0; quietSeconds < 30; await pause(1_000))
     quietSeconds = readdirSync(join(repository, 'locks')).length === 0 ? quietSeconds + 1 : 0;
 
   await write('1');
