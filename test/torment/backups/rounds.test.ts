@@ -50,6 +50,8 @@ beforeAll(async () => {
   const scratch = new Scratch(join(folder, 'scratch'));
   const init = {
     peer: 'a',
+    root,
+    folder,
     records,
     seal,
     entry,
