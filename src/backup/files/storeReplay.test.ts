@@ -103,7 +103,7 @@ test('a collection is whole until it expires, also if its cell is idle', async (
 
 test('a copy has the rows that were staged before the base backup', async () => {
   const key = stagingKeyOf('copy');
-  let stored;
+  let stored = { item: undefined, rows: [] };
 
   const replay = await recorded(
     [
