@@ -27,7 +27,10 @@ const conditions = async () => (await peer.json('/conditions')).conditions.map((
 test('a verified backup replaces the old ones', async () => {
   for (let i = 0; i < 2; i++) await peer.selfman('backups', 'now');
 
-  await eventually(async () => expect((await peer.json('/backups/snapshots')).snapshots).toHaveLength(2), 120_000);
+  await eventually(async () => {
+    const kinds = (await peer.json('/backups/snapshots')).snapshots.map(({ kind }) => kind);
+    expect(kinds.filter((kind) => kind !== 'changes').sort()).toEqual(['store', 'system']);
+  }, 120_000);
 });
 
 test('a repository that vanishes is reported, and is not created anew', async () => {
