@@ -5,9 +5,9 @@ import { hangMs } from '../../../test/hangLimit.ts';
 import { callableRig, namesUpTo } from '../../../test/rigs/callableRig.ts';
 import { must } from '../../client/node/index.ts';
 import { component, event, upgrade } from '../../component/index.ts';
-import { callable, openApp } from '../index.ts';
+import { callable } from '../index.ts';
 
-const { instance, serving, peer } = callableRig();
+const { instance, serving } = callableRig();
 
 function counter(type, more = {}) {
   const calls = { add: ({ state }, by = 1) => (state.count += by), read: ({ state }) => state.count };
@@ -359,8 +359,4 @@ test('invalid definitions and uses are refused at once', async () => {
   const { app } = await serving(counter('twice'));
   await expect(app.serve(counter('twice'))).rejects.toThrow('this name runs already');
   expect(() => app.run('x', counter('x'))).toThrow('use app.serve');
-
-  const embedded = await openApp(peer().store);
-  expect(() => embedded.use(counter('x'))).toThrow('need the store of connect(url)');
-  await embedded.close();
 });

@@ -11,13 +11,14 @@ import {
   textOfThrown,
 } from '../core/index.ts';
 import type { OnError } from '../errorLog.ts';
+import { appFacade } from './appFacade.ts';
 import { Deployment } from './deployment.ts';
 import { Faults } from './faults.ts';
 import { catchUpMsMax, catchUpStepMs, outsideWaitMsMax, timerRunsPerInstantMax } from './limits.ts';
 import { MemoryStore } from './memoryStore.ts';
 import { RealIo } from './realIo.ts';
 import { Scheduler, VirtualProcess } from './scheduler.ts';
-import { type SimulatedApp, simulatedApp } from './simulatedApp.ts';
+import type { SimulatedApp } from './simulatedApp.ts';
 import type { Backend } from './simulatedClient.ts';
 import { SimulatedInstance } from './simulatedInstance.ts';
 import { causeOf, Trace } from './trace.ts';
@@ -91,7 +92,7 @@ export class Simulation {
   /** Rejects with the first failure. */
   async run(test: (app: SimulatedApp) => unknown): Promise<void> {
     const runTest = async (caller: App): Promise<void> => {
-      await test(simulatedApp(this, caller));
+      await test(appFacade(this, caller));
       await this.advance(0);
     };
     this.#caller.run(runTest).then(
