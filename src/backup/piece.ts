@@ -56,7 +56,7 @@ export const piece = union({
   }),
   /** Some of the system's own records. They do not count as keys. */
   records: variant(7, { records: list(systemRecord) }),
-  /** Only a peer that is asked for the base of the change log sends the following ones, so no backup file has them. */
+  /** Peers send the following pieces only for a base backup of the change log. Backup files never have them. */
   logPlace: variant(8, { place: logPlace }),
   /** The positions of the first elements of some lists, which follow. */
   listStarts: variant(9, { lists: list(record({ key, first: f64 })) }),

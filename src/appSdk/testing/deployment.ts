@@ -11,7 +11,7 @@ import type { Trace } from './trace.ts';
 
 /** Starts one type, loop or component in an instance. */
 export type Start = (app: App) => Promise<unknown>;
-/** What each instance starts, by its name. */
+/** The parts that each instance starts, by name. */
 type Release = ReadonlyMap<string, Start>;
 
 export interface DeploymentHost {

@@ -15,7 +15,7 @@ import type { CommitFault } from './faults.ts';
 import type { MemoryStore } from './memoryStore.ts';
 import type { VirtualProcess } from './scheduler.ts';
 
-/** What the processes of a simulation share in place of a peer. */
+/** The store and the channels that all simulated processes share. They replace a peer. */
 export interface Backend {
   /** The peer's own process. What it has received takes effect even if the sender dies. */
   readonly process: VirtualProcess;

@@ -71,7 +71,7 @@ function define(holder: object, name: string, value: unknown): () => void {
   });
 
   return () => {
-    // Who has replaced it since will put it back. Outside of a simulation it acts like the original.
+    // Fake timers have replaced our value and will restore it. Outside a simulation it calls the original.
     if (Reflect.get(holder, name) !== value) return;
 
     if (before === undefined) Reflect.deleteProperty(holder, name);

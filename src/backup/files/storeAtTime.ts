@@ -32,7 +32,7 @@ export interface Damage {
 export interface FetchedStore {
   /** `readStoreFiles` reads it. */
   readonly directory: string;
-  /** What was unreadable on the way, although the time was reached. */
+  /** Damage that the restore found and worked around. */
   readonly damage: Damage | undefined;
 }
 

@@ -7,7 +7,7 @@ import { topicOf } from './topics.ts';
 /** Shard channels for the program that embeds a peer. It needs no connection, and no permission. */
 export const Channels = port('channels', {
   requests: {
-    /** `opened` is told when the other peers know the subscription. A name has one listener. */
+    /** Calls `opened` once the other peers have the subscription. Each name has one listener. */
     listen: event<{ readonly name: string; readonly opened: Ref<void>; readonly messages: Ref<Bytes> }>(),
     unlisten: event<{ readonly name: string }>(),
     publish: event<{ readonly name: string; readonly payload: Bytes }>(),

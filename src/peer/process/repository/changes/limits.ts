@@ -10,7 +10,7 @@ export const progressBytesMax = 4 * 2 ** 20;
 /** How long a mark may take, and the pause in which followers learn of it. */
 export const markMsMax = 10_000;
 export const collectPauseMs = 300;
-/** The changes up to a mark are asked for this often. After so many marks in vain the log has a gap. */
+/** Attempts to collect the changes up to one mark, and failed marks until the log counts as having a gap. */
 export const collectTries = 10;
 export const marksBeforeGap = 3;
 /** How long a peer may be silent while it sends changes. */

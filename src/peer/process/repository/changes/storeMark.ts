@@ -4,7 +4,7 @@ import type { SimpleCommand } from '../../../../command/index.ts';
 import type { Root } from '../../root.ts';
 import { markMsMax } from './limits.ts';
 
-/** No program has keys with this ending. Locks on them are in nobody's way. */
+/** No program uses keys with this suffix, so locks on them block no client. */
 const suffix: Key = '\0\xfe\x8f\xc1mark\xf7\x91';
 /** A transaction needs a write to be logged. Few scans reach so high a key. */
 const noWrite: SimpleCommand = { kind: 'delete', keys: ['\xff'.repeat(16) + suffix] };

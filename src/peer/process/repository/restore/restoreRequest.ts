@@ -2,7 +2,7 @@ import { type Address, nameLengthMax, namePattern } from '../../../../appSdk/cor
 import { failure, type Result, success } from '../../../../base/index.ts';
 import { localApp } from '../../../../httpApi/index.ts';
 
-/** What to restore, and what it replaces. Without `--as` the two are equal. */
+/** The source and the target of a restore. Without `--as` they are equal. */
 export interface RestoreRequest {
   readonly store: string;
   readonly atMs: number;
