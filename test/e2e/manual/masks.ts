@@ -18,6 +18,8 @@ const masks: readonly (readonly [RegExp, string])[] = [
   [/\b([\da-f]{16}|[\da-f]{8})\b/g, 'ID'],
   [/\b[\d.]+ (B|[KMGT]iB)\b/g, 'SIZE'],
   [/\b[\d.]+ (ms|s|min)\b/g, 'DURATION'],
+  // The changes after a backup of the store are uploaded some time later.
+  [/(?<=^store ID SIZE )any time from TIME to TIME$/, 'TIME'],
   // A peer may have no files of a kind.
   [/ -(?=( (SIZE|-))*$)/g, ' SIZE'],
   [/\d+ %/g, 'SHARE'],
