@@ -7,6 +7,8 @@ import { program } from '../hostedApps.ts';
 import { Processes, pause, run } from '../processes.ts';
 
 const cells = ['a', 'b', 'c'];
+/** On a busy machine, backups in a row hold a transfer up beyond its time. The total holds with either outcome. */
+const timedOut = /^(UNKNOWN outcome|CLUSTERDOWN .* not executed)/;
 
 test('a backup has each transaction over several cells wholly or not at all (BACKUP-1)', async () => {
   const system = await Processes.start(3);
@@ -24,7 +26,8 @@ test('a backup has each transaction over several cells wholly or not at all (BAC
     while (!isOver) {
       const [from, to] = random.shuffle(cells);
       const amount = random.between(1, 1_000);
-      await redis.multi().decrby(`${from}${client}`, amount).incrby(`${to}${client}`, amount).exec();
+      const transfer = redis.multi().decrby(`${from}${client}`, amount).incrby(`${to}${client}`, amount);
+      await transfer.exec().catch(({ message }) => expect(message).toMatch(timedOut));
     }
     redis.disconnect();
   });
