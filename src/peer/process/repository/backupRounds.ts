@@ -116,10 +116,15 @@ export class BackupRounds {
     await this.#saveStore(order);
 
     if (this.#seen?.dueMs !== dueMs || performance.now() - this.#seen.atMs >= recordsCheckMs) {
-      const [inventory, users] = await Promise.all([readInventory(records), records.list(systemRecords.users)]);
-      if (!inventory.ok || !users.ok) return;
+      const [inventory, users, functions] = await Promise.all([
+        readInventory(records),
+        records.list(systemRecords.users),
+        records.list(systemRecords.functions),
+      ]);
+      if (!inventory.ok || !users.ok || !functions.ok) return;
 
-      const fingerprint = fingerprintOf(inventory.value, [dueMs, policyVersion, [...users.value], authority()]);
+      const others = [dueMs, policyVersion, [...users.value], [...functions.value], authority()];
+      const fingerprint = fingerprintOf(inventory.value, others);
       this.#seen = { atMs: performance.now(), dueMs, fingerprint };
       await this.#storeChecks(inventory.value);
       await this.#countTrials(inventory.value, settings);
