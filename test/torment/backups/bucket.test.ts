@@ -12,6 +12,8 @@ import { type CountedBucket, startCountedBucket } from './countedBucket.ts';
 /* A runner backs a database up to a bucket, and to a folder. Each test continues with what the previous one left. */
 const runners = new DataRunners(['a']);
 const hourMs = 3_600_000;
+/** A new server is not idle before this time: autovacuum analyzes its catalogs, which takes transactions. */
+const firstAutovacuumMs = 90_000;
 const cache = join(runners.folder, 'cache');
 let bucket: CountedBucket;
 let access: RepositoryAccess;
@@ -54,6 +56,7 @@ beforeAll(async () => {
   runners.places = { backup: { folder: runners.folder, everyMs: 1_000 * hourMs, keep: 2 } };
   await runners.untilWhole();
   await runners.sql('create table orders as select 1 as n');
+  await pause(firstAutovacuumMs);
   await runRound(1);
 });
 
