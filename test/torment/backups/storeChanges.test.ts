@@ -1,57 +1,17 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Random } from '../../../src/base/index.ts';
 import { collections, filling, largeShape, smallShape } from '../../differential/collectionRequests.ts';
 import { Comparison } from '../../differential/comparison.ts';
 import { LonePeer } from '../../e2e/backups/lonePeer.ts';
-import { program } from '../../e2e/hostedApps.ts';
-import { Processes, pause, run } from '../../e2e/processes.ts';
+import { pause } from '../../e2e/processes.ts';
+import { backedUp, now, started } from './backedUpSystem.ts';
 import { startCountedBucket } from './countedBucket.ts';
 
 vi.setConfig({ testTimeout: 1_200_000 });
 
 const firstSeed = Number(process.env['SELFMAN_SEED'] ?? 0);
 const lossMsMax = 120_000;
-
-/** Turns the backups of a system on. */
-async function backedUp(system: Processes, address?: string) {
-  const folder = mkdtempSync(join(tmpdir(), 'selfman-changes-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-
-  const selfman = (...words: string[]) => run(process.execPath, [program, ...words, '--data', system.folder], 600_000);
-  const repository = address ?? join(folder, 'restic');
-  writeFileSync(join(folder, 'policy.yaml'), `backup:\n  repository: ${repository}\n`);
-  await selfman('policy', 'set', join(folder, 'policy.yaml'));
-  await selfman('backups', 'now');
-  writeFileSync(join(folder, 'key.json'), await selfman('backups', 'key'));
-
-  const restore = (at: string) => selfman('restore', '--store', 'local', '--at', at);
-  const exported = async (): Promise<string> => {
-    const path = join(folder, 'export.jsonl');
-    rmSync(path, { force: true });
-    await selfman('export', path);
-    return readFileSync(path, 'utf8');
-  };
-
-  return { selfman, restore, exported, repository, key: join(folder, 'key.json') };
-}
-
-async function started(count: number): Promise<Processes> {
-  const system = await Processes.start(count);
-  onTestFinished(() => system.stop());
-  await system.untilWhole();
-  return system;
-}
-
-async function now(): Promise<string> {
-  await pause(50);
-  const time = new Date().toISOString();
-  await pause(50);
-  return time;
-}
 
 /** Returns the elements of each key in an export, whatever their lines. Only those of lists and streams have an order. */
 function contentsOf(exported: string) {
@@ -185,60 +145,6 @@ test('accounts have their total at each time over splits and leaders, and a tota
     expect(reachedMs).toBeLessThanOrEqual(atMs);
     expect(reachedMs).toBeGreaterThan(ticks.findLast((ms) => ms < atMs - 10_000) ?? 0);
   }
-});
-
-test.each(['missing', 'damaged'])('a %s piece gives a refusal with the last time that works', async (kind) => {
-  const system = await started(1);
-  const { restore, exported, repository, key } = await backedUp(system);
-  const packs = () =>
-    readdirSync(join(repository, 'data'), { recursive: true, withFileTypes: true })
-      .filter((one) => one.isFile())
-      .map((one) => join(one.parentPath, one.name));
-
-  /** Returns the largest new file of the repository. The refused restore uploads the changes first. */
-  const write = async (value: string): Promise<string> => {
-    const before = packs();
-    const redis = new Redis(`redis://${system.peers[0]!.redis}`);
-    await redis.mset('step', value, 'noise', new Random(before.length).hex(200_000)).finally(() => redis.disconnect());
-    await expect(restore('2999-01-01')).rejects.toThrow('is in the future');
-
-    return packs()
-      .filter((path) => !before.includes(path))
-      .sort((a, b) => statSync(b).size - statSync(a).size)[0]!;
-  };
-
-  // A pruning begins within 23 s after the round, and moves data to other files.
-  for (let quietSeconds = 0; quietSeconds < 30; await pause(1_000))
-    quietSeconds = readdirSync(join(repository, 'locks')).length === 0 ? quietSeconds + 1 : 0;
-
-  await write('1');
-  await write('2');
-  const pack = await write('3');
-  await write('4');
-  const at = await now();
-  await write('5');
-
-  const bytes = readFileSync(pack);
-  rmSync(pack, { force: true });
-  if (kind === 'damaged') writeFileSync(pack, bytes.fill(0, 1_000, 2_000));
-
-  const spare = await LonePeer.start();
-  onTestFinished(() => spare.processes.stop());
-  expect(await spare.outcome(['backups', 'restore', key])).toMatchObject({
-    code: 1,
-    errors: expect.stringContaining('The last time before it that works is'),
-  });
-  await spare.selfman('backups', 'restore', key, '--allow-missing');
-  expect(await spare.selfman('redis', 'GET', 'step')).toContain('2');
-
-  const { message } = await restore(at).catch((error) => error);
-  expect(await exported()).toContain('"step","value":"5"');
-
-  const output = await restore(/last time before it that works is (\S+Z)/.exec(message)![1]!);
-  expect(await exported()).toContain('"step","value":"2"');
-
-  await restore(/To undo .* --at (\S+)/.exec(output)![1]!);
-  expect(await exported()).toContain('"step","value":"5"');
 });
 
 test('a restore whose peer dies is reported, and the next one ends it', async () => {
