@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defaultExclude, defineConfig } from 'vitest/config';
+import { otherShares } from './test/e2e/share.ts';
 import { hangMs } from './test/hangLimit.ts';
 import { slowTests } from './test/slowTests.ts';
 
@@ -56,6 +57,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['test/e2e/**/*.test.ts'],
+          exclude: [...defaultExclude, ...otherShares()],
           server,
           testTimeout: 120_000,
           hookTimeout: 120_000,
