@@ -5,7 +5,7 @@ import { builtCommit } from '../../bench/builtCommit.mjs';
 import { run } from './processes.ts';
 
 const root = join(import.meta.dirname, '../..');
-const commits = ['1c2f2605', '5f65bcea', '36fe1ad8'];
+const commits = ['1c2f2605', '5f65bcea', '36fe1ad8', '51815f45'];
 
 beforeAll(() => {
   for (const commit of commits) builtCommit(commit);

@@ -18,6 +18,7 @@ const releases = [
   { commit: '1c2f2605', level: 2, format: 3 },
   { commit: '5f65bcea', level: 4, format: 5 },
   { commit: '36fe1ad8', level: 9, format: 10 },
+  { commit: '51815f45', level: 14, format: 15 },
 ];
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 const clients = 6;
