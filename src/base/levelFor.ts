@@ -100,4 +100,7 @@ export const levelFor = {
   stagedCopies: 14,
   /** Replicas record their changes for the repository. */
   changeLog: 14,
+
+  /** The copies of a volume are checked before a mount, and a volume can have a size limit. */
+  checkedVolumes: 15,
 } as const;
