@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { builtCommit } from '../../../bench/builtCommit.mjs';
 import { version } from '../../../src/httpApi/index.ts';
 import { writeFiles } from '../../containers/projects.ts';
+import { pause } from '../../e2e/processes.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';
 import { readme, root } from '../../testBed/checkout.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
@@ -91,13 +92,31 @@ const starts = [
     to: '9.0.0',
     next: ({ folder }) => packNext(folder, { version: '9.0.0' }),
   },
-  {
-    from: 'commit 36fe1ad8',
-    checkout: () => builtCommit('36fe1ad8'),
+  ...['36fe1ad8', '51815f45'].map((commit) => ({
+    from: `commit ${commit}`,
+    checkout: () => builtCommit(commit),
     to: version,
     next: async (bed) => (await bed.pack()).path,
-  },
+  })),
 ];
+
+/** Signs the guest book at all machines in turn until the work has ended. Returns the names that were accepted. */
+async function signDuring({ machines, clients }, work: Promise<unknown>): Promise<string[]> {
+  const signed: string[] = [];
+  const ended = work.then(() => true);
+
+  for (let i = 0; !(await Promise.race([ended, pause(100)])); i++) {
+    const line = `curl --fail --max-time 60 -X POST https://guests.example.org/g${i} ${through(machines[i % machines.length])}`;
+
+    // A peer that restarts refuses connections, and a browser takes the next address. No peer may answer with an error.
+    await clients.run(line).then(
+      () => signed.push(`g${i}`),
+      ({ message }) => expect(message).toMatch(/ended with (7|35):/),
+    );
+  }
+
+  return signed;
+}
 
 test.each(starts)(
   'the tutorial works on machines that were set up by hand from $from',
@@ -130,9 +149,10 @@ test.each(starts)(
     await eventually(async () => expect(world.calls()).toMatch(/resolved.*Peer b/i), 120_000);
 
     // These peers run as the unit starts them, from an installation of npm.
-    await bed.first.selfman(`upgrade ${await next(bed)} --fetch`, upgradeMsMax);
+    const signed = await signDuring(bed, bed.first.selfman(`upgrade ${await next(bed)} --fetch`, upgradeMsMax));
     await expectVersion(bed, to);
-    expect(await guestsAt(bed.first)).toBe('ada\n');
+    expect(signed.length).toBeGreaterThan(0);
+    expect((await guestsAt(bed.first)).trim().split('\n')).toEqual(['ada', ...signed]);
     await bed.first.selfman('backups now', upgradeMsMax);
   },
 );
