@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ReplacedExpiry } from '../folders/replacedExpiry.ts';
-import { hasDirectory, removeExpired, replaceDirectory, retireCopy, retireOthers } from './dataDirectories.ts';
+import {
+  hasDirectory,
+  removeExpired,
+  removeRepeatedCopy,
+  replaceDirectory,
+  retireCopy,
+  retireOthers,
+} from './dataDirectories.ts';
 import { clockSettleMs, oldLineageMs } from './limits.ts';
 
 test('PG-9: each replaced directory stays for a day from its replacement, however old its files are', async () => {
@@ -58,4 +65,18 @@ test('a new copy replaces the old one, although each report looks for an interru
   while (!(await Promise.race([replaced, nextTurn(false)])));
 
   expect(readdirSync(own, { recursive: true }).sort()).toEqual(['aa', 'aa.replaced', 'aa.replaced/old', 'aa/new']);
+});
+
+test('PG-9: a standby that is copied again and again keeps its first files, and no others', async () => {
+  const own = mkdtempSync(join(tmpdir(), 'selfman-own-'));
+  onTestFinished(() => rmSync(own, { recursive: true }));
+  mkdirSync(join(own, 'aa/good'), { recursive: true });
+
+  for (const copy of ['first', 'second', 'third']) {
+    mkdirSync(join(own, 'draft', copy), { recursive: true });
+    await replaceDirectory(own, 'aa');
+    await removeRepeatedCopy(own, 'aa');
+  }
+
+  expect(readdirSync(own).flatMap((name) => readdirSync(join(own, name)))).toEqual(['third', 'good']);
 });

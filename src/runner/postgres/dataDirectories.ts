@@ -34,7 +34,7 @@ export async function createDirectory(home: PostgresHome, signal: AbortSignal): 
   await publish(draft, home.pathOf(home.record.lineage));
 }
 
-/** Copies the primary. An earlier copy that may have other commits stays for a day (PG-9). */
+/** Copies the primary. The earlier copy stays for a day (PG-9). */
 export async function copyDirectory(
   home: PostgresHome,
   { lineage, bytes, hasFollowed }: CopyRequest,
@@ -67,7 +67,17 @@ export async function copyDirectory(
   }
 
   await replaceDirectory(home.folder.own, lineage);
-  if (hasFollowed) await remove(home.pathOf(lineage) + replacedSuffix);
+  if (hasFollowed) await removeRepeatedCopy(home.folder.own, lineage);
+}
+
+/**
+ * PG-9: a copy without commits of its own stays too, because checksums do not show that the primary has lost a file or
+ * its end. It goes only if an earlier one is kept, so that a standby that is copied again and again fills no disk.
+ */
+export async function removeRepeatedCopy(own: string, lineage: string): Promise<void> {
+  const replaced = lineage + replacedSuffix;
+
+  if (namesIn(own).some((name) => name.startsWith(`${replaced}-`))) await remove(join(own, replaced));
 }
 
 /** Gives the draft the name of a lineage, and sets an earlier directory of that name aside. */
