@@ -28,7 +28,7 @@ export function addAccessCommands(program: Command, ofPeers: readonly [http: Opt
   program
     .command('audit')
     .description('Show who changed a system with passwords, which machines joined, and who gave wrong passwords.')
-    .option('--limit <number>', 'number of entries (default: 20)', Number)
+    .option('--limit <number>', 'number of entries, of the 10,000 that are kept (default: 20)', Number)
     .option('--json', 'one line of JSON for each entry')
     .addOption(anyHttp)
     .addOption(dataOfPeers)

@@ -1,3 +1,6 @@
+/** The most entries in one response of `/audit`. */
+export const auditShownMax = 500;
+
 /** An entry of the audit trail, as `/audit` shows it. */
 export interface AuditReport {
   /** Milliseconds since 1970. */
@@ -9,8 +12,10 @@ export interface AuditReport {
   /** The machine that it came from. */
   readonly host: string;
   readonly what: string;
-  /** How often it happened within a second. */
+  /** How often it happened within a second, or for connections and failed logins within an hour. */
   readonly times: number;
+  /** Its place in the trail, from 1 on. Missing in older versions. */
+  readonly number?: number;
 }
 
 /** How far the last replacement of the system's key is, as `/authority` shows it. */

@@ -17,7 +17,7 @@ export type {
   TunnelReport,
 } from './apps.ts';
 export { isRollingOut, previewSecondsMax, stateOfApp, terminalSilenceMsMax, terminalTypePattern } from './apps.ts';
-export type { AuditReport, RotationReport } from './audit.ts';
+export { type AuditReport, auditShownMax, type RotationReport } from './audit.ts';
 export {
   type BackupPartReport,
   hasFinishedRound,

@@ -1,4 +1,4 @@
-import type { AuditReport } from '../../httpApi/index.ts';
+import { type AuditReport, auditShownMax } from '../../httpApi/index.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 
 interface AuditFlags extends PeerFlags {
@@ -8,10 +8,26 @@ interface AuditFlags extends PeerFlags {
 
 /** Shows who changed the system and who gave wrong passwords, the oldest first. */
 export async function audit(flags: AuditFlags): Promise<void> {
-  const query = flags.limit === undefined ? '' : `?limit=${flags.limit}`;
-  const found = await fetchJson<readonly AuditReport[]>(`/audit${query}`, flags);
+  const found = await readEntries(flags);
   if (found.length === 0 && !flags.json) console.log('Nothing has happened yet.');
   for (const one of [...found].reverse()) console.log(flags.json ? JSON.stringify(one) : lineOf(one));
+}
+
+/** Returns the entries, the newest first. A peer refuses an invalid limit. */
+async function readEntries(flags: AuditFlags): Promise<readonly AuditReport[]> {
+  const { limit } = flags;
+  if (limit === undefined) return fetchJson('/audit', flags);
+
+  const found: AuditReport[] = [];
+  for (;;) {
+    const before = found.length === 0 ? '' : `&before=${found.at(-1)!.number}`;
+    const count = Math.min(limit - found.length, auditShownMax);
+    const page = await fetchJson<readonly AuditReport[]>(`/audit?limit=${count}${before}`, flags);
+    found.push(...page);
+
+    // An older peer gives no numbers, and only one page.
+    if (found.length >= limit || page.at(-1)?.number === undefined) return found;
+  }
 }
 
 function lineOf({ atMs, peer, user, host, what, times }: AuditReport): string {

@@ -8,6 +8,8 @@ export interface AuditEvent {
   /** The address of the client's machine. */
   readonly host: string;
   readonly what: string;
+  /** Events of these kinds can come in masses, so their repetitions are only counted. */
+  readonly kind?: 'failedLogin' | 'connection' | undefined;
 }
 
 /** Commands that change the system, or change or show much of its data at once. */

@@ -94,7 +94,8 @@ export function afterLogin(
 
   if (users.accepts(user, password)) return replyWith(enter);
 
-  const refuse = (): void => users.report({ user, host: hostOf(client.remote), what: 'wrong password' });
+  const refuse = (): void =>
+    users.report({ user, host: hostOf(client.remote), what: 'wrong password', kind: 'failedLogin' });
   const delayMs = users.loginDelays.wrong(hostOf(client.remote), world.clock.monotonicMs());
   if (users.isOwn(user) || user.length > userNameLengthMax) {
     refuse();

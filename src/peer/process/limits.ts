@@ -113,14 +113,14 @@ export const signatureDigits = 24;
 export const authorityBytesMax = 65_536;
 /** How often a peer reads which peers belong to its system. */
 export const peerRefreshMs = 1_000;
-/** Entries of the audit trail that the system keeps, that a peer holds until they are written, and that one response has. */
+/** Entries of the audit trail that the system keeps, and that a peer holds until they are written. */
 export const auditEntriesMax = 10_000;
 export const auditWaitingMax = 1_000;
-export const auditShownMax = 500;
 /** How often they are written. */
 export const auditEveryMs = 1_000;
-/** How often a peer adds an entry for wrong tokens at its public port. */
-export const publicAuditEveryMs = 3_600_000;
+/** The period in which a peer only counts repeated connections and failed logins, and how many such logins it names. */
+export const auditPeriodMs = 3_600_000;
+export const auditedLoginsMax = 4;
 
 // Applications.
 /** How often a peer that has just started tries to read the deploy key. */

@@ -2,7 +2,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { HttpBindings } from '@hono/node-server';
 import type { Context, MiddlewareHandler } from 'hono';
 import { fullRange, type Key, keyAfter, prefixRange } from '../../../base/index.ts';
-import { missingPermission, type Permission, type Rights, type UserDirectory } from '../../../gateway/index.ts';
+import {
+  type AuditEvent,
+  missingPermission,
+  type Permission,
+  type Rights,
+  type UserDirectory,
+} from '../../../gateway/index.ts';
 import { atParameter, type LoginReport } from '../../../httpApi/index.ts';
 import { localUser } from '../../../security/index.ts';
 import { auditedLengthMax, loginWindowMs } from '../limits.ts';
@@ -70,7 +76,7 @@ export function accessControl(
       ? directory.rightsOf(login.name)
       : undefined;
     if (rights === undefined) {
-      directory.report({ user: login.name, host: hostOf(context), what: 'wrong password' });
+      directory.report({ user: login.name, host: hostOf(context), what: 'wrong password', kind: 'failedLogin' });
       await pause(directory.loginDelays.wrong(hostOf(context), performance.now()));
       return refuseLogin(context);
     }
@@ -80,8 +86,7 @@ export function accessControl(
     if (missing !== undefined) return context.text(`User ${login.name} may not do this: ${missing}.\n`, 403);
 
     (context as unknown as Accessed).set('rights', rights);
-    if (isAudited(operation, login.name, context))
-      directory.report({ user: login.name, host: hostOf(context), what: auditTextOf(operation, context) });
+    if (isAudited(operation, login.name, context)) directory.report(auditEventOf(login.name, operation, context));
     if (!mayEndLogin) endWhenRevoked(context, rechecks, () => isAllowed(directory, login, permission));
     return next();
   };
@@ -114,9 +119,12 @@ async function refusalOfToken(
   if (!token.ok) return token.error;
 
   const user = requesterOf(context);
-  if (isAudited(operation, user, context))
-    security.services.trail.note({ user, host: hostOf(context), what: auditTextOf(operation, context) });
+  if (isAudited(operation, user, context)) security.services.trail.note(auditEventOf(user, operation, context));
   return undefined;
+}
+
+function auditEventOf(user: string, operation: Operation | undefined, context: Context): AuditEvent {
+  return { user, host: hostOf(context), what: auditTextOf(operation, context), kind: operation?.auditKind };
 }
 
 function isAudited(operation: Operation | undefined, user: string, { req, env }: Context): boolean {

@@ -85,15 +85,12 @@ function appInPath({ route }: Operation, path: string): string {
   return path.split('/')[route.split('/').indexOf(':name')] ?? '';
 }
 
-async function refuseUnknown({ directory, services }: PeerSecurity, context: Context): Promise<Response> {
+async function refuseUnknown({ directory }: PeerSecurity, context: Context): Promise<Response> {
   const { socket } = (context.env as HttpBindings).incoming;
   const host = clientHostOf(socket);
-  const event = { user: '', host, what: 'wrong token' };
-  const publicClient = publicClientOf(socket);
 
-  publicClient?.onFailedLogin();
-  if (publicClient === undefined) directory.report(event);
-  else services.trail.notePublic(event);
+  publicClientOf(socket)?.onFailedLogin();
+  directory.report({ user: '', host, what: 'wrong token', kind: 'failedLogin' });
 
   await pause(directory.loginDelays.wrong(host, performance.now()));
 

@@ -129,6 +129,7 @@ export const instanceOperations: readonly Operation[] = [
     ...codeChange,
     ...toService,
     route: 'POST /apps/:name/connect',
+    auditKind: 'connection',
     keepsStatus: true,
     summary:
       'A TCP connection to a service on any peer. The chunks of the body go to it, and the response has its bytes meanwhile',

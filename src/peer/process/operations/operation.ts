@@ -77,6 +77,8 @@ export interface Operation<Input = unknown> {
   readonly needsDeployKey?: true;
   /** Keeps a request other than GET out of the audit trail. */
   readonly isUnaudited?: true;
+  /** The audit trail only counts its repetitions. */
+  readonly auditKind?: 'connection';
   /** Puts a request that only reads into the audit trail, unless it has the login of a peer, which scheduled backups use too. */
   readonly isAuditedRead?: true;
   /** With `at=PEER` that peer answers this request. */

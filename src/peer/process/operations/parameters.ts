@@ -68,8 +68,7 @@ export function limitParameter(fallback: number, max: number, min = 1): Paramete
   return { placeholder: 'N', isOptional: true, parse };
 }
 
-/** The version that a record must have; 0: it must not exist. */
-export const expectedVersion: Parameter<number | undefined> = {
+export const wholeNumber: Parameter<number | undefined> = {
   placeholder: 'N',
   isOptional: true,
   parse(text, name) {

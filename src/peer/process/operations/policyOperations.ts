@@ -24,7 +24,7 @@ import { loginReportOf } from '../http/httpAccess.ts';
 import { policyMsMax } from '../limits.ts';
 import type { PolicyChange } from '../records/systemPolicy.ts';
 import { type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { expectedVersion, flag } from './parameters.ts';
+import { flag, wholeNumber } from './parameters.ts';
 
 const tooLarge = `The document has more than ${policyBytesMax / 1024} KB. Nothing was changed.`;
 const dayMs = 86_400_000;
@@ -56,7 +56,7 @@ export const policyOperations: readonly Operation[] = [
     route: 'PUT /policy',
     role: 'operate',
     keys: 'all',
-    input: { check: flag, test: flag, version: expectedVersion },
+    input: { check: flag, test: flag, version: wholeNumber },
     summary:
       'Makes the body the policy of all peers. `check` only lists the changes, and `test` the actions that the loops would have taken in the last day. 400 names every problem with its line. 409 if `version` is given and the stored policy has another one',
     async run(peer, { check, test, version }, { req }) {

@@ -1,9 +1,10 @@
 import type { Context } from 'hono';
+import { auditShownMax } from '../../../httpApi/index.ts';
 import { authoritiesIn } from '../../../security/index.ts';
-import { auditShownMax, authorityBytesMax, decisionsShown } from '../limits.ts';
+import { authorityBytesMax, decisionsShown } from '../limits.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
 import { jsonOr, type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { limitParameter, required } from './parameters.ts';
+import { limitParameter, required, wholeNumber } from './parameters.ts';
 
 export const securityOperations: readonly Operation[] = [
   secured({
@@ -52,10 +53,11 @@ export const securityOperations: readonly Operation[] = [
   }),
   secured({
     route: 'GET /audit',
-    input: { limit: limitParameter(decisionsShown, auditShownMax) },
+    input: { limit: limitParameter(decisionsShown, auditShownMax), before: wholeNumber },
     summary:
-      'JSON: the changes of the system, the downloads of backups and the failed logins, with their users, the newest first (type `AuditReport`)',
-    run: async ({ services }, { limit }) => jsonOr('Cannot read the audit trail', await services.trail.read(limit)),
+      'JSON: the changes of the system, the downloads of backups and the failed logins, with their users, the newest first (type `AuditReport`). `before` is the `number` of an entry',
+    run: async ({ services }, { limit, before }) =>
+      jsonOr('Cannot read the audit trail', await services.trail.read(limit, before)),
   }),
 ];
 

@@ -3,8 +3,9 @@ import type { AuditEvent } from '../../../gateway/index.ts';
 import type { AuditReport } from '../../../httpApi/index.ts';
 import { systemRecords } from '../../../records/index.ts';
 import type { Log } from '../../../world/index.ts';
-import { auditEntriesMax, auditEveryMs, auditWaitingMax, publicAuditEveryMs } from '../limits.ts';
+import { auditEntriesMax, auditEveryMs, auditPeriodMs, auditWaitingMax } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
+import { FrequentEvents } from './frequentEvents.ts';
 
 const { auditEvents, auditCount } = systemRecords;
 
@@ -17,8 +18,10 @@ export class AuditTrail {
   readonly #peer: string;
   readonly #log: Log;
   readonly #timer: NodeJS.Timeout;
+  readonly #printed = new Set<string>();
   #waiting = new Map<string, AuditReport>();
-  #nextPublicMs = 0;
+  #frequent = new FrequentEvents();
+  #periodEndMs = performance.now() + auditPeriodMs;
 
   constructor(records: RecordStore, peer: string, log: Log) {
     this.#records = records;
@@ -29,38 +32,54 @@ export class AuditTrail {
 
   /** Equal events within a second become one entry. If very many wait, new ones are only in the log. */
   note(event: AuditEvent): void {
-    const name = JSON.stringify(event);
-    const known = this.#waiting.get(name);
-    if (known === undefined) this.#print(event);
-    if (known === undefined && this.#waiting.size >= auditWaitingMax) return;
-    this.#waiting.set(name, { ...event, atMs: Date.now(), peer: this.#peer, times: (known?.times ?? 0) + 1 });
+    this.#print(event);
+    if (this.#frequent.admit(event)) this.#enqueue(event, 1);
   }
 
-  /** Anybody can cause these, and must not push the others out. So the trail gets one an hour, and the log all. */
-  notePublic(event: AuditEvent): void {
-    if (performance.now() < this.#nextPublicMs) return this.#print(event);
-
-    this.#nextPublicMs = performance.now() + publicAuditEveryMs;
-    this.note(event);
-  }
-
-  /** The last entries, the newest first. */
-  async read(limit: number): Promise<Result<readonly AuditReport[], string>> {
+  /** Returns the last entries, or those before the one with a number, the newest first. */
+  async read(limit: number, before?: number): Promise<Result<readonly AuditReport[], string>> {
+    const end = before !== undefined && { to: auditEvents.numbered(before).name };
     const page = await this.#records
       .byName(auditEvents.codec)
-      .range({ prefix: auditEvents.prefix, reverse: true, limit });
-    return page.ok ? success(page.value.entries.map(({ value }) => value)) : failure(page.error.message);
+      .range({ prefix: auditEvents.prefix, ...end, reverse: true, limit });
+    if (!page.ok) return failure(page.error.message);
+
+    return success(page.value.entries.map(({ key, value }) => ({ ...value, number: Number(auditEvents.idOf(key)) })));
   }
 
   close(): void {
     clearInterval(this.#timer);
   }
 
+  #enqueue({ user, host, what }: AuditEvent, added: number): void {
+    const name = JSON.stringify([user, host, what]);
+    const known = this.#waiting.get(name);
+    if (known === undefined && this.#waiting.size >= auditWaitingMax) return;
+
+    const times = (known?.times ?? 0) + added;
+    this.#waiting.set(name, { user, host, what, atMs: Date.now(), peer: this.#peer, times });
+  }
+
+  #endPeriod(): void {
+    for (const { event, times } of this.#frequent.withheld) this.#enqueue(event, times);
+
+    this.#frequent = new FrequentEvents();
+    this.#periodEndMs = performance.now() + auditPeriodMs;
+  }
+
+  /** Equal events within a second become one line. */
   #print({ what, user, host }: AuditEvent): void {
-    this.#log.note('info', 'audit', () => `${what} by ${user || 'nobody'} from ${host}`);
+    const line = `${what} by ${user || 'nobody'} from ${host}`;
+    if (this.#printed.has(line)) return;
+
+    if (this.#printed.size < auditWaitingMax) this.#printed.add(line);
+    this.#log.note('info', 'audit', () => line);
   }
 
   async #write(): Promise<void> {
+    this.#printed.clear();
+    if (performance.now() >= this.#periodEndMs) this.#endPeriod();
+
     const entries = [...this.#waiting];
     if (entries.length === 0) return;
 

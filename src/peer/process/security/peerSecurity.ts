@@ -239,7 +239,9 @@ export class PeerSecurity {
   async #redeem(request: JoinRequest, host: string): Promise<Result<Welcome, string>> {
     if (this.#services === undefined) return failure('The peer is starting. Run the same command again');
     const redeemed = await this.#services.invitations.redeem(request);
-    this.directory.report({ user: '', host, what: redeemed.ok ? 'invitation used' : 'invitation refused' });
+    if (redeemed.ok) this.directory.report({ user: '', host, what: 'invitation used' });
+    else this.directory.report({ user: '', host, what: 'invitation refused', kind: 'failedLogin' });
+
     if (!redeemed.ok) return redeemed;
 
     // The newcomer connects at once.
