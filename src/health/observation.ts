@@ -35,7 +35,9 @@ export interface MachineState {
   /** How long the current sync has taken so far. */
   readonly pendingSyncMs: number;
   /** Undefined while the peer needs no runner. */
-  readonly runner: { readonly silentMs: number; readonly problem: string } | undefined;
+  readonly runner:
+    | { readonly silentMs: number; readonly problem: string; readonly confinementGap?: string | undefined }
+    | undefined;
   readonly forwarded: readonly { readonly to: string; readonly via: string }[];
   readonly surges: readonly SurgeReport[];
   /** How far the clocks of the connected peers are ahead of its own. */

@@ -132,6 +132,12 @@ const cases: [string, string, Fault][] = [
   ['job/shop.tick', 'failed: exit 1', { app: { runs: [{ id: 'tick@1', state: 'failed', problem: 'exit 1' }] } }],
   ['job/shop.tick', '2 runs left out', { app: { jobs: [{ name: 'tick', stuck: { sinceMs: nowMs, skipped: 2 } }] } }],
   ['component/shop', '2 loops or components', { sources: { components: new Map([['shop', 2]]) } }],
+  [
+    'confinement/b',
+    'runs as root',
+    { machine: { runner: { silentMs: 0, problem: '', confinementGap: 'runs as root' } } },
+  ],
+  ['open-port/shop.web', 'at TCP 80', { instance: { portWarning: 'listens at TCP 80' } }],
   ['backup', 'is overdue', { sources: { backups: { isOverdue: true } } }],
   ['database-backup/shop.db', 'damaged page', { database: { backupProblem: 'damaged page' } }],
   ['database-backup/shop.db', 'since 2026-12-29 00:00 UTC', { database: { backupAtMs: nowMs - 3 * dayMs } }],

@@ -6,6 +6,7 @@ import { backupRows } from './rows/backups.ts';
 import { cellRows } from './rows/cells.ts';
 import { certificateRows } from './rows/certificates.ts';
 import { clockRows } from './rows/clocks.ts';
+import { confinementRows } from './rows/confinement.ts';
 import { dataRows } from './rows/data.ts';
 import { diskRows } from './rows/disks.ts';
 import { dnsRows } from './rows/dns.ts';
@@ -24,6 +25,7 @@ export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
   'Cells and commands': cellRows,
   'Databases and folders': dataRows,
   Applications: appRows,
+  Isolation: confinementRows,
   Backups: [...backupRows, ...repositoryRows],
   Certificates: certificateRows,
   DNS: dnsRows,

@@ -79,6 +79,8 @@ export interface InstanceReport {
   /** How it last ended, or why it could not start. */
   readonly problem: string;
   readonly isolation: Isolation;
+  /** Names the ports at which other machines reach it directly, as a predicate. */
+  readonly portWarning?: string;
   /** The TCP ports on which its container listens. */
   readonly ports?: readonly number[] | undefined;
   /** Its container has answered an HTTP request at the port for the ingress. */

@@ -130,6 +130,8 @@ export interface AppReport {
     readonly problem: string;
     /** `jail`: it sees only its own files. `user`: files of the peer are closed to it. `none`: nothing keeps it apart. */
     readonly isolation: 'container' | 'jail' | 'user' | 'none';
+    /** Names the ports at which other machines reach it directly, as a predicate. */
+    readonly portWarning?: string;
   }[];
 }
 

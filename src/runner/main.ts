@@ -73,6 +73,7 @@ function scheduleReport(): void {
       ingress: ingressAddress,
       relay: olderPeerPort.address,
       problem,
+      confinementGap: machine.confinement.gap,
       ...(tunnel && { tunnel: tunnel.address }),
       ...report,
       containers: containerSupport(),

@@ -130,6 +130,8 @@ export interface JobReport {
 export interface StateReport extends RunnerReport {
   /** The address through which the video process reaches other peers; missing or empty until it is open. */
   readonly tunnel?: string;
+  /** The part of the confinement of processes that is missing, as a predicate about the peer. */
+  readonly confinementGap?: string | undefined;
 }
 
 export type RunnerMessage =

@@ -15,7 +15,7 @@ const hostPackages = ['mmdebstrap', 'e2fsprogs', 'iproute2', 'openssh-client', '
 const guestPackages = [
   ...['systemd', 'systemd-sysv', 'kmod', 'procps', 'openssh-server', 'ca-certificates', 'busybox-static'],
   ...['bubblewrap', 'restic', 'skopeo', 'umoci', 'buildah', 'runc', 'slirp4netns', 'catatonit', 'iproute2'],
-  ...['postgresql', 'e2fsprogs'],
+  ...['postgresql', 'e2fsprogs', 'nftables'],
 ];
 
 const preparation = `

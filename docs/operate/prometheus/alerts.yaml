@@ -442,6 +442,22 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a loop or a named component of an application throws, does not start or cannot save its state; or a callable component does not load, or its timer or message keeps failing."
           description: selfman status has the cause. selfman why {{ $labels.app }} has the error.
+      - alert: SelfmanConfinementMissing
+        expr: max by (job, subject, app) (selfman_condition{kind="confinement"})
+        for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a root peer runs the processes of applications as root, or in a system with TLS cannot close their ports."
+          description: selfman status has the cause. It needs apt install bubblewrap nftables, Linux 5.13 or later, and its folder on ext4, XFS or Btrfs. Restart the peer if the warning stays.
+      - alert: SelfmanInstancePortOpen
+        expr: max by (job, subject, app) (selfman_condition{kind="open-port"} or (ALERTS{alertname="SelfmanInstancePortOpen", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: an instance listens beyond loopback on a peer that cannot close its ports."
+          description: selfman status has the cause. Let the program listen on the address in HOST, or run the peer as root, with nftables installed.
       - alert: SelfmanBackupFailing
         expr: max by (job, subject, app) (selfman_condition{kind="backup"} or (ALERTS{alertname="SelfmanBackupFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 0s

@@ -76,6 +76,10 @@ async function showLive(app: AppReport, flags: PeerFlags): Promise<void> {
   const warning = isolationWarning(app);
   if (warning !== undefined) console.error(warning);
 
+  const open = app.instances.find(({ release, portWarning }) => release === app.release && portWarning !== undefined);
+  if (open !== undefined)
+    console.error(`${open.id} on ${open.peer} ${open.portWarning}. Let it listen on the address in HOST.`);
+
   for (const { address, owner } of app.conflicts ?? [])
     console.error(`${app.name} gets no requests for ${address}, which belongs to ${owner}. See selfman domains.`);
 

@@ -102,7 +102,7 @@ function printPlan(works: readonly Work[], { context, hasLogin }: ManagedSystem)
 
   const publicPorts = ingressPorts.join(' and ');
   console.log(
-    `No firewall is changed. Open TCP ${peerPort} between the machines, and TCP ${publicPorts} for everyone.\n`,
+    `Your firewall is not changed. Open TCP ${peerPort} between the machines, and TCP ${publicPorts} for everyone. Close all other ports but that of SSH.\n`,
   );
 }
 

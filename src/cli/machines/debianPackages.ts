@@ -1,7 +1,7 @@
 /** The packages that a machine gets, by their use. */
 const packagesByUse = {
   downloads: ['ca-certificates', 'curl'],
-  jails: ['bubblewrap'],
+  jails: ['bubblewrap', 'nftables'],
   containers: ['skopeo', 'umoci', 'buildah', 'runc', 'slirp4netns', 'catatonit', 'iproute2'],
   volumes: ['e2fsprogs', 'mount'],
   databases: ['postgresql'],

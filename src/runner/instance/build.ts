@@ -38,6 +38,7 @@ export class Build {
   }
 
   async #run(scratch: string, print: Print): Promise<number> {
+    await this.#machine.confinement.prepare(this.#owner);
     if (this.#isStopping) return 1;
 
     const { command, folder } = this.task;

@@ -89,11 +89,12 @@ export class Program extends Instance<InstanceTask> implements Backend {
 
   override get report(): InstanceReport {
     const warning = this.isReady && this.problem !== '' && { checkWarning: this.problem };
-    const { ports, udpPorts = [], speaksHttp } = this.#workload ?? {};
+    const { ports, udpPorts = [], speaksHttp, portWarning } = this.#workload ?? {};
     return {
       ...super.report,
       ...warning,
       ...(ports && { ports }),
+      ...(portWarning && { portWarning }),
       ...(speaksHttp && { speaksHttp }),
       ...(udpPorts.length > 0 && { udpPorts }),
       lastRunMs: this.#lastRunMs,

@@ -3,6 +3,7 @@
 export { clientPackageName } from './clientPackage.ts';
 export { measureBytes, spaceOf } from './diskUsage.ts';
 export { ErrorTail } from './errorTail.ts';
+export type { OpenPorts } from './firewall/openPorts.ts';
 export { Guard } from './guard.ts';
 export { InstanceLog } from './instanceLog.ts';
 export {

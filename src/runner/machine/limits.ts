@@ -58,3 +58,17 @@ export const measureMsMax = 280_000;
 export const measureOutputBytesMax = 16 * 1024 * 1024;
 /** A process that belongs to no instance is looked at again after this time. */
 export const foreignProcessMs = 60_000;
+
+/** Linux gives clients their ports from here on. */
+export const ephemeralPortFrom = 32_768;
+/** The firewall learns of new UDP ports at the first interval, and tries again after a failure at the second. */
+export const udpPollMs = 1_000;
+export const firewallRetryMs = 10_000;
+/** How long it remembers a refused attempt, and a silent partner over UDP. Each of its sets has `flowsMax` entries. */
+export const closedPortSeconds = 5;
+export const flowSeconds = 120;
+export const flowsMax = 65_535;
+/** Without a firewall, the first and the longest pause between searches for open ports, and how many are named. */
+export const openPortsFirstMs = 2_000;
+export const openPortsMsMax = 60_000;
+export const openPortsMax = 8;

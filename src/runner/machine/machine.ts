@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { shellWord } from '../../base/index.ts';
 import type { Assignment, Isolation } from '../../hosting/index.ts';
 import { installClientPackage } from './clientPackage.ts';
+import { Confinement } from './confinement.ts';
 import { Guard } from './guard.ts';
 import { InstanceLog } from './instanceLog.ts';
 import type { Places } from './isolation/jail.ts';
@@ -60,6 +61,7 @@ export class Machine {
   readonly packageCaches: PackageCaches;
   /** Undefined if the peer has no delegated cgroup. */
   readonly memoryGroups = MemoryGroups.open();
+  readonly confinement: Confinement;
   readonly #launcher: Launcher;
   readonly #guard: Guard;
   /** The value is true for the processes of databases and folders. */
@@ -78,6 +80,7 @@ export class Machine {
     this.provided = installClientPackage(apps);
     this.packageCaches = new PackageCaches(apps);
     this.#launcher = new Launcher(data, apps);
+    this.confinement = new Confinement(this.#launcher, isSecured, changed);
     this.#guard = new Guard(folder);
     this.changed = changed;
     this.#isSecured = isSecured;
@@ -155,7 +158,7 @@ export class Machine {
         `this machine cannot keep it apart from its peer: ${this.#launcher.advice}, or write isolation: none in selfman.yaml`,
       );
 
-    const packages = isBuilding ? this.packageCaches.folderOf(this.uidOf(task)) : undefined;
+    const packages = isBuilding ? this.packageCaches.folderOf(this.#cacheUidOf(task)) : undefined;
     const authorities = join(home, authoritiesName);
 
     // Builds on small servers count on their swap space.
@@ -194,6 +197,11 @@ export class Machine {
     if (isBuilding) group.lowerPriority();
     if (packages !== undefined) void this.packageCaches.keepUntil(packages, group.isGone);
     return group;
+  }
+
+  /** JAIL-1: an installation as root must run no program that a jail has left in the shared cache. */
+  #cacheUidOf(task: Owner): number | undefined {
+    return task.isolation === 'none' && process.getuid?.() === 0 ? 0 : this.uidOf(task);
   }
 
   /** Starts processes that end with the runner. They are isolated only as far as `launch` does that. */

@@ -2,7 +2,7 @@ import { readdirSync, readlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { attempt } from '../../base/index.ts';
-import { peerConnectMsMax, portFrom, portTo } from './limits.ts';
+import { ephemeralPortFrom, openPortsMax, peerConnectMsMax, portFrom, portTo } from './limits.ts';
 import type { ProcessGroup } from './processGroup.ts';
 import { processes, readProcFile } from './processTable.ts';
 
@@ -43,41 +43,83 @@ export function listeningPorts(group: ProcessGroup): readonly number[] {
 }
 
 export function portsOfProcesses(pids: readonly number[]): readonly number[] {
-  const sockets = new Set(pids.flatMap(socketsOf));
-  const tables = sockets.size === 0 ? [] : tableNames.map((name) => readProcFile('self', name));
+  return portsOf(listenersOf(pids, 'tcp'));
+}
 
-  return portsIn(tables, (_address, inode) => sockets.has(inode));
+/** Returns the ports at which a group serves other machines, such as `TCP 8080`. */
+export function portsBeyondLoopback(group: ProcessGroup): readonly string[] {
+  const pids = group.membersIn(processes()).map(({ pid }) => pid);
+  const tcp = portsOf(listenersOf(pids, 'tcp').filter(isBeyondLoopback));
+  // The UDP socket of a client differs only by its port.
+  const udp = portsOf(listenersOf(pids, 'udp').filter(isBeyondLoopback)).filter((port) => port < ephemeralPortFrom);
+
+  return [...tcp.map((port) => `TCP ${port}`), ...udp.map((port) => `UDP ${port}`)].slice(0, openPortsMax);
+}
+
+/** Returns the UDP ports beyond loopback that only these users have. Another program may have one at another address. */
+export function udpPortsOfUsers(users: ReadonlySet<number>): readonly number[] {
+  const listeners = ownListeners('udp').filter(isBeyondLoopback);
+  const ofOthers = new Set(portsOf(listeners.filter(({ uid }) => !users.has(uid))));
+
+  return portsOf(listeners).filter((port) => !ofOthers.has(port));
 }
 
 /** The ports in the network namespace of a process, except those on loopback. None until it has left that of the runner. */
-export async function portsInNetworkOf(pid: number, protocol: 'tcp' | 'udp' = 'tcp'): Promise<readonly number[]> {
+export async function portsInNetworkOf(pid: number, protocol: Protocol = 'tcp'): Promise<readonly number[]> {
   const [theirs, own] = [pid, 'self'].map((one) => attempt(() => readlinkSync(`/proc/${one}/ns/net`)));
   if (theirs === own) return [];
 
   // A table is missing after the end of the process, and on a machine without that version of IP.
   const tables = [protocol, `${protocol}6`].map((name) => readFile(`/proc/${pid}/net/${name}`, 'utf8').catch(() => ''));
-  return portsIn(await Promise.all(tables), (address) => !loopbackPattern.test(address), protocol);
+  return portsOf(listenersIn(await Promise.all(tables), protocol).filter(isBeyondLoopback));
 }
 
 /** 127.0.0.0/8 and ::1, as a little-endian kernel prints them. */
-const loopbackPattern = /7F$|^0{24}01000000$/;
-const tableNames = ['net/tcp', 'net/tcp6'];
+const loopbackPattern = /^(0{16}FFFF0000)?.{6}7F$|^0{24}01000000$/;
 /** For UDP: that of a socket without a fixed partner. */
 const listeningStates = { tcp: '0A', udp: '07' } as const;
 
-function portsIn(
-  tables: readonly string[],
-  isWanted: (address: string, inode: string) => boolean,
-  protocol: 'tcp' | 'udp' = 'tcp',
-): readonly number[] {
-  const lines = tables.flatMap((table) => table.split('\n').slice(1));
-  const ports = lines.flatMap((line) => {
-    const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/);
-    const [address = '', port = ''] = local.split(':');
-    return state === listeningStates[protocol] && isWanted(address, inode) ? [Number.parseInt(port, 16)] : [];
-  });
+type Protocol = keyof typeof listeningStates;
 
-  return [...new Set(ports)];
+/** A row of a table in `/proc/net`. */
+interface Listener {
+  readonly address: string;
+  readonly port: number;
+  readonly uid: number;
+  readonly inode: string;
+}
+
+function listenersOf(pids: readonly number[], protocol: Protocol): readonly Listener[] {
+  const sockets = new Set(pids.flatMap(socketsOf));
+
+  return sockets.size === 0 ? [] : ownListeners(protocol).filter(({ inode }) => sockets.has(inode));
+}
+
+/** Returns the listeners in the network namespace of this process. */
+function ownListeners(protocol: Protocol): readonly Listener[] {
+  const tables = [protocol, `${protocol}6`].map((name) => readProcFile('self', `net/${name}`));
+
+  return listenersIn(tables, protocol);
+}
+
+function listenersIn(tables: readonly string[], protocol: Protocol): readonly Listener[] {
+  const lines = tables.flatMap((table) => table.split('\n').slice(1));
+
+  return lines.flatMap((line) => {
+    const [, local = '', , state, , , , uid, , inode = ''] = line.trim().split(/\s+/);
+    if (state !== listeningStates[protocol]) return [];
+
+    const [address = '', port = ''] = local.split(':');
+    return { address, port: Number.parseInt(port, 16), uid: Number(uid), inode };
+  });
+}
+
+function isBeyondLoopback({ address }: Listener): boolean {
+  return !loopbackPattern.test(address);
+}
+
+function portsOf(listeners: readonly Listener[]): readonly number[] {
+  return [...new Set(listeners.map(({ port }) => port))];
 }
 
 /** Empty if the process has just exited. */

@@ -21,6 +21,8 @@ function install(machine: Machine, owner: PackedRelease, release: string, scratc
   return machine.lend(owner, release, async () => {
     if (command === '') return;
 
+    await machine.confinement.prepare(owner);
+
     const home = machine.makeHome(owner, scratch, true);
     let output = '';
     const request = { release, home, env: baseEnvironment(release, home), isBuilding: true };

@@ -26,6 +26,8 @@ export interface Workload {
   readonly ports?: readonly number[];
   readonly udpPorts?: readonly number[];
   readonly speaksHttp?: boolean;
+  /** Names the ports at which other machines reach a process directly. */
+  readonly portWarning?: string | undefined;
   readonly container?: VolumeUser;
   /** Whether it is done if it exits with code 0. */
   readonly mayComplete?: boolean;

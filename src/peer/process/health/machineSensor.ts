@@ -55,7 +55,11 @@ export class MachineSensor {
       cores: this.#cores,
       intervals: this.#intervals,
       pendingSyncMs: platform.meter?.read().pendingSyncMs ?? 0,
-      runner: runner?.heartbeats && { silentMs: runner.heartbeats.silentMs, problem: runner.report.problem },
+      runner: runner?.heartbeats && {
+        silentMs: runner.heartbeats.silentMs,
+        problem: runner.report.problem,
+        confinementGap: runner.report.confinementGap,
+      },
       forwarded: network.peers.links.flatMap(({ to, path }) => (path?.via === undefined ? [] : { to, via: path.via })),
       surges: monitor.surgeDetector.surges,
       clocks: network.peers.clocks,

@@ -7,6 +7,7 @@ import {
   type Machine,
   type MemoryGroup,
   memoryProblem,
+  type OpenPorts,
   type ProcessGroup,
   type StartRequest,
 } from '../../machine/index.ts';
@@ -28,6 +29,8 @@ import { viewOfRelease } from './releaseView.ts';
 export function processDriver(machine: Machine): Driver<WorkloadTask> {
   return {
     async prepare(task, init) {
+      await machine.confinement.prepare(task);
+
       const port = task.kind === 'instance' ? await freePort() : undefined;
       return new ProcessWorkload(task, machine, init, port);
     },
@@ -43,6 +46,7 @@ class ProcessWorkload implements Workload {
   #surroundings: StartRequest | undefined;
   #host = '127.0.0.1';
   #memoryGroup: MemoryGroup | undefined;
+  #openPorts: OpenPorts | undefined;
 
   /** `port`: undefined for a command. */
   constructor(task: WorkloadTask, machine: Machine, init: WorkloadInit, port: number | undefined) {
@@ -61,6 +65,10 @@ class ProcessWorkload implements Workload {
     return this.#memoryGroup?.wasExceeded ? memoryProblem(hardMemoryFactor * memoryBytes, memoryBytes) : undefined;
   }
 
+  get portWarning(): string | undefined {
+    return this.#openPorts?.warning;
+  }
+
   start({ kept, print, input, terminal, variables }: WorkloadStart): ProcessGroup {
     const task = this.#task;
     const { folder, release, services } = this.#init;
@@ -74,7 +82,10 @@ class ProcessWorkload implements Workload {
     this.#memoryGroup = memoryGroup;
 
     this.#surroundings = { release, hasFixedPath, home, env, kept };
-    return this.#machine.start(task, { ...this.#surroundings, input, terminal, memoryGroup }, print);
+    const group = this.#machine.start(task, { ...this.#surroundings, input, terminal, memoryGroup }, print);
+
+    if (task.kind === 'instance') this.#openPorts = this.#machine.confinement.watchPorts(task, group);
+    return group;
   }
 
   /** No program can enter a jail without the rights of root, so it gets a second one with the same folders. */
@@ -94,6 +105,7 @@ class ProcessWorkload implements Workload {
     assert(this.#port !== undefined, 'only an instance has health checks');
     return runHealthChecks({ ...request, port: this.#port }, (isReady, problem, host) => {
       this.#host = host;
+      if (isReady) this.#openPorts?.onReady();
       onResult(isReady, problem);
     });
   }

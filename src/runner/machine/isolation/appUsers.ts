@@ -30,8 +30,7 @@ export class AppUsers {
   /** Returns the user and group ID of an application, from the lower half of the range. Throws if none is left. */
   uidOf(app: string): number {
     const count = this.#range.count / 2;
-    // Other peers on this machine start at a different ID.
-    const start = createHash('sha256').update(`${this.#folder} ${app}`).digest().readUInt32BE();
+    const start = this.#offsetOf(app);
     makePrivate(this.#folder);
 
     for (let i = 0; i < count; i++) {
@@ -42,6 +41,18 @@ export class AppUsers {
     }
 
     throw new Error(`no user ID is left for it: remove ${this.#folder} and restart the peer`);
+  }
+
+  /** Returns the ID of an application's jails. It owns no file, so it needs no record, and no room on the disk. */
+  jailUidOf(app: string): number {
+    return this.#range.first + this.#offsetOf(app);
+  }
+
+  /** Other peers on this machine get a different one. */
+  #offsetOf(app: string): number {
+    const hash = createHash('sha256').update(`${this.#folder} ${app}`).digest().readUInt32BE();
+
+    return hash % (this.#range.count / 2);
   }
 
   /** Returns a group ID that no process has, from the upper half of the range. */

@@ -5,6 +5,7 @@ import { ownersVariable } from '../../copier/index.ts';
 import { containerUserNamespace } from './containerUsers.ts';
 import { languageFolders, languageSettingsIn, sessionFolders } from './languageFiles.ts';
 import { privateDirectoryMode } from './permissions.ts';
+import type { VisibleTree } from './unprivilegedStart.ts';
 
 /** A subfolder of a kept folder, and its place in the release. */
 export interface KeptPart {
@@ -59,7 +60,34 @@ const caches = ['_cacache', '_npx', 'pnpm', 'yarn'];
  */
 export function jailArguments(places: Places, etc = '/etc', uid = 1000): readonly string[] {
   const user = ['--unshare-user', '--uid', `${uid}`, '--gid', `${uid}`];
-  return [...user, ...languageArguments(places, etc), ...viewArguments(places, etc), ...partChecks(places)];
+  const view = [...languageArguments(places, etc), ...viewArguments(places, etc), ...kernelArguments()];
+
+  return [...user, ...view, '--', ...partChecks(places)];
+}
+
+/** JAIL-2: the kernel admits user 0 to its settings without any capability, and `bwrap` does not cover them. */
+function kernelArguments(): readonly string[] {
+  if (process.getuid?.() !== 0) return [];
+
+  // systemd mounts it at its first use, and that mount would be writable.
+  const formats = '/proc/sys/fs/binfmt_misc';
+  const cover = statsOf(formats) ? ['--tmpfs', formats, '--remount-ro', formats] : [];
+  return ['--ro-bind', '/proc/sys', '/proc/sys', ...cover];
+}
+
+/** Returns the files of the machine that `bwrap` needs for its arguments. */
+export function treesOfJail(bwrap: string, words: readonly string[]): readonly VisibleTree[] {
+  const bound = words.flatMap((word, i): readonly VisibleTree[] => {
+    if (!/^--(ro-)?bind/.test(word)) return [];
+
+    const path = words[i + 1]!;
+    if (word === '--bind') return [{ path, mapping: 'required' }];
+    return [{ path, mapping: /^\/(usr|etc|proc)(\/|$)/.test(path) && isPublic(path) ? 'none' : 'optional' }];
+  });
+
+  // An installation with its own prefix has its own libraries.
+  const tools = ['/proc', '/dev', bwrap, join(bwrap, '../../lib')];
+  return [...bound, ...tools.map((path) => ({ path, mapping: 'none' as const }))];
 }
 
 function languageArguments({ packages }: Places, etc: string): readonly string[] {
@@ -106,7 +134,7 @@ export function containerJail(bwrap: string, places: Places): readonly string[] 
     ...['/bin/sh', '-c', 'exec "$@" 9< "$0"', containerUserNamespace()],
     ...(network === undefined ? [bwrap, '--unshare-net'] : ['nsenter', `--net=${network}`, bwrap]),
     ...['--setenv', ownersVariable, '1', ...openToAllUsers(viewArguments(places, '/etc'))],
-    ...['nsenter', '--user=/proc/self/fd/9'],
+    ...['--', 'nsenter', '--user=/proc/self/fd/9'],
   ];
 }
 
@@ -137,14 +165,17 @@ function viewArguments(places: Places, etc: string): readonly string[] {
     ...(provided === undefined ? [] : bindReadOnly(provided)),
     ...(packages === undefined
       ? npmSettings.filter((path) => path.startsWith('/usr') && statsOf(path)?.isFile()).flatMap(hideFile)
-      : [...npmSettings.filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly), ...bindCaches(packages)]),
+      : [
+          ...npmSettings.filter((path) => !path.startsWith('/usr') || !isPublic(path)).flatMap(bindReadOnly),
+          ...bindCaches(packages),
+        ]),
     ...releaseArguments(places),
     ...['--bind', own, own],
     ...writable.flatMap(({ source, target }) => ['--bind', source, shownPath(places, target)]),
     ...(kept?.parts ?? []).flatMap(({ hidden }) =>
       hidden === undefined ? [] : ['--tmpfs', shownPath(places, hidden)],
     ),
-    ...['--chdir', shownPath(places, release), '--'],
+    ...['--chdir', shownPath(places, release)],
   ];
 }
 
@@ -161,7 +192,7 @@ function hideFile(path: string): readonly string[] {
   return ['--dev-bind', '/dev/null', path];
 }
 
-/** The jail of a root peer can read root's files, so files that other users cannot read are omitted. */
+/** A jail may get the files of root as its own, so files that other users cannot read are omitted. */
 function bindPublic(path: string): readonly string[] {
   return isPublic(path) ? [...bindReadOnly(path), ...hidePrivate(path)] : [];
 }

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import type { Isolation } from '../../../hosting/index.ts';
 import { buildNiceness, probeMsMax } from '../limits.ts';
@@ -8,9 +8,10 @@ import { type Mark, markVariable } from '../processTable.ts';
 import type { Terminal } from '../terminal.ts';
 import { AppUsers } from './appUsers.ts';
 import { containerRoot } from './containerUsers.ts';
-import { containerJail, jailAdvice, jailArguments, type Places } from './jail.ts';
+import { containerJail, jailAdvice, jailArguments, type Places, treesOfJail } from './jail.ts';
 import type { MemoryGroup } from './memoryGroups.ts';
 import { closeToOthers, storesName } from './permissions.ts';
+import { unprivilegedStart } from './unprivilegedStart.ts';
 
 /** The command line and user with which a command is started. */
 export interface Launch {
@@ -58,7 +59,12 @@ export class Launcher {
   readonly isolation: Isolation;
   /** Tells the operator how to enable jails on this machine. */
   readonly advice: string;
+  /** Why applications run as root of this machine; undefined if they do not. */
+  readonly rootReason: string | undefined;
+  /** Whether jails get a user of their own on the host, instead of the peer's. */
+  #hasJailUsers = process.getuid?.() === 0;
   readonly #users: AppUsers;
+  readonly #perl = findProgram('perl', [], systemFolders.join(delimiter));
   readonly #bwrap = findProgram('bwrap');
   readonly #setpriv = findProgram('setpriv', systemFolders);
   /** The `setpriv` of BusyBox only sets no-new-privileges. */
@@ -70,7 +76,14 @@ export class Launcher {
     const others = readdirSync(data)
       .map((name) => join(data, name))
       .filter((path) => path !== apps && path !== join(data, storesName));
-    const jailError = this.#bwrap === undefined ? undefined : this.#probe('jail', apps, others);
+
+    let jailError = this.#bwrap === undefined ? undefined : this.#probe('jail', apps, others);
+    if (jailError && this.#hasJailUsers) {
+      // Built releases need a jail, so one that runs as root does less harm than none.
+      this.rootReason = `its jails get no user of their own: ${jailError}`;
+      this.#hasJailUsers = false;
+      jailError = this.#probe('jail', apps, others);
+    }
     this.advice = jailAdvice(jailError);
 
     if (jailError === '') this.isolation = 'jail';
@@ -78,10 +91,16 @@ export class Launcher {
     else {
       for (const path of others) closeToOthers(path);
       this.isolation = this.#probe('user', apps, others) === '' ? 'user' : 'none';
+      this.rootReason = this.isolation === 'user' ? undefined : `it has no jails: ${this.advice}`;
     }
   }
 
-  /** Returns the user of an application; undefined if it runs as the user of the peer. */
+  /** Returns the user on the host that runs the processes of an application; undefined: that of the peer. */
+  processUidOf(app: string, isolation: Isolation): number | undefined {
+    return isolation === 'jail' && this.#hasJailUsers ? this.#users.jailUidOf(app) : this.uidOf(app, isolation);
+  }
+
+  /** Returns the user who owns the files of an application on disk; undefined: that of the peer. */
   uidOf(app: string, isolation: Isolation): number | undefined {
     if (isolation === 'container') return containerRoot;
     return isolation === 'user' ? this.#users.uidOf(app) : undefined;
@@ -115,24 +134,15 @@ export class Launcher {
     return { ...launch, words, env };
   }
 
-  #isolate({ app, isolation, places, isNobody, ignoresModes }: LaunchRequest): Launch {
+  #isolate(request: LaunchRequest): Launch {
+    const { app, isolation, places, isNobody } = request;
     if (isolation === 'container') {
       const bwrap = findProgram('bwrap');
       if (bwrap === undefined) throw new Error('the files of containers need: apt install bubblewrap');
       return { words: containerJail(bwrap, places), uid: undefined, isJailed: true };
     }
 
-    if (isolation === 'jail') {
-      // A setuid bwrap grants no capabilities.
-      const isSetuid = (statSync(this.#bwrap!).mode & 0o4000) !== 0;
-      const capabilities = ignoresModes && !isSetuid ? readCapability : [];
-      const words = [
-        this.#bwrap!,
-        ...capabilities,
-        ...jailArguments(places, undefined, isNobody ? nobodyUid : undefined),
-      ];
-      return { words, uid: undefined, isJailed: true };
-    }
+    if (isolation === 'jail') return { words: this.#jailWords(request), uid: undefined, isJailed: true };
 
     const uid = isNobody && isolation === 'user' ? nobodyUid : this.uidOf(app, isolation);
     const mark: Mark = { kind: 'variable', id: randomInt(10 ** 13, 10 ** 14) };
@@ -147,17 +157,35 @@ export class Launcher {
     return { words, uid: undefined, mark: { kind: 'group', id } };
   }
 
+  #jailWords({ app, places, isNobody, ignoresModes }: LaunchRequest): readonly string[] {
+    const bwrap = realpathSync(this.#bwrap!);
+    // A setuid bwrap grants no capabilities.
+    const isSetuid = (statSync(bwrap).mode & 0o4000) !== 0;
+    const capabilities = ignoresModes && !isSetuid ? readCapability : [];
+    const words = [bwrap, ...capabilities, ...jailArguments(places, undefined, isNobody ? nobodyUid : undefined)];
+
+    const uid = this.processUidOf(app, 'jail');
+    if (uid === undefined) return words;
+    if (this.#perl === undefined) throw new Error('perl is missing');
+
+    return [...unprivilegedStart(this.#perl, uid, treesOfJail(bwrap, words)), ...words];
+  }
+
   /** Returns why Node does not start, or can read one of `others`; empty if the isolation works. */
   #probe(isolation: Isolation, apps: string, others: readonly string[]): string {
     // The result lasts, so the probe must also work on a full disk. It makes no folder of its own.
     const place = join(apps, 'run');
+    // Each of these may be on a file system of its own.
+    const folders = [join(apps, 'releases'), join(apps, '..', storesName)].filter(existsSync);
+    const mounts = folders.map((path) => ({ source: path, target: path }));
+
     try {
       const paths = Object.fromEntries(others.map((path, i) => [`OTHER${i}`, path]));
       const checks = Object.keys(paths).map((name) => `[ ! -r "$${name}" ] && `);
       const { words, uid, env } = this.launch({
         app: probeApp,
         isolation,
-        places: { release: place, own: place },
+        places: { release: place, own: place, mounts },
         command: `cd "$PLACE" && ${checks.join('')}"$NODE" -v`,
         env: { ...paths, PLACE: place, NODE: process.execPath },
       });

@@ -1,4 +1,4 @@
-import { closeSync, openSync } from 'node:fs';
+import { chmodSync, closeSync, openSync } from 'node:fs';
 import { type Bytes, encode, failure, type Result, success } from '../../../base/index.ts';
 import type { FileSource } from '../../../hosting/index.ts';
 import { bytesOfHex, type Rendition, segmentMs } from '../../stream/index.ts';
@@ -101,6 +101,9 @@ function unreadable(error: string): Error {
 }
 
 function startOn(file: string, ffmpeg: Ffmpeg, words: readonly string[], outputs: number): FfmpegRun {
+  // ffmpeg opens its descriptors again, as another user. The folder of the file is private.
+  chmodSync(file, 0o644);
+
   const descriptors: number[] = [];
   try {
     while (descriptors.length < 2) descriptors.push(openSync(file, 'r'));
