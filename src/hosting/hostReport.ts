@@ -14,6 +14,7 @@ export function hostReportOf(peer: Pick<HostReport, 'peer' | 'life' | 'isLeaving
     hasRoom,
     instances,
     ...Object.fromEntries(lists.filter(([, list]) => list?.length)),
+    ...(runner.unpacked && { unpacked: runner.unpacked }),
     ...(folders && { folders }),
     ...(cannotMount && { cannotMount }),
     ...(containers && { containers }),

@@ -150,6 +150,7 @@ export type { Endpoint, EndpointInstance } from './endpoints.ts';
 export { Hosting } from './hosting.ts';
 export {
   type AppPlacements,
+  type FailedCheck,
   type Host,
   type HostReport,
   type InstanceMemory,
@@ -220,6 +221,7 @@ export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { PathWatch, type Regression } from './rollout/pathWatch.ts';
 export { migrationIn, regressionOf, textOfRegression } from './rollout/regression.ts';
 export { withRestartOf } from './rollout/restarts.ts';
+export type { InstanceStanding } from './rollout/standing.ts';
 export { type RouteLogin, servicesOpenedBy } from './routeLogins.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
 export { unplaceableWithout } from './scaling/spareRoom.ts';

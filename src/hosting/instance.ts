@@ -14,6 +14,8 @@ export interface Placement {
   readonly instead: string;
   /** Its container has completed, and does not run again, not even after the loss of its peer. */
   readonly isDone?: true;
+  /** How that container has failed; missing after a success. */
+  readonly failure?: string;
 }
 
 /** A run of a command: a job, or the preparation of a release. */
@@ -60,6 +62,9 @@ export const noPlacements: AppPlacements = { next: 1, instances: [], runs: [], j
  */
 export type InstanceState = 'preparing' | 'starting' | 'ready' | 'failing' | 'stopping' | 'ended';
 
+/** Whether an instance that fails its implied check still responds to anything. */
+export type FailedCheck = 'answering' | 'silent';
+
 /** How an instance is kept apart from its peer and from others. */
 export type Isolation = 'container' | 'jail' | 'user' | 'none';
 
@@ -74,8 +79,12 @@ export interface InstanceReport {
   readonly restarts: number;
   /** How long it ran before its last restart. */
   readonly lastRunMs?: number | undefined;
-  /** It is ready, although it refuses its explicit health check. */
+  /** It is ready, although it refuses its explicit health check or fails its implied one. */
   readonly checkWarning?: string;
+  /** It fails its implied check, and gets requests for lack of a better instance. */
+  readonly failedCheck?: FailedCheck;
+  /** Its start has missed a deadline, and continues because it may be working on its data. */
+  readonly isOverdue?: true;
   /** How it last ended, or why it could not start. */
   readonly problem: string;
   readonly isolation: Isolation;
@@ -87,6 +96,11 @@ export interface InstanceReport {
   readonly speaksHttp?: true | undefined;
   /** Missing if it has none. */
   readonly udpPorts?: readonly number[] | undefined;
+}
+
+/** Whether an instance is ready by its own merit. */
+export function isHealthy({ state, failedCheck }: InstanceReport): boolean {
+  return state === 'ready' && failedCheck === undefined;
 }
 
 /** A peer that is alive, with its report and its failure domains. */
@@ -175,6 +189,8 @@ export interface HostReport {
   readonly containers?: ContainerSupport;
   /** The images that it has, by `shortDigest`. */
   readonly images?: readonly string[];
+  /** Those that can start at once. Missing from peers that do not prepare for a rollback. */
+  readonly unpacked?: readonly string[];
   readonly regressions?: readonly Regression[];
   /** The public ports that it cannot open. */
   readonly blockedPorts?: readonly number[];

@@ -187,3 +187,5 @@ export const badGatewayMsMin = 120_000;
 export const regressionConfirmMs = 15_000;
 /** A broken path is forgotten after this time without a failure. */
 export const brokenKeptMs = 86_400_000;
+/** How long a rollback leaves single instances running while their peers unpack or install its target. */
+export const rollbackFilesMsMax = 300_000;

@@ -11,17 +11,28 @@ import {
 } from './app.ts';
 import { postgresLoginScript } from './containers/imageLogin.ts';
 import { type WantedImage, wantedImagesOf } from './containers/imageOrder.ts';
-import { awaitedPortsIn, isStepIn, reasonToWait } from './containers/startOrder.ts';
+import { awaitedPortsIn, isStepIn, mayFailIn, reasonToWait } from './containers/startOrder.ts';
 import { type DataSpec, dataNameOf, dataSpecsOf, partsOfDataName, releasesWithData } from './data/dataOrder.ts';
 import { type Owner, recipientsOf } from './domains/owners.ts';
 import { type Endpoint, endpointsOf } from './endpoints.ts';
-import type { AppPlacements, Host, HostReport, InstanceReport, Run, Traffic } from './instance.ts';
+import {
+  type AppPlacements,
+  type Host,
+  type HostReport,
+  type InstanceReport,
+  isHealthy,
+  type Run,
+  type Traffic,
+} from './instance.ts';
 import { modelOf } from './jobs/runModel.ts';
 import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts';
 import type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 import { runsOnce } from './placement.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
+import { touchesData } from './rollout/regression.ts';
 import { restartsOf } from './rollout/restarts.ts';
+import { rollbackTargetOf } from './rollout/rollbackFiles.ts';
+import { type InstanceStanding, standingOf } from './rollout/standing.ts';
 import { loginsOf, type RouteLogin } from './routeLogins.ts';
 import {
   type Container,
@@ -72,6 +83,12 @@ export interface Assignment {
   readonly hasCopiedData?: true;
   /** Others wait until it has exited with code 0. */
   readonly isStep?: true;
+  /** If it may complete, it is also done after another exit code. */
+  readonly mayFail?: true;
+  /** It keeps data, or uses a service that does. */
+  readonly hasData?: true;
+  /** Only for a placed instance. */
+  readonly standing?: InstanceStanding;
   /** Others rely on its container to listen when it is ready: at one of these ports, or without any at some port. */
   readonly awaitedPorts?: readonly number[] | undefined;
   /** Why it must not start yet. */
@@ -153,6 +170,7 @@ export interface RunnerReport
     | 'cannotMount'
     | 'containers'
     | 'images'
+    | 'unpacked'
     | 'blockedPorts'
     | 'regressions'
     | 'machineMemory'
@@ -207,7 +225,8 @@ export function orderFor(
       if (one.peer !== peer || one.isDone || release === undefined || service === undefined) return [];
 
       const reason = reasonToWait({ app, placed, hosts }, release, service);
-      return [{ ...assignmentOf(app, release, service, one.id), reasonToWait: reason }];
+      const standing = standingOf(one, app, placed, hosts);
+      return [{ ...assignmentOf(app, release, service, one.id), reasonToWait: reason, standing }];
     }),
     ...placed.runs.flatMap((run) => {
       const release = releaseOf(app, run.release);
@@ -223,7 +242,10 @@ export function orderFor(
       .sort()
       .map((name, i) => [name, i]),
   );
-  const standby = apps.flatMap((one) => standbyOf(one, peer, roomy, hosts));
+  const standby = [
+    ...apps.flatMap((one) => rollbackStandbyOf(one, peer)),
+    ...apps.flatMap((one) => standbyOf(one, peer, roomy, hosts)),
+  ];
   const data = apps.flatMap(({ app }) => dataSpecsOf(app).map((spec) => withIdleness(spec, app, hosts)));
   const serving = withoutSleepingInstances(hosts, apps);
   const others = hostsByApp(serving.filter((host) => host.peer !== peer && host.relay !== ''));
@@ -262,7 +284,9 @@ function failingDataOf({ app, placed }: PlacedApp, hosts: readonly Host[]): read
   const services = app.sleep === undefined ? (releaseOf(app, baseOf(app))?.services ?? []) : [];
   const works = ({ name }: StoredService): boolean =>
     placed.instances.some(({ service, isDone }) => service === name && isDone) ||
-    hosts.some(({ instances }) => readyIn(instances, app.name, name).length > 0);
+    hosts.some(({ instances }) =>
+      instances.some((one) => one.app === app.name && one.service === name && isHealthy(one)),
+    );
 
   return services
     .filter((one) => one.keep !== undefined && !works(one))
@@ -321,6 +345,16 @@ function standbyOf(
   return isStandby ? [{ ...assignmentOf(app, release, service, 'standby'), secrets: {} }] : [];
 }
 
+/** The peers with instances install the target of a rollback while those still serve. */
+function rollbackStandbyOf({ app, placed }: PlacedApp, peer: string): readonly Assignment[] {
+  const release = rollbackTargetOf(app);
+  const isHere = ({ name }: StoredService): boolean =>
+    placed.instances.some((one) => one.service === name && one.peer === peer);
+  const service = release?.services.find((one) => kindOf(one) === 'process' && isHere(one));
+
+  return service === undefined ? [] : [{ ...assignmentOf(app, release!, service, 'rollback'), secrets: {} }];
+}
+
 /** A sleeping application wakes where its folder is. */
 function holdsFolderOf({ name }: App, host: Host | undefined): boolean {
   const folders = Object.entries(host?.folders ?? {});
@@ -351,6 +385,8 @@ function assignmentOf(app: App, release: Release, service: StoredService, id: st
     ...containerOf(app, container, service),
     ...(keeper && { keeper }),
     ...(isStepIn(release, service) && { isStep: true }),
+    ...(mayFailIn(release, service) && { mayFail: true }),
+    ...(touchesData(service, release) && { hasData: true }),
     awaitedPorts: awaitedPortsIn(release, service),
     memoryBytes: memoryOf(app, service),
     priority: release.priority,

@@ -4,7 +4,7 @@ import { canRunOn } from './containers/requirements.ts';
 import { isStepIn } from './containers/startOrder.ts';
 import { dataNameOf } from './data/dataOrder.ts';
 import { isCutOffFromVolume, isFencedByVolume, peerOfVolume } from './data/volumePlacement.ts';
-import type { AppPlacements, Host, InstanceReport, Placement } from './instance.ts';
+import { type AppPlacements, type Host, type InstanceReport, isHealthy, type Placement } from './instance.ts';
 import { onceStartMs } from './limits.ts';
 import type { MemoryLedger } from './memory/ledger.ts';
 import { type MemoryNeed, needOf, noNeed } from './memory/need.ts';
@@ -12,6 +12,7 @@ import type { Move } from './memory/relief.ts';
 import type { PlacedApp } from './order.ts';
 import type { Suspicion } from './quarantine/diagnosis.ts';
 import { restartsOf } from './rollout/restarts.ts';
+import { isPreparingRollback } from './rollout/rollbackFiles.ts';
 import { isWorker, keeperOf, kindOf, type StoredService } from './service/index.ts';
 
 /** The input of a decision about an application. */
@@ -147,7 +148,15 @@ class PlacementPlan {
     this.#instances.push(...instances);
   }
 
-  isReady = ({ id, peer }: Placement): boolean => this.#reportOf(id, peer)?.state === 'ready';
+  isReady = ({ id, peer }: Placement): boolean => {
+    const report = this.#reportOf(id, peer);
+    return report !== undefined && isHealthy(report);
+  };
+
+  /** Whether it gets requests, if only for lack of a better instance. */
+  isRouted = ({ id, peer }: Placement): boolean => this.#reportOf(id, peer)?.state === 'ready';
+
+  problemOf = ({ id, peer }: Placement): string => this.#reportOf(id, peer)?.problem ?? '';
 
   isListening = ({ id, peer }: Placement): boolean => Boolean(this.#reportOf(id, peer)?.ports?.length);
 
@@ -319,10 +328,10 @@ function placeService(part: Part, placed: readonly Placement[], plan: PlacementP
   const moving = all.filter(({ instead, id }) => !replaced.has(id) && all.some((one) => one.id === instead));
   const settled = all.filter((one) => !moving.includes(one) && !replaced.has(one.id));
   const current = fewest(settled, part.wanted, part, plan);
-  const ready = current.filter(plan.isReady).length;
+  const ready = current.filter(plan.isRouted).length;
 
   // An outdated instance that is not ready is of no use, except a container whose neighbours are being replaced.
-  const mayServe = (one: Placement): boolean => plan.isReady(one) || plan.isListening(one);
+  const mayServe = (one: Placement): boolean => plan.isRouted(one) || plan.isListening(one);
   const old = fewest(
     alive.filter((one) => !isCurrent(one) && mayServe(one)),
     part.wanted - ready,
@@ -371,7 +380,8 @@ function balance(part: Part, current: readonly Placement[], plan: PlacementPlan)
 /** The instance ends before its successor starts. One on a lost peer may still run there for some time. */
 function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
   const { hosts, goneMs, app } = plan.snapshot;
-  const stays = ({ peer, release, restarts, isDone }: Placement): boolean => {
+  const stays = (placement: Placement): boolean => {
+    const { peer, release, restarts, isDone } = placement;
     if (isDone) return release === part.release && restarts === restartsOf(app, part.name);
 
     const host = hosts.find((one) => one.peer === peer);
@@ -379,6 +389,7 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan
     if (host.isLeaving || peer !== (plan.pinOf(part) ?? peer)) return false;
     if (isCutOffFromVolume(plan.snapshot, part.service, host)) return false;
     if (host.isQuarantined && !part.isStep && plan.canEvacuate(part, [])) return false;
+    if (isPreparingRollback(plan.snapshot) && plan.isRouted(placement)) return true;
 
     return isSameIn(app, part.name, release, part.release) && restarts === restartsOf(app, part.name);
   };
@@ -401,7 +412,9 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan
 /** An unchanged container passes to the next release, and one that has ended is done. */
 function updated(placement: Placement, { name, release, service }: Part, plan: PlacementPlan): Placement {
   if (service === undefined || kindOf(service) !== 'container' || placement.isDone) return placement;
-  if (plan.hasEnded(placement)) return { ...placement, isDone: true };
+
+  const failure = plan.problemOf(placement);
+  if (plan.hasEnded(placement)) return { ...placement, isDone: true, ...(failure !== '' && { failure }) };
 
   const isPassedOn = placement.release !== release && isSameIn(plan.snapshot.app, name, placement.release, release);
   return isPassedOn ? { ...placement, release } : placement;

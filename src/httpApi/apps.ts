@@ -73,6 +73,8 @@ export interface AppReport {
     readonly isDefaultForRuns?: boolean;
     /** Its container has completed. */
     readonly isDone?: boolean;
+    /** How that container has failed, with `restart: "no"`. */
+    readonly failure?: string | undefined;
     /** The ports that lead to it, for TCP unless they name a protocol, and the peers that cannot open each. */
     readonly publicPorts?: readonly {
       readonly port: number;
@@ -124,8 +126,12 @@ export interface AppReport {
     readonly restarts: number;
     /** How long it ran before its last restart. */
     readonly lastRunMs?: number | undefined;
-    /** It is ready, although it refuses its explicit health check. */
+    /** It is ready, although it refuses its explicit health check or fails its implied one. */
     readonly checkWarning?: string;
+    /** It fails its implied check, and gets requests for lack of a better instance. `silent`: it answers none. */
+    readonly failedCheck?: 'answering' | 'silent';
+    /** Its start has missed a deadline, and continues because it may be working on its data. */
+    readonly isOverdue?: true;
     /** How it last ended, or why it does not start. */
     readonly problem: string;
     /** `jail`: it sees only its own files. `user`: files of the peer are closed to it. `none`: nothing keeps it apart. */

@@ -1,4 +1,4 @@
-/** An instance that was ready and has not responded at all for this time is restarted. */
+/** An instance that was ready and has not responded to its explicit check for this time is restarted. */
 export const hungMsMax = 60_000;
 /** The first and the longest delay before a restart. The delay doubles with each failure. */
 export const restartFirstMs = 1_000;

@@ -78,6 +78,7 @@ function scheduleReport(): void {
       ...report,
       containers: containerSupport(),
       images: images.store.digests.map(shortDigest),
+      unpacked: images.unpacked.map(shortDigest),
       blockedPorts: publicPorts.blocked,
       traffic: [...report.traffic, ...ingress.outcomes.refused],
       refusals: ingress.overload.refusals.counts,

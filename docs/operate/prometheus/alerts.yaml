@@ -392,7 +392,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: a running instance answers its explicit check with a 4xx that would fail a new release. It keeps its requests."
+          summary: "{{ $labels.subject }}: a running instance answers its explicit check with a 4xx that would fail a new release, or fails its implied check while no other instance passes. It keeps its requests."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}, or correct the path of its check.
       - alert: SelfmanPortBlocked
         expr: max by (job, subject, app) (selfman_condition{kind="port"} or (ALERTS{alertname="SelfmanPortBlocked", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
@@ -432,7 +432,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: the last run of a job has failed or was lost with its peer, or it has not ended although the next one was due."
+          summary: "{{ $labels.subject }}: the last run of a job has failed or was lost with its peer, or it has not ended although the next one was due; or a one-off container has failed."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}.
       - alert: SelfmanComponentFailing
         expr: max by (job, subject, app) (selfman_condition{kind="component"} or (ALERTS{alertname="SelfmanComponentFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))

@@ -185,7 +185,7 @@ export const appRows: readonly Row[] = [
     id: 'check/APP.NAME',
     severity: 'warning',
     alert: { name: 'CheckRefused', afterMs: 20 * secondMs },
-    when: 'a running instance answers its explicit `check` with a 4xx that would fail a new release. It keeps its requests',
+    when: 'a running instance answers its explicit `check` with a 4xx that would fail a new release, or fails its [implied check](apps.md#implied-checks) while no other instance passes. It keeps its requests',
     nextStep: 'See `selfman logs APP.NAME`, or correct the path of its `check`.',
     source: 'apps',
     *find(apps) {
@@ -265,7 +265,7 @@ export const appRows: readonly Row[] = [
     id: 'job/APP.NAME',
     severity: 'warning',
     alert: { name: 'JobFailed', afterMs: 0 },
-    when: 'the last run of a job has failed or was lost with its peer, or it has not ended although the next one was due',
+    when: 'the last run of a job has failed or was lost with its peer, or it has not ended although the next one was due; or a one-off container has failed',
     nextStep: readLog,
     source: 'apps',
     *find(apps) {
@@ -277,6 +277,11 @@ export const appRows: readonly Row[] = [
           const success = job.succeededAtMs === undefined ? 'none' : timeOf(job.succeededAtMs);
           yield { app, name: job.name, cause: `The job ${app}.${job.name} ${trouble}. Last success: ${success}` };
         }
+
+      for (const { name: app, services } of running(apps))
+        for (const { name, failure } of services)
+          if (failure !== undefined)
+            yield { app, name, cause: `The container ${app}.${name} failed, and is not restarted: ${failure}` };
     },
   }),
   row({
@@ -306,9 +311,13 @@ export function* liveServices(apps: readonly AppReport[]) {
   for (const app of running(apps).filter(({ release, sleep }) => release > 0 && sleep === undefined))
     for (const { name, wanted, shortage, lackingBytes } of app.services.filter((service) => service.wanted > 0)) {
       const instances = app.instances.filter(({ service }) => service === name);
-      const ready = instances.filter(({ state }) => state === 'ready').length;
+      const ready = instances.filter(isServing).length;
       yield { app: app.name, name, wanted, instances, ready, shortage, lackingBytes };
     }
+}
+
+function isServing({ state, failedCheck }: AppReport['instances'][number]): boolean {
+  return state === 'ready' && failedCheck !== 'silent';
 }
 
 function isCrashing(
@@ -321,11 +330,13 @@ function isCrashing(
 }
 
 function obstacleOf(instances: AppReport['instances']): string {
-  const unready = instances.filter(({ state }) => state !== 'ready');
+  const unready = instances.filter((one) => !isServing(one));
   const telling = unready.find(({ problem }) => problem !== '') ?? unready[0];
   if (telling === undefined) return 'no peer has started another one';
 
-  const { id, peer, state, problem } = telling;
+  const { id, peer, state, problem, isOverdue } = telling;
+  if (isOverdue) return `${id} on ${peer} still starts, and may be working on its data: ${problem}`;
+
   return problem === '' ? `${id} is ${state} on ${peer}` : `${id} on ${peer}: ${problem}`;
 }
 

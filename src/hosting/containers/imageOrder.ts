@@ -82,7 +82,12 @@ function dutyOf({ app, release, service }: ImageUse, self: string, hosts: readon
     ({ peer, folders }) => peer === self && folders?.[dataNameOf(app.name, keeperOf(service))],
   );
 
+  const runsHere = able.some(
+    ({ peer, instances }) =>
+      peer === self && instances.some((one) => one.app === app.name && one.service === service.name),
+  );
+
   const isCurrent = release.number === app.live || release.number === app.rollout?.to;
-  if (isCurrent && (hasCopy || hasVolumes)) return 'unpack';
+  if (isCurrent && (hasCopy || hasVolumes || (runsHere && release.number !== app.live))) return 'unpack';
   return hasCopy && release.wasLive ? 'fetch' : 'keep';
 }

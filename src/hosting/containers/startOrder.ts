@@ -1,5 +1,5 @@
 import { type App, isSameIn, type Release } from '../app.ts';
-import type { AppPlacements, Host, InstanceReport } from '../instance.ts';
+import { type AppPlacements, type Host, type InstanceReport, isHealthy } from '../instance.ts';
 import { hasInstances, type StartCondition, type StoredService } from '../service/index.ts';
 
 interface Situation {
@@ -20,6 +20,18 @@ export function reasonToWait(situation: Situation, release: Release, { container
 export function isStepIn({ services }: Pick<Release, 'services'>, { name }: StoredService): boolean {
   const conditions = services.flatMap(({ container }) => container?.waitsFor ?? []);
   return conditions.some(({ service, until }) => service === name && until === 'completed');
+}
+
+/** Whether a release does without a container that fails: its file forbids a restart, and nothing relies on it. */
+export function mayFailIn(release: Release, service: StoredService): boolean {
+  const conditions = release.services.flatMap(({ container }) => container?.waitsFor ?? []);
+  const isServer =
+    Boolean(service.container?.image?.ports.length) &&
+    (service.container?.command?.[0]?.startsWith('-') ?? true) &&
+    !service.container?.entrypoint;
+  const isAwaited = conditions.some((one) => one.service === service.name);
+
+  return service.hasNoRestart === true && !isServer && !isAwaited && !service.publicPorts?.length;
 }
 
 /** Returns the published ports of a container; undefined if it has none, and no service waits until it is healthy. */
@@ -49,11 +61,15 @@ function isMet({ service, until }: StartCondition, release: Release, { app, plac
 
     const reports = hosts.find((host) => host.peer === peer)?.instances;
     const report = reports?.find((one) => one.app === app.name && one.id === id);
-    return report !== undefined && (report.state === 'ready' || (until === 'started' && hasStarted(awaited, report)));
+    return report !== undefined && (isHealthy(report) || (until === 'started' && hasStarted(awaited, report)));
   });
 }
 
 /** Many files count on a server that listens a moment after its start, so that is awaited too. */
 function hasStarted({ container }: StoredService, { state, ports = [], restarts }: InstanceReport): boolean {
-  return restarts > 0 || (state === 'starting' && (ports.length > 0 || container?.image?.ports.length === 0));
+  return (
+    restarts > 0 ||
+    state === 'ready' ||
+    (state === 'starting' && (ports.length > 0 || container?.image?.ports.length === 0))
+  );
 }

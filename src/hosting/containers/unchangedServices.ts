@@ -24,9 +24,14 @@ export function withUnchanged(
       return a === b || (!!a && !!b && isSameSecret(a, b));
     });
 
-    const isSame = hasSameSecrets && JSON.stringify(settings) === JSON.stringify(service);
+    const isSame = hasSameSecrets && textOf(settings) === textOf(service);
     return isSame ? { ...service, unchangedSince } : service;
   });
+}
+
+/** The rule for restarts changes without one. */
+function textOf(service: StoredService): string {
+  return JSON.stringify({ ...service, hasNoRestart: undefined });
 }
 
 /** Requests are counted by release, and a step such as a migration runs again for each. */

@@ -166,6 +166,7 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
       container,
       // Only a Compose file gives these three.
       replacement: replacementSchema.optional(),
+      hasNoRestart: z.literal(true).optional(),
       mayBeDatabase: z.literal(true).optional(),
       aliases: z.array(hostNameSchema).max(entriesMax).optional(),
     },
@@ -338,7 +339,7 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     stored: { startMs: z.number().min(0).max(startMsMost).optional() },
     example: '10m',
     default: `${startTime.print(startMsDefault)}; ${startTime.print(keeperStartMsDefault)} for the next release of a process with \`keep\``,
-    help: `The time for an instance to become ready: ${startTime.allowed}.`,
+    help: `The time for an instance to become ready: ${startTime.allowed}. Without it, [a slow start](apps.md#slow-starts) may get more.`,
   },
   isolation: {
     kinds: ['process', 'static', 'postgres'],

@@ -42,7 +42,7 @@ function codeIn({ image, entrypoint, command, mounts }: Container): string {
 }
 
 /** A container reaches all others without naming them. The volume of a public one, such as a proxy, is its own. */
-function touchesData(service: StoredService, { services }: Release): boolean {
+export function touchesData(service: StoredService, { services }: Release): boolean {
   const isUsed = (other: StoredService): boolean =>
     other === service || service.uses.includes(other.name) || (kindOf(service) === 'container' && !isPublic(other));
 

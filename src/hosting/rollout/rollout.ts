@@ -117,6 +117,11 @@ function startFault(snapshot: AppSnapshot, release: Release): string | undefined
   if (room !== undefined) return room;
 
   const instances = instancesOf(snapshot, release);
+
+  // SLOW-2: a rollback would stop it in the middle of its work, and the others may only be missing it.
+  const keepers = release.services.filter(({ keep }) => keep !== undefined).map(({ name }) => name);
+  if (instances.some(({ service, isOverdue }) => isOverdue && keepers.includes(service))) return undefined;
+
   const failing = instances.find((one) => hasFailedToStart(one, instances));
   return failing && `${failing.id} on peer ${failing.peer} does not start: ${failing.problem}`;
 }
@@ -156,7 +161,9 @@ function capacityFault(snapshot: AppSnapshot, { services, number }: Release): st
 }
 
 function readyOf(snapshot: AppSnapshot, release: Release, service: string): number {
-  const ready = instancesOf(snapshot, release).filter(({ state }) => state === 'ready');
+  const ready = instancesOf(snapshot, release).filter(
+    ({ state, failedCheck }) => state === 'ready' && failedCheck !== 'silent',
+  );
   const done = snapshot.placed.instances.filter((one) => one.isDone && one.release === release.number);
   return [...ready, ...done].filter((one) => one.service === service).length;
 }

@@ -61,6 +61,8 @@ export interface StoredService extends RequestLimits {
   readonly check: string;
   /** The file names `check`, so a status from 400 on fails a new release. */
   readonly isCheckExplicit?: true | undefined;
+  /** Its Compose file says `restart: "no"`. */
+  readonly hasNoRestart?: true | undefined;
   /** Services whose addresses it gets. */
   readonly uses: readonly string[];
   readonly environment: Readonly<Record<string, string>>;

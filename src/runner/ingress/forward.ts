@@ -136,6 +136,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (status < 200) return sendInterim(this.#response, status, withoutConnection(upstream));
 
     this.#hasResponse = true;
+    if (this.#tracker !== undefined) this.#tracker.answered++;
     this.#onResponse?.(status >= 500);
     this.#observer?.guard?.onResponse(upstream);
     if (this.#trace?.peer !== undefined) this.#trace.instance = upstream[instanceHeader]?.toString();

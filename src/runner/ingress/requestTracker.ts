@@ -12,6 +12,8 @@ export class RequestTracker {
   #lastMs = 0;
   /** The number of requests without a complete response. */
   inFlight = 0;
+  /** The number of responses that have begun, with any status. */
+  answered = 0;
   /** The time that these get in `drain`. */
   patienceMs = drainMsMax;
   /** The moving average of the time until a response begins. */
@@ -37,6 +39,11 @@ export class RequestTracker {
       this.#latencies[bucket]!++;
       if (wasIdle) this.#idleLatencies[bucket]!++;
     };
+  }
+
+  /** Grows with each request that waits for its response, or has failed. */
+  get unserved(): number {
+    return this.#requests - this.answered + this.#failures;
   }
 
   end(): void {

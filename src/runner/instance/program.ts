@@ -3,7 +3,13 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from 'undici';
-import { type InstanceMemory, type InstanceReport, type InstanceState, startMsDefault } from '../../hosting/index.ts';
+import {
+  type FailedCheck,
+  type InstanceMemory,
+  type InstanceReport,
+  type InstanceState,
+  startMsDefault,
+} from '../../hosting/index.ts';
 import { cutOffStopMs } from '../drivers/index.ts';
 import {
   affinityKeyOf,
@@ -27,7 +33,14 @@ import {
   type Process,
   type ProcessGroup,
 } from '../machine/index.ts';
-import type { InstanceTask, StorageClaim, Workload, WorkloadEntry } from '../workload/index.ts';
+import {
+  type CheckHost,
+  type InstanceTask,
+  type StorageClaim,
+  type Workload,
+  type WorkloadEntry,
+  workOf,
+} from '../workload/index.ts';
 import { Instance } from './instance.ts';
 import type { Workloads } from './workloads.ts';
 
@@ -58,6 +71,13 @@ export class Program extends Instance<InstanceTask> implements Backend {
   /** The reason why the runner stopped its processes; empty if it did not. */
   #endedFor = '';
   #wasReady = false;
+  #standing = this.task.standing;
+  /** The starts that have missed a deadline since it was last ready. */
+  #lateStarts = 0;
+  /** The state of the current start, for its checks and from them. */
+  #outputMs = Number.NEGATIVE_INFINITY;
+  #isOverdue = false;
+  #failedCheck: FailedCheck | undefined;
   /** Its processes were stopped for the sake of its folder, which is no failure. */
   #isEvicted = false;
 
@@ -71,6 +91,11 @@ export class Program extends Instance<InstanceTask> implements Backend {
     this.#folder = folder;
     this.#log = workloads.machine.logIn(folder);
     void this.#supervise();
+  }
+
+  override follow(task: InstanceTask): void {
+    super.follow(task);
+    this.#standing = task.standing;
   }
 
   get isEnding(): boolean {
@@ -93,6 +118,8 @@ export class Program extends Instance<InstanceTask> implements Backend {
     return {
       ...super.report,
       ...warning,
+      ...(this.isReady && this.#failedCheck && { failedCheck: this.#failedCheck }),
+      ...(this.state === 'starting' && this.#isOverdue && { isOverdue: true }),
       ...(ports && { ports }),
       ...(portWarning && { portWarning }),
       ...(speaksHttp && { speaksHttp }),
@@ -268,6 +295,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
       if (this.isStopping) return '';
 
       const print = (chunk: Buffer): void => {
+        this.#outputMs = performance.now();
         this.#errorTail.append(chunk);
         this.#log.write(chunk);
       };
@@ -281,6 +309,9 @@ export class Program extends Instance<InstanceTask> implements Backend {
 
   async #watch(workload: Workload, group: ProcessGroup): Promise<string> {
     this.#endedFor = '';
+    this.#outputMs = Number.NEGATIVE_INFINITY;
+    this.#isOverdue = false;
+    this.#failedCheck = undefined;
     this.#workload = workload;
     this.#group = group;
     this.#pool = newPool('127.0.0.1', {
@@ -298,7 +329,8 @@ export class Program extends Instance<InstanceTask> implements Backend {
     if (this.isStopping) return '';
 
     const problem = this.#endedFor || (workload.fault ?? failure);
-    const isComplete = hasSucceeded && workload.mayComplete && workload.fault === undefined && !this.#isEvicted;
+    const isFinal = hasSucceeded || (group.hasEnded && this.task.mayFail === true);
+    const isComplete = isFinal && workload.mayComplete && workload.fault === undefined && !this.#isEvicted;
     if (!this.#isEvicted && !isComplete) this.#update('failing', problem);
 
     await group.end(this.task.stopMs);
@@ -306,7 +338,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
     this.#cpuMs = 0;
     void this.#pool.destroy();
 
-    if (isComplete) this.#onComplete();
+    if (isComplete) this.#onComplete(hasSucceeded ? '' : problem);
     return problem;
   }
 
@@ -314,10 +346,13 @@ export class Program extends Instance<InstanceTask> implements Backend {
     await Promise.all([...this.#entered].map((group) => group.kill()));
   }
 
-  #onComplete(): void {
+  /** `failure`: empty after a success. */
+  #onComplete(failure: string): void {
     this.#ending = '';
-    this.#log.note('The container has completed.');
-    this.#update('ended', '');
+    this.#log.note(
+      failure === '' ? 'The container has completed.' : `The container has failed, and is not restarted: ${failure}`,
+    );
+    this.#update('ended', failure);
   }
 
   #onEvict(): void {
@@ -327,23 +362,61 @@ export class Program extends Instance<InstanceTask> implements Backend {
   }
 
   /** Resolves with the reason when the program exits or fails its health checks. */
-  #failureOf(workload: Workload, group: ProcessGroup): Promise<string> {
-    const { app, check: path, protocol, checkRules, startMs = startMsDefault, firstStartMs = startMs } = this.task;
-    const startMsMax = this.#wasReady ? startMs : firstStartMs;
+  async #failureOf(workload: Workload, group: ProcessGroup): Promise<string> {
+    const { app, check: path, protocol, checkRules, firstStartMs = startMsDefault } = this.task;
+    const startMsMax = this.#wasReady ? startMsDefault : firstStartMs;
 
     // The task dates from the first start, and its release may be live by now.
     const rules = checkRules && this.#wasReady ? { ...checkRules, isStrict: false } : checkRules;
 
+    let phase: 'starting' | 'started' | 'over' = 'starting';
+    const isCurrent = (): boolean => phase !== 'over' && !this.isStopping && !this.#isEvicted;
+    const host = this.#checkHostFor(group, isCurrent);
+
     const onResult = (isReady: boolean, problem: string): void => {
-      if (this.isStopping || this.#isEvicted) return;
-      this.#wasReady ||= isReady;
+      if (!isCurrent()) return;
+
+      if (isReady) {
+        phase = 'started';
+        this.#wasReady = true;
+        this.#isOverdue = false;
+        this.#lateStarts = 0;
+      }
       this.#update(isReady ? 'ready' : 'starting', problem);
     };
-    return Promise.race([
+
+    const failure = await Promise.race([
       group.ended.then(({ text }) => this.#errorTail.explain(text)),
       workload
-        .runChecks({ app, path, protocol, rules, group, startMsMax, hungMsMax }, onResult)
+        .runChecks({ app, path, protocol, rules, group, host, startMsMax, hungMsMax }, onResult)
         .catch((error: Error) => error.message),
     ]);
+
+    if (phase === 'starting' && !group.hasEnded) this.#lateStarts++;
+    phase = 'over';
+    return failure;
+  }
+
+  /** `isCurrent`: whether the results of this start still count. */
+  #checkHostFor(group: ProcessGroup, isCurrent: () => boolean): CheckHost {
+    return {
+      hasData: this.task.hasData === true,
+      startTimeoutMs: this.task.startMs,
+      lateStarts: this.#lateStarts,
+      traffic: this.tracker,
+      standing: () => this.#standing ?? { isLive: false, hasHealthySibling: false },
+      activity: () => ({ ...workOf(group), outputMs: this.#outputMs }),
+      onImpliedCheck: (failure) => {
+        this.#failedCheck = failure;
+      },
+      onOverdue: (problem) => {
+        if (!isCurrent()) return;
+        if (!this.#isOverdue)
+          this.#log.note('The start is late. It gets more time, because it may be working on its data.');
+
+        this.#isOverdue = true;
+        this.#update('starting', problem);
+      },
+    };
   }
 }

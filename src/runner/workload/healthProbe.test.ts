@@ -49,3 +49,19 @@ test.each([true, false])('a later error under the domain counts only at an expli
   statuses.named = 500;
   expect((await probe.check()).isReady).toBe(!isExplicit);
 });
+
+test('an implied check keeps its session, and tries another path if its own gets no response', async () => {
+  const cookies: unknown[] = [];
+  const server = createServer(({ url, headers }, response) => {
+    if (url === '/' && cookies.push(headers.cookie) > 3) response.destroy();
+    else response.setHeader('set-cookie', ['session=7; HttpOnly', `large=${'x'.repeat(2_000)}`]).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+
+  const probe = new HealthProbe({ app: 'shop', path: '/', port: (server.address() as AddressInfo).port });
+  for (let i = 0; i < 3; i++) await probe.check();
+
+  expect(cookies.at(-1)).toBe('session=7');
+  expect([(await probe.check()).isReady, await probe.isAnswering()]).toEqual([false, true]);
+});

@@ -3,7 +3,8 @@ import type { Socket } from 'node:net';
 import type { CheckRules } from '../../hosting/index.ts';
 import { responseHeaderBytesMax } from '../links/index.ts';
 import { connectTo, loopbackHosts } from '../machine/index.ts';
-import { healthCheckMsMax } from './limits.ts';
+import { CookieJar } from './cookieJar.ts';
+import { healthCheckMsMax, impliedCheckMsMax, impliedCheckMsMin } from './limits.ts';
 
 export interface ProbeTarget {
   readonly app: string;
@@ -32,6 +33,8 @@ export const loopDetected = 508;
 const guardStatuses = [401, 429];
 /** Frameworks refuse an unknown host name with these. */
 const unknownHostStatuses = [400, 403, 421];
+/** Most programs answer this without their database, if only with 404. */
+const cheapPath = '/robots.txt';
 const lenientRules: CheckRules = { domains: [], isExplicit: false, isStrict: false };
 
 /** Sends the health checks of one process, under the host name that it accepts. */
@@ -44,6 +47,9 @@ export class HealthProbe {
   #name: string | undefined;
   /** Whether a check that fails under the name is repeated under the address. */
   #canFallBack = false;
+  readonly #cookies = new CookieJar();
+  #timeoutMs = healthCheckMsMax;
+  #lastStatus = noResponse;
 
   constructor(target: ProbeTarget) {
     this.#target = target;
@@ -56,9 +62,22 @@ export class HealthProbe {
   }
 
   async check(): Promise<ProbeResult> {
+    const beganMs = performance.now();
     const result = await (this.#hasPassed ? this.#checkRunning() : this.#checkStarting());
     this.#hasPassed ||= result.isReady;
+    this.#lastStatus = result.status;
+
+    // A starting server may lose a request, so its first ones are given up soon.
+    const leastMs = this.#hasPassed ? impliedCheckMsMin : healthCheckMsMax;
+    const grownMs = Math.max(leastMs, 2 * (performance.now() - beganMs));
+    if (!this.#rules.isExplicit) this.#timeoutMs = Math.min(grownMs, impliedCheckMsMax);
+
     return result;
+  }
+
+  /** Whether the last check got any response, or another path gets one now. */
+  async isAnswering(): Promise<boolean> {
+    return this.#lastStatus !== noResponse || (await this.#statusUnder(this.#name, cheapPath)) !== noResponse;
   }
 
   /** Whether this status would have failed a new release. */
@@ -113,9 +132,12 @@ export class HealthProbe {
   }
 
   /** Returns the status from the first loopback address that responds. */
-  async #statusUnder(name: string | undefined): Promise<number> {
+  async #statusUnder(name: string | undefined, path = this.#target.path): Promise<number> {
+    const cookies = this.#hasPassed && !this.#rules.isExplicit ? this.#cookies : undefined;
+    const visit = { name, cookies, timeoutMs: this.#timeoutMs };
+
     for (const host of this.#hosts) {
-      const status = await statusOf(host, this.#target, name);
+      const status = await statusOf(host, { ...this.#target, path }, visit);
       if (status === noResponse) continue;
 
       this.#hosts = [host];
@@ -133,7 +155,13 @@ export function resultOf(status: number): ProbeResult {
   return { status, isReady: status !== noResponse && status < 500 };
 }
 
-async function statusOf(host: string, target: ProbeTarget, name: string | undefined): Promise<number> {
+interface Visit {
+  readonly name: string | undefined;
+  readonly cookies: CookieJar | undefined;
+  readonly timeoutMs: number;
+}
+
+async function statusOf(host: string, target: ProbeTarget, { name, cookies, timeoutMs }: Visit): Promise<number> {
   const { port, path, protocol, connect = () => connectTo(host, port) } = target;
   const socket = await connect();
   if (socket === undefined) return noResponse;
@@ -148,10 +176,12 @@ async function statusOf(host: string, target: ProbeTarget, name: string | undefi
       'user-agent': 'selfman-health-check',
       'x-forwarded-proto': 'https',
       ...(name !== undefined && { host: name }),
+      ...(cookies?.header && { cookie: cookies.header }),
     };
     const limits = { maxHeaderSize: responseHeaderBytesMax };
     const request = get({ host, port, path, headers, ...limits, createConnection: () => socket }, (response) => {
       response.destroy();
+      cookies?.store(response.headers['set-cookie']);
 
       if (target.refusesLoop && name !== undefined && leadsBackTo(`https://${name}${path}`, response))
         return resolve(loopDetected);
@@ -160,7 +190,7 @@ async function statusOf(host: string, target: ProbeTarget, name: string | undefi
       resolve(isInMaintenance && target.allowsMaintenance?.() ? 200 : (response.statusCode ?? 500));
     });
 
-    request.setTimeout(healthCheckMsMax, () => request.destroy());
+    request.setTimeout(timeoutMs, () => request.destroy());
     request.on('error', () => resolve(noResponse));
   });
 }

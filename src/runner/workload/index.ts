@@ -1,5 +1,7 @@
 /** Tasks, the interfaces of drivers and storage, variables and health checks. */
 
+export { workOf } from './activity.ts';
+export type { CheckHost } from './checkHost.ts';
 export {
   addressesOf,
   baseEnvironment,
@@ -12,7 +14,9 @@ export {
 } from './environment.ts';
 export { type CheckRequest, type OnCheck, runHealthChecks } from './healthCheck.ts';
 export { HealthProbe, loopDetected, noResponse } from './healthProbe.ts';
-export { failuresMax, healthCheckMs, startupCheckMs, workerMs } from './limits.ts';
+export { type ImpliedCheck, ImpliedWatch } from './impliedCheck.ts';
+export { calmCheckMs, failuresMax, healthCheckMs, startupCheckMs, workerMs } from './limits.ts';
+export { StartDeadline, type Symptom, symptomOf } from './startDeadline.ts';
 export type { ExecuteOptions, Storage, StorageClaim, VolumeUser } from './storage.ts';
 export {
   type BuildTask,

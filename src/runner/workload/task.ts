@@ -33,8 +33,8 @@ export interface StorageRequest extends Pick<Assignment, 'keepList'> {
 /** An instance of a service. It has health checks, and is restarted. */
 export interface InstanceTask
   extends RunnableTask,
-    Pick<Assignment, 'service' | 'path' | 'protocol' | 'isOnce' | 'isStep' | 'reasonToWait'>,
-    Pick<Assignment, 'check' | 'checkRules' | 'startMs' | 'firstStartMs' | 'awaitedPorts'> {
+    Pick<Assignment, 'service' | 'path' | 'protocol' | 'isOnce' | 'isStep' | 'reasonToWait' | 'mayFail'>,
+    Pick<Assignment, 'check' | 'checkRules' | 'startMs' | 'firstStartMs' | 'awaitedPorts' | 'hasData' | 'standing'> {
   readonly kind: 'instance';
 }
 

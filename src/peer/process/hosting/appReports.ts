@@ -92,14 +92,14 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
         const own = data.find(
           (one) => one.app === name && one.service === keeperOf(service) && one.kind === dataKindOf(service),
         );
-        const isDone = placed.instances.some((one) => one.service === service.name && one.isDone);
+        const done = placed.instances.find((one) => one.service === service.name && one.isDone);
         return {
           ...serviceReport(app, service, figures),
           ...containerReport(release!, service, hosts),
           ...memoryReport(name, service, hosts),
           ...roomReport({ app, placed }, service),
           ...((service.keep !== undefined || isStepIn(release!, service)) && { hasOneInstance: true }),
-          ...(isDone && { isDone, wanted: 0 }),
+          ...(done && { isDone: true, wanted: 0, failure: done.failure }),
           ...(own && { data: own }),
         };
       }),

@@ -3,13 +3,19 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Container, ContainerCheck } from '../../../hosting/index.ts';
 import {
   type CheckRequest,
+  calmCheckMs,
   failuresMax,
   HealthProbe,
   healthCheckMs,
+  type ImpliedCheck,
+  ImpliedWatch,
   loopDetected,
   noResponse,
   type OnCheck,
+  StartDeadline,
+  type Symptom,
   startupCheckMs,
+  symptomOf,
   workerMs,
 } from '../../workload/index.ts';
 import type { ImageConfig } from './images/manifest.ts';
@@ -32,8 +38,6 @@ export interface CheckedContainer {
   readonly servesRequests: boolean;
   /** See `Assignment`. */
   readonly awaitedPorts: readonly number[] | undefined;
-  /** The file sets `start_timeout`. */
-  readonly hasStartTimeout: boolean;
   /** Returns the ports on which it listens. Unless `isUrgent`, they may be some seconds old. */
   readPorts(isUrgent?: boolean): Promise<readonly number[]>;
   connect(): Promise<Socket | undefined>;
@@ -43,15 +47,27 @@ export interface CheckedContainer {
   test(words: readonly string[], timeoutMs: number): Promise<string | undefined>;
 }
 
-interface Probe {
-  /** Returns why the container does not work; undefined if it does. */
-  run(): Promise<string | undefined>;
+interface Probe extends ImpliedCheck {
+  /** Who wrote the check. */
+  readonly origin: 'file' | 'image' | 'default';
+  /** Returns how the last run has failed. */
+  symptom(): Promise<Symptom>;
   readonly startingMs: number;
-  readonly intervalMs: number;
-  readonly retries: number;
   /** For how long it may fail at the start. */
   readonly patienceMs: number;
 }
+
+/** `admitted`: it gets requests although it fails its implied check. */
+type StartOutcome =
+  | { readonly kind: 'passed' | 'ended'; readonly problem?: undefined }
+  | { readonly kind: 'admitted' | 'failed'; readonly problem: string };
+
+/** What shells and runc say of a program that is missing. Many checks end in `|| exit 1`, which hides the code. */
+const cannotRun =
+  /exit code 12[67]\b|: (command )?not found$|executable file not found|exec\b.*(no such file|permission denied)/;
+
+const timeoutAdvice = 'If it needs longer, set start_timeout';
+const imageCheckAdvice = `${timeoutAdvice}. If the check of its image is wrong, set check, or in a Compose file healthcheck: { disable: true }`;
 
 /** RabbitMQ opens these long before its own. */
 const erlangPorts = [4369, 25_672];
@@ -62,13 +78,23 @@ export async function runContainerChecks(
   request: CheckRequest,
   onResult: OnCheck,
 ): Promise<string> {
-  const { group } = request;
+  const { group, host } = request;
   const probe = probeFor(container, request);
   await awaitPorts(container, probe, request, onResult);
 
-  const problem = await startProblem(container, probe, request, onResult);
-  if (problem !== undefined) return problem;
+  const start = await awaitStart(container, probe, request, onResult);
+  if (start.kind === 'failed') return start.problem;
 
+  const reason =
+    probe.origin === 'file'
+      ? await watchExplicit(probe, request, onResult)
+      : await new ImpliedWatch(probe, { host, group, onResult }).run(start.problem);
+
+  // The exit of its processes gives a better reason.
+  return reason ?? new Promise(() => undefined);
+}
+
+async function watchExplicit(probe: Probe, { group }: CheckRequest, onResult: OnCheck): Promise<string | undefined> {
   let failures = 0;
   let healthyMs = performance.now();
 
@@ -82,8 +108,7 @@ export async function runContainerChecks(
     if (performance.now() - healthyMs > unhealthyMsMax) return `for ${unhealthyMsMax / 60_000} minutes ${failure}`;
   }
 
-  // The exit of its processes gives a better reason.
-  return new Promise(() => undefined);
+  return undefined;
 }
 
 /**
@@ -113,13 +138,16 @@ async function awaitPorts(
   }
 }
 
-async function startProblem(
-  { settings: { port }, hasStartTimeout, readPorts }: CheckedContainer,
+async function awaitStart(
+  { settings: { port }, readPorts }: CheckedContainer,
   probe: Probe,
-  { group, startMsMax, rules }: CheckRequest,
+  { group, host, startMsMax, rules }: CheckRequest,
   onResult: OnCheck,
-): Promise<string | undefined> {
+): Promise<StartOutcome> {
   const beganMs = performance.now();
+  const deadline = new StartDeadline(host);
+  const patienceMs = deadline.factor * Math.max(firstCheckMsMin, probe.patienceMs);
+  const latestMs = beganMs + Math.max(deadline.factor * startMsMax, patienceMs);
   let listeningMs = Number.POSITIVE_INFINITY;
 
   while (!group.hasEnded) {
@@ -132,21 +160,27 @@ async function startProblem(
     if (group.hasEnded) break;
 
     onResult(failure === undefined, failure ?? '');
-    if (failure === undefined) break;
+    if (failure === undefined) return { kind: 'passed' };
 
     const nowMs = performance.now();
     if (ports.length > 0 && !isDeaf && rules?.isStrict) listeningMs = Math.min(listeningMs, nowMs);
 
-    const patienceMs = Math.max(firstCheckMsMin, probe.patienceMs);
-    const defaultEndMs = Math.min(listeningMs + patienceMs, beganMs + Math.max(startMsMax, patienceMs));
-    if (nowMs > (hasStartTimeout ? beganMs + startMsMax : defaultEndMs))
-      return `after ${Math.round((nowMs - beganMs) / 1_000)} s ${failure}. If it needs longer, set start_timeout`;
+    const defaultEndMs = Math.min(listeningMs + patienceMs, latestMs);
+    const isLate = nowMs > (host.startTimeoutMs === undefined ? defaultEndMs : beganMs + host.startTimeoutMs);
+
+    const mayAdmit = !isDeaf && probe.origin !== 'file' && deadline.mayAdmit(isLate);
+    if (mayAdmit && (await probe.isAnswering())) return { kind: 'admitted', problem: failure };
+
+    if (isLate && !(await deadline.canContinue(isDeaf ? 'mute' : await probe.symptom(), failure))) {
+      const advice = probe.origin === 'image' && !isDeaf ? imageCheckAdvice : timeoutAdvice;
+      return { kind: 'failed', problem: `after ${Math.round((nowMs - beganMs) / 1_000)} s ${failure}. ${advice}` };
+    }
 
     // A check may be expensive, and must not slow a long start down.
     await pause(isDeaf ? portPollMs : Math.min(probe.intervalMs, probe.startingMs + (nowMs - beganMs) / 10));
   }
 
-  return undefined;
+  return { kind: 'ended' };
 }
 
 function deafText(port: number, ports: readonly number[]): string {
@@ -154,10 +188,11 @@ function deafText(port: number, ports: readonly number[]): string {
 }
 
 function probeFor(container: CheckedContainer, request: CheckRequest): Probe {
-  const command = request.rules?.isExplicit ? undefined : commandProbe(container);
-  if (!container.servesRequests) return command ?? portProbe(container);
+  const plain = container.servesRequests ? requestProbe(container, request) : portProbe(container);
+  const command = request.rules?.isExplicit ? undefined : commandProbe(container, plain);
+  if (command === undefined) return plain;
 
-  return command ? withHttpAttempts(command, container, request) : requestProbe(container, request);
+  return container.servesRequests ? withHttpAttempts(command, container, request) : command;
 }
 
 /** The port for requests may be a guess, and a command does not show which protocol it has. */
@@ -179,7 +214,11 @@ function withHttpAttempts(command: Probe, container: CheckedContainer, request: 
   return { ...command, run };
 }
 
-function commandProbe({ settings: { check = {} }, config, expand, test }: CheckedContainer): Probe | undefined {
+/** `plain`: the check that the container would have without a command. */
+function commandProbe(
+  { settings: { check = {} }, config, expand, test }: CheckedContainer,
+  plain: Probe,
+): Probe | undefined {
   const { Test = [], Interval = 0, Timeout = 0, StartPeriod = 0, Retries = 0 } = config.Healthcheck ?? {};
   const [form, ...rest] = check.test?.map(expand) ?? Test;
   if (form !== 'CMD' && form !== 'CMD-SHELL') return undefined;
@@ -194,19 +233,40 @@ function commandProbe({ settings: { check = {} }, config, expand, test }: Checke
     check[name] || ofImage[name] || checkDefaults[name];
   const words = form === 'CMD' ? rest : [...(config.Shell?.length ? config.Shell : ['/bin/sh', '-c']), ...rest];
 
+  const origin = check.test === undefined ? 'image' : 'file';
+  const intervalMs = Math.max(startingCheckMs, settingOf('intervalMs'));
+
+  const run = async (): Promise<string | undefined> => {
+    const problem = await test(words, settingOf('timeoutMs'));
+    if (problem === undefined) return undefined;
+
+    return origin === 'image' && cannotRun.test(problem) ? plain.run() : `its health check fails: ${problem}`;
+  };
+
   return {
-    run: () => test(words, settingOf('timeoutMs')).then((problem) => problem && `its health check fails: ${problem}`),
+    origin,
+    run,
+    isAnswering: () => plain.run().then(plain.isAnswering),
+    symptom: async () => ((await plain.run().then(plain.symptom)) === 'busy' ? 'busy' : 'mute'),
     startingMs: startingCheckMs,
-    intervalMs: Math.max(startingCheckMs, settingOf('intervalMs')),
+    intervalMs,
+    calmMs: intervalMs,
     retries: settingOf('retries'),
     patienceMs: settingOf('startPeriodMs') + settingOf('retries') * settingOf('intervalMs'),
   };
 }
 
-const ownTiming = { startingMs: startupCheckMs, intervalMs: healthCheckMs, retries: failuresMax, patienceMs: 0 };
+const ownTiming = {
+  startingMs: startupCheckMs,
+  intervalMs: healthCheckMs,
+  calmMs: calmCheckMs,
+  retries: failuresMax,
+  patienceMs: 0,
+};
 
 function requestProbe({ settings, connect, onHttpResponse }: CheckedContainer, request: CheckRequest): Probe {
   let hasPassed = false;
+  let lastStatus = noResponse;
   const allowsMaintenance = (): boolean => !request.rules?.isExplicit && (hasPassed || !request.rules?.isStrict);
 
   // A service with a port for TLS rightly sends its visitors there.
@@ -218,6 +278,7 @@ function requestProbe({ settings, connect, onHttpResponse }: CheckedContainer, r
     const { status, isReady } = await probe.check();
     if (status !== noResponse) onHttpResponse();
 
+    lastStatus = status;
     hasPassed ||= isReady;
     if (isReady) return undefined;
     if (status === loopDetected)
@@ -228,7 +289,13 @@ function requestProbe({ settings, connect, onHttpResponse }: CheckedContainer, r
       : `it answers ${request.path} with status ${status}`;
   };
 
-  return { ...ownTiming, run };
+  return {
+    ...ownTiming,
+    origin: request.rules?.isExplicit ? 'file' : 'default',
+    run,
+    isAnswering: () => probe.isAnswering(),
+    symptom: async () => symptomOf(lastStatus),
+  };
 }
 
 /** With a command of its own, the image of a server may well be a worker. */
@@ -241,5 +308,8 @@ function portProbe({ settings: { image, command = [] }, readPorts }: CheckedCont
     return performance.now() > endMs ? undefined : 'it does not listen';
   };
 
-  return { ...ownTiming, run };
+  // Its protocol is unknown, so an open port is its only sign of life.
+  const isAnswering = async (): Promise<boolean> => (await readPorts()).length > 0;
+
+  return { ...ownTiming, origin: 'default', run, isAnswering, symptom: async () => 'mute' };
 }

@@ -194,7 +194,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     assert(this.task.kind === 'instance', 'only an instance has health checks');
     await this.#loadDumps(request, onResult);
 
-    const { path, protocol, startMs, awaitedPorts } = this.task;
+    const { path, protocol, awaitedPorts } = this.task;
     this.#portTimer = setInterval(() => void this.#ports.read(request.group), 2 * startingCheckMs).unref();
 
     const container = {
@@ -206,7 +206,6 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
         this.speaksHttp = true;
       },
       awaitedPorts,
-      hasStartTimeout: startMs !== undefined,
       expand: this.variables.expand,
       readPorts: (isUrgent?: boolean) => this.#ports.read(request.group, isUrgent),
       connect: () => this.connect(),

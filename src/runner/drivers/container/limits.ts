@@ -4,7 +4,7 @@ export const checkDefaults = { intervalMs: 30_000, timeoutMs: 30_000, startPerio
 export const startingCheckMs = 500;
 /** A new container gets at least this long to pass its health check, and to answer without an error. */
 export const firstCheckMsMin = 60_000;
-/** A container that stays unhealthy for this long is restarted. */
+/** A container that fails the check of its file for this long is restarted. */
 export const unhealthyMsMax = 300_000;
 /** Without a health check, an image that declares ports is ready when it listens, or after this time. */
 export const listenMsMax = 30_000;

@@ -88,7 +88,10 @@ function readDeploy(group: Setting, draft: Draft): void {
   readKeys(limits, { memory: readMemoryLimit, cpus: readCpus, pids: readProcesses }, draft);
 }
 
-function readRestartPolicy(group: Setting, { container, findings }: Draft): void {
+function readRestartPolicy(group: Setting, { service, container, findings }: Draft): void {
   checkKeys(group, { honoured: 'condition', ignored: 'delay max_attempts window' }, findings);
-  if (!/^(no|none|on-failure)$/.test(at(group, 'condition')?.text ?? '')) container.mayComplete = undefined;
+
+  const condition = at(group, 'condition')?.text ?? '';
+  if (!/^(no|none|on-failure)$/.test(condition)) container.mayComplete = undefined;
+  if (/^(no|none)$/.test(condition)) service.hasNoRestart = true;
 }

@@ -67,13 +67,14 @@ function readTerminal(setting: Setting, { container, findings }: Draft): void {
   findings.note(setting, 'tty gives an open input, but no terminal');
 }
 
-function readRestart(setting: Setting, { container, definition }: Draft): void {
+function readRestart(setting: Setting, { service, container, definition }: Draft): void {
   const policy = textOf(setting);
   if (!/^(|no|false|always|unless-stopped|on-failure(:\d+)?)$/.test(policy))
     invalid(setting, 'Use "no", always, on-failure or unless-stopped.');
 
   const isOverruled = at(definition, 'deploy', 'restart_policy') !== undefined;
   if (/^(always|unless-stopped)$/.test(policy) && !isOverruled) container.mayComplete = undefined;
+  if (/^(no|false)$/.test(policy) && !isOverruled) service.hasNoRestart = true;
 }
 
 function capabilityOf(setting: Setting): string {

@@ -4,7 +4,7 @@ import { type RepositoryOrder, shortDigest, type WantedImage } from '../../../..
 import type { DataLinks, RemoteRunner } from '../../../links/index.ts';
 import type { Machine } from '../../../machine/index.ts';
 import { BuildCaches } from '../build/buildCaches.ts';
-import { hexOf, ImageStore, removeUnless } from './imageStore.ts';
+import { digestsIn, hexOf, ImageStore, removeUnless } from './imageStore.ts';
 import { ImageTransfer } from './imageTransfer.ts';
 import { type UnpackedImage, unpackImage } from './imageUnpacking.ts';
 import { refetchMs, tidyMs, unclaimedMs } from './limits.ts';
@@ -45,6 +45,11 @@ export class Images {
     });
 
     void init.machine.isAlone.then(() => setInterval(() => this.#tidy(), tidyMs).unref());
+  }
+
+  /** The digests of the images that can start at once. */
+  get unpacked(): readonly string[] {
+    return digestsIn(this.#unpacked);
   }
 
   follow(wanted: readonly WantedImage[]): void {
