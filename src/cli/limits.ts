@@ -131,3 +131,8 @@ export const lostInputWaitMs = 2_000;
 export const loginCheckMsMax = 3_000;
 /** The pause before input is sent again to a command that has not read the earlier pieces. */
 export const unreadInputWaitMs = 1_000;
+/** How long `deploy` waits for a start that continues after its deadline. */
+export const overdueMsMax = 600_000;
+/** How long it waits for the live release to serve again after a failed one, and for how many restarts. */
+export const returnMsMax = 60_000;
+export const returnRestartsMax = 3;

@@ -104,15 +104,9 @@ function serviceRows(app: AppReport, service: Service, problems: readonly Condit
   const ready = app.instances.filter((one) => one.service === name && one.state === 'ready').length;
   const count = `${ready === wanted ? wanted : `${ready} of ${wanted}`}${min === max ? '' : ` (${min}-${max})`}`;
   const rate = requestsPerSecond === 0 ? '' : String(Number(requestsPerSecond.toPrecision(2)));
+  const ending = service.failure === undefined ? 'completed' : 'failed';
 
-  const row = [
-    name,
-    count,
-    rate,
-    msText(latencyMs),
-    msText(goalMs),
-    service.isDone ? 'completed' : stateOf(app, problems),
-  ];
+  const row = [name, count, rate, msText(latencyMs), msText(goalMs), service.isDone ? ending : stateOf(app, problems)];
   return data === undefined
     ? [row]
     : [row, [name, data.isVolume ? 'volume' : 'folder', '', '', '', dataStateText(data)]];

@@ -3,9 +3,10 @@ import type { AppReport } from '../../httpApi/index.ts';
 import { Exit, interruptedCode } from '../exit.ts';
 import { timeText } from '../format.ts';
 import type { PeerFlags } from '../httpClient.ts';
-import { delayShownMs, deployMsMax, deployPollMs, peersFollowMs } from '../limits.ts';
+import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs } from '../limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { PatientReader } from './patientReader.ts';
+import { awaitReturn, liveWarnings } from './servingState.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;
 
@@ -34,10 +35,10 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
   const reader = new PatientReader(flags, `The rollout of v${release}`);
   const delays = new Map<string, number>();
   let said = '';
-  for (; performance.now() < endMs; await pause(deployPollMs)) {
-    const app = (await reader.read<readonly AppReport[]>('/apps')).find((one) => one.name === name);
-    if (app === undefined) throw new Exit(1, `${name} was removed meanwhile.`);
+  let punctualMs = performance.now();
 
+  for (; performance.now() < endMs; await pause(deployPollMs)) {
+    const app = await readApp(name, reader);
     const { rollout } = app;
     if (rollout === undefined || rollout.to !== release) throw new Exit(1, `v${rollout?.to} was deployed meanwhile.`);
 
@@ -54,16 +55,42 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
     said = text ?? said;
     showDelays(app, release, delays);
 
+    const overdue = app.instances.find((one) => one.release === release && one.isOverdue);
+    if (overdue === undefined) punctualMs = performance.now();
+    else if (performance.now() - punctualMs > overdueMsMax) throw new Exit(1, overdueText(app, overdue));
+
     // Until then other peers may still send requests to the release that ends.
     if (rollout.phase === 'live' || rollout.phase === 'back') await pause(peersFollowMs);
     if (rollout.phase === 'live') return showLive(app, flags);
     if (rollout.phase === 'back')
-      throw new Exit(1, `v${release} was taken back: ${rollout.reason}.\nv${app.release} serves all requests.`);
+      throw new Exit(
+        1,
+        `v${release} was taken back: ${rollout.reason}.\n${await awaitReturn(() => readApp(name, reader))}`,
+      );
     if (rollout.phase === 'failing') throw new Exit(1, failureText(name, rollout));
   }
   throw new Exit(
     1,
     `v${release} is not live after ${deployMsMax / 60_000} minutes. The rollout continues, and selfman apps shows it.`,
+  );
+}
+
+async function readApp(name: string, reader: PatientReader): Promise<AppReport> {
+  const app = (await reader.read<readonly AppReport[]>('/apps')).find((one) => one.name === name);
+  if (app === undefined) throw new Exit(1, `${name} was removed meanwhile.`);
+
+  return app;
+}
+
+function overdueText(
+  { name, release: live }: AppReport,
+  { id, service, release, problem }: AppReport['instances'][number],
+): string {
+  const end = live === 0 ? 'apps stop' : 'rollback';
+
+  return (
+    `v${release} is not live yet. ${id} still starts, and may be working on its data: ${problem}.\n` +
+    `The rollout continues. selfman logs ${name}.${service} shows its output, and selfman ${end} ${name} interrupts it.`
   );
 }
 
@@ -75,6 +102,7 @@ function hasNoCanary({ release, services }: AppReport, { phase, to }: Rollout): 
 async function showLive(app: AppReport, flags: PeerFlags): Promise<void> {
   const warning = isolationWarning(app);
   if (warning !== undefined) console.error(warning);
+  for (const line of liveWarnings(app)) console.error(line);
 
   const open = app.instances.find(({ release, portWarning }) => release === app.release && portWarning !== undefined);
   if (open !== undefined)
@@ -108,12 +136,13 @@ export function isolationWarning({ name, instances }: AppReport): string | undef
   );
 }
 
-/** Says once why a container is not ready, if that lasts. `dueMs`: when each line is to be shown. */
+/** Says once why a container or a late process is not ready, if that lasts. `dueMs`: when each line is to be shown. */
 function showDelays({ instances }: AppReport, number: number, dueMs: Map<string, number>): void {
-  for (const { id, release, isolation, state, problem } of instances) {
-    if (release !== number || isolation !== 'container' || state === 'ready' || problem === '') continue;
+  for (const { id, release, isolation, state, problem, isOverdue } of instances) {
+    if (release !== number || state === 'ready' || problem === '') continue;
+    if (isolation !== 'container' && !isOverdue) continue;
 
-    const line = `${id}: ${problem}`;
+    const line = `${id}: ${problem}${isOverdue ? '. It gets more time, because it may be working on its data' : ''}`;
     if (!dueMs.has(line)) dueMs.set(line, performance.now() + delayShownMs);
     if (performance.now() < dueMs.get(line)!) continue;
 

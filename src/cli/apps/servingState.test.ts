@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { awaitReturn, returnText } from './servingState.ts';
+
+const appWith = (instance) => ({
+  name: 'shop',
+  release: 1,
+  services: [
+    { name: 'db', wanted: 1, data: {} },
+    { name: 'step', wanted: 0 },
+  ],
+  instances: [{ service: 'db', release: 1, state: 'ready', restarts: 0, problem: '', ...instance }],
+});
+
+test.each([{ release: 2 }, { state: 'starting' }, { failedCheck: 'answering' }])(
+  'the old release does not serve with %j',
+  (instance) => {
+    expect(returnText(appWith(instance))).toContain('v1 does not serve');
+  },
+);
+
+test.each([
+  [{}, /^v1 serves all requests.$/],
+  [{ state: 'failing', restarts: 3, problem: 'no downgrade' }, /db: no downgrade\n.*may have changed the data/],
+])('deploy waits for the start of the old release: %j', async (last, text) => {
+  const reports = [appWith({ state: 'starting' }), appWith(last)];
+
+  expect(await awaitReturn(async () => reports.shift())).toMatch(text);
+});
