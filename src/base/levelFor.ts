@@ -101,6 +101,6 @@ export const levelFor = {
   /** Replicas record their changes for the repository. */
   changeLog: 14,
 
-  /** The copies of a volume are checked before a mount, and a volume can have a size limit. */
-  checkedVolumes: 15,
+  /** A volume can have a size limit. */
+  volumeLimits: 15,
 } as const;

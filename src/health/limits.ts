@@ -67,3 +67,8 @@ export const savedLogMsMax = 5 * minuteMs;
 export const ceilingShareMax = 0.5;
 /** A clock that differs by more from the others is wrong. Clocks that follow NTP differ by milliseconds. */
 export const clockOffsetMsMax = 10 * secondMs;
+
+/** A volume is filling above this share of its inodes or its limit. */
+export const fillingVolumeShare = 0.85;
+/** Less than this may be writes that are still in memory. */
+export const preallocatedBytesMin = 64 * 1024 * 1024;

@@ -15,6 +15,7 @@ import { maintenanceRows } from './rows/maintenance.ts';
 import { peerRows } from './rows/peers.ts';
 import { repositoryRows } from './rows/repository.ts';
 import { streamRows } from './rows/streams.ts';
+import { volumeRows } from './rows/volumes.ts';
 
 /** The table of conditions, by its headings in docs/reference/conditions.md. Causes stand before their effects. */
 export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
@@ -23,7 +24,7 @@ export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
   Machines: machineRows,
   Clocks: clockRows,
   'Cells and commands': cellRows,
-  'Databases and folders': dataRows,
+  'Databases and folders': [...dataRows, ...volumeRows],
   Applications: appRows,
   Isolation: confinementRows,
   Backups: [...backupRows, ...repositoryRows],

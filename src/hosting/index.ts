@@ -113,6 +113,7 @@ export {
   servedKindOf,
   type Volume,
   type VolumeState,
+  type VolumeUsage,
   withPrimary,
 } from './data/dataRecords.ts';
 export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/folderRestore.ts';

@@ -35,8 +35,26 @@ export interface DataReport {
   readonly spareCopies?: number;
   /** The disk of the primary is nearly full, so the database accepts only reads. */
   readonly isReadOnly?: true;
-  /** The same for a volume, whose files cannot grow. */
+  /** The files of a volume cannot grow, and why. */
   readonly isFull?: true;
+  readonly fullReason?: string;
+  /** The space of a mounted volume. */
+  readonly usage?: {
+    readonly usedBytes: number;
+    /** The part of that which files have allocated, and which takes no space on the disk yet. */
+    readonly preallocatedBytes: number;
+    /** What the disk of the primary has left for all its volumes. */
+    readonly diskRoomBytes: number;
+    readonly limitBytes?: number | undefined;
+    readonly inodes: number;
+    readonly freeInodes: number;
+  };
+  /** The copies of a volume that cannot keep up with its writes. */
+  readonly slowPeers?: readonly string[];
+  /** Damage of a volume within the last day that no copy could undo. */
+  readonly incident?: string;
+  /** Why a copy of a volume must be made anew. */
+  readonly defect?: string;
   /** The copies of a volume differ, and no two agree. */
   readonly isDisputed?: true;
   /** The peers of a copied folder can mount volumes. */

@@ -1,3 +1,5 @@
+import type { DataReport } from './appData.ts';
+
 /** The kinds of files in the folder of a peer. `docs/reference/disk.md` has the bound of each. */
 export const storedKinds = [
   'store',
@@ -28,4 +30,6 @@ export interface DiskReport {
   readonly freeInodes: number;
   /** The files in the peer's folder. `app` is missing for those of no application, or of several. */
   readonly uses: readonly { readonly kind: StoredKind; readonly app?: string; readonly bytes: number }[];
+  /** The volumes that it has mounted. Missing up to version 0.6.0. */
+  readonly volumes?: readonly (Pick<DataReport, 'app' | 'service'> & NonNullable<DataReport['usage']>)[];
 }

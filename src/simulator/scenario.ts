@@ -540,7 +540,8 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'volume',
-    about: 'The copies of a block volume lose power and disks, pause and are cut off, also while they are repaired.',
+    about:
+      'The copies of a block volume lose power and disks, are damaged, pause and are cut off, also while they are repaired.',
     peers: { least: 2, most: 4 },
     nemesis: { weights: {}, pauseMs: 0 },
     targets: ['volume failover', 'repair undone'],

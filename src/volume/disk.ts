@@ -19,6 +19,8 @@ export interface Header {
    * `replaced`: it is whole, and the saved extents of its former lineage must still be set aside.
    */
   readonly phase: 'whole' | 'repairing' | 'replaced';
+  /** Its file system has failed a check. So its next repair compares all regions. */
+  readonly isRejected?: true;
 }
 
 export const newHeader: Header = { lineage: noLineage, phase: 'whole' };
@@ -32,14 +34,24 @@ export interface StoredCopy {
   readonly saved: ReadonlySet<number>;
 }
 
+/** A sector whose bytes do not have the checksum with which they were written. */
+export interface DamagedSector extends Range {
+  readonly checksum: number;
+}
+
 export type DiskOperation =
   | { readonly kind: 'write'; readonly change: Change }
   | { readonly kind: 'stamp'; readonly region: number; readonly stamp: Stamp }
   | { readonly kind: 'header'; readonly header: Header }
   /** `save` copies an extent out of the image, and `restore` copies it back. */
   | { readonly kind: 'save' | 'markSaved' | 'restore'; readonly extent: number }
-  /** Both remove all saved extents from the copy. The second moves them to the replaced data, in one step. */
-  | { readonly kind: 'dropSaved' | 'setSavedAside' }
+  /**
+   * All remove the saved extents from the copy. `setSavedAside` moves them to the replaced data, in one step.
+   * `retireSaved` does the same within a limit of space.
+   */
+  | { readonly kind: 'dropSaved' | 'setSavedAside' | 'retireSaved' }
+  /** Puts the right bytes back, or without any removes the checksum. It skips a sector that was written meanwhile. */
+  | { readonly kind: 'recover'; readonly sector: DamagedSector; readonly bytes?: Bytes }
   /** All earlier operations are durable before a later one begins. */
   | { readonly kind: 'sync' };
 
@@ -50,8 +62,8 @@ export type DiskOperation =
 export interface Disk {
   readonly stored: StoredCopy;
   apply(operation: DiskOperation): void;
-  /** The caller may change the bytes. */
-  read(range: Range, done: (bytes: Bytes) => void): void;
+  /** The caller may change the bytes. A sector may lack a checksum, as in a region that was dirty at the start. */
+  read(range: Range, done: (bytes: Bytes, damaged: readonly DamagedSector[]) => void): void;
   /** Calls back when all earlier operations have ended. */
   afterAll(done: () => void): void;
 }

@@ -1,7 +1,7 @@
 import { extentsIn, rangeOf } from './geometry.ts';
 import type { VolumeHost } from './host.ts';
 import type { LocalImage } from './localImage.ts';
-import type { CopyReply, CopyRequest, Link } from './messages.ts';
+import { type CopyReply, type CopyRequest, damagedDigestOf, type Link } from './messages.ts';
 
 /** Executes the requests of one link from the primary. */
 export class Follower {
@@ -62,8 +62,11 @@ export class Follower {
   #sendDigests(region: number): void {
     const { disk, geometry } = this.#host;
 
-    disk.read(rangeOf(region, geometry.regionBytes), (bytes) => {
+    disk.read(rangeOf(region, geometry.regionBytes), (bytes, damaged) => {
       const digests = extentsIn(bytes, geometry).map((extent) => this.#host.digest(extent));
+      for (const { offset } of damaged)
+        digests[Math.floor(offset / geometry.extentBytes) % digests.length] = damagedDigestOf(this.#host.peer);
+
       this.#link.send({ kind: 'digests', digests });
     });
   }

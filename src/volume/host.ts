@@ -1,6 +1,6 @@
 import type { Bytes } from '../base/index.ts';
 import type { Disk } from './disk.ts';
-import type { Geometry } from './geometry.ts';
+import type { Geometry, Range } from './geometry.ts';
 import type { CopyReply, CopyRequest, Link } from './messages.ts';
 
 /** The services that a machine provides to a copy. */
@@ -12,10 +12,14 @@ export interface VolumeHost {
   dial(peer: string, term: number): Link<CopyRequest, CopyReply>;
   /** Applications choose the bytes, so this must resist collisions. */
   digest(bytes: Bytes): string;
+  /** Returns the checksum that the disk keeps for a sector. */
+  checksum(sector: Bytes): number;
   /** Returns 16 random hexadecimal digits. */
   newId(): string;
   /** Whether a file system is mounted on the device. */
   isInUse(): boolean;
-  /** A comparison has found a damaged extent on a peer, and has repaired it. */
+  /** A damaged extent was found on a peer, and was repaired. */
   onDamage(peer: string, extent: number): void;
+  /** No copy has the right bytes of a damaged sector, so it stays as it is. */
+  onLoss(sector: Range): void;
 }

@@ -2,6 +2,7 @@
 
 export {
   blankStamp,
+  type DamagedSector,
   type Disk,
   type DiskOperation,
   dirtyStamp,

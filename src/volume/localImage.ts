@@ -10,6 +10,9 @@ export class LocalImage {
   readonly #saved: Set<number>;
   #header: Header;
   #durableLineage = noLineage;
+  #isRejected: boolean;
+  /** In a copy that was never whole: the regions that earlier repairs have filled. */
+  #filledRegions: ReadonlySet<number> = new Set();
 
   constructor(disk: Disk, geometry: Geometry) {
     const { stamps, saved, header } = disk.stored;
@@ -18,6 +21,7 @@ export class LocalImage {
     this.#stamps = new Map(stamps);
     this.#saved = new Set(saved);
     this.#header = header;
+    this.#isRejected = header.isRejected === true;
 
     // A killed process leaves writes that look stored, and are only in the cache.
     this.#store(this.#header);
@@ -38,13 +42,28 @@ export class LocalImage {
     return this.#stamps;
   }
 
+  get isRejected(): boolean {
+    return this.#isRejected;
+  }
+
+  setRejected(isRejected: boolean): void {
+    if (isRejected === this.#isRejected) return;
+
+    this.#isRejected = isRejected;
+    this.#store(this.#header);
+  }
+
+  /** Makes the next repair compare these regions. */
+  removeStamps(regions: readonly number[]): void {
+    this.#markDirty(regions.map((region) => rangeOf(region, this.#geometry.regionBytes)));
+  }
+
   stampOf(region: number): Stamp {
     return this.#stamps.get(region) ?? blankStamp;
   }
 
   write(changes: readonly Change[]): void {
-    const mustSave = this.#header.phase === 'repairing' && this.lineage !== noLineage;
-    if (mustSave) this.#save(changes);
+    if (this.#header.phase === 'repairing') this.#save(changes.filter((change) => this.#mustSave(change)));
 
     this.#markDirty(changes);
     for (const change of changes) this.#disk.apply({ kind: 'write', change });
@@ -62,18 +81,22 @@ export class LocalImage {
 
   /** A repair that was interrupted continues, and keeps what it has saved. */
   beginRepair(): void {
+    this.#filledRegions = new Set(this.lineage === noLineage ? this.#stamps.keys() : []);
     if (this.#header.phase === 'repairing') return;
 
-    this.#dropSaved();
+    if (this.#isRejected) this.removeStamps([...this.#stamps.keys()]);
+
+    this.#retireSaved();
     this.#store({ lineage: this.lineage, phase: 'repairing' });
   }
 
   endRepair(lineage: string): void {
-    const isReplaced = this.lineage !== lineage && this.#saved.size > 0;
+    const isReplaced = this.lineage !== lineage && this.lineage !== noLineage && this.#saved.size > 0;
+    this.#isRejected = false;
     this.#store({ lineage, phase: isReplaced ? 'replaced' : 'whole' });
 
     if (isReplaced) this.#setSavedAside();
-    else this.#dropSaved();
+    else this.#retireSaved();
   }
 
   /** VOL-4: returns to the last whole state, and continues it as `lineage`. */
@@ -82,7 +105,14 @@ export class LocalImage {
     if (this.#header.phase === 'repairing') this.#undoRepair();
 
     this.#store({ lineage, phase: 'whole' });
-    this.#dropSaved();
+    this.#retireSaved();
+  }
+
+  /** A new copy has no state to return to. But the primary may have been damaged since an earlier repair (VOL-15). */
+  #mustSave(range: Range): boolean {
+    const regions = unitsOf(range, this.#geometry.regionBytes);
+
+    return this.lineage !== noLineage || regions.some((region) => this.#filledRegions.has(region));
   }
 
   #undoRepair(): void {
@@ -121,9 +151,10 @@ export class LocalImage {
     this.#disk.apply({ kind: 'stamp', region, stamp });
   }
 
-  #dropSaved(): void {
+  /** VOL-15: the primary may have had damage that nothing could detect. */
+  #retireSaved(): void {
+    this.#disk.apply({ kind: this.#saved.size > 0 ? 'retireSaved' : 'dropSaved' });
     this.#saved.clear();
-    this.#disk.apply({ kind: 'dropSaved' });
   }
 
   /** VOL-6: after a forced takeover the saved extents may hold the only copy of flushed writes. */
@@ -134,7 +165,8 @@ export class LocalImage {
   }
 
   /** A header describes all that came before it, and all that follows relies on it. */
-  #store(header: Header): void {
+  #store({ lineage, phase }: Header): void {
+    const header: Header = { lineage, phase, ...(this.#isRejected && { isRejected: true }) };
     this.#header = header;
 
     this.sync();

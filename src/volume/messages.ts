@@ -31,6 +31,11 @@ export type CopyReply =
   | { readonly kind: 'extent'; readonly bytes: Bytes }
   | { readonly kind: 'done' };
 
+/** Stands for the digest of an extent with a damaged sector. It equals that of no other copy. */
+export function damagedDigestOf(peer: string): string {
+  return `damaged on ${peer}`;
+}
+
 const change = record({ offset: varint, length: varint, bytes: optional(bytes) }) as Schema<Change>;
 
 export const copyRequest: Schema<CopyRequest> = union({

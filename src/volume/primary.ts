@@ -1,13 +1,16 @@
 import { assert, type Bytes } from '../base/index.ts';
 import { namesOf, type VolumeOrder } from '../hosting/index.ts';
+import { CopyVote } from './copyVote.ts';
 import { blankStamp, dirtyStamp, type Stamp } from './disk.ts';
 import { type Change, partOf, type Range, rangeOf, unitsOf } from './geometry.ts';
 import type { VolumeHost } from './host.ts';
-import { idleRegionTicks, idleSyncTicks, syncTicks } from './limits.ts';
+import { idleRegionTicks, idleSyncTicks, lagBytesMax, syncTicks } from './limits.ts';
 import type { LocalImage } from './localImage.ts';
 import { noFlush, RemoteCopy } from './remoteCopy.ts';
+import type { RepairSource } from './repair.ts';
 import { RequestQueue } from './requestQueue.ts';
 import { Scrub } from './scrub.ts';
+import { SectorRecovery } from './sectorRecovery.ts';
 
 /**
  * A volume, as a file system uses it. A call may wait, and never fails. After its term has ended, none calls back. The
@@ -23,6 +26,7 @@ export interface Device {
 /** Orders the writes of one term, and sends them to all other copies. */
 export class Primary implements Device {
   readonly scrub: Scrub;
+  readonly recovery: SectorRecovery;
   readonly #host: VolumeHost;
   readonly #image: LocalImage;
   readonly #copies = new Map<string, RemoteCopy>();
@@ -30,7 +34,13 @@ export class Primary implements Device {
   readonly #lastWrites = new Map<number, { readonly tick: number; readonly isBlank: boolean }>();
   readonly #heldWrites: (() => void)[] = [];
   readonly #openFlushes: { readonly number: number; readonly done: () => void }[] = [];
+  /** The copies that have lost their links with a backlog, until they are whole again. */
+  readonly #slowPeers = new Set<string>();
+  /** After a forced takeover: the copies that have not been whole since. */
+  readonly #givenUpPeers: Set<string>;
   #order: VolumeOrder;
+  #vote: CopyVote | undefined;
+  #isChecked = false;
   #isClosed = false;
   #ticks = 0;
   #lastFlush = noFlush;
@@ -45,7 +55,12 @@ export class Primary implements Device {
     this.#host = host;
     this.#image = image;
     this.#order = order;
-    this.scrub = new Scrub(host, image, this.#copies, (change) => this.write(change, () => undefined));
+
+    const { origin, copies } = order.record;
+    const isForced = origin !== '' && origin !== 'new';
+    this.#givenUpPeers = new Set(isForced ? copies : []);
+    this.recovery = new SectorRecovery(host, this.#copies, (peer) => this.#givenUpPeers.has(peer));
+    this.scrub = new Scrub(this.#source, this.#copies, (change) => this.write(change, () => undefined));
 
     for (const [region, stamp] of image.stamps)
       if (stamp === dirtyStamp) this.#lastWrites.set(region, { tick: this.#ticks, isBlank: false });
@@ -66,6 +81,32 @@ export class Primary implements Device {
     return this.#flushedOn(this.#order.record.next) >= this.#firstOfVersion;
   }
 
+  get slowPeers(): readonly string[] {
+    return [...this.#slowPeers];
+  }
+
+  /** VOL-13: whether its file system has passed a check. Until then it changes no other copy. */
+  get isChecked(): boolean {
+    return this.#isChecked;
+  }
+
+  setChecked(isChecked: boolean): void {
+    this.#isChecked = isChecked;
+    if (isChecked) return this.#advance();
+
+    for (const { phase, requests } of this.#copies.values()) if (phase === 'repairing') requests.close();
+  }
+
+  /** VOL-14: finds out whether most copies have the same bytes in these extents. A later call replaces this one. */
+  compare(extents: ReadonlySet<number>, done: (hasMajority: boolean) => void): void {
+    const voters = [...this.#copies].flatMap(([peer, copy]) => (this.#givenUpPeers.has(peer) ? [] : copy));
+
+    this.#vote = new CopyVote(this.#host, voters, extents, ({ hasMajority, dissenters, differingRegions }) => {
+      if (hasMajority) this.#repairAgain(dissenters, [...differingRegions]);
+      done(hasMajority);
+    });
+  }
+
   follow(order: VolumeOrder): void {
     assert(order.record.term === this.#order.record.term, 'VOL-2: a primary ends with its term');
     const isNewVersion = order.version !== this.#order.version;
@@ -75,9 +116,7 @@ export class Primary implements Device {
   }
 
   read(range: Range, done: (bytes: Bytes) => void): void {
-    this.#host.disk.read(range, (bytes) => {
-      if (!this.#isClosed) done(bytes);
-    });
+    this.recovery.read(range, done);
   }
 
   write(change: Change, done: () => void): void {
@@ -87,7 +126,7 @@ export class Primary implements Device {
 
     const parts = this.#partsOf(change);
     this.#image.write([...parts.values()]);
-    for (const copy of this.#copies.values()) copy.write(parts);
+    for (const [peer, copy] of this.#copies) copy.write(parts, this.#mayFallBehind(peer));
 
     for (const [region, part] of parts) {
       const isBlank = part.bytes === undefined && part.length === this.#host.geometry.regionBytes;
@@ -111,20 +150,41 @@ export class Primary implements Device {
     this.#ticks++;
     for (const { requests } of this.#copies.values()) requests.tick();
     this.#connect();
+    this.recovery.tick();
 
     // A stalled disk gets no growing queue of syncs.
     const isDue =
       this.#ticks % syncTicks === 0 && (this.#hasNewWrites || this.#ticks - this.#lastFlushTick >= idleSyncTicks);
     if (isDue && this.#ownFlushed === this.#lastFlush) this.#beginFlush();
     if (this.#ticks % idleRegionTicks === 0) this.#stampIdleRegions();
-    this.scrub.tick(this.#order.scrubEveryMs);
+    if (this.#isChecked) this.scrub.tick(this.#order.scrubEveryMs);
 
     this.#advance();
   }
 
   close(): void {
     this.#isClosed = true;
+    this.recovery.close();
     for (const { requests } of this.#copies.values()) requests.close();
+  }
+
+  get #source(): RepairSource {
+    return { host: this.#host, image: this.#image, recovery: this.recovery };
+  }
+
+  /** Without a named standby that follows, writes wait for each copy, so that one can catch up under any load. */
+  #mayFallBehind(peer: string): boolean {
+    const { sync, next, preferred } = this.#order.record;
+
+    return peer !== sync && peer !== next && peer !== preferred && this.#copies.get(sync)?.phase === 'whole';
+  }
+
+  /** VOL-15: a copy that is outvoted keeps its version, because a repair saves what it overwrites. */
+  #repairAgain(copies: Iterable<RemoteCopy>, regions: readonly number[]): void {
+    this.#image.removeStamps(regions);
+    for (const region of regions) this.#lastWrites.set(region, { tick: this.#ticks, isBlank: false });
+
+    for (const { requests } of copies) requests.close();
   }
 
   /** Keeps one link to each other copy of the record. */
@@ -132,8 +192,14 @@ export class Primary implements Device {
     const { copies, primary, term } = this.#order.record;
 
     for (const [peer, { requests }] of this.#copies) {
+      if (requests.isClosed && requests.openBytes > lagBytesMax) this.#slowPeers.add(peer);
       if (!copies.includes(peer)) requests.close();
       if (requests.isClosed) this.#copies.delete(peer);
+    }
+
+    for (const peer of this.standbys) {
+      this.#slowPeers.delete(peer);
+      this.#givenUpPeers.delete(peer);
     }
 
     for (const peer of copies.filter((one) => one !== primary && !this.#copies.has(one))) {
@@ -188,10 +254,12 @@ export class Primary implements Device {
   #advance(): void {
     if (this.#isClosed) return;
 
-    const required = namesOf(this.#order.record);
-    this.#repairNext(required);
+    this.#vote?.advance();
 
-    const isHeld = [...this.#copies.values()].some(({ holdsWrites }) => holdsWrites);
+    const required = namesOf(this.#order.record);
+    if (this.#isChecked) this.#repairNext(required);
+
+    const isHeld = [...this.#copies].some(([peer, { isLagging }]) => isLagging && !this.#mayFallBehind(peer));
     if (!isHeld) for (const done of this.#heldWrites.splice(0)) done();
 
     const durable = Math.min(this.#ownFlushed, ...required.map((peer) => this.#flushedOn(peer)));
@@ -212,7 +280,7 @@ export class Primary implements Device {
     running?.requests.close();
 
     const next = urgent ?? find(all, 'waiting');
-    next?.beginRepair(this.#host, this.#image, () => this.#beginFlush());
+    next?.beginRepair(this.#source, () => this.#beginFlush());
   }
 
   #flushedOn(peer: string): number {

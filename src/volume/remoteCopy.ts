@@ -1,9 +1,8 @@
 import { assert } from '../base/index.ts';
 import type { Stamp } from './disk.ts';
 import type { Change } from './geometry.ts';
-import type { VolumeHost } from './host.ts';
-import type { LocalImage } from './localImage.ts';
-import { Repair } from './repair.ts';
+import { backlogBytesMax } from './limits.ts';
+import { Repair, type RepairSource } from './repair.ts';
 import type { RequestQueue } from './requestQueue.ts';
 
 type Phase =
@@ -38,14 +37,14 @@ export class RemoteCopy {
   }
 
   /** Whether it gets writes, and cannot keep up with them. */
-  get holdsWrites(): boolean {
+  get isLagging(): boolean {
     return this.#phase.kind !== 'connecting' && this.requests.isCongested;
   }
 
-  beginRepair(host: VolumeHost, image: LocalImage, onWhole: () => void): void {
+  beginRepair(source: RepairSource, onWhole: () => void): void {
     assert(this.phase === 'waiting', 'a link has one repair');
 
-    const repair = new Repair(host, image, this.requests, () => {
+    const repair = new Repair(source, this.requests, () => {
       this.requests.send({ kind: 'endRepair' });
       this.#phase = { kind: 'whole' };
       onWhole();
@@ -54,17 +53,20 @@ export class RemoteCopy {
     this.#phase = { kind: 'repairing', repair };
   }
 
-  /** `parts`: those of one write, by their regions. */
-  write(parts: ReadonlyMap<number, Change>): void {
+  /** `parts`: those of one write, by their regions. `mayFallBehind`: writes do not wait for this copy. */
+  write(parts: ReadonlyMap<number, Change>, mayFallBehind: boolean): void {
     const phase = this.#phase;
     const changes: Change[] = [];
 
     for (const [region, part] of parts) {
+      if (mayFallBehind && this.isLagging && phase.kind === 'repairing') phase.repair.postpone(region);
+
       const isWanted = phase.kind === 'repairing' ? phase.repair.noteWrite(region, part) : phase.kind === 'whole';
       if (isWanted) changes.push(part);
     }
 
     if (changes.length > 0) this.requests.send({ kind: 'write', changes });
+    if (mayFallBehind && this.requests.openBytes > backlogBytesMax) this.requests.close();
   }
 
   /** VOL-4: a copy counts only when it is whole. */

@@ -5,6 +5,14 @@ import type { VolumeHost } from './host.ts';
 import { repairRequestsPerRegion } from './limits.ts';
 import type { LocalImage } from './localImage.ts';
 import type { RequestQueue } from './requestQueue.ts';
+import type { SectorRecovery } from './sectorRecovery.ts';
+
+/** The copy of the primary. */
+export interface RepairSource {
+  readonly host: VolumeHost;
+  readonly image: LocalImage;
+  readonly recovery: SectorRecovery;
+}
 
 /** A region that both sides read at the same point in the order of writes. */
 interface Comparison {
@@ -19,6 +27,7 @@ interface Comparison {
 export class Repair {
   readonly #host: VolumeHost;
   readonly #image: LocalImage;
+  readonly #recovery: SectorRecovery;
   readonly #requests: RequestQueue;
   readonly #onEqual: () => void;
   /** The regions that are still to be compared. Undefined until the copy has sent its stamps. */
@@ -26,9 +35,10 @@ export class Repair {
   #comparison: Comparison | undefined;
 
   /** `onEqual` is called when all differences have been sent. */
-  constructor(host: VolumeHost, image: LocalImage, requests: RequestQueue, onEqual: () => void) {
+  constructor({ host, image, recovery }: RepairSource, requests: RequestQueue, onEqual: () => void) {
     this.#host = host;
     this.#image = image;
+    this.#recovery = recovery;
     this.#requests = requests;
     this.#onEqual = onEqual;
 
@@ -53,18 +63,30 @@ export class Repair {
     return true;
   }
 
+  /** Leaves the next writes to a region to a later comparison. */
+  postpone(region: number): void {
+    if (this.isEqual(region)) this.#pending!.add(region);
+  }
+
   #compareNext(): void {
     const [region] = this.#pending!;
     if (region === undefined) return this.#onEqual();
 
+    this.#pending!.delete(region);
+    this.#compare(region);
+  }
+
+  #compare(region: number): void {
+    if (this.#requests.isClosed) return;
+
     const comparison: Comparison = { region, later: [] };
     this.#comparison = comparison;
-    this.#pending!.delete(region);
 
-    this.#host.disk.read(rangeOf(region, this.#host.geometry.regionBytes), (bytes) => {
+    const onRead = (bytes: Bytes): void => {
       comparison.own = bytes;
       this.#finish(comparison);
-    });
+    };
+    this.#recovery.readOnce(rangeOf(region, this.#host.geometry.regionBytes), onRead, () => this.#compare(region));
 
     this.#requests.send({ kind: 'compare', region }, (reply) => {
       if (reply.kind !== 'digests') return this.#requests.close();

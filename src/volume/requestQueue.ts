@@ -34,7 +34,12 @@ export class RequestQueue {
     return this.#isClosed;
   }
 
-  /** Whether writes must wait for the copy. */
+  /** The bytes of the writes without a reply. */
+  get openBytes(): number {
+    return this.#openBytes;
+  }
+
+  /** Whether the copy is too far behind. */
   get isCongested(): boolean {
     return !this.#isClosed && (this.#openBytes > lagBytesMax || this.#lagTicks > lagTicksMax);
   }

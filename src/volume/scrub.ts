@@ -3,7 +3,10 @@ import { applyTo, type Change, extentsIn, rangeOf } from './geometry.ts';
 import type { VolumeHost } from './host.ts';
 import { volumeTickMs } from './limits.ts';
 import type { LocalImage } from './localImage.ts';
+import { damagedDigestOf } from './messages.ts';
 import type { RemoteCopy } from './remoteCopy.ts';
+import type { RepairSource } from './repair.ts';
+import type { SectorRecovery } from './sectorRecovery.ts';
 
 /** A region that all copies read at the same point in the order of writes. */
 interface Comparison {
@@ -22,6 +25,7 @@ interface Comparison {
 export class Scrub {
   readonly #host: VolumeHost;
   readonly #image: LocalImage;
+  readonly #recovery: SectorRecovery;
   readonly #copies: ReadonlyMap<string, RemoteCopy>;
   readonly #write: (change: Change) => void;
   /** By region: the extents in which the copies differ without a majority. */
@@ -32,13 +36,13 @@ export class Scrub {
 
   /** `write` changes all copies. */
   constructor(
-    host: VolumeHost,
-    image: LocalImage,
+    { host, image, recovery }: RepairSource,
     copies: ReadonlyMap<string, RemoteCopy>,
     write: (change: Change) => void,
   ) {
     this.#host = host;
     this.#image = image;
+    this.#recovery = recovery;
     this.#copies = copies;
     this.#write = write;
   }
@@ -77,7 +81,7 @@ export class Scrub {
   }
 
   #compare(region: number, copies: Comparison['copies']): void {
-    const { disk, geometry } = this.#host;
+    const { geometry } = this.#host;
     const comparison: Comparison = { region, copies, digests: new Map(), later: [], open: copies.size + 1 };
     this.#comparison = comparison;
 
@@ -87,10 +91,15 @@ export class Scrub {
       this.#onEnded(comparison);
     };
 
-    disk.read(rangeOf(region, geometry.regionBytes), (bytes) => {
+    const onRead = (bytes: Bytes): void => {
       comparison.own = extentsIn(bytes, geometry);
       const digests = comparison.own.map((extent) => this.#host.digest(extent));
       onDigests(this.#host.peer, digests);
+    };
+
+    this.#recovery.readOnce(rangeOf(region, geometry.regionBytes), onRead, () => {
+      this.#round.push(region);
+      this.#onEnded(comparison);
     });
 
     for (const [peer, { requests }] of copies)
@@ -105,8 +114,9 @@ export class Scrub {
     const disputed: number[] = [];
 
     for (const [i, bytes] of own.entries()) {
-      const groups = peers.map((peer) => peers.filter((other) => digests.get(other)![i] === digests.get(peer)![i]));
-      const majority = groups.find(({ length }) => 2 * length > peers.length);
+      const voters = peers.filter((peer) => digests.get(peer)![i] !== damagedDigestOf(peer));
+      const groups = voters.map((peer) => voters.filter((other) => digests.get(other)![i] === digests.get(peer)![i]));
+      const majority = groups.find(({ length }) => 2 * length > voters.length);
       const damaged = peers.filter((peer) => !majority?.includes(peer));
       if (damaged.length === 0) continue;
 
@@ -132,11 +142,26 @@ export class Scrub {
     });
   }
 
-  #rewrite({ later }: Comparison, extent: number, bytes: Bytes, damaged: readonly string[]): void {
+  #rewrite({ later, copies, digests }: Comparison, extent: number, bytes: Bytes, damaged: readonly string[]): void {
     const range = rangeOf(extent, this.#host.geometry.extentBytes);
     for (const change of later) applyTo(bytes, range.offset, change);
 
+    // VOL-15: the majority may be copies of one damaged extent. A write within a repair keeps what it replaces.
+    const failsChecksum = (peer: string): boolean => {
+      const all = digests.get(peer)!;
+      return all[extent % all.length] === damagedDigestOf(peer);
+    };
+    const outvoted = damaged.filter((peer) => !failsChecksum(peer));
+    const isOwn = outvoted.includes(this.#host.peer);
+    const others = outvoted.flatMap((peer) => copies.get(peer) ?? []);
+
+    if (isOwn) this.#image.beginRepair();
+    for (const { requests } of others) requests.send({ kind: 'beginRepair' });
+
     this.#write({ ...range, bytes });
+
+    if (isOwn) this.#image.endRepair(this.#image.lineage);
+    for (const { requests } of others) requests.send({ kind: 'endRepair' });
     for (const peer of damaged) this.#host.onDamage(peer, extent);
   }
 

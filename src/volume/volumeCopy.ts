@@ -7,6 +7,7 @@ import type { VolumeHost } from './host.ts';
 import { LocalImage } from './localImage.ts';
 import type { CopyReply, CopyRequest, Link } from './messages.ts';
 import { type Device, Primary } from './primary.ts';
+import { TrialDevice } from './trialDevice.ts';
 
 /** The value of `timeline` and `confirmed` while a copy has none. */
 const none = 0;
@@ -19,6 +20,8 @@ export class VolumeCopy {
   #order: VolumeOrder;
   #primary: Primary | undefined;
   #follower: Follower | undefined;
+  /** The extents that the last trial has read. */
+  #triedExtents: ReadonlySet<number> = new Set();
 
   /** No order may be older than one that this machine has followed before, also before a restart. */
   constructor(host: VolumeHost, order: VolumeOrder) {
@@ -48,9 +51,21 @@ export class VolumeCopy {
       isOpen: this.isOpen,
       problem: this.#problem ?? '',
       ...(primary?.scrub.hasDispute && { isDisputed: true }),
+      ...(primary?.isChecked === false && { isUnchecked: true }),
+      ...(primary?.recovery.awaitedPeer && { awaitedPeer: primary.recovery.awaitedPeer }),
+      ...(primary?.slowPeers.length && { slowPeers: primary.slowPeers }),
+      ...(this.#image.isRejected && { defect: 'rejected' }),
+      ...(!this.#hasLineage && { formerLineage: this.#image.durableLineage }),
       ...(!this.#hasData && { lacksData: true }),
       figures: { bytes: this.#image.stamps.size * this.#host.geometry.regionBytes },
     };
+  }
+
+  /** Reads the volume as a file system does, so without damage that another copy can undo (VOL-12). */
+  get reader(): Pick<Device, 'read'> {
+    assert(this.#primary !== undefined, 'VOL-12: only a primary reads the volume');
+
+    return this.#primary;
   }
 
   follow(order: VolumeOrder): void {
@@ -61,10 +76,41 @@ export class VolumeCopy {
     else this.#primary?.follow(order);
   }
 
-  /** VOL-5: a file system takes all that it finds for durable, also writes that an earlier mount has not flushed. */
+  /** VOL-13: returns the device on which the file system is checked before each mount. */
+  beginTrial(onFull: () => void): Device {
+    assert(this.#primary !== undefined, 'VOL-13: only a primary is checked');
+
+    const trial = new TrialDevice(this.#primary, this.#host.geometry, onFull);
+    this.#triedExtents = trial.readExtents;
+    this.#primary.setChecked(false);
+
+    return trial;
+  }
+
+  /**
+   * The trial has found errors. VOL-14: the copy may still be repaired and mounted if most copies have the same ones.
+   * Otherwise it is rejected. `done` is not called after the end of the term.
+   */
+  judgeErrors(isMountable: boolean, done: (isShared: boolean) => void): void {
+    assert(this.#primary !== undefined, 'VOL-14: only a primary compares the copies');
+
+    this.#primary.compare(this.#triedExtents, (isShared) => {
+      this.#image.setRejected(!isShared || !isMountable);
+      done(isShared);
+    });
+  }
+
+  /**
+   * The caller has checked the file system. VOL-5: that takes all that it finds for durable, also writes that an earlier
+   * mount has not flushed.
+   */
   mount(done: (device: Device) => void): void {
     const primary = this.#primary;
     assert(primary !== undefined && this.isOpen, 'VOL-5: only an open volume is mounted');
+
+    this.#triedExtents = new Set();
+    this.#image.setRejected(false);
+    primary.setChecked(true);
 
     primary.flush(() => done(primary));
   }
@@ -108,7 +154,7 @@ export class VolumeCopy {
     if (this.#disk.isStalled) return 'its disk does not answer';
 
     const cannotLead = this.#order.record.primary === this.#host.peer && this.#primary === undefined;
-    return cannotLead ? 'its image is missing' : undefined;
+    return cannotLead ? 'its image is missing or incomplete' : undefined;
   }
 
   /** A copy in a repair stays a standby, because it can return to the state before. */

@@ -242,22 +242,6 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a database accepts only reads for lack of space."
           description: selfman status has the cause. Free some space on that disk.
-      - alert: SelfmanVolumeFull
-        expr: max by (job, subject, app) (selfman_condition{kind="volume-full"} or (ALERTS{alertname="SelfmanVolumeFull", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
-        for: 10s
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $labels.subject }}: the files of a volume cannot grow for lack of space."
-          description: selfman status has the cause. Free some space on that disk, or delete files in the volume.
-      - alert: SelfmanVolumeCopiesDiffer
-        expr: max by (job, subject, app) (selfman_condition{kind="volume-damage"} or (ALERTS{alertname="SelfmanVolumeCopiesDiffer", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
-        for: 10s
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.subject }}: the copies of a volume differ, and no two agree."
-          description: selfman status has the cause. Check the disks of its peers, and the data of the application. Restore a backup if that is damaged.
       - alert: SelfmanDatabaseConnectionsUsed
         expr: max by (job, subject, app) (selfman_condition{kind="connections"} or (ALERTS{alertname="SelfmanDatabaseConnectionsUsed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s
@@ -314,6 +298,62 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: the copied folder of a process has a database such as MariaDB, whose files cannot be copied while it runs."
           description: "selfman status has the cause. Run that database from an image, or use store: postgres."
+      - alert: SelfmanVolumeFull
+        expr: max by (job, subject, app) (selfman_condition{kind="volume-full"} or (ALERTS{alertname="SelfmanVolumeFull", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: the files of a volume cannot grow for lack of space or inodes, or because of its limit."
+          description: selfman status has the cause. Delete files in the volume, free some space on that disk, or raise keep_limit. See selfman disk.
+      - alert: SelfmanVolumeCopiesDiffer
+        expr: max by (job, subject, app) (selfman_condition{kind="volume-damage"} or (ALERTS{alertname="SelfmanVolumeCopiesDiffer", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 10s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the copies of a volume differ, and no two agree."
+          description: selfman status has the cause. Check the disks of its peers, and the data of the application. Restore a backup if that is damaged.
+      - alert: SelfmanVolumeFilling
+        expr: max by (job, subject, app) (selfman_condition{kind="volume-filling"} or (ALERTS{alertname="SelfmanVolumeFilling", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 120s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a volume uses more than 85 % of its inodes, or of its limit."
+          description: selfman status has the cause. Delete files in the volume, or raise keep_limit.
+      - alert: SelfmanVolumePreallocated
+        expr: max by (job, subject, app) (selfman_condition{kind="volume-preallocated"} or (ALERTS{alertname="SelfmanVolumePreallocated", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 120s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the files of a volume have preallocated over 64.0 MiB, and more than its disk has left."
+          description: selfman status has the cause. Let the application preallocate less, or give it a keep_limit.
+      - alert: SelfmanVolumeCopySlow
+        expr: max by (job, subject, app) (selfman_condition{kind="volume-slow-copy"} or (ALERTS{alertname="SelfmanVolumeCopySlow", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a copy of a volume has fallen behind its writes."
+          description: selfman status has the cause. It catches up when the writes slow down. Check the link and the disk of that peer.
+      - alert: SelfmanVolumeCopyBad
+        expr: max by (job, subject, app) (selfman_condition{kind="volume-bad-copy"} or (ALERTS{alertname="SelfmanVolumeCopyBad", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a copy of a volume has failed its check, or its files were deleted."
+          description: selfman status has the cause. It is made anew once another copy has mounted. Without another one, run selfman backups now.
+      - alert: SelfmanVolumeDataDamaged
+        expr: max by (job, subject, app) (selfman_condition{kind="volume-loss"} or (ALERTS{alertname="SelfmanVolumeDataDamaged", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: within the last day, a volume had damage that no copy could undo."
+          description: selfman status has the cause. Check its files, and restore a backup if needed. Deleting the named folder ends this condition.
       - alert: SelfmanServiceDown
         expr: max by (job, subject, app) (selfman_condition{kind="service"} or (ALERTS{alertname="SelfmanServiceDown", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { isDegraded } from '../../health/index.ts';
+import { isDegraded, preallocatedBytesMin } from '../../health/index.ts';
 import type { DataReport } from '../../httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, size, table } from '../format.ts';
@@ -39,9 +39,28 @@ function summaryOf(report: DataReport): string {
     `primary ${primary}`,
     `${kind === 'database' || isVolume ? 'standbys' : 'copies'} ${others.join(' ') || 'none'}`,
   ];
-  return [...parts, bytes > 0 && size(bytes), backup, restore?.state === 'running' && 'a restore runs']
+  return [
+    ...parts,
+    bytes > 0 && size(bytes),
+    ...usageNotes(report),
+    backup,
+    restore?.state === 'running' && 'a restore runs',
+  ]
     .filter(Boolean)
     .join(', ');
+}
+
+/** Returns the figures of a volume that its size does not show, as far as they matter. */
+function usageNotes({ usage }: DataReport): readonly string[] {
+  if (usage === undefined) return [];
+
+  const { preallocatedBytes, limitBytes, inodes, freeInodes } = usage;
+  const notes: string[] = [];
+  if (preallocatedBytes > preallocatedBytesMin) notes.push(`${size(preallocatedBytes)} preallocated`);
+  if (limitBytes !== undefined) notes.push(`limit ${size(limitBytes)}`);
+  if (2 * freeInodes < inodes) notes.push(`${inodes - freeInodes} of ${inodes} inodes`);
+
+  return notes;
 }
 
 /** Shows all databases and kept folders, also those of removed applications. */

@@ -61,6 +61,8 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
     await checkLevel('rate_limits or max_body_size', levelFor.overload, 'the current version', flags);
   if (file.services.some(({ basicAuth }) => basicAuth))
     await checkLevel('basic_auth', levelFor.basicAuth, 'the current version', flags);
+  if (file.services.some(({ keepLimitBytes }) => keepLimitBytes))
+    await checkLevel('keep_limit', levelFor.volumeLimits, 'the current version', flags);
 
   if (flags.expires !== undefined || flags.dataFrom !== undefined)
     await checkLevel('--expires or --data-from', levelFor.previews, 'the current version', flags);

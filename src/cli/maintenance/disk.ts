@@ -15,9 +15,10 @@ export async function disk(app: string | undefined, flags: PeerFlags & { readonl
   const peers = (await client.status()).peers.filter(({ status }) => status === 'alive' || status === 'suspected');
   const results = await Promise.all(peers.map((peer) => reportOf(client, peer)));
 
-  const isWanted = (use: Use): boolean => app === undefined || use.app === app;
+  const isWanted = (use: Pick<Use, 'app'>): boolean => app === undefined || use.app === app;
   const reports = results
-    .flatMap((result) => (result.ok ? [{ ...result.value, uses: result.value.uses.filter(isWanted) }] : []))
+    .flatMap((result) => (result.ok ? result.value : []))
+    .map((one) => ({ ...one, uses: one.uses.filter(isWanted), volumes: one.volumes?.filter(isWanted) ?? [] }))
     .sort((a, b) => a.peer.localeCompare(b.peer));
   const problems = results.flatMap((result) => (result.ok ? [] : result.error));
 
@@ -49,23 +50,44 @@ function tablesOf(reports: readonly DiskReport[], isWhole: boolean): readonly st
 
   const kinds = storedKinds.filter((kind) => uses.some((use) => use.kind === kind));
   const byKind = [...kinds.map((kind) => rowOf(kind, (use) => use.kind === kind)), rowOf('total', () => true)];
-  if (!isWhole) return [table(['KIND', ...peers], byKind)];
+  if (!isWhole) return [table(['KIND', ...peers], byKind), ...volumeTableOf(reports)];
 
   const apps = [...new Set(uses.flatMap(({ app }) => app ?? []))].sort();
   const byApp = apps.map((app) => rowOf(app, (use) => use.app === app));
-  const disks = reports.map(({ peer, totalBytes, freeBytes, inodes, freeInodes }) => [
-    peer,
-    size(totalBytes),
-    size(freeBytes),
-    usedShareOf(freeBytes, totalBytes),
-    usedShareOf(freeInodes, inodes),
-  ]);
+  const disks = reports.map(diskRowOf);
 
   return [
     table(['PEER', 'DISK', 'FREE', 'USED', 'INODES USED'], disks),
     table(['KIND', ...peers], byKind),
     ...(apps.length > 0 ? [table(['APPLICATION', ...peers], byApp)] : []),
+    ...volumeTableOf(reports),
   ];
+}
+
+/** Space that volumes have preallocated counts as used. */
+function diskRowOf({ peer, totalBytes, freeBytes, inodes, freeInodes, volumes = [] }: DiskReport): readonly string[] {
+  const preallocatedBytes = volumes.reduce((sum, one) => sum + one.preallocatedBytes, 0);
+  const leftBytes = Math.max(0, freeBytes - preallocatedBytes);
+
+  return [peer, size(totalBytes), size(leftBytes), usedShareOf(leftBytes, totalBytes), usedShareOf(freeInodes, inodes)];
+}
+
+/** Returns no table if there is no volume. */
+function volumeTableOf(reports: readonly DiskReport[]): readonly string[] {
+  const rows = reports.flatMap(({ peer, volumes = [] }) =>
+    volumes.map(({ app, service, usedBytes, preallocatedBytes, limitBytes, inodes, freeInodes }) => [
+      `${app}.${service}`,
+      peer,
+      size(usedBytes),
+      size(preallocatedBytes),
+      limitBytes === undefined ? '-' : size(limitBytes),
+      usedShareOf(freeInodes, inodes),
+    ]),
+  );
+
+  return rows.length === 0
+    ? []
+    : [table(['VOLUME', 'PRIMARY', 'FILES', 'PREALLOCATED', 'LIMIT', 'INODES USED'], rows.sort())];
 }
 
 function sizeOf(uses: readonly Use[]): string {

@@ -50,30 +50,6 @@ export const dataRows: readonly Row[] = [
     },
   }),
   row({
-    id: 'volume-full/APP.NAME',
-    severity: 'critical',
-    alert: { name: 'VolumeFull', afterMs: 10 * secondMs },
-    when: 'the files of a volume cannot grow for lack of space',
-    nextStep: 'Free some space on that disk, or delete files in the volume.',
-    source: 'apps',
-    *find(apps) {
-      for (const data of dataOf(apps))
-        if (data.isFull) yield about(data, `cannot grow, because the disk of ${data.primary} is nearly full`);
-    },
-  }),
-  row({
-    id: 'volume-damage/APP.NAME',
-    severity: 'warning',
-    alert: { name: 'VolumeCopiesDiffer', afterMs: 10 * secondMs },
-    when: 'the copies of a volume differ, and no two agree',
-    nextStep: 'Check the disks of its peers, and the data of the application. Restore a backup if that is damaged.',
-    source: 'apps',
-    *find(apps) {
-      for (const data of dataOf(apps))
-        if (data.isDisputed) yield about(data, 'has copies that differ, and no two agree');
-    },
-  }),
-  row({
     id: 'convertible/APP.NAME',
     severity: 'info',
     when: 'a folder is copied file by file, although its peers can mount replicated volumes',

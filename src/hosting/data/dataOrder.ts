@@ -5,7 +5,7 @@ import { dataKindOf, isolationOf, keeperOf, type StoredService, type WantedIsola
 import type { Database, Folder, Volume } from './dataRecords.ts';
 
 /** A database or a folder that an application wants. */
-export interface DataSpec extends Pick<StoredService, 'memoryBytes' | 'postgres'> {
+export interface DataSpec extends Pick<StoredService, 'memoryBytes' | 'postgres' | 'keepLimitBytes'> {
   readonly isolation: WantedIsolation;
   readonly kind: 'database' | 'folder';
   readonly name: string;
@@ -99,7 +99,9 @@ export function dataSpecsOf(app: App): readonly DataSpec[] {
   const specs = new Map<string, DataSpec>();
   const ofPreview = app.expiresMs === undefined ? {} : ({ isTemporary: true } as const);
 
-  for (const service of releasesWithData(app).flatMap(({ services }) => services)) {
+  const all = releasesWithData(app).flatMap(({ services }) => services.map((service) => ({ service, services })));
+
+  for (const { service, services } of all) {
     const kind = dataKindOf(service);
     const name = dataNameOf(app.name, keeperOf(service));
     const isolation = isolationOf(service);
@@ -111,8 +113,16 @@ export function dataSpecsOf(app: App): readonly DataSpec[] {
         memoryBytes: memoryOf(app, service),
         isolation,
         postgres,
+        ...keepLimitOf(keeperOf(service), services),
         ...ofPreview,
       });
   }
   return [...specs.values()];
+}
+
+/** Among services that share a volume, the lowest limit counts. */
+function keepLimitOf(keeper: string, services: readonly StoredService[]): Pick<DataSpec, 'keepLimitBytes'> {
+  const limits = services.filter((one) => keeperOf(one) === keeper).flatMap((one) => one.keepLimitBytes ?? []);
+
+  return limits.length === 0 ? {} : { keepLimitBytes: Math.min(...limits) };
 }

@@ -45,6 +45,8 @@ export interface Volume extends SynchronousSet, Pick<Folder, 'isNew' | 'restore'
   readonly wasLost?: boolean;
   /** During a conversion: the record that returns if that fails (VOL-10). */
   readonly former?: Folder | undefined;
+  /** A term in which no flush can have returned yet. While it lasts, `lastWhole` has all flushed writes (VOL-16). */
+  readonly unusedTerm?: number | undefined;
 }
 
 /** The two ways to store the folder of a service. Their records have the same key. */
@@ -186,20 +188,48 @@ export interface DatabaseState extends CopyState {
   readonly figures: { readonly bytes: number; readonly lag: Readonly<Record<string, number>> };
 }
 
-/** All further fields but the first are those of the primary. */
+/** All further fields but the first five are those of the primary. */
 export interface VolumeState extends CopyState, Pick<FolderState, 'fetched' | 'repository'> {
   /** Its files are open, and are no whole copy. An empty `lineage` alone may mean that they were not read. */
   readonly lacksData?: true;
+  /** The lineage of a whole copy that a forced takeover has not replaced yet. */
+  readonly formerLineage?: string;
+  /** Why it must be made anew: its file system has failed a check, or its open files have lost their names. */
+  readonly defect?: 'rejected' | 'deleted';
+  /** All its sectors have checksums. */
+  readonly hasChecksums?: true;
+  /** Damage within the last day that no copy could undo, with the place of its report. */
+  readonly incident?: string | undefined;
+  /** Its file system has not passed its check, so it changes no other copy (VOL-13). */
+  readonly isUnchecked?: true;
+  /** A read waits for this peer, which may have the last good version of a sector. */
+  readonly awaitedPeer?: string;
+  /** The copies that have fallen behind the writes. */
+  readonly slowPeers?: readonly string[];
   /** The file system is mounted, and has the folder. */
   readonly hasFiles?: boolean;
   /** Why it cannot be mounted or filled. */
   readonly mountProblem?: string | undefined;
   /** The result of putting the files of a restore in place. */
   readonly installed?: Pick<FolderRestore, 'id' | 'problem'> | undefined;
-  /** The disk is nearly full, so files cannot grow. */
+  /** Files cannot grow. Without a `shortage`, the disk is nearly full. */
   readonly isFull?: boolean;
+  readonly shortage?: 'disk' | 'limit' | 'size' | 'inodes' | undefined;
+  readonly figures: { readonly bytes: number; readonly usage?: VolumeUsage | undefined };
   /** The copies differ, and there is no majority. */
   readonly isDisputed?: true;
+}
+
+/** The space of a mounted volume. */
+export interface VolumeUsage {
+  readonly usedBytes: number;
+  /** The part of that which files have allocated, and which takes no space on the disk yet. */
+  readonly preallocatedBytes: number;
+  /** What the disk of the primary has left for all its volumes. */
+  readonly diskRoomBytes: number;
+  readonly limitBytes?: number | undefined;
+  readonly inodes: number;
+  readonly freeInodes: number;
 }
 
 /** Returns the state of a copy that does not run. */
@@ -363,7 +393,23 @@ export function isReadyWith(database: Database, extensions: readonly string[]): 
 /** Returns the record for the next primary. Its commits wait until it has a standby or goes on alone. */
 export function withPrimary<T extends Replicated>(set: T, primary: string): T {
   const reset = { sync: noPeer, next: noPeer, isAlone: false, isMoving: false, isWaiting: false, preferred: noPeer };
-  return { ...set, ...reset, term: set.term + 1, primary, lastWhole: set.primary };
+  const term = set.term + 1;
+
+  return {
+    ...set,
+    ...reset,
+    ...(set.kind === 'volume' && { unusedTerm: term }),
+    term,
+    primary,
+    lastWhole: set.primary,
+  };
+}
+
+/** Returns the other peer that has all acknowledged commits; `noPeer` if there is none. */
+export function successorOf(set: Replicated): string {
+  const isUnused = set.kind === 'volume' && set.unusedTerm === set.term && namesOf(set) === blockAllCommits;
+
+  return isUnused && set.lastWhole !== set.primary ? (set.lastWhole ?? noPeer) : set.sync;
 }
 
 /** Whether a peer has the only copy that may continue a database or a folder. `isAlive` judges other peers. */

@@ -1,4 +1,5 @@
 import { beginConversion, endConversion } from './conversionRules.ts';
+import { withTermUsed, yieldToSoundCopy } from './damageRules.ts';
 import type { DataSpec } from './dataOrder.ts';
 import type { AnySet, Folder, Replicated, Volume } from './dataRecords.ts';
 import { decideAsStandby, newDatabase } from './failoverRules.ts';
@@ -56,9 +57,10 @@ function decideVolume(volume: Volume, version: number, situation: Situation): St
 
 function decideReplicated(set: Replicated, version: number, situation: Situation): Step<Replicated> | undefined {
   const step =
-    (set.kind === 'database' ? finishRestore(set, situation) : undefined) ??
+    (set.kind === 'database' ? finishRestore(set, situation) : yieldToSoundCopy(set, situation)) ??
     (set.primary === situation.self.peer ? decideAsPrimary(set, version, situation) : decideAsStandby(set, situation));
-  if (step !== undefined) assertReplicatedStep(set, step.record, version, situation);
+  if (step === undefined) return undefined;
 
-  return step;
+  assertReplicatedStep(set, step.record, version, situation);
+  return withTermUsed(step);
 }

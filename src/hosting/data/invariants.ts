@@ -1,5 +1,5 @@
 import { assert } from '../../base/index.ts';
-import { copyOn, type Folder, noPeer, type Replicated } from './dataRecords.ts';
+import { copyOn, type Folder, noPeer, type Replicated, successorOf } from './dataRecords.ts';
 import type { Situation } from './situation.ts';
 
 /**
@@ -19,7 +19,8 @@ export function assertReplicatedStep(
   if (after.primary !== before.primary || after.term !== before.term) {
     // A new lineage is a restored backup, or a database that has no data yet.
     const isSameHistory = after.lineage === before.lineage;
-    assert(!isSameHistory || after.primary === before.sync, 'PG-2: only the named standby replaces the primary');
+    const isSuccessor = after.primary === successorOf(before);
+    assert(!isSameHistory || isSuccessor, 'PG-2: only the named standby replaces the primary, but for VOL-16');
     assert(after.term === before.term + 1, 'PG-1: each primary has a term of its own');
     assert(after.sync === noPeer && after.next === noPeer && !after.isAlone, 'PG-5: the commits of a new primary wait');
     return;

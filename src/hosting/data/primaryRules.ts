@@ -1,4 +1,5 @@
 import { canHoldVolumes, canRun, placeCopies } from './copyPlacement.ts';
+import { hasDefect } from './damageRules.ts';
 import {
   type CopyState,
   copyOn,
@@ -40,6 +41,8 @@ export function decideAsPrimary(set: Replicated, version: number, situation: Sit
   if (set.origin !== '' || set.isWaiting) return confirmFiles(set);
   if (set.isMoving) return finishMove(set, own, situation);
   if (own.role !== 'primary') return undefined;
+  // VOL-13: the other copies keep their rights until this one has passed its check.
+  if (situation.self.volumes?.[set.id]?.isUnchecked) return undefined;
 
   const followers = set.copies.filter((peer) => isFollowing(peer, set, own, situation));
   const primary = { set, own, followers, situation };
@@ -70,7 +73,7 @@ function confirmFiles(set: Replicated): Step<Replicated> {
 function isFollowing(peer: string, set: Replicated, own: CopyState, situation: Situation): boolean {
   const state = copyOn(situation.hosts.get(peer), set);
   if (state?.lineage !== set.lineage || !isStaying(peer, situation) || !own.standbys.includes(peer)) return false;
-  return state.role === 'standby' && state.timeline === own.timeline;
+  return state.role === 'standby' && state.timeline === own.timeline && !hasDefect(peer, set, situation);
 }
 
 /** PG-3: the next standby is named after it has confirmed all commits that did not wait for it. */
@@ -91,7 +94,7 @@ function replaceStandby({ set, own, followers, situation }: Primary): Step<Repli
   const { sync, preferred } = set;
   const { hosts, hasLasted } = situation;
   const isSilent = hasLasted(`silent ${sync}`, !own.standbys.includes(sync), standbySilentMs);
-  const isLost = sync === noPeer || isSilent || hosts.get(sync)?.isLeaving === true;
+  const isLost = sync === noPeer || isSilent || hosts.get(sync)?.isLeaving === true || hasDefect(sync, set, situation);
   if (followers.includes(preferred) && sync !== preferred) return { record: { ...set, next: preferred } };
   if (!isLost) return undefined;
 
@@ -169,6 +172,7 @@ function reasonToMove(set: Replicated, { self, hosts, mayHeal, hasLasted }: Situ
   const reason = [
     self.freeBytes < roomBytesMin && `the disk of ${self.peer} is nearly full`,
     mustYield && `${self.peer} is quarantined`,
+    self.volumes?.[set.id]?.defect === 'deleted' && `the image on ${self.peer} was deleted`,
     isUnmountable && `${self.peer} cannot mount it`,
   ].find(Boolean);
 
@@ -182,7 +186,8 @@ function finishMove(set: Replicated, own: CopyState, situation: Situation): Step
   const isReady = isStaying(sync, situation) && copyOn(situation.hosts.get(sync), set)?.role === 'standby';
   // A volume cannot be unmounted while its flushes wait for a standby that is cut off.
   const isBlocked = set.kind === 'volume' && !own.standbys.includes(sync);
-  if (reason === undefined || !isReady || isBlocked) return { record: { ...set, isMoving: false } };
+  if (reason === undefined || !isReady || isBlocked || hasDefect(sync, set, situation))
+    return { record: { ...set, isMoving: false } };
   if (own.role !== 'stopped') return undefined;
   return { record: withPrimary(set, sync), note: { change: 'lead', peer: sync, reason } };
 }

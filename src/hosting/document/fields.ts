@@ -35,6 +35,7 @@ import { backlogSchema, readBacklog } from './readers/backlogField.ts';
 import { basicAuthSchema, readBasicAuth } from './readers/basicAuthField.ts';
 import { readDockerfile, readImage, readPort } from './readers/containerFields.ts';
 import {
+  keepSize,
   memorySize,
   readCommand,
   readGoal,
@@ -353,6 +354,16 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
   environment: { ...partFields.environment, kinds: codeKinds },
   secrets: { ...partFields.secrets, kinds: codeKinds },
   memory: { ...partFields.memory, kinds: [...instanceKinds, 'postgres'] },
+  keep_limit: {
+    kinds: codeKinds,
+    isInCompose: true,
+    alsoCalled: ['quota', 'volume_size', 'disk_size'],
+    read: amountInto('keepLimitBytes', keepSize),
+    stored: { keepLimitBytes: z.number().int().min(0).optional() },
+    example: '10 GB',
+    default: 'the free space of the disk',
+    help: `The most that the files in its [volume](folders.md#space) may take: ${keepSize.allowed}.`,
+  },
 };
 
 export const jobFields: FieldTable<Open<Job>> = {

@@ -55,3 +55,7 @@ export const bodyBytesMax = 2 ** 40;
 /** The users of `basic_auth` in one service, and the length of a name. */
 export const authUsersMax = 100;
 export const authNameLengthMax = 128;
+
+/** The range of the size limit of a volume. */
+export const keepLimitBytesMin = 16 * 1024 * 1024;
+export const keepLimitBytesMax = 8 * 1024 ** 4;

@@ -23,6 +23,8 @@ export interface StoredService extends RequestLimits {
   readonly postgres?: PostgresOptions | undefined;
   /** The path in the release of a folder that outlives the one instance of a program. `.` for volumes. */
   readonly keep?: string | undefined;
+  /** The most that the files in its volume may take. */
+  readonly keepLimitBytes?: number | undefined;
   /** For a process that keeps several folders. `keep` is among `paths`. `former`: the single one that it kept before. */
   readonly keepList?: { readonly paths: readonly string[]; readonly former?: string | undefined } | undefined;
   /** The service after which that folder is named; missing: this one. Services with one keeper run on one peer. */

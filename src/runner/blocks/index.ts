@@ -2,6 +2,7 @@
 
 export { blocksName, preserveOtherLineage } from './disk/copyFiles.ts';
 export { spareName } from './disk/hostSpace.ts';
+export { ReplacedBlocks } from './disk/replacedBlocks.ts';
 export { fuseOptions } from './fuse/deviceFile.ts';
 export {
   deviceBytes,

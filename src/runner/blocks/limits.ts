@@ -20,10 +20,25 @@ export const openBytesMax = 2 * mebibyte;
 export const batchLengthMax = 256;
 /** The pause before a failed operation of a disk is repeated. */
 export const diskRetryMs = 500;
+/** The program that frees space in files ends after this time without a call. */
+export const puncherIdleMs = 1_000;
 /** With less free space a snapshot ends, then the files of a primary cannot grow, and last a copy stops following. */
 export const hostReserveBytes = { snapshot: 3 * diskReserveBytes, files: 2 * diskReserveBytes, copy: diskReserveBytes };
 /** The size of a file that is deleted when the disk is full, so that the writes in progress can end. */
 export const spareBytes = 64 * mebibyte;
+
+/** The regions of one copy whose checksums are in memory. Each takes 4 KiB. */
+export const cachedRegionsMax = 8_192;
+/** A sync stores the checksums of at most this many regions, and leaves the others to the next one. */
+export const storedRegionsMax = 64;
+/** Of the extents that repairs have overwritten, a copy keeps those of this many repairs, up to this size together. */
+export const retiredRepairsMax = 64;
+export const retiredBytesMax = 256 * mebibyte;
+/** The reports of damage that a copy keeps. With this many, `e2fsck` repairs nothing more. */
+export const incidentsMax = 8;
+/** A copy looks for its reports once in this many heartbeats, and logs at most this many damaged places meanwhile. */
+export const incidentPollBeats = 5;
+export const damageLinesMax = 4;
 
 /** The largest first message of a link, and the largest later one: the stamps of a full device. */
 export const greetingBytesMax = kibibyte;

@@ -107,6 +107,8 @@ function follow(order: BlockOrder, socket: Socket | undefined): void {
     case 'attach':
       void attach(order);
       return;
+    case 'judge':
+      return copies.get(order.id)?.judge(order);
     case 'disconnect':
       return attachments()
         .find((one) => one.order.path === order.path)

@@ -23,14 +23,22 @@ export interface AttachOrder {
   readonly kind: 'attach';
   readonly id: string;
   readonly term: number;
-  readonly source: 'live' | 'snapshot';
+  /** The writes to a `trial` reach no copy. `live` says that the file system has passed one (VOL-13). */
+  readonly source: 'live' | 'snapshot' | 'trial';
   readonly path: string;
+}
+
+/** The last trial has found errors. The reply is `judged`, unless the term or the copy ends. */
+export interface JudgeOrder extends Pick<AttachOrder, 'id' | 'term'> {
+  readonly kind: 'judge';
+  readonly isMountable: boolean;
 }
 
 /** From the runner to the volume process. */
 export type BlockOrder =
   | CopiesOrder
   | AttachOrder
+  | JudgeOrder
   | { readonly kind: 'disconnect'; readonly path: string }
   | { readonly kind: 'heartbeat' }
   | PathOrder
@@ -41,6 +49,8 @@ export type BlockReport =
   | { readonly kind: 'states'; readonly states?: Readonly<Record<string, VolumeState>> }
   /** `disconnected`: the device fails all requests. `detached` always comes last. */
   | { readonly kind: 'attached' | 'disconnected' | 'detached'; readonly path: string; readonly problem?: string }
+  /** `isShared`: most copies have the same errors. */
+  | { readonly kind: 'judged'; readonly id: string; readonly isShared: boolean }
   /** A line for the log of a service, by the name of its data. */
   | { readonly kind: 'log'; readonly name: string; readonly line: string }
   | StreamRequest;

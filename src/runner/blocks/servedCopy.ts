@@ -2,18 +2,20 @@ import { hash, randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { absentVolume, roomBytesMin, type VolumeOrder, type VolumeState } from '../../hosting/index.ts';
+import { absentVolume, noPeer, roomBytesMin, type VolumeOrder, type VolumeState } from '../../hosting/index.ts';
 import { type Device, VolumeCopy, type VolumeHost } from '../../volume/index.ts';
 import { StoreFolder } from '../data/index.ts';
 import { Attachment } from './attachment.ts';
-import { blocksName, CopyFiles } from './disk/copyFiles.ts';
+import { DamageLog } from './damageLog.ts';
+import { blocksName, CopyFiles, preserveOtherLineage, setAsideIfIncomplete } from './disk/copyFiles.ts';
 import { FileDisk } from './disk/fileDisk.ts';
 import type { HostSpace } from './disk/hostSpace.ts';
+import { checksumOf } from './disk/sectorChecksums.ts';
 import type { Snapshot } from './disk/snapshot.ts';
 import { isZero } from './disk/zeros.ts';
 import { diskRetryMs, geometry, hostReserveBytes } from './limits.ts';
 import type { CopyLinks, FollowerLink, Greeting } from './links/copyLinks.ts';
-import type { AttachOrder, BlockReport, BlockSettings } from './messages.ts';
+import type { AttachOrder, BlockReport, BlockSettings, JudgeOrder } from './messages.ts';
 
 export interface CopyContext extends Pick<BlockSettings, 'self' | 'stores'> {
   readonly links: CopyLinks;
@@ -28,27 +30,38 @@ export class ServedCopy {
   readonly attachments = new Set<Attachment>();
   readonly #context: CopyContext;
   readonly #base: string;
+  readonly #damage: DamageLog;
   #order: VolumeOrder;
   /** Undefined while the files are being opened or closed. */
-  #running: { readonly copy: VolumeCopy; readonly disk: FileDisk } | undefined;
+  #running: { readonly copy: VolumeCopy; readonly disk: FileDisk; readonly files: CopyFiles } | undefined;
   #lastChange: Promise<void>;
   #link: FollowerLink | undefined;
   #openProblem: string | undefined;
   #allocatedBytes = 0;
+  #isDeleted = false;
+  /** It has followed a primary, so the regions that were dirty at its start have checksums again. */
+  #wasCompared = false;
   isClosing = false;
 
   constructor(context: CopyContext, order: VolumeOrder) {
     this.#context = context;
     this.#order = order;
     this.#base = new StoreFolder(context.stores, order.record).base;
+    this.#damage = new DamageLog(this.#base, (line) => this.#log(line));
     this.#lastChange = this.#open();
   }
 
   get state(): VolumeState {
     if (this.#running === undefined) return absentVolume(this.#openProblem);
 
-    const { copy, disk } = this.#running;
-    const state = { ...copy.state, figures: { bytes: this.#allocatedBytes } };
+    const { copy, disk, files } = this.#running;
+    const state: VolumeState = {
+      ...(this.#isDeleted && { defect: 'deleted' }),
+      ...(this.#wasCompared && files.hasChecksums && { hasChecksums: true }),
+      ...copy.state,
+      incident: this.#damage.incident,
+      figures: { bytes: this.#allocatedBytes },
+    };
     if (state.role === 'failed') return { ...state, problem: disk.failure?.message ?? state.problem };
 
     // The named standby has all flushed writes, and may still take over.
@@ -58,11 +71,16 @@ export class ServedCopy {
   follow(order: VolumeOrder): void {
     if (order.record.term !== this.#order.record.term) this.#disconnect('another peer has taken the volume over');
 
+    const isNewLineage = order.record.lineage !== this.#order.record.lineage;
     this.#order = order;
-    this.#running?.copy.follow(order);
+    this.#isDeleted = this.#running?.files.isDeleted ?? false;
+
+    if (isNewLineage && this.#mustFormat && this.#running !== undefined) this.#lastChange = this.#reopen();
+    else this.#running?.copy.follow(order);
   }
 
   tick(): void {
+    if (this.#running?.files.hasShrunk) this.#lastChange = this.#reopen();
     this.#running?.copy.tick();
 
     const { isFull, freeBytes } = this.#context.space;
@@ -74,6 +92,16 @@ export class ServedCopy {
 
   measure(): void {
     this.#allocatedBytes = this.#running?.disk.allocatedBytes ?? 0;
+    this.#isDeleted = this.#running?.files.isDeleted ?? false;
+    this.#damage.onHeartbeat();
+
+    const { role, timeline, term } = this.state;
+    if (role !== 'standby' || timeline !== term) return;
+
+    this.#wasCompared = true;
+    // VOL-17: deleted files are intact while they are open, so they serve until the volume can spare them.
+    if (this.#isDeleted && !this.#isNeeded && this.#isPrimaryInUse)
+      this.#lastChange = this.#remake('its files were deleted');
   }
 
   /** Returns false if it cannot take the link now. */
@@ -81,7 +109,7 @@ export class ServedCopy {
     if (this.#running === undefined || term !== this.#order.record.term) return false;
 
     if (this.state.role === 'failed' || this.#context.space.isFull) {
-      if (this.#isBetterRemade(bytes)) this.#lastChange = this.#remake();
+      if (this.#isBetterRemade(bytes)) this.#lastChange = this.#remake(this.state.problem);
       return false;
     }
 
@@ -99,8 +127,16 @@ export class ServedCopy {
     this.attachments.add(attachment);
 
     if (order.source === 'live') await attachment.run(new Promise<Device>((resolve) => copy.mount(resolve)));
-    else await attachSnapshot(attachment, disk!.takeSnapshot());
+    else if (order.source === 'trial') await attachTrial(attachment, copy);
+    else await attachSnapshot(attachment, disk!.takeSnapshot(copy.reader));
     this.attachments.delete(attachment);
+  }
+
+  judge({ id, term, isMountable }: JudgeOrder): void {
+    const copy = this.#running?.copy;
+    if (!copy?.isOpen || term !== this.#order.record.term) return;
+
+    copy.judgeErrors(isMountable, (isShared) => this.#context.report({ kind: 'judged', id, isShared }));
   }
 
   async close(): Promise<void> {
@@ -108,6 +144,16 @@ export class ServedCopy {
 
     await this.#lastChange;
     await this.#closeFiles();
+  }
+
+  get #mustFormat(): boolean {
+    const { primary, origin } = this.#order.record;
+    return primary === this.#context.self && origin === 'new';
+  }
+
+  get #isPrimaryInUse(): boolean {
+    const { sync, isAlone } = this.#order.record;
+    return sync !== noPeer || isAlone;
   }
 
   get #isNeeded(): boolean {
@@ -125,20 +171,37 @@ export class ServedCopy {
     const hasOnlySharedWrites = this.state.lineage === this.#order.record.lineage;
     const wouldFit = primaryBytes + roomBytesMin < freeBytes + this.#allocatedBytes;
 
-    return isStuck && hasOnlySharedWrites && wouldFit && !this.#isNeeded;
+    return isStuck && hasOnlySharedWrites && wouldFit && !this.#isNeeded && this.#isPrimaryInUse;
   }
 
-  async #remake(): Promise<void> {
-    this.#log(`The copy on ${this.#context.self} is made again: ${this.state.problem}`);
+  async #remake(reason: string): Promise<void> {
+    this.#log(`The copy on ${this.#context.self} is made again: ${reason}`);
 
     await this.#closeFiles();
     await rm(join(this.#base, blocksName, 'image')).catch(() => undefined);
     await this.#open();
   }
 
+  async #reopen(): Promise<void> {
+    await this.#closeFiles();
+    await this.#open();
+  }
+
+  async #openFiles(): Promise<CopyFiles> {
+    if (this.#mustFormat) preserveOtherLineage(this.#base, this.#order.record.lineage);
+
+    const place = setAsideIfIncomplete(this.#base);
+    if (place !== undefined)
+      this.#log(
+        `The copy on ${this.#context.self} has shrunk or lost its stamps. Its rest stays for a day in ${place}`,
+      );
+
+    return CopyFiles.open(this.#base);
+  }
+
   async #open(): Promise<void> {
     for (; !this.isClosing; await pause(diskRetryMs)) {
-      const files = await CopyFiles.open(this.#base).catch((error: Error) => error);
+      const files = await this.#openFiles().catch((error: Error) => error);
       this.#openProblem = files instanceof Error ? files.message : undefined;
       if (files instanceof Error) continue;
 
@@ -146,7 +209,7 @@ export class ServedCopy {
         this.#log(`The blocks that a forced takeover has replaced stay for a day in ${place}`);
 
       const disk = new FileDisk(files, () => this.#context.space.releaseSpare());
-      this.#running = { disk, copy: new VolumeCopy(this.#hostWith(disk), this.#order) };
+      this.#running = { files, disk, copy: new VolumeCopy(this.#hostWith(disk), this.#order) };
       return this.measure();
     }
   }
@@ -170,12 +233,11 @@ export class ServedCopy {
       disk,
       dial: (peer, term) => links.dial(peer, { id, term, bytes: disk.allocatedBytes }),
       digest: (bytes) => (isZero(bytes) ? 'zeros' : hash('sha256', bytes, 'base64')),
+      checksum: checksumOf,
       newId: () => randomBytes(8).toString('hex'),
       isInUse: () => [...this.attachments].some(({ isConnected }) => isConnected),
-      onDamage: (peer, extent) =>
-        this.#log(
-          `The copy on ${peer} was damaged at byte ${extent * geometry.extentBytes}, and was repaired. Check that disk.`,
-        ),
+      onDamage: (peer, extent) => this.#damage.onRepair(peer, extent * geometry.extentBytes),
+      onLoss: ({ offset }) => this.#damage.onLoss(self, offset),
     };
   }
 
@@ -186,6 +248,12 @@ export class ServedCopy {
   #log(line: string): void {
     this.#context.report({ kind: 'log', name: this.#order.record.name, line });
   }
+}
+
+function attachTrial(attachment: Attachment, copy: VolumeCopy): Promise<void> {
+  const device = copy.beginTrial(() => attachment.disconnect('its check would change too much'));
+
+  return attachment.run(Promise.resolve(device));
 }
 
 async function attachSnapshot(attachment: Attachment, taken: Promise<Snapshot>): Promise<void> {

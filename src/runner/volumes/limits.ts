@@ -15,6 +15,11 @@ export const growthFactorMin = 1.2;
 
 /** The pause after a mount has failed. */
 export const mountRetryMs = 3_000;
+/** The time for the check of all metadata, on a copy that may lack checksums. */
+export const fullCheckSecondsMax = 3;
+/** The output of `e2fsck` that is kept, and the part of it that a status shows. */
+export const checkOutputLengthMax = 16 * 1024;
+export const findingLengthMax = 200;
 /** A copy that is not mounted acts on changes, and looks only this often by itself. */
 export const standbyPollMs = 60_000;
 /** How often the primary looks for replaced files that are still within the volume. */
@@ -22,10 +27,15 @@ export const exportPauseMs = 3_600_000;
 /** A volume counts as full with less room than this. The file system keeps the second size for its own needs. */
 export const fullBytesMax = 32 * mebibyte;
 export const ownReserveBytes = 16 * mebibyte;
-/** Free space goes back to the host when this much is new, at most this often, and in pieces of at least this size. */
+/** It also counts as full with fewer inodes than this, or with less than this share of a small limit. */
+export const fullInodesMax = 16;
+export const fullLimitShare = 0.02;
+/** Free space goes back to the host when this much is new: usually, and on a full disk. */
 export const trimBytesMin = 32 * mebibyte;
+export const urgentTrimBytesMin = mebibyte / 4;
+/** The least pause after a trim. While the disk has room, it is also this many times as long as that trim. */
 export const trimPauseMs = 10_000;
-export const trimPieceBytesMin = mebibyte / 4;
+export const trimRestFactor = 4;
 
 /** A process outside Selfman may hold an unmounted file system. After this time its device is disconnected. */
 export const releaseMsMax = 10_000;

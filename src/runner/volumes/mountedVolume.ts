@@ -41,6 +41,7 @@ export class MountedVolume {
   #installed: VolumeState['installed'];
   #lastExport: Promise<unknown> = Promise.resolve();
   #nextExportMs = 0;
+  #openExports = 0;
   /** The user who can reach the files; undefined while they change hands. */
   #admittedUid: number | undefined;
 
@@ -77,7 +78,9 @@ export class MountedVolume {
 
     return {
       hasFiles: this.files.uid !== undefined,
-      isFull: this.#space.isFull,
+      isFull: this.#space.shortage !== undefined,
+      shortage: this.#space.shortage,
+      figures: { bytes: this.#imageBytes, usage: this.#space.usage },
       fetched: this.#fetcher.fetched,
       installed: this.#installed,
       repository: this.#backups.state,
@@ -93,8 +96,9 @@ export class MountedVolume {
     return !this.mount.signal.aborted && this.#admittedUid === this.#uidOf(claim);
   }
 
-  async open(): Promise<void> {
-    await this.mount.open(fileSystemBytesOn(this.#parts.context.stores));
+  /** `undoFile`: `e2fsck` repairs the file system, and saves there what it overwrites. */
+  async open(undoFile: string | undefined): Promise<void> {
+    await this.mount.open(fileSystemBytesOn(this.#parts.context.stores), undoFile);
 
     this.#updateSpace();
     this.#fitDirtyPages();
@@ -115,6 +119,7 @@ export class MountedVolume {
     const { record, spec } = order;
     this.#order = order;
     this.#fitDirtyPages();
+    if (isRestoring(record)) this.#updateSpace();
 
     await this.#fetcher.fetch(record, repository, this.#owner);
     await this.#installRestore();
@@ -135,6 +140,17 @@ export class MountedVolume {
 
     clearTimeout(this.#watch);
     await this.mount.close();
+  }
+
+  get #imageBytes(): number {
+    return this.#parts.process.stateOf(this.#order.record.id).figures.bytes;
+  }
+
+  /** A restore has two sets of files in the volume, and neither it nor a conversion fails because of the limit. */
+  get #isReplacingFiles(): boolean {
+    const { record } = this.#order;
+
+    return record.former !== undefined || isRestoring(record) || this.#openExports > 0;
   }
 
   get #claims(): readonly FolderClaim[] {
@@ -174,9 +190,7 @@ export class MountedVolume {
   }
 
   #updateSpace(): void {
-    const { bytes } = this.#parts.process.stateOf(this.#order.record.id).figures;
-
-    this.#space.update(bytes);
+    this.#space.update(this.#imageBytes, this.#order.spec?.keepLimitBytes, this.#isReplacingFiles);
   }
 
   async #createFolder(): Promise<void> {
@@ -221,9 +235,11 @@ export class MountedVolume {
         this.#log(`The folder was restored. Its former files stay for a day in ${place}`);
     };
 
+    this.#openExports++;
     this.#lastExport = this.#lastExport
       .then(run)
-      .catch(({ message }: Error) => this.#log(`The files that a restore has replaced stay in the volume: ${message}`));
+      .catch(({ message }: Error) => this.#log(`The files that a restore has replaced stay in the volume: ${message}`))
+      .finally(() => this.#openExports--);
   }
 
   #log(line: string): void {

@@ -5,6 +5,7 @@ import { Alarm, msUntilPoll } from '../data/index.ts';
 import { type ClaimedFolder, type FolderClaim, otherKindReason, Workspace } from '../folders/index.ts';
 import { linkRetryMs } from '../links/index.ts';
 import { retireFormerFolder } from './conversionLeftovers.ts';
+import { FileSystemCheck } from './fileSystemCheck.ts';
 import { mountRetryMs, standbyPollMs } from './limits.ts';
 import { MountedVolume, type VolumeParts } from './mountedVolume.ts';
 
@@ -17,6 +18,7 @@ export class ReplicatedVolume implements ClaimedFolder {
   readonly #ended: Promise<void>;
   #order: VolumeOrder;
   #repository: RepositoryOrder | undefined;
+  #check: FileSystemCheck | undefined;
   #mounted: MountedVolume | undefined;
   /** The term in which a conversion has copied the files. */
   #copiedTerm: number | undefined;
@@ -53,6 +55,7 @@ export class ReplicatedVolume implements ClaimedFolder {
   /** Waits up to `waitMs` for the last writes. */
   async stop(waitMs = 0): Promise<void> {
     this.#isOver = true;
+    this.#check?.cancel();
     this.#alarm.ring();
 
     const timeout = setTimeout(() => this.#mounted?.mount.disconnect(), waitMs);
@@ -86,7 +89,8 @@ export class ReplicatedVolume implements ClaimedFolder {
   get #mayMount(): boolean {
     const { id, term, isMoving } = this.#order.record;
     const copy = this.#parts.process.stateOf(id);
-    const isLeft = this.#order.isLeaving && this.#parts.claims.of(this.name).length === 0;
+    // A primary can hand the volume over only after its check.
+    const isLeft = this.#order.isLeaving && !copy.isUnchecked && this.#parts.claims.of(this.name).length === 0;
 
     return !this.#isOver && !isLeft && !isMoving && copy.isOpen && copy.term === term;
   }
@@ -98,7 +102,10 @@ export class ReplicatedVolume implements ClaimedFolder {
   }
 
   #passOrderOn(): void {
-    this.#parts.process.follow(this.#self, this.#order, () => this.#alarm.ring());
+    this.#parts.process.follow(this.#self, this.#order, () => {
+      this.#check?.cancel();
+      this.#alarm.ring();
+    });
     this.#alarm.ring();
   }
 
@@ -154,13 +161,27 @@ export class ReplicatedVolume implements ClaimedFolder {
   }
 
   async #mount(): Promise<MountedVolume> {
-    const mounted = new MountedVolume(this.#parts, this.#order);
+    // The check holds only for the term of this order.
+    const order = this.#order;
+    const undoFile = order.record.isNew ? undefined : await this.#checkFileSystem();
+
+    const mounted = new MountedVolume(this.#parts, order);
     this.#mounted = mounted;
     mounted.mount.signal.addEventListener('abort', () => this.#alarm.ring());
 
-    await mounted.open();
+    await mounted.open(undoFile);
     this.#parts.context.changed();
     return mounted;
+  }
+
+  async #checkFileSystem(): Promise<string | undefined> {
+    this.#check = new FileSystemCheck(this.#parts, this.#order.record);
+
+    try {
+      return await this.#check.run();
+    } finally {
+      this.#check = undefined;
+    }
   }
 
   async #unmount(): Promise<void> {

@@ -59,6 +59,8 @@ export class VolumeProcess {
   readonly #listeners = new Map<string, (report: DeviceReport) => void>();
   /** By id. */
   readonly #copies = new Map<string, { readonly order: VolumeOrder; readonly onChange: () => void }>();
+  /** By id: the callers that wait for `judged`. */
+  readonly #judgements = new Map<string, (isShared: boolean) => void>();
   #states: Readonly<Record<string, VolumeState>> = {};
   #peers: TrustedPeers = {};
   #child: ChildProcess | undefined;
@@ -132,6 +134,17 @@ export class VolumeProcess {
     return { path, pid, attached: when('attached'), disconnect, release };
   }
 
+  /** VOL-14: returns whether most copies have the errors of the last trial. `signal` must abort when the copy closes. */
+  judge({ id, term }: Volume, isMountable: boolean, signal: AbortSignal): Promise<boolean> {
+    return new Promise<boolean>((resolve, reject) => {
+      signal.throwIfAborted();
+      signal.addEventListener('abort', () => reject(signal.reason));
+
+      this.#judgements.set(id, resolve);
+      this.#send({ kind: 'judge', id, term, isMountable });
+    }).finally(() => this.#judgements.delete(id));
+  }
+
   async #supervise(self: string): Promise<void> {
     this.#isSupervised = true;
     await this.#context.machine.isAlone;
@@ -201,6 +214,8 @@ export class VolumeProcess {
     switch (report.kind) {
       case 'states':
         return report.states && this.#onStates(report.states);
+      case 'judged':
+        return this.#judgements.get(report.id)?.(report.isShared);
       case 'log':
         return this.#context.log(report.name, Buffer.from(`${report.line}\n`));
       case 'connect':

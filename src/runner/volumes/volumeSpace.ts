@@ -1,18 +1,19 @@
 import { statfsSync, writeFileSync } from 'node:fs';
+import type { VolumeState, VolumeUsage } from '../../hosting/index.ts';
 import { deviceBytes, hostReserveBytes, sectorBytes } from '../blocks/index.ts';
 import type { DataContext } from '../data/index.ts';
 import { spaceOf } from '../machine/index.ts';
 import {
   fileSystemBytesMin,
-  fullBytesMax,
   growthFactorMin,
-  ownReserveBytes,
   trimBytesMin,
   trimPauseMs,
-  trimPieceBytesMin,
+  trimRestFactor,
+  urgentTrimBytesMin,
 } from './limits.ts';
 import type { Mount } from './mounts/mount.ts';
 import { runScript } from './mounts/shell.ts';
+import { roomOf } from './volumeRoom.ts';
 
 /** By mount: the bytes that its files have been promised, and that its image does not have yet. */
 const promisedBytes = new Map<Mount, number>();
@@ -39,9 +40,11 @@ export class VolumeSpace {
   #wantedBytes = 0;
   /** Infinity while a trim or a growth runs. */
   #nextWorkMs = 0;
+  #restUntilMs = 0;
   #trim: { readonly abort: AbortController; readonly ended: Promise<void> } | undefined;
   #mayTrim = true;
-  isFull = false;
+  shortage: VolumeState['shortage'];
+  usage: VolumeUsage | undefined;
 
   constructor(context: DataContext, mount: Mount) {
     this.#context = context;
@@ -53,19 +56,24 @@ export class VolumeSpace {
     });
   }
 
-  /** `imageBytes`: what the copy takes on the host. */
-  update(imageBytes: number): void {
+  /** `imageBytes`: what the copy takes on the host. `isLimitLifted`: the files may exceed their limit for now. */
+  update(imageBytes: number, limitBytes: number | undefined, isLimitLifted: boolean): void {
     const { settings, folder } = this.#mount;
-    const { blocks, bfree } = statfsSync(folder.base);
+    const { blocks, bfree, files, ffree } = statfsSync(folder.base);
     const usedBytes = (blocks - bfree) * sectorBytes;
-    promisedBytes.set(this.#mount, Math.max(0, usedBytes - imageBytes));
+    const preallocatedBytes = Math.max(0, usedBytes - imageBytes);
+    promisedBytes.set(this.#mount, preallocatedBytes);
 
     const promised = [...promisedBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
-    const hostBytes = spaceOf(this.#context.stores).free - hostReserveBytes.files - promised;
-    const roomBytes = Math.max(0, Math.min(hostBytes, bfree * sectorBytes - ownReserveBytes));
-    this.isFull = roomBytes < fullBytesMax;
+    const diskRoomBytes = Math.max(0, spaceOf(this.#context.stores).free - hostReserveBytes.files - promised);
+    this.usage = { usedBytes, preallocatedBytes, diskRoomBytes, limitBytes, inodes: files, freeInodes: ffree };
 
-    const reservedBlocks = bfree - Math.floor(roomBytes / sectorBytes);
+    const room = roomOf(this.usage, bfree * sectorBytes, isLimitLifted);
+    // An earlier mount may have left free space that it has not returned.
+    if (room.shortage === 'disk' && this.shortage !== 'disk') this.#freedBytes += urgentTrimBytesMin;
+    this.shortage = room.shortage;
+
+    const reservedBlocks = bfree - Math.floor(room.bytes / sectorBytes);
     if (reservedBlocks !== this.#reservedBlocks) writeFileSync(`${settings}/reserved_clusters`, String(reservedBlocks));
     this.#reservedBlocks = reservedBlocks;
 
@@ -101,24 +109,29 @@ export class VolumeSpace {
     this.#usedBytes = usedBytes;
 
     const newBytes = Math.max(this.#freedBytes, surplusBytes - this.#surplusBytes);
-    if (!isPossible || newBytes < (this.isFull ? trimPieceBytesMin : trimBytesMin)) return;
+    const isUrgent = this.shortage === 'disk' && newBytes >= urgentTrimBytesMin;
+    const isDue = newBytes >= trimBytesMin && performance.now() >= this.#restUntilMs;
+    if (!isPossible || !(isUrgent || isDue)) return;
 
     this.#surplusBytes = surplusBytes;
     this.#freedBytes = 0;
 
     const abort = new AbortController();
-    const script = `sync --file-system .; fstrim --minimum ${this.isFull ? sectorBytes : trimPieceBytesMin} .`;
-    this.#trim = { abort, ended: this.#run(script, abort.signal) };
+    this.#trim = { abort, ended: this.#run('sync --file-system .; fstrim .', abort.signal) };
   }
 
   /** The shell stands in the file system, so the device stays that one's. */
   async #run(script: string, signal = this.#mount.signal): Promise<void> {
     const variables = { base: this.#mount.folder.base, device: this.#mount.devicePath };
+    const beganMs = performance.now();
     this.#nextWorkMs = Number.POSITIVE_INFINITY;
 
     await runScript(this.#context.machine, `cd "$base/lost+found"; ${script}`, variables, signal).catch(
       () => undefined,
     );
-    this.#nextWorkMs = performance.now() + trimPauseMs;
+
+    const endedMs = performance.now();
+    this.#nextWorkMs = endedMs + trimPauseMs;
+    this.#restUntilMs = endedMs + trimRestFactor * (endedMs - beganMs);
   }
 }

@@ -14,6 +14,8 @@ export interface DataNetwork {
   readonly universe: Universe;
   readonly kind: Replicated['kind'];
   readonly machines: readonly DataMachine[];
+  /** The share of the messages to and from the store that may take longer than their timeout. */
+  readonly slowShare: number;
   startServer(machine: DataMachine): DataServer;
   /** Returns undefined while the store has no majority. */
   execute(command: Command): Answer | undefined;
@@ -107,7 +109,8 @@ export class DataMachine {
   /** A request may be executed long after its caller has given up or crashed. */
   #send({ command, timeoutMs, tag }: Omit<Call, 'reply'>, records: RecordClient): void {
     const { random } = this;
-    const delayOf = (): number => (random.chance(0.004) ? random.below(2 * timeoutMs) : random.between(1, 30));
+    const delayOf = (): number =>
+      random.chance(this.#network.slowShare) ? random.below(2 * timeoutMs) : random.between(1, 30);
     const thereMs = delayOf();
     const backMs = delayOf();
     let answer: Answer | undefined;

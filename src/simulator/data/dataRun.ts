@@ -23,6 +23,7 @@ export abstract class DataRun implements DataNetwork {
   abstract readonly kind: Replicated['kind'];
   readonly universe: Universe;
   readonly machines: readonly DataMachine[];
+  readonly slowShare: number = 0.004;
   protected readonly violations = new Set<string>();
   protected readonly seen = new Set<Seen>();
   /** The record in the store. */

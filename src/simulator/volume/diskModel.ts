@@ -1,5 +1,15 @@
 import type { Random } from '../../base/index.ts';
-import type { Change, Disk, DiskOperation } from '../../volume/index.ts';
+import {
+  type Change,
+  type DamagedSector,
+  type Disk,
+  type DiskOperation,
+  dirtyStamp,
+  type Range,
+  rangeOf,
+  unitsOf,
+} from '../../volume/index.ts';
+import { damaged, failsChecksum, undamaged, withoutChecksum } from './damage.ts';
 import { geometry, Medium, sectorBytes, sectorsOf } from './medium.ts';
 
 /** A change that a power loss keeps or loses as a whole. */
@@ -27,8 +37,23 @@ export class DiskModel {
     this.#onOperation = onOperation;
   }
 
+  /** The state that a read finds. */
+  get current(): Medium {
+    return this.#cache;
+  }
+
+  /** Changes sectors behind the back of the process. */
+  damage(sectors: readonly number[], hasChecksums: boolean): void {
+    for (const atom of this.#unsynced.splice(0)) atom(this.durable);
+
+    for (const { image } of [this.durable, this.#cache])
+      for (const sector of sectors) image[sector] = damaged(image[sector]!, hasChecksums);
+  }
+
   /** Returns the disk for one process. Operations that have not begun end with that process. */
   open(after: After): Disk {
+    this.#loseChecksumsOfDirtyRegions();
+
     const queue: { readonly delayMs: number; readonly run: () => void }[] = [];
 
     const work = (): void => {
@@ -50,10 +75,7 @@ export class DiskModel {
     return {
       stored: this.#cache.clone(),
       apply: (operation) => enqueue(operation.kind === 'sync' ? this.#drawSyncMs() : 0, () => this.#execute(operation)),
-      read: ({ offset, length }, done) =>
-        enqueue(this.#drawSyncMs(), () =>
-          done(new Uint8Array(this.#cache.image.buffer.slice(offset, offset + length))),
-        ),
+      read: (range, done) => enqueue(this.#drawSyncMs(), () => done(this.#bytesIn(range), this.#damageIn(range))),
       afterAll: (done) => enqueue(0, done),
     };
   }
@@ -64,6 +86,26 @@ export class DiskModel {
     for (const atom of this.#unsynced.splice(0)) if (this.#random.chance(keptShare)) atom(this.durable);
 
     this.#cache = this.durable.clone();
+  }
+
+  #loseChecksumsOfDirtyRegions(): void {
+    const dirty = [...this.#cache.stamps].flatMap(([region, stamp]) => (stamp === dirtyStamp ? region : []));
+
+    for (const sector of dirty.flatMap((region) => sectorsOf(region, geometry.regionBytes)))
+      for (const { image } of [this.durable, this.#cache]) image[sector] = withoutChecksum(image[sector]!);
+  }
+
+  #bytesIn({ offset, length }: Range): Uint8Array {
+    const values = this.#cache.image.subarray(offset / sectorBytes, (offset + length) / sectorBytes);
+
+    return new Uint8Array(values.map(withoutChecksum).buffer);
+  }
+
+  #damageIn(range: Range): readonly DamagedSector[] {
+    const { image } = this.#cache;
+    const sectors = unitsOf(range, sectorBytes).filter((sector) => failsChecksum(image[sector]!));
+
+    return sectors.map((sector) => ({ ...rangeOf(sector, sectorBytes), checksum: undamaged(image[sector]!) }));
   }
 
   #drawSyncMs(): number {
@@ -101,12 +143,22 @@ export class DiskModel {
         return [({ saved }) => saved.clear(), ({ savedImage }) => savedImage.fill(0)];
       case 'setSavedAside':
         return [setSavedAside];
+      case 'retireSaved':
+        return [retireSaved];
+      case 'recover':
+        return this.#atomsOfRecovery(operation.sector, operation.bytes);
     }
+  }
+
+  #atomsOfRecovery(sector: DamagedSector, bytes: Change['bytes']): readonly Atom[] {
+    const isCurrent = this.#damageIn(sector)[0]?.checksum === sector.checksum;
+
+    return isCurrent ? atomsOfWrite({ ...sector, bytes: bytes ?? this.#bytesIn(sector) }) : [];
   }
 
   #atomsOfCopy(extent: number, from: 'image' | 'savedImage', to: 'image' | 'savedImage'): readonly Atom[] {
     return sectorsOf(extent, geometry.extentBytes).map((sector) => {
-      const value = this.#cache[from][sector]!;
+      const value = withoutChecksum(this.#cache[from][sector]!);
       return (medium) => (medium[to][sector] = value);
     });
   }
@@ -120,5 +172,10 @@ function atomsOfWrite({ offset, length, bytes = new Uint8Array(length) }: Change
 
 function setSavedAside(medium: Medium): void {
   if (medium.saved.size > 0) medium.aside = medium.savedSectors;
+  retireSaved(medium);
+}
+
+function retireSaved(medium: Medium): void {
+  medium.retired = [...medium.retired, medium.savedSectors];
   medium.saved.clear();
 }

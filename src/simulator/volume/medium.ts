@@ -18,6 +18,8 @@ export class Medium implements StoredCopy {
   savedImage: Image = new Uint32Array(sectorCount);
   /** The saved sectors that were last set aside. */
   aside: ReadonlyMap<number, number> = new Map();
+  /** All saved sectors that went to the replaced data. */
+  retired: readonly ReadonlyMap<number, number>[] = [];
 
   get savedSectors(): ReadonlyMap<number, number> {
     const sectors = [...this.saved].flatMap((extent) => sectorsOf(extent, geometry.extentBytes));
@@ -33,6 +35,13 @@ export class Medium implements StoredCopy {
     return this.image.map((value, sector) => savedSectors.get(sector) ?? value);
   }
 
+  /** Whether any of its files has this version of a sector. */
+  has(sector: number, value: number): boolean {
+    return (
+      this.image[sector] === value || [this.savedSectors, ...this.retired].some((one) => one.get(sector) === value)
+    );
+  }
+
   clone(): Medium {
     const copy = new Medium();
     copy.header = this.header;
@@ -41,6 +50,7 @@ export class Medium implements StoredCopy {
     copy.saved = new Set(this.saved);
     copy.savedImage = this.savedImage.slice();
     copy.aside = this.aside;
+    copy.retired = this.retired;
 
     return copy;
   }

@@ -1,6 +1,7 @@
 import { assert } from '../../base/index.ts';
 import type { Volume } from '../../hosting/index.ts';
 import { blankStamp, dirtyStamp } from '../../volume/index.ts';
+import { undamaged } from './damage.ts';
 import { GoodDisk } from './goodDisk.ts';
 import { geometry, type Image, type Medium, sectorBytes, sectorCount, sectorsOf } from './medium.ts';
 
@@ -51,7 +52,7 @@ export class VolumeChecks {
   checkCopy(peer: string, lineage: string, durable: Medium): void {
     if (lineage !== this.#newest.lineage) return;
 
-    assert(this.#newest.model.allows(durable.wholeImage), `VOL-1, VOL-5: ${peer} lacks a flushed write`);
+    assert(this.#newest.model.allows(durable.wholeImage.map(undamaged)), `VOL-1, VOL-5: ${peer} lacks a flushed write`);
   }
 
   checkStamps(peer: string, { stamps, image }: Medium): void {
@@ -61,7 +62,7 @@ export class VolumeChecks {
 
       const key = `${region} ${stamp}`;
       const content = sectorsOf(region, geometry.regionBytes)
-        .map((sector) => image[sector])
+        .map((sector) => undamaged(image[sector]!))
         .join();
       assert(content === (this.#contents.get(key) ?? content), `VOL-3: region ${region} of ${peer} has a wrong stamp`);
       this.#contents.set(key, content);

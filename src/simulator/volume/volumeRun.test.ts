@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
+import { isDamaged, isMetadata } from './damage.ts';
 import { geometry, sectorCount, sectorsOf } from './medium.ts';
 import { VolumeRun } from './volumeRun.ts';
 
 /** A run whose faults the test chooses. The checks of the scenario still throw. */
 class Story extends VolumeRun {
+  slowShare = 0;
   flushedMs = 0;
   longestStallMs = 0;
   operations = [];
@@ -53,6 +55,20 @@ class Story extends VolumeRun {
     return sector;
   }
 
+  /** Damages all metadata that a copy has. */
+  damageMetadata(peer, hasChecksums) {
+    const { image } = this.diskOf(peer).current;
+    this.damageSectors(
+      peer,
+      [...image.keys()].filter((one) => isMetadata(one) && image[one] !== 0),
+      hasChecksums,
+    );
+  }
+
+  get damagedPeers() {
+    return this.record.copies.filter((peer) => this.diskOf(peer).current.image.some(isDamaged));
+  }
+
   /** Ends the writes, and waits until all regions have stamps. */
   rest() {
     this.serverOf(this.record.primary).step = () => undefined;
@@ -62,12 +78,13 @@ class Story extends VolumeRun {
 }
 
 // Seed 1051 found a mount without a flush, after a move that was given up. The next two found a failed primary
-// that got the patience of a planned move.
+// that got the patience of a planned move. Seed 735 found a new copy that did not save what it lost to damage.
 test.each([
   [1, 3],
   [1051, 2],
   [7311580, 2],
   [7311880, 2],
+  [735, 2],
 ])('seed %i keeps all invariants with %i peers', (seed, peers) => {
   const run = new VolumeRun('volume', { seed, peers }, {});
   run.improvise();
@@ -192,4 +209,58 @@ test('of two copies that differ neither is overwritten, and the primary says so 
 
   expect(story.operations.filter(({ kind }) => kind === 'write')).toEqual([]);
   expect(story.serverOf(primary).report().volumes[id].isDisputed).toBe(true);
+});
+
+test('a standby that takes over gets its damaged sectors from the third copy (VOL-12)', () => {
+  const story = new Story(3);
+  const { primary, sync } = story.record;
+  story.rest();
+  story.stop(primary);
+  story.damageMetadata(sync, true);
+
+  expect(story.run(15)).toBeGreaterThan(0);
+  expect(story.damagedPeers).toEqual([]);
+});
+
+test.each([
+  [2, true],
+  [2, false],
+  [3, false],
+])(
+  'with %i peers and checksums %s, a damaged successor waits for the former primary (VOL-16)',
+  (peers, hasChecksums) => {
+    const story = new Story(peers);
+    const { primary, sync } = story.record;
+    story.stop(primary);
+    story.run(1);
+    story.damageMetadata(sync, hasChecksums);
+
+    expect(story.run(30)).toBe(0);
+    expect(story.damagedPeers).toEqual([sync]);
+
+    story.machineOf(primary).start();
+    expect(story.run(15)).toBeGreaterThan(0);
+    expect(story.record.primary).toBe(hasChecksums ? sync : primary);
+    expect(story.damagedPeers).toEqual([]);
+  },
+);
+
+test('no write waits for a silent third copy, which catches up afterwards', () => {
+  const story = new Story(3);
+  const { id, primary, sync, copies } = story.record;
+  const third = story.machineOf(copies.find((peer) => peer !== primary && peer !== sync));
+  const writesIn = (seconds) => {
+    story.operations = [];
+    story.run(seconds);
+    return story.operations.filter(({ peer, kind }) => peer === primary && kind === 'write').length;
+  };
+
+  third.cutFrom.add(primary);
+  story.run(2);
+  expect(writesIn(0.7)).toBeGreaterThan(4);
+
+  story.run(5);
+  third.cutFrom.clear();
+  story.run(10);
+  expect(story.serverOf(primary).report().volumes[id].standbys).toContain(third.name);
 });

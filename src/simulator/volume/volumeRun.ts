@@ -1,10 +1,11 @@
 import { assert } from '../../base/index.ts';
 import { noPeer, type Volume, withPrimary } from '../../hosting/index.ts';
-import { type DiskOperation, noLineage } from '../../volume/index.ts';
+import { type DiskOperation, noLineage, unitsOf } from '../../volume/index.ts';
 import type { DataMachine } from '../data/dataMachine.ts';
 import { DataRun, type Fault } from '../data/dataRun.ts';
+import { DamageChecks } from './damageChecks.ts';
 import { DiskModel } from './diskModel.ts';
-import type { Image } from './medium.ts';
+import { type Image, sectorBytes, sectorCount } from './medium.ts';
 import { type Mount, VolumeChecks } from './volumeChecks.ts';
 import { type VolumeNetwork, VolumeServer } from './volumeServer.ts';
 
@@ -16,16 +17,23 @@ const ambushShare = 0.015;
 const ambushMsMax = 40;
 const ambushDownMsMax = 8_000;
 const operatorMs = 2_000;
+/** The operator chooses a copy after the primary has been rejected at this many looks. */
+const rejectedLooksMax = 10;
+/** The other damage has no checksums, like data from before they were kept. */
+const checksumShare = 0.5;
+const damagedSectorsMax = 6;
 
 /** One run of the scenario `volume`: the real protocol and rules, on models of disks, links and the store. */
 export class VolumeRun extends DataRun implements VolumeNetwork {
   readonly kind = 'volume';
   readonly #checks = new VolumeChecks();
   readonly #disks = new Map<string, DiskModel>();
+  readonly #damage = new DamageChecks(this.#disks);
   readonly #servers = new Map<string, VolumeServer>();
   /** The machines that have ever lost their disks. */
   readonly #wiped = new Set<string>();
   #values = 0;
+  #rejectedLooks = 0;
   #hasAmbushes = false;
 
   startServer(machine: DataMachine): VolumeServer {
@@ -54,9 +62,20 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
     return mount;
   }
 
-  /** No fault of a run damages a disk. */
+  onChecked(record: Volume, repaired: readonly number[]): void {
+    this.#damage.onChecked(record, repaired);
+  }
+
+  onRead(record: Volume, found: Image): void {
+    this.#damage.checkRead(record, found);
+  }
+
+  onLoss(record: Volume, sector: number): void {
+    this.#damage.checkLoss(record, sector);
+  }
+
   onDamage(peer: string, extent: number): void {
-    assert(false, `VOL-7: extent ${extent} differs on ${peer}`);
+    assert(this.#damage.hasBegun, `VOL-7: extent ${extent} differs on ${peer}`);
   }
 
   onFlush(mount: Mount): void {
@@ -86,13 +105,15 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
     return {
       'quick restart': () => this.#crash(machine, 0),
       'lost disk': () => this.#loseDisk(machine, lastsMs),
+      'damaged sectors': () => this.#damageCopy(machine, 'sectors', lastsMs),
+      'truncated image': () => this.#damageCopy(machine, 'tail', lastsMs),
+      'deleted image': () => this.#deleteImage(machine, lastsMs),
       'forced takeover': () => this.forceTakeover(this.universe.random.pick(this.machines).name),
     };
   }
 
   protected diskOf(peer: string): DiskModel {
-    const disk =
-      this.#disks.get(peer) ?? new DiskModel(this.universe.random, (operation) => this.onOperation(peer, operation));
+    const disk = this.#disks.get(peer) ?? this.#newDisk(peer);
     this.#disks.set(peer, disk);
 
     return disk;
@@ -105,19 +126,61 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
 
     const lineage = this.universe.random.hex(16);
     const copies = [...new Set([...this.record.copies, peer])];
+    this.#damage.forcedTerms.add(this.record.term + 1);
     this.replaceRecord({ ...withPrimary(this.record, peer), copies, lineage, origin });
   }
 
-  protected onOperation(peer: string, { kind }: DiskOperation): void {
+  protected onOperation(peer: string, operation: DiskOperation): void {
+    const { kind } = operation;
+    if (kind === 'write') this.#damage.checkWrite(peer, unitsOf(operation.change, sectorBytes));
+    this.#damage.checkOverwritten();
+    this.#damage.noteImage(peer);
+
     if (kind === 'restore') this.seen.add('repair undone');
 
     const { random, nowMs } = this.universe;
     const { header, saved } = this.diskOf(peer).durable;
-    assert(kind !== 'dropSaved' || header.phase === 'whole' || saved.size === 0, `VOL-4: ${peer} drops saved extents`);
+    const isRemoval = kind === 'dropSaved' || kind === 'retireSaved';
+    assert(!isRemoval || header.phase === 'whole' || saved.size === 0, `VOL-4: ${peer} drops saved extents`);
 
     const isInRepair = kind === 'save' || kind === 'restore' || kind === 'setSavedAside';
     if (isInRepair && this.#hasAmbushes && nowMs < ambushUntilMs && random.chance(ambushShare))
       this.universe.after(random.below(ambushMsMax), () => this.#ambush(peer));
+  }
+
+  protected damageSectors(peer: string, sectors: readonly number[], hasChecksums: boolean): void {
+    this.universe.note(peer, 'fault', () => `damage ${hasChecksums ? 'with' : 'without'} checksums in ${sectors}`);
+
+    this.diskOf(peer).damage(sectors, hasChecksums);
+    this.#damage.onDamage(peer, this.serverOf(peer).hasPassedCheck);
+  }
+
+  /** One copy is damaged at a time. A lost tail stands for a truncation that the length of the file does not show. */
+  #damageCopy({ name }: DataMachine, part: 'sectors' | 'tail', downMs: number): void {
+    if (this.#damage.hasDamage || this.#lineageOn(name) === noLineage) return;
+
+    const { random } = this.universe;
+    const { image } = this.diskOf(name).current;
+    const written = [...image.keys()].filter((sector) => image[sector] !== 0);
+    const tail = written.slice(random.below(written.length + 1));
+    const count = part === 'tail' ? sectorCount : 1 + random.below(damagedSectorsMax);
+
+    this.damageSectors(name, tail.slice(0, count), random.chance(checksumShare));
+    this.#provokeTakeover(name, downMs);
+  }
+
+  /** The volume process opens a copy again, and empty, when it finds its image gone or too short. */
+  #deleteImage(machine: DataMachine, downMs: number): void {
+    this.#loseDisk(machine, 0);
+    this.#provokeTakeover(machine.name, downMs);
+  }
+
+  #provokeTakeover(peer: string, downMs: number): void {
+    if (this.record === undefined) return;
+
+    const way = this.universe.random.pick(['move', 'crash', 'none']);
+    if (way === 'crash') this.#crash(this.machineOf(this.record.primary), downMs);
+    else if (way === 'move' && peer !== this.record.primary) this.replaceRecord({ ...this.record, preferred: peer });
   }
 
   #ambush(repaired: string): void {
@@ -130,6 +193,10 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
     if (random.chance(0.5)) this.forceTakeover(repaired);
   }
 
+  #newDisk(peer: string): DiskModel {
+    return new DiskModel(this.universe.random, (operation) => this.onOperation(peer, operation));
+  }
+
   #crash(machine: DataMachine, downMs: number): void {
     machine.boot = undefined;
     this.universe.after(downMs, () => machine.start());
@@ -140,16 +207,20 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
     if (this.#holders.every((peer) => peer === machine.name)) return;
 
     this.#crash(machine, downMs);
-    this.#disks.delete(machine.name);
+    this.#disks.set(machine.name, this.#newDisk(machine.name));
+    this.#damage.onLostDisk();
     this.#wiped.add(machine.name);
   }
 
-  /** Only an operator can help a volume whose primary and named standby have both lost their data. */
+  /** Only an operator can help a volume whose primary and named standby have both lost their data, or are damaged. */
   #operate(): void {
     this.universe.after(operatorMs, () => this.#operate());
     if (this.record === undefined || this.record.origin === 'new') return;
 
     const { primary, sync, lineage, origin } = this.record;
+    this.#rejectedLooks = this.diskOf(primary).durable.header.isRejected ? this.#rejectedLooks + 1 : 0;
+    if (this.#rejectedLooks > rejectedLooksMax) return this.forceTakeover(this.universe.random.pick(this.#holders));
+
     const canContinue = (peer: string): boolean =>
       [primary, sync].includes(peer) && [lineage, origin].includes(this.#lineageOn(peer));
     if (this.#holders.some(canContinue)) return;

@@ -4,7 +4,7 @@ import type { Universe } from '../../world/simulated/index.ts';
 import { type DataMachine, type DataServer, dataName } from '../data/dataMachine.ts';
 import type { After, DiskModel } from './diskModel.ts';
 import { LinkEnd, type Route } from './linkModel.ts';
-import { geometry } from './medium.ts';
+import { geometry, sectorBytes } from './medium.ts';
 import { type UserHost, VolumeUser } from './volumeUser.ts';
 
 export interface VolumeNetwork extends UserHost {
@@ -12,6 +12,7 @@ export interface VolumeNetwork extends UserHost {
   /** Returns the server of a machine's last boot. */
   serverOf(peer: string): VolumeServer;
   onDamage(peer: string, extent: number): void;
+  onLoss(record: Volume, sector: number): void;
 }
 
 const scrubEveryMs = 16_000;
@@ -28,6 +29,10 @@ export class VolumeServer implements DataServer {
     this.#machine = machine;
     this.#network = network;
     this.#disk = disk;
+  }
+
+  get hasPassedCheck(): boolean {
+    return this.#user?.hasPassedCheck ?? false;
   }
 
   report(): ReturnType<DataServer['report']> {
@@ -48,6 +53,8 @@ export class VolumeServer implements DataServer {
   }
 
   step(): void {
+    if (this.#user?.hasFailed) this.#user = undefined;
+
     if (this.#running?.copy.isOpen) {
       this.#user ??= new VolumeUser(this.#network, this.#machine.random, this.#running.copy, this.#running.record);
       this.#user.step();
@@ -67,9 +74,11 @@ export class VolumeServer implements DataServer {
         disk: this.#disk.open(after),
         dial: (peer, term) => this.#dial(this.#network.serverOf(peer), term),
         digest: (bytes) => bytes.join(),
+        checksum: (bytes) => new Uint32Array(bytes.slice().buffer)[0]!,
         newId: () => random.hex(16),
         isInUse: () => this.#user !== undefined,
         onDamage: (peer, extent) => this.#network.onDamage(peer, extent),
+        onLoss: ({ offset }) => this.#network.onLoss(this.#running!.record, offset / sectorBytes),
       },
       order,
     );

@@ -5,11 +5,19 @@ import type { Value } from '../appDocument.ts';
 import { parseComposeTime } from '../composeTime.ts';
 import type { Advice, OpenService } from '../fieldRow.ts';
 import type { FieldValue } from '../fieldValue.ts';
-import { goalMsMax, goalMsMin, memoryBytesMax, memoryBytesMin } from '../limits.ts';
+import {
+  goalMsMax,
+  goalMsMin,
+  keepLimitBytesMax,
+  keepLimitBytesMin,
+  memoryBytesMax,
+  memoryBytesMin,
+} from '../limits.ts';
 import { readWords } from './containerFields.ts';
 import { amountInto, commandInto, wordInto } from './singleValues.ts';
 
 export const memorySize = size({ min: memoryBytesMin, max: memoryBytesMax });
+export const keepSize = size({ min: keepLimitBytesMin, max: keepLimitBytesMax });
 export const stopTime = duration({ min: 0, max: stopMsMost }, 's');
 export const startTime = duration({ min: 1_000, max: startMsMost }, 's');
 const goalTime = duration({ min: goalMsMin, max: goalMsMax }, 's');

@@ -37,7 +37,7 @@ import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
 import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';
 import { imageProblem, optionsProblem } from './postgresCheck.ts';
 import { promoted } from './promotion.ts';
-import { converting, newFolderWarning, volumeLevelProblem } from './volumeChecks.ts';
+import { converting, keepLimitWarnings, newFolderWarning, volumeLevelProblem } from './volumeChecks.ts';
 
 export interface DataAdminHost {
   readonly root: Root;
@@ -80,7 +80,7 @@ export class DataAdmin {
   /** Fails if the peers cannot run the data of a plan. Returns a warning if some cannot; empty if all can. */
   async check(app: string, { services }: AppPlan): Promise<Result<string, string>> {
     const { root } = this.#host;
-    if (!services.some(dataKindOf)) return success('');
+    if (!services.some(dataKindOf)) return success(keepLimitWarnings(app, services, []).join('\n'));
 
     if (!(await reachesLevel(root, levelFor.dataTier)))
       return failure('postgres and keep need version 0.4.0 on all peers. Upgrade them first');
@@ -103,10 +103,12 @@ export class DataAdmin {
     const ofDatabases = created.length === 0 ? success('') : await this.#checkNewDatabases(created);
     const folders = services.filter((one) => dataKindOf(one) === 'folder').map((one) => dataNameOf(app, keeperOf(one)));
     const exists = (name: string): boolean => sets.some((set) => set.kind !== 'database' && set.name === name);
-    if (!ofDatabases.ok || folders.every(exists)) return ofDatabases;
+    if (!ofDatabases.ok) return ofDatabases;
 
-    const ofFolders = newFolderWarning(await this.#surveyOnce(), await this.#allowsVolumes());
-    return success([ofDatabases.value, ofFolders].filter(Boolean).join('\n'));
+    const ofFolders = !folders.every(exists) && newFolderWarning(await this.#surveyOnce(), await this.#allowsVolumes());
+    return success(
+      [ofDatabases.value, ofFolders, ...keepLimitWarnings(app, services, sets)].filter(Boolean).join('\n'),
+    );
   }
 
   async #allowsVolumes(): Promise<boolean> {

@@ -19,6 +19,7 @@ import {
   type Volume,
 } from '../../../hosting/index.ts';
 import type { DataReport } from '../../../httpApi/index.ts';
+import { findingsOf } from './volumeFindings.ts';
 
 /** The records of all data, with the reports of the peers that are alive. */
 export interface DataSnapshot {
@@ -191,20 +192,25 @@ function volumeDetails(volume: Volume, { hosts }: DataSnapshot): Details {
   const own = hosts.get(primary)?.volumes?.[id];
   const copies = standbysOf(volume, hosts);
   const failed = copies.find(({ state }) => state === 'failed')?.peer;
+  const findings = findingsOf(volume, hosts);
 
   const outage = [
     former && 'it is being converted',
     outageOf(volume, hosts),
+    own?.awaitedPeer && damagedSectorText(volume, own.awaitedPeer),
     own?.mountProblem && `it cannot be mounted on ${primary}: ${own.mountProblem}`,
     volume.isNew && volume.wasLost && 'its files were lost, and it waits for a restore',
     !own?.hasFiles && `it starts on ${primary}`,
   ].find(Boolean);
   const problems = [
     outage,
-    own?.isFull && `the disk of ${primary} is nearly full, so its files cannot grow`,
+    findings.fullReason && `${findings.fullReason}, so its files cannot grow`,
+    findings.defect,
     failed && `the copy on ${failed} fails: ${copyOn(hosts.get(failed), volume)!.problem}`,
     sync === noPeer && `only ${primary} has the last writes`,
     own?.isDisputed && 'its copies differ, and no two agree',
+    findings.incident,
+    findings.slowPeers && `the copy on ${findings.slowPeers.join(' and ')} is too slow for the writes`,
   ];
 
   return {
@@ -215,11 +221,18 @@ function volumeDetails(volume: Volume, { hosts }: DataSnapshot): Details {
     bytes: own?.figures.bytes ?? 0,
     copies,
     backupOwners: [id, ...ancestors],
+    ...findings,
     ...(former && { isConverting: true }),
     ...(own?.isFull && { isFull: true }),
     ...(own?.isDisputed && { isDisputed: true }),
     ...(restore && { restore: folderRestoreOf(restore, primary, hosts.has(primary)) }),
   };
+}
+
+function damagedSectorText({ name, primary }: Volume, peer: string): string {
+  const way = `selfman apps promote ${name} ${primary} --lose-commits`;
+
+  return `it waits for ${peer}, which may have a sector that is damaged on ${primary}. If that is lost for good: ${way}`;
 }
 
 /** Returns why a database or a volume accepts no clients; empty if it does. */
@@ -228,7 +241,7 @@ function outageOf(set: Replicated, hosts: DataSnapshot['hosts']): string {
   const own = copyOn(hosts.get(primary), set);
   if (isMoving) return `it moves to ${sync}`;
   if (!hosts.has(primary))
-    return sync === ''
+    return sync === '' || hosts.get(sync)?.volumes?.[set.id]?.lacksData
       ? waitingText(name, primary, set.kind === 'volume' ? 'writes' : 'commits') + bestCopyText(set, hosts)
       : `${primary} does not answer`;
   if (own?.role === 'primary' && own.term === term) return own.isOpen ? '' : 'it waits for a standby';

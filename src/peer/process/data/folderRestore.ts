@@ -91,14 +91,16 @@ function targetOf(
 
   const own = hosts.get(primary)?.volumes?.[id];
   const isWiped = own?.role === 'failed' && own.term === term && own.lacksData;
-  if (own?.mountProblem !== undefined)
+  // The damaged copies go to the replaced files.
+  const isDamaged = own?.defect === 'rejected' && own.term === term;
+  if (own?.mountProblem !== undefined && !isDamaged)
     return failure(`${name} cannot be mounted: ${own.mountProblem}. Restore it --as another folder`);
-  if (hosts.has(primary) && !isWiped)
+  if (hosts.has(primary) && !isWiped && !isDamaged)
     return folder.restore?.phase === 'installing'
       ? failure(`another restore of ${name} is about to end`)
       : success(folder);
 
-  if (copies.some((peer) => hasUsableCopy(hosts.get(peer), folder)))
+  if (!isDamaged && copies.some((peer) => hasUsableCopy(hosts.get(peer), folder)))
     return failure(`${primary}, which holds ${name}, does not answer. selfman apps data shows how to go on`);
 
   // The backup may have volumes.

@@ -4,6 +4,7 @@ import {
   copyOn,
   type Folder,
   type Replicated,
+  type Volume,
   withFailover,
   withPrimary,
 } from '../../../hosting/index.ts';
@@ -23,6 +24,7 @@ export function promoted(set: AnySet, promotion: Promotion, hosts: Hosts): Resul
   const { peer } = promotion;
   if (!set.copies.includes(peer) || !hosts.has(peer))
     return failure(`${peer} is no running peer with a copy. The copies are on ${set.copies.join(', ')}`);
+  if (set.kind === 'volume' && isStoppedByDamage(set, hosts)) return promotedAfterDamage(set, promotion, hosts);
   if (peer === set.primary) return success(set);
   if (set.kind === 'volume' && set.former !== undefined) return failure(`${set.name} is being converted`);
 
@@ -54,6 +56,28 @@ function promotedReplica(
 
   const choice = hosts.has(sync) ? `Choose ${sync}, which has them all, or` : undefined;
   return failure(lossWarning(peer, primary, choice) + bestCopyText(set, hosts));
+}
+
+function isStoppedByDamage({ id, primary }: Volume, hosts: Hosts): boolean {
+  const own = hosts.get(primary)?.volumes?.[id];
+
+  return own?.awaitedPeer !== undefined || (own?.isUnchecked === true && own.mountProblem !== undefined);
+}
+
+/** The operator decides between copies that differ, and may also choose the primary. */
+function promotedAfterDamage(
+  volume: Volume,
+  { peer, mayLose, lineage }: Promotion,
+  hosts: Hosts,
+): Result<Volume, string> {
+  const other = hosts.get(peer)?.volumes?.[volume.id];
+  const origin = other?.lineage || other?.formerLineage;
+  if (!origin) return failure(`the copy on ${peer} is not complete`);
+  if (mayLose) return success({ ...withPrimary(volume, peer), lineage, origin, lastWhole: undefined });
+
+  return peer === volume.sync && origin === volume.lineage
+    ? success(withPrimary(volume, peer))
+    : failure(`the copy on ${peer} may be damaged, or lack the last writes. To go on with it, add --lose-commits`);
 }
 
 function lossWarning(peer: string, primary: string, choice = 'To go on without them,'): string {

@@ -4,11 +4,13 @@ import {
   canHoldVolumes,
   copiesWanted,
   type DataPeerReport,
+  dataNameOf,
   type Folder,
   hasRoomForCopy,
   isRestoring,
   volumesMax,
 } from '../../../hosting/index.ts';
+import { keeperOf, type StoredService } from '../../../hosting/service/index.ts';
 import type { DataSnapshot } from './dataReports.ts';
 
 export const volumeLevelProblem = 'volumes need the same new version on all peers. Upgrade them first';
@@ -29,6 +31,20 @@ export function newFolderWarning(hosts: readonly DataPeerReport[], hasLevel: boo
 
   const risk = 'A failover then loses the last writes, and can damage any database but SQLite.';
   return `Not all peers can mount replicated volumes: ${obstacles}. So new folders may be copied file by file. ${risk}`;
+}
+
+/** Returns the warnings of `deploy` about limits that have no effect. */
+export function keepLimitWarnings(
+  app: string,
+  services: readonly StoredService[],
+  sets: readonly AnySet[],
+): readonly string[] {
+  const isCopied = (service: StoredService): boolean =>
+    sets.some(({ kind, name }) => kind === 'folder' && name === dataNameOf(app, keeperOf(service)));
+
+  return services
+    .filter((one) => one.keepLimitBytes !== undefined && (one.keep === undefined || isCopied(one)))
+    .map(({ name }) => `The keep_limit of ${name} has no effect, because that service has no replicated volume.`);
 }
 
 function kernelWarning(hosts: readonly DataPeerReport[]): string | undefined {

@@ -27,7 +27,8 @@ export class DiskSurvey {
   }
 
   async #measure(): Promise<DiskReport> {
-    const paths = storedPathsIn(this.#folder, await this.#owners());
+    const owners = await this.#owners();
+    const paths = storedPathsIn(this.#folder, owners);
     const sizes = await measureBytes(paths.map(({ path }) => path));
     if (sizes === undefined) throw new Error('the folder has too many files to be measured in time');
     if (sizes.size === 0) throw new Error('the program du has given no result');
@@ -38,8 +39,19 @@ export class DiskSurvey {
       uses.set(`${kind} ${app}`, { kind, ...(app !== undefined && { app }), bytes });
     }
 
+    const volumes = owners.data.flatMap(({ app, service, primary, usage }) =>
+      primary === this.#peer && usage !== undefined ? { app, service, ...usage } : [],
+    );
+
     const counts = await statfs(this.#folder);
     const space = { totalBytes: usableSpaceIn(counts).totalBytes, freeBytes: counts.bavail * counts.bsize };
-    return { peer: this.#peer, ...space, inodes: counts.files, freeInodes: counts.ffree, uses: [...uses.values()] };
+    return {
+      peer: this.#peer,
+      ...space,
+      inodes: counts.files,
+      freeInodes: counts.ffree,
+      uses: [...uses.values()],
+      volumes,
+    };
   }
 }

@@ -14,7 +14,7 @@ export interface StoredPath {
 /** The records that say whose files these are. */
 export interface Owners {
   readonly apps: readonly App[];
-  readonly data: readonly Pick<DataReport, 'app' | 'service' | 'kind'>[];
+  readonly data: readonly Pick<DataReport, 'app' | 'service' | 'kind' | 'primary' | 'usage'>[];
 }
 
 type Use = readonly [kind: StoredKind, app?: string | undefined];

@@ -55,6 +55,10 @@ export async function completePlan(completion: Completion): Promise<Result<AppPl
   if (plan.services.some(({ basicAuth }) => basicAuth) && !(await reachesLevel(completion.root, levelFor.basicAuth)))
     return failure('basic_auth needs the current version on all peers. Upgrade them first');
 
+  const hasKeepLimit = plan.services.some(({ keepLimitBytes }) => keepLimitBytes);
+  if (hasKeepLimit && !(await reachesLevel(completion.root, levelFor.volumeLimits)))
+    return failure('keep_limit needs the current version on all peers. Upgrade them first');
+
   const hasResourceFields = plan.priority !== undefined || plan.sleepAfterMs !== undefined;
   if (hasResourceFields && !(await reachesLevel(completion.root, levelFor.resourceLoops)))
     return failure('priority and sleep need the current version on all peers. Upgrade them first');

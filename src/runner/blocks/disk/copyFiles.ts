@@ -1,22 +1,26 @@
-import { existsSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
-import { attempt } from '../../../base/index.ts';
+import { dirname, join } from 'node:path';
+import { attempt, type Bytes } from '../../../base/index.ts';
 import { syncPath } from '../../../disk/index.ts';
 import {
   blankStamp,
+  type DamagedSector,
   type DiskOperation,
   dirtyStamp,
   type Header,
   newHeader,
   noLineage,
+  rangeOf,
   type Stamp,
   type StoredCopy,
 } from '../../../volume/index.ts';
-import { replacedName } from '../../data/index.ts';
 import { makePassage, privateDirectoryMode } from '../../machine/index.ts';
+import { geometry, sectorBytes } from '../limits.ts';
 import { DirectFile } from './directFile.ts';
+import { ReplacedBlocks } from './replacedBlocks.ts';
 import { SavedExtents } from './savedExtents.ts';
+import { SectorChecksums } from './sectorChecksums.ts';
 import { TableFile } from './tableFile.ts';
 
 /** The folder of a copy, in the `base` of its `StoreFolder`. docs/internals/volumes.md has the format. */
@@ -30,19 +34,39 @@ const storedStamps: Readonly<Record<Stamp, string>> = {
   [dirtyStamp]: 'ff'.repeat(stampBytes),
 };
 
+/** A program that does not know these two fields removes them at its start. */
+interface StoredHeader extends Header {
+  /** The image is at least this long. */
+  readonly imageBytes?: number;
+  readonly hasChecksums?: boolean;
+}
+
 /** The files of one copy. Each operation rejects if the disk fails, and can be repeated. */
 export class CopyFiles {
   readonly folder: string;
   readonly image: DirectFile;
+  readonly checksums: SectorChecksums;
+  /** Whether each write since the creation of the copy has got its checksums. */
+  readonly hasChecksums: boolean;
   readonly #stamps: TableFile;
+  readonly #replaced: ReplacedBlocks;
+  #header: Header;
+  #imageBytes: number;
   #saved: SavedExtents | undefined;
   /** Gets the folder in which overwritten extents stay. */
   onSetAside: ((place: string) => void) | undefined;
 
-  private constructor(folder: string, image: DirectFile, stamps: TableFile) {
+  private constructor(folder: string, image: DirectFile, stamps: TableFile, checksums: DirectFile) {
     this.folder = folder;
     this.image = image;
     this.#stamps = stamps;
+    this.#replaced = new ReplacedBlocks(dirname(folder));
+    this.checksums = new SectorChecksums(checksums, (region) => stampIn(stamps.get(offsetOfStamp(region), stampBytes)));
+
+    const found: StoredHeader = headerIn(stamps.get(0, headerBytes)) ?? newHeader;
+    this.#header = { lineage: found.lineage, phase: found.phase, ...(found.isRejected && { isRejected: true }) };
+    this.#imageBytes = Math.max(image.length, found.imageBytes ?? 0);
+    this.hasChecksums = found === newHeader || (found.hasChecksums === true && checksums.length > 0);
   }
 
   /** Creates an empty copy if there is none. */
@@ -50,17 +74,18 @@ export class CopyFiles {
     const folder = join(base, blocksName);
     const image = join(folder, 'image');
     const stamps = join(folder, 'stamps');
+    const checksums = join(folder, 'checksums');
 
     // Stamps without their image would pass for a whole copy.
     if (!existsSync(image)) await rm(folder, { recursive: true, force: true });
 
     makePassage(dirname(base));
     await mkdir(folder, { recursive: true, mode: privateDirectoryMode });
-    for (const path of [stamps, image]) (await DirectFile.open(path)).close();
+    for (const path of [stamps, checksums, image]) (await DirectFile.open(path)).close();
     for (const path of [folder, base, dirname(base), dirname(dirname(base))]) await syncPath(path);
 
     const table = await TableFile.open(stamps);
-    const files = new CopyFiles(folder, await DirectFile.open(image), table);
+    const files = new CopyFiles(folder, await DirectFile.open(image), table, await DirectFile.open(checksums));
     if (existsSync(files.#savedFolder)) await files.#openSaved();
 
     return files;
@@ -68,43 +93,86 @@ export class CopyFiles {
 
   get stored(): StoredCopy {
     const stamps = new Map<number, Stamp>();
-    for (const [offset, entry] of this.#stamps.entries(stampBytes)) {
-      const digits = entry.toString('hex');
-      const stamp = digits === storedStamps[dirtyStamp] ? dirtyStamp : digits;
-      if (offset >= headerBytes) stamps.set((offset - headerBytes) / stampBytes, stamp);
-    }
+    for (const [offset, entry] of this.#stamps.entries(stampBytes))
+      if (offset >= headerBytes) stamps.set((offset - headerBytes) / stampBytes, stampIn(entry));
 
-    const [[, first] = []] = this.#stamps.entries(headerBytes);
-    return { header: headerIn(first), stamps, saved: new Set(this.#saved?.marked) };
+    return { header: this.#header, stamps, saved: new Set(this.#saved?.marked) };
+  }
+
+  /** VOL-17: the image ends after the last region that may be written, so no write hides that it has shrunk. */
+  get hasShrunk(): boolean {
+    return this.image.length < this.#imageBytes;
+  }
+
+  /** Whether the next start would not find the open files. */
+  get isDeleted(): boolean {
+    return !this.image.isAt(join(this.folder, 'image')) || !this.#stamps.isIntactAt(join(this.folder, 'stamps'));
+  }
+
+  /** Throws if the image has shrunk. */
+  checkLength(): void {
+    if (this.hasShrunk) throw new Error('its image has shrunk');
   }
 
   async execute(operation: Exclude<DiskOperation, { readonly kind: 'write' }>): Promise<void> {
     switch (operation.kind) {
-      case 'stamp': {
-        const { region, stamp } = operation;
-        return this.#stamps.set(headerBytes + region * stampBytes, Buffer.from(storedStamps[stamp] ?? stamp, 'hex'));
-      }
+      case 'stamp':
+        return this.#setStamp(operation.region, operation.stamp);
       case 'header':
-        return this.#stamps.set(0, Buffer.from(JSON.stringify({ format, ...operation.header }).padEnd(headerBytes)));
+        this.#header = operation.header;
+        return this.#writeHeader();
+      case 'recover':
+        return this.#recover(operation.sector, operation.bytes);
       case 'save':
         return (await this.#openSaved()).save(operation.extent, this.image);
       case 'markSaved':
         return (await this.#openSaved()).mark(operation.extent);
       case 'restore':
+        await this.checksums.remove(rangeOf(operation.extent, geometry.extentBytes));
         return (await this.#openSaved()).restore(operation.extent, this.image);
       case 'dropSaved':
         return this.#removeSaved((folder) => rm(folder, { recursive: true }));
       case 'setSavedAside':
         return this.#removeSaved((folder) => this.#setAside(folder));
+      case 'retireSaved':
+        return this.#removeSaved((folder) => this.#replaced.retire(folder));
       case 'sync':
         await this.image.sync();
+        await this.checksums.sync();
         await this.#stamps.sync();
         return this.#saved?.sync();
     }
   }
 
   close(): void {
-    for (const file of [this.image, this.#stamps, this.#saved]) file?.close();
+    for (const file of [this.image, this.checksums, this.#stamps, this.#saved]) file?.close();
+  }
+
+  async #setStamp(region: number, stamp: Stamp): Promise<void> {
+    this.checkLength();
+
+    const neededBytes = (region + 1) * geometry.regionBytes + sectorBytes;
+
+    if (neededBytes > this.#imageBytes) {
+      this.image.extendTo(neededBytes);
+      this.#imageBytes = neededBytes;
+      this.#writeHeader();
+    }
+
+    await this.checksums.noteStamp(region, stamp);
+    this.#stamps.set(offsetOfStamp(region), Buffer.from(storedStamps[stamp] ?? stamp, 'hex'));
+  }
+
+  #writeHeader(): void {
+    const header: StoredHeader = { ...this.#header, imageBytes: this.#imageBytes, hasChecksums: this.hasChecksums };
+
+    this.#stamps.set(0, Buffer.from(JSON.stringify({ format, ...header }).padEnd(headerBytes)));
+  }
+
+  async #recover(sector: DamagedSector, bytes: Bytes | undefined): Promise<void> {
+    if (!(await this.checksums.isCurrent(sector))) return;
+
+    await (bytes === undefined ? this.checksums.remove(sector) : this.image.write(sector.offset, [bytes]));
   }
 
   get #savedFolder(): string {
@@ -117,7 +185,7 @@ export class CopyFiles {
   }
 
   async #setAside(folder: string): Promise<void> {
-    const place = setAside(dirname(this.folder), folder);
+    const place = this.#replaced.setAside(folder);
 
     await syncPath(dirname(place));
     this.onSetAside?.(place);
@@ -128,31 +196,49 @@ export class CopyFiles {
     this.#saved = undefined;
 
     if (existsSync(this.#savedFolder)) await remove(this.#savedFolder);
-    await syncPath(this.folder);
+    if (existsSync(this.folder)) await syncPath(this.folder);
   }
 }
 
-/** Called before a surplus copy is removed. VOL-6: one of another lineage may have the only copy of flushed writes. */
+/** Called before a copy is removed or formatted. VOL-6: one of another lineage may have the only copy of flushed writes. */
 export function preserveOtherLineage(base: string, lineage: string): void {
   const folder = join(base, blocksName);
-  const own = headerIn(attempt(() => readFileSync(join(folder, 'stamps')))).lineage;
+  const own = attempt(() => readHeader(folder))?.lineage ?? noLineage;
 
-  if (own !== noLineage && own !== lineage) attempt(() => setAside(base, folder));
+  if (own !== noLineage && own !== lineage) attempt(() => new ReplacedBlocks(base).setAside(folder));
 }
 
-/** A copy with a damaged header has no lineage, so it never takes over before a repair. */
-function headerIn(stamps: Buffer | undefined): Header {
+/** Returns undefined for a missing or damaged header. */
+function headerIn(stamps: Buffer | undefined): StoredHeader | undefined {
   const found = stamps && attempt(() => JSON.parse(stamps.toString('utf8', 0, headerBytes)));
 
-  return found?.format === format ? { lineage: found.lineage, phase: found.phase } : newHeader;
+  return found?.format === format ? found : undefined;
 }
 
-/** Moves a part of a copy to the replaced files, where it expires. Returns its new path. */
-function setAside(base: string, path: string): string {
-  const replaced = join(dirname(base), replacedName);
-  const place = join(replaced, `${Date.now()}.${basename(base)}`);
-  makePassage(replaced);
-  renameSync(path, place);
+function readHeader(folder: string): StoredHeader | undefined {
+  const path = join(folder, 'stamps');
 
-  return place;
+  return existsSync(path) ? headerIn(readFileSync(path)) : undefined;
+}
+
+/** VOL-17: an image that has shrunk or has lost its stamps is no copy. Returns the place to which it was moved. */
+export function setAsideIfIncomplete(base: string): string | undefined {
+  const folder = join(base, blocksName);
+  const length = statSync(join(folder, 'image'), { throwIfNoEntry: false })?.size;
+  if (length === undefined) return undefined;
+
+  const header = readHeader(folder);
+  const isComplete = header === undefined ? length === 0 : length >= (header.imageBytes ?? 0);
+
+  return isComplete ? undefined : new ReplacedBlocks(base).setAside(folder);
+}
+
+function stampIn(entry: Buffer): Stamp {
+  const digits = entry.toString('hex');
+
+  return [blankStamp, dirtyStamp].find((stamp) => storedStamps[stamp] === digits) ?? digits;
+}
+
+function offsetOfStamp(region: number): number {
+  return headerBytes + region * stampBytes;
 }

@@ -1,16 +1,16 @@
-import { execFile } from 'node:child_process';
-import { close, constants, fdatasync, fstatSync, open, read, write } from 'node:fs';
+import { close, constants, fdatasync, fstatSync, ftruncateSync, open, read, statSync, write } from 'node:fs';
 import { promisify } from 'node:util';
-import type { Bytes } from '../../../base/index.ts';
+import { attempt, type Bytes } from '../../../base/index.ts';
 import type { Range } from '../../../volume/index.ts';
 import { privateFileMode } from '../../machine/index.ts';
 import { transferBytesMax } from '../limits.ts';
 import { withAlignedBuffer } from './alignedMemory.ts';
+import { punchHole } from './holePuncher.ts';
 
 const readAt = promisify(read);
 const writeAt = promisify(write);
 const syncData = promisify(fdatasync);
-const statBlockBytes = 512;
+export const statBlockBytes = 512;
 
 /**
  * A sparse file that bypasses the page cache. The kernel frees memory by writing to volumes, so a volume must not wait
@@ -39,6 +39,18 @@ export class DirectFile {
   /** The space that it takes on the disk. */
   get allocatedBytes(): number {
     return fstatSync(this.#descriptor).blocks * statBlockBytes;
+  }
+
+  /** Whether a path leads to this file. */
+  isAt(path: string): boolean {
+    return attempt(() => statSync(path).ino) === fstatSync(this.#descriptor).ino;
+  }
+
+  extendTo(length: number): void {
+    if (length <= this.length) return;
+
+    this.#hasUnsyncedWrites = true;
+    ftruncateSync(this.#descriptor, length);
   }
 
   /** Beyond its end the file has zeros. */
@@ -73,12 +85,11 @@ export class DirectFile {
     });
   }
 
-  /** Frees a range, which then has zeros. Node has no such call. Unlike a name, this path ends with the process. */
-  async punch({ offset, length }: Range): Promise<void> {
+  /** Frees a range, which then has zeros. */
+  punch(range: Range): Promise<void> {
     this.#hasUnsyncedWrites = true;
 
-    const path = `/proc/${process.pid}/fd/${this.#descriptor}`;
-    await promisify(execFile)('fallocate', ['--punch-hole', `--offset=${offset}`, `--length=${length}`, path]);
+    return punchHole(this.#descriptor, range);
   }
 
   /** No write may be in progress. */

@@ -1,11 +1,11 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { applyTo, blankStamp, dirtyStamp, newHeader, rangeOf } from '../../../volume/index.ts';
 import { geometry, sectorBytes } from '../limits.ts';
-import { CopyFiles } from './copyFiles.ts';
+import { CopyFiles, setAsideIfIncomplete } from './copyFiles.ts';
 import { FileDisk } from './fileDisk.ts';
 
 const whole = { offset: 0, length: 320 * sectorBytes };
@@ -44,7 +44,7 @@ test('calls that overlap act in their order, and a snapshot has a history of its
     const first = filled({ offset: 0, length: 100 * sectorBytes }, 255);
     disk.apply({ kind: 'write', change: first });
 
-    const snapshot = await disk.takeSnapshot();
+    const snapshot = await disk.takeSnapshot(disk);
     const models = new Map(
       [disk, snapshot].map((device) => [device, Buffer.alloc(whole.length).fill(255, 0, first.length)]),
     );
@@ -96,4 +96,69 @@ test('the header, the stamps and the saved extents outlast their process', async
 
   rmSync(join(base, 'blocks/image'));
   expect(await storedAfter(base, [])).toEqual({ header: newHeader, stamps: new Map(), saved: new Set(), firstByte: 0 });
+});
+
+const secondSector = filled(rangeOf(1, sectorBytes), 7);
+const stamp = (value) => ({ kind: 'stamp', region: 0, stamp: value });
+const written = [
+  { kind: 'header', header: { lineage: 'abc', phase: 'whole' } },
+  stamp(dirtyStamp),
+  { kind: 'write', change: secondSector },
+];
+const damageOn = (disk) => new Promise((resolve) => disk.read(whole, (_bytes, damaged) => resolve(damaged)));
+
+function flipByte(path, offset) {
+  const bytes = readFileSync(path);
+  bytes[offset] ^= 1;
+  writeFileSync(path, bytes, { flush: true });
+}
+
+async function opened(base) {
+  const disk = new FileDisk(await CopyFiles.open(base), () => undefined);
+  onTestFinished(() => disk.close());
+
+  return disk;
+}
+
+test('a damaged sector is found after a restart, and its recovery undoes no later write (VOL-12)', async () => {
+  const base = newBase();
+  await storedAfter(base, [...written, stamp('0123456789abcdef')]);
+  flipByte(join(base, 'blocks/image'), sectorBytes);
+
+  const disk = await opened(base);
+  const damaged = await damageOn(disk);
+  expect(damaged).toMatchObject([rangeOf(1, sectorBytes)]);
+
+  const recovery = { kind: 'recover', sector: damaged[0], bytes: secondSector.bytes };
+  disk.apply(recovery);
+  expect(await damageOn(disk)).toEqual([]);
+
+  for (const one of [stamp(dirtyStamp), { kind: 'write', change: filled(secondSector, 8) }, recovery]) disk.apply(one);
+  expect((await read(disk, secondSector))[0]).toBe(8);
+});
+
+test.each([
+  ['a program without checksums has written', { image: sectorBytes, stamps: 512 }, []],
+  ['the checksums are damaged', { checksums: 4 }, []],
+  ['the process has ended during a write', { image: sectorBytes }, [stamp(dirtyStamp)]],
+])('no sector counts as damaged after %s', async (_case, changedBytes, operations) => {
+  const base = newBase();
+  await storedAfter(base, [...written, stamp('0123456789abcdef'), { kind: 'sync' }, ...operations]);
+  for (const [name, offset] of Object.entries(changedBytes)) flipByte(join(base, 'blocks', name), offset);
+
+  expect(await damageOn(await opened(base))).toEqual([]);
+});
+
+test('an image that has shrunk confirms no write, and is set aside (VOL-17)', async () => {
+  const base = newBase();
+  await storedAfter(base, written);
+  expect(setAsideIfIncomplete(base)).toBeUndefined();
+
+  const disk = await opened(base);
+  truncateSync(join(base, 'blocks/image'));
+  disk.apply({ ...stamp(dirtyStamp), region: 5 });
+  disk.apply({ kind: 'write', change: filled({ offset: 5 * geometry.regionBytes, length: sectorBytes }, 1) });
+
+  await expect.poll(() => disk.failure?.message).toBe('its image has shrunk');
+  expect(readdirSync(setAsideIfIncomplete(base))).toContain('image');
 });

@@ -2,6 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Bytes } from '../../../base/index.ts';
 import {
   type Change,
+  type DamagedSector,
+  type Device,
   type Disk,
   type DiskOperation,
   overlaps,
@@ -12,10 +14,18 @@ import { batchLengthMax, diskRetryMs, transferBytesMax } from '../limits.ts';
 import type { CopyFiles } from './copyFiles.ts';
 import { Snapshot } from './snapshot.ts';
 
+interface Read {
+  readonly kind: 'read';
+  readonly range: Range;
+  readonly done: (bytes: Bytes, damaged: readonly DamagedSector[]) => void;
+  bytes?: Bytes;
+  damaged?: readonly DamagedSector[];
+}
+
 /** These may run side by side. */
 type Transfer =
   | { readonly kind: 'write'; readonly range: Change }
-  | { readonly kind: 'read'; readonly range: Range; readonly done: (bytes: Bytes) => void; bytes?: Bytes }
+  | Read
   | { readonly kind: 'callback'; readonly done: () => void };
 
 type Call = Transfer | { readonly kind: 'exclusive'; readonly run: () => Promise<void> };
@@ -58,7 +68,7 @@ export class FileDisk implements Disk {
     else this.#add({ kind: 'exclusive', run: () => this.#persist(() => this.#files.execute(operation)) });
   }
 
-  read(range: Range, done: (bytes: Bytes) => void): void {
+  read(range: Range, done: Read['done']): void {
     this.#add({ kind: 'read', range, done });
   }
 
@@ -66,12 +76,12 @@ export class FileDisk implements Disk {
     this.#add({ kind: 'callback', done });
   }
 
-  /** Returns the image as it is after all earlier calls. The snapshot before it ends. */
-  takeSnapshot(): Promise<Snapshot> {
+  /** Returns the image as it is after all earlier calls. The snapshot before it ends. `reader` reads this disk. */
+  takeSnapshot(reader: Pick<Device, 'read'>): Promise<Snapshot> {
     return new Promise((resolve, reject) => {
       const take = async (): Promise<Snapshot> => {
         await this.#snapshot?.close();
-        this.#snapshot = await Snapshot.of(this.#files);
+        this.#snapshot = await Snapshot.of(this.#files, reader);
         return this.#snapshot;
       };
 
@@ -128,14 +138,27 @@ export class FileDisk implements Disk {
     const reads = batch.filter((call) => call.kind === 'read').map((call) => this.#read(call));
     await Promise.all([...writes, ...reads]);
 
-    // Each of these starts a program.
+    // All volumes share the program that makes holes, so they take turns.
     for (const run of runs) if (run.pieces.length === 0) await this.#write(run);
+
+    await this.#persist(() => this.#check(batch));
 
     for (const call of batch) {
       if (this.#isClosed) return;
 
-      if (call.kind === 'read') call.done(call.bytes!);
+      if (call.kind === 'read') call.done(call.bytes!, call.damaged!);
       else if (call.kind === 'callback') call.done();
+    }
+  }
+
+  /** VOL-17: an image that has shrunk confirms nothing, and returns nothing. */
+  async #check(batch: readonly Transfer[]): Promise<void> {
+    const { checksums } = this.#files;
+    this.#files.checkLength();
+
+    for (const call of batch) {
+      if (call.kind === 'write') await checksums.noteWrite(call.range);
+      else if (call.kind === 'read') call.damaged = await checksums.verify(call.range, call.bytes!);
     }
   }
 
@@ -146,7 +169,7 @@ export class FileDisk implements Disk {
     await this.#persist(() => (run.pieces.length === 0 ? image.punch(run) : image.write(run.offset, run.pieces)));
   }
 
-  #read(call: Transfer & { readonly kind: 'read' }): Promise<void> {
+  #read(call: Read): Promise<void> {
     return this.#persist(async () => {
       call.bytes = await this.#files.image.read(call.range);
     });

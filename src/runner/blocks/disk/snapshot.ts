@@ -16,26 +16,29 @@ const { extentBytes } = geometry;
 export class Snapshot implements Device {
   readonly #image: DirectFile;
   readonly #file: DirectFile;
+  readonly #reader: Pick<Device, 'read'>;
   /** Each resolves when the file has that extent. */
   readonly #preserved = new Map<number, Promise<void>>();
   #lastCall: Promise<void> = Promise.resolve();
+  #stopReading: (error: Error) => void = () => undefined;
   #closed: Promise<void> | undefined;
   /** Called when it ends. No call returns afterwards. */
   onClose: () => void = () => undefined;
 
-  private constructor(image: DirectFile, file: DirectFile) {
+  private constructor(image: DirectFile, file: DirectFile, reader: Pick<Device, 'read'>) {
     this.#image = image;
     this.#file = file;
+    this.#reader = reader;
   }
 
-  static async of({ folder, image }: CopyFiles): Promise<Snapshot> {
+  static async of({ folder, image }: CopyFiles, reader: Pick<Device, 'read'>): Promise<Snapshot> {
     const path = join(folder, 'snapshot');
     await rm(path, { force: true });
 
     const file = await DirectFile.open(path);
     await rm(path);
 
-    return new Snapshot(image, file);
+    return new Snapshot(image, file, reader);
   }
 
   /** Called before a range of the image changes. Never rejects. */
@@ -51,7 +54,7 @@ export class Snapshot implements Device {
   read(range: Range, done: (bytes: Bytes) => void): void {
     this.#enqueue(done, async () => {
       // An extent that changes during this read is preserved by its end.
-      const bytes = await this.#image.read(range);
+      const bytes = await this.#readPresent(range);
 
       for (const extent of unitsOf(range, extentBytes).filter((one) => this.#preserved.has(one))) {
         await this.#preserved.get(extent);
@@ -80,8 +83,17 @@ export class Snapshot implements Device {
     if (this.#closed !== undefined) return this.#closed;
 
     this.#closed = this.#release();
+    this.#stopReading(new Error('the snapshot has ended'));
     this.onClose();
     return this.#closed;
+  }
+
+  /** The reader does not call back after the end of its term. */
+  #readPresent(range: Range): Promise<Bytes> {
+    return new Promise((resolve, reject) => {
+      this.#stopReading = reject;
+      this.#reader.read(range, resolve);
+    });
   }
 
   async #release(): Promise<void> {

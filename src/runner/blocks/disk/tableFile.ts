@@ -8,8 +8,10 @@ export class TableFile {
   readonly #file: DirectFile;
   readonly #sectors = new Map<number, Buffer>();
   readonly #changed = new Set<number>();
+  #storedBytes: number;
 
   private constructor(file: DirectFile) {
+    this.#storedBytes = file.length;
     this.#file = file;
   }
 
@@ -34,6 +36,17 @@ export class TableFile {
       }
   }
 
+  get(offset: number, length: number): Buffer {
+    const start = offset % sectorBytes;
+
+    return this.#sectors.get(Math.floor(offset / sectorBytes))?.subarray(start, start + length) ?? Buffer.alloc(length);
+  }
+
+  /** Whether a path leads to this file, and it has not shrunk. */
+  isIntactAt(path: string): boolean {
+    return this.#file.isAt(path) && this.#file.length >= this.#storedBytes;
+  }
+
   /** The entry reaches the file with the next `sync`. */
   set(offset: number, entry: Buffer): void {
     const number = Math.floor(offset / sectorBytes);
@@ -45,7 +58,10 @@ export class TableFile {
   }
 
   async sync(): Promise<void> {
-    for (const number of this.#changed) await this.#file.write(number * sectorBytes, [this.#sectors.get(number)!]);
+    for (const number of this.#changed) {
+      await this.#file.write(number * sectorBytes, [this.#sectors.get(number)!]);
+      this.#storedBytes = Math.max(this.#storedBytes, (number + 1) * sectorBytes);
+    }
 
     this.#changed.clear();
     await this.#file.sync();

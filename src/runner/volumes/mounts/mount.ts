@@ -7,10 +7,11 @@ import type { Volume } from '../../../hosting/index.ts';
 import { type AttachOrder, sectorBytes } from '../../blocks/index.ts';
 import type { StoreFolder } from '../../data/index.ts';
 import { ErrorTail } from '../../machine/index.ts';
-import { releaseMsMax } from '../limits.ts';
+import { checkOutputLengthMax, releaseMsMax } from '../limits.ts';
 import type { AttachedDevice, VolumeProcess } from '../volumeProcess.ts';
-import { mountScript } from './mountScript.ts';
-import { environmentWith } from './shell.ts';
+import { mountScript, trialScript } from './mountScript.ts';
+import { environmentWith, type Variables } from './shell.ts';
+import type { TrialResult, Verdict } from './trialResult.ts';
 
 const labelLengthMax = 16;
 
@@ -25,6 +26,8 @@ export class Mount {
   readonly #abort = new AbortController();
   #shell: { readonly input: Duplex; readonly ended: Promise<unknown> } | undefined;
   #loop: string | undefined;
+  /** The start of the shell's error output. */
+  #output = '';
 
   constructor(volumes: VolumeProcess, record: Volume, source: AttachOrder['source']) {
     this.term = record.term;
@@ -57,19 +60,29 @@ export class Mount {
   }
 
   /** Waits for the first flush, and mounts. `newBytes`: the size of a new file system. The caller closes it in any case. */
-  async open(newBytes = 0): Promise<void> {
+  async open(newBytes = 0, undoFile = ''): Promise<void> {
+    const blocks = Math.floor(newBytes / sectorBytes);
+
+    this.#loop = await this.#start(mountScript, { label: this.#label, blocks, undo: undoFile });
+  }
+
+  /** Checks the file system of a trial. `seconds`: the time for all its metadata, or 0. The caller closes it in any case. */
+  async check(seconds: number): Promise<TrialResult> {
+    const verdict = (await this.#start(trialScript, { seconds })) as Verdict;
+    this.#shell?.input.end();
+    await this.#shell?.ended;
+
+    return { verdict, output: this.#output };
+  }
+
+  /** Starts the shell, and returns the first line that it prints. */
+  async #start(script: string, settings: Variables): Promise<string> {
     const { path: file, pid, attached } = this.#device;
     await this.#unlessAborted(attached);
 
-    const variables = {
-      file,
-      pid,
-      point: this.folder.base,
-      label: this.#label,
-      blocks: Math.floor(newBytes / sectorBytes),
-    };
+    const variables = { ...settings, file, pid, point: this.folder.base };
     // As no descendant of the peer, it also outlives a kill of all those.
-    const shell = spawn('setsid', ['--fork', 'flock', '--no-fork', this.#lock, '/bin/sh', '-euc', mountScript], {
+    const shell = spawn('setsid', ['--fork', 'flock', '--no-fork', this.#lock, '/bin/sh', '-euc', script], {
       cwd: '/',
       env: environmentWith(variables),
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
@@ -77,15 +90,18 @@ export class Mount {
 
     const errors = new ErrorTail([]);
     const ended = new Promise((resolve) => shell.once('close', resolve).once('error', resolve));
-    shell.stderr?.on('data', (chunk: Buffer) => errors.append(chunk));
+    shell.stderr?.on('data', (chunk: Buffer) => {
+      errors.append(chunk);
+      this.#output = (this.#output + chunk).slice(0, checkOutputLengthMax);
+    });
     void ended.then(() => this.#abort.abort(new Error(errors.explain('its mount has ended'))));
     this.#shell = { ended, input: (shell.stdio[3] as Duplex).on('error', () => undefined) };
 
     const line = await this.#unlessAborted(new Promise((resolve) => shell.stdout?.once('data', resolve)));
-    this.#loop = String(line).trim();
+    return String(line).trim();
   }
 
-  /** After an error the file system is read-only. The check before the next mount repairs it. */
+  /** After an error the file system is read-only. The check before the next mount decides what follows. */
   checkErrors(): void {
     const count = Number(attempt(() => readFileSync(`${this.settings}/errors_count`, 'utf8')));
 

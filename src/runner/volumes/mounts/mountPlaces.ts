@@ -1,10 +1,10 @@
 import { hash, randomUUID } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { DataSet } from '../../../hosting/index.ts';
 import { type AttachOrder, blocksName } from '../../blocks/index.ts';
 import { StoreFolder } from '../../data/index.ts';
-import { type Machine, makePassage, makePrivate, privateFileMode } from '../../machine/index.ts';
+import { type Machine, makePassage, makePrivate, privateDirectoryMode, privateFileMode } from '../../machine/index.ts';
 import { unmountFunction } from './mountScript.ts';
 import { runScript } from './shell.ts';
 
@@ -42,7 +42,10 @@ export class MountPlaces {
   lockOf(record: DataSet, source: AttachOrder['source']): string {
     const { base } = new StoreFolder(this.#stores, record);
 
-    return source === 'live' ? base : join(base, blocksName);
+    // If the folder was deleted, flock would create a file in its place.
+    mkdirSync(join(base, blocksName), { recursive: true, mode: privateDirectoryMode });
+
+    return source === 'snapshot' ? join(base, blocksName) : base;
   }
 
   newDeviceFile(): string {

@@ -21,11 +21,11 @@ export const unmountFunction = `unmount() {
   rmdir "$1" 2> /dev/null || true
 }`;
 
-/**
- * Mounts the device `$file` of the process `$pid` at `$point`, and prints the name of its loop device. It syncs the file
- * system until descriptor 3 ends, and then unmounts it. With a `$label`, it first formats a device that lacks it.
- */
-export const mountScript = `${unmountFunction}
+const mountCommand =
+  'mount --no-mtab -t ext4 -o noatime,nodev,nosuid,noinit_itable,errors=remount-ro "$device" "$point"';
+
+/** Makes the file `$file` of the process `$pid` the loop device `$device`. */
+const attachScript = `${unmountFunction}
 trap '' HUP INT PIPE TERM
 trap 'rm -f "$file"' EXIT
 unmount "$point"
@@ -34,7 +34,38 @@ unmount "$point"
 device=$(nsenter --target "$pid" --mount losetup --find --show --direct-io=on --sector-size ${sectorBytes} "$file")
 exec 4< "$device"
 losetup --detach "$device"
-rm "$file"
+rm "$file"`;
+
+/**
+ * Checks and mounts a device, prints a `Verdict`, and ends with descriptor 3. `$seconds` is the time for a check of all
+ * metadata, or 0.
+ */
+export const trialScript = `${attachScript}
+trap 'unmount "$point"' EXIT
+end() { echo "$1"; cat <&3; exit; }
+
+code=0
+e2fsck -p "$device" >&2 || code=$?
+[ $code -lt 16 ]
+[ $code -lt 4 ] || end unmountable
+verdict=clean
+[ $code = 0 ] || verdict=repairable
+
+if [ $verdict = clean ] && [ "$seconds" != 0 ]; then
+  timeout --foreground --signal KILL "$seconds" e2fsck -fn "$device" >&2 || code=$?
+  case $code in 4 | 12) verdict=inconsistent ;; esac
+fi
+
+mkdir -m 0 "$point"
+${mountCommand} || end unmountable
+end $verdict`;
+
+/**
+ * Mounts a device at `$point`, and prints the name of its loop device. It syncs the file system until descriptor 3 ends,
+ * and then unmounts it. With a `$label`, it first formats a device that lacks it. With an `$undo` file, `e2fsck` saves
+ * there what it overwrites.
+ */
+export const mountScript = `${attachScript}
 
 # The limits that the runner sets would outlast this use of the device.
 cache=/sys/block/\${device##*/}/bdi
@@ -47,10 +78,16 @@ if [ -n "$label" ] && [ "$(e2label "$device" 2> /dev/null)" != "$label" ]; then
   e2label "$device" "$label" >&2
 fi
 
-e2fsck -p "$device" >&2 || [ $? -lt 4 ]
+if [ -n "$undo" ]; then
+  e2fsck -p -E journal_only "$device" >&2 || [ $? -lt 4 ]
+  e2fsck -fp -z "$undo" "$device" >&2 || [ $? -lt 4 ]
+  sync "$undo"
+else
+  e2fsck -p "$device" >&2 || [ $? -lt 4 ]
+fi
 
 mkdir -m 0 "$point"
-mount --no-mtab -t ext4 -o noatime,nodev,nosuid,noinit_itable,errors=remount-ro "$device" "$point"
+${mountCommand}
 echo "\${device##*/}"
 
 perl -e ${shellWord(syncUntilEnd)} "$point" ${syncSeconds} <&3`;

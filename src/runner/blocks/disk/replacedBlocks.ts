@@ -1,0 +1,89 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { attempt } from '../../../base/index.ts';
+import { syncPath } from '../../../disk/index.ts';
+import { replacedName } from '../../data/index.ts';
+import { makePassage, privateDirectoryMode } from '../../machine/index.ts';
+import { incidentsMax, retiredBytesMax, retiredRepairsMax } from '../limits.ts';
+import { statBlockBytes } from './directFile.ts';
+
+const retiredName = 'overwritten';
+const reportName = 'report';
+
+/** The entries of one copy among the replaced files, where they expire. Each call throws if the disk fails. */
+export class ReplacedBlocks {
+  readonly #parent: string;
+  readonly #suffix: string;
+
+  /** `base`: that of the copy's `StoreFolder`. */
+  constructor(base: string) {
+    this.#parent = join(dirname(base), replacedName);
+    this.#suffix = `.${basename(base)}`;
+  }
+
+  /** The first line of the last report of damage, with its place. */
+  get lastIncident(): string | undefined {
+    const [place] = this.#placesWith(reportName);
+    const report = place && attempt(() => readFileSync(join(place, reportName), 'utf8'));
+
+    return report ? `${report.split('\n')[0]} (see ${place})` : undefined;
+  }
+
+  /** Returns the folder with the report; undefined if there are too many. */
+  addIncident(summary: string, details: string): string | undefined {
+    if (this.#placesWith(reportName).length >= incidentsMax) return undefined;
+
+    const place = this.#newFolder();
+    writeFileSync(join(place, reportName), `${summary}\n\n${details}\n`, { flush: true });
+
+    return place;
+  }
+
+  /** Makes a folder an entry, and returns its new path. */
+  setAside(folder: string): string {
+    const place = this.#newPlace();
+    renameSync(folder, place);
+
+    return place;
+  }
+
+  /** VOL-15: keeps the saved extents of a repair. The newest ones that fit the limits stay. */
+  async retire(saved: string): Promise<void> {
+    const newest = this.#newFolder();
+    renameSync(saved, join(newest, retiredName));
+    for (const path of [newest, this.#parent]) await syncPath(path);
+
+    let keptBytes = 0;
+    for (const [i, place] of this.#placesWith(retiredName).entries()) {
+      const bytes = (attempt(() => statSync(join(place, retiredName, 'extents')).blocks) ?? 0) * statBlockBytes;
+
+      if (bytes > 0 && i < retiredRepairsMax && keptBytes + bytes <= retiredBytesMax) keptBytes += bytes;
+      else await rm(place, { recursive: true, force: true });
+    }
+  }
+
+  /** Returns the newest first. */
+  #placesWith(name: string): readonly string[] {
+    const entries = (attempt(() => readdirSync(this.#parent)) ?? []).filter((entry) => entry.endsWith(this.#suffix));
+    const places = entries.map((entry) => join(this.#parent, entry)).filter((place) => existsSync(join(place, name)));
+
+    return places.sort().reverse();
+  }
+
+  #newFolder(): string {
+    const place = this.#newPlace();
+    mkdirSync(place, { mode: privateDirectoryMode });
+
+    return place;
+  }
+
+  #newPlace(): string {
+    makePassage(this.#parent);
+
+    for (let atMs = Date.now(); ; atMs++) {
+      const place = join(this.#parent, `${atMs}${this.#suffix}`);
+      if (!existsSync(place)) return place;
+    }
+  }
+}
