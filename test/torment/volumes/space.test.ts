@@ -70,3 +70,40 @@ test('a volume under load grows, returns its space, and survives full disks (VOL
   expect((await apps.app()).instances).toMatchObject([{ peer: primary, restarts: 0 }]);
   expect(await apps.selfman(['logs', 'shop'])).not.toContain('unmounted');
 });
+
+test('preallocation, inodes and the limit raise conditions, and small files return their space', {
+  timeout: 900_000,
+}, async () => {
+  const apps = await FolderSystem.of(1, 'jail', 'volume');
+  const [peer] = apps.running;
+  giveSmallDisk(peer);
+  await apps.deployFiles(shellApp);
+
+  const status = () => expect.poll(() => apps.selfman(['status']).catch(String), patience);
+  const imageSize = () => expect.poll(() => megabytesOf(imageIn(peer.folder)), patience);
+
+  await apps.inside('mkdir data/t; yes | head -c 160000K | split -d -a4 -b32K - data/t/; sync -f data/');
+  await imageSize().toBeGreaterThan(156);
+  await apps.inside('rm data/t/*[12346789]');
+  await imageSize().toBeLessThan(80);
+
+  await apps.inside('fallocate --length 1200M data/reserved');
+  await status().toMatch(/shop.web has preallocated 1\.\d GiB/);
+  expect(await apps.selfman(['disk'])).toMatch(/^shop\.web +\w+ +1\.\d GiB +1\.\d GiB +- /m);
+  await apps.inside('rm data/reserved');
+
+  await apps.inside('mkdir data/m; cd data/m; seq 132000 | xargs touch 2> /dev/null || true');
+  await status().toContain('it has no inodes left');
+  await apps.inside('rm -r data/m');
+
+  await apps.deployFiles({
+    ...shellApp,
+    'selfman.yaml': shellApp['selfman.yaml'].replace('keep:', 'keep_limit: 100 MiB, keep:'),
+  });
+  await expect.poll(() => apps.selfman(['apps', 'data']), patience).toContain('limit 100 MiB');
+  await expect(apps.inside('yes | head -c 100M > data/large')).rejects.toThrow('No space left on device');
+  await status().toContain('it has reached its keep_limit of 100 MiB');
+
+  await apps.inside('rm data/large');
+  await status().not.toMatch(/shop.web (cannot grow|uses|has preallocated)/);
+});
