@@ -4,9 +4,16 @@ import { failover } from './volumes/failover.ts';
 import { idleCost } from './volumes/idleCost.ts';
 import { mariaDb } from './volumes/mariaDb.ts';
 import { returningCopy } from './volumes/returningCopy.ts';
+import { slowCopy } from './volumes/slowCopy.ts';
 import type { Part, PartResult } from './volumes/volumeApp.ts';
 
-const parts: Readonly<Record<string, Part>> = { idle: idleCost, repair: returningCopy, failover, mariadb: mariaDb };
+const parts: Readonly<Record<string, Part>> = {
+  idle: idleCost,
+  repair: returningCopy,
+  slow: slowCopy,
+  failover,
+  mariadb: mariaDb,
+};
 
 export const experiment = {
   title: 'Replicated volumes',
