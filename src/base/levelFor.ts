@@ -103,4 +103,6 @@ export const levelFor = {
 
   /** A volume can have a size limit. */
   volumeLimits: 15,
+  /** `selfman files` keeps extended attributes, ACLs and hard links. */
+  fileAttributes: 15,
 } as const;

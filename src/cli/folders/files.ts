@@ -11,6 +11,8 @@ import { checkLevel } from '../apps/deploy.ts';
 import { parseServiceName } from '../apps/serviceName.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
+import { hasOnlyTextAcls } from './archivedAcls.ts';
+import { attributeOptions, warnOfOlderPeers } from './fileAttributes.ts';
 import { writeNewDirectory } from './newDirectory.ts';
 
 /** The runner gives these variables to a command that has a kept folder. */
@@ -22,8 +24,9 @@ export async function getFiles(name: string, directory: string, path: string, fl
   const command = `${remoteProgram} get ${shellWord(checkedPath(path))}`;
 
   await writeNewDirectory(directory, async (scratch) => {
+    await warnOfOlderPeers(flags);
     mkdirSync(join(scratch, 'files'));
-    const { tar, problem } = startTar(['-xzpof', '-', '-C', join(scratch, 'files')]);
+    const { tar, problem } = startTar([...attributeOptions('unpack'), '-xzpof', '-', '-C', join(scratch, 'files')]);
 
     try {
       await runRemotely({ ...folder, command, isForFiles: true, input: Readable.from([]), output: tar.stdin }, flags);
@@ -49,7 +52,7 @@ export async function putFiles(name: string, source: string, path: string, flags
 
   const command = await putCommand(folder.app, into, flags);
   const members = stats.isDirectory() ? ['-C', source, '.'] : ['-h', '-C', dirname(source), ...withLogs(source)];
-  const { tar, problem } = startTar(['-cf', '-', ...members]);
+  const { tar, problem } = startTar([...attributeOptions('pack'), '-cf', '-', ...members]);
 
   // If tar cannot read a file, the archive gets no checksum, and the peer refuses it.
   const gzip = tar.stdout.pipe(createGzip({ level: 1 }), { end: false });
@@ -74,12 +77,22 @@ async function putArchive(name: string, into: string, flags: PeerFlags): Promise
   await checkLevel('an archive', levelFor.archivedOwners, 'the current version', flags, 'copied');
 
   const command = `${await putCommand(folder.app, into, flags)} owners`;
-  await runRemotely({ ...folder, command, isForFiles: true, input: process.stdin, output: process.stdout }, flags);
+  const input = process.stdin.pipe(new PassThrough());
+  const losesAcls = hasOnlyTextAcls(process.stdin);
+
+  await runRemotely({ ...folder, command, isForFiles: true, input, output: process.stdout }, flags).catch((error) => {
+    process.stdin.destroy();
+    throw error;
+  });
+
+  if (await losesAcls)
+    console.error('Warning: the ACLs of this archive are not copied. Pack it with GNU tar --xattrs.');
   console.log(`${name} has the files.`);
 }
 
 async function putCommand(app: string, into: string, flags: PeerFlags): Promise<string> {
   const { isStopped, instances } = await appNamed(app, flags);
+  await warnOfOlderPeers(flags);
 
   return `${remoteProgram} put ${shellWord(into)} ${isStopped && instances.length === 0 ? 'stopped' : 'running'}`;
 }
@@ -104,6 +117,11 @@ function startTar(words: readonly string[]) {
   tar.stdin.on('error', () => undefined);
   tar.stderr.on('data', (chunk) => {
     firstError ??= String(chunk).trim();
+  });
+
+  // It succeeds although the file system refuses an attribute.
+  tar.once('close', (code) => {
+    if (code === 0 && firstError !== undefined) console.error(`Warning: ${firstError}`);
   });
 
   const problem = once(tar, 'close').then(

@@ -1,13 +1,17 @@
 import { isUtf8 } from 'node:buffer';
-import { statSync } from 'node:fs';
+import { chmodSync, constants, linkSync, lstatSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { FileTree } from './fileTree.ts';
+import { lossText, type OnLoss, readAttributes, writeAttributes } from './attributes.ts';
+import { FileTree, textOf } from './fileTree.ts';
 import type { Link, Request } from './messages.ts';
 import { Receiver } from './receiving/receiver.ts';
 import { filesName } from './receiving/storedUpdate.ts';
 import { Sender } from './sending/sender.ts';
 import { type Connection, loadDriver } from './sqlite/driver.ts';
 import { hasSqliteHeader } from './sqlite/sqliteFormat.ts';
+
+/** Others, such as capabilities, would give the files of an application rights on the machine of the client. */
+const exportedAttribute = /^(user\.|system\.posix_acl_)/;
 
 /** A folder of which only one file counts. */
 class SingleFile extends FileTree {
@@ -24,7 +28,7 @@ class SingleFile extends FileTree {
 }
 
 /** Makes `own` a copy of the file or the subfolder `path` of a folder, with consistent databases. */
-export function exportFiles(folder: string, path: string, own: string): void {
+export function exportFiles(folder: string, path: string, own: string, onLoss: OnLoss): void {
   const source = join(folder, path);
   const stats = statSync(source, { throwIfNoEntry: false });
   if (stats === undefined) throw new Error(`the folder has no ${JSON.stringify(path)}`);
@@ -36,6 +40,52 @@ export function exportFiles(folder: string, path: string, own: string): void {
   for (const [file, { type }] of [...copy.walk()])
     if (type === 'file' && isUtf8(copy.pathOf(file)) && copy.read(file, hasSqliteHeader))
       applyLog(String(copy.pathOf(file)));
+
+  const paths = [...copy.walk()].map(([file]) => file);
+  joinHardLinks(tree, copy, paths, onLoss);
+  copyAttributes(tree, copy, stats.isDirectory() ? ['.', ...paths] : paths, onLoss);
+}
+
+function joinHardLinks(source: FileTree, copy: FileTree, paths: readonly string[], onLoss: OnLoss): void {
+  const firstPaths = new Map<string, string>();
+
+  for (const path of paths) {
+    const stats = lstatSync(source.pathOf(path), { bigint: true, throwIfNoEntry: false });
+    if (!stats?.isFile() || stats.nlink < 2n) continue;
+
+    const inode = `${stats.dev} ${stats.ino}`;
+    const first = firstPaths.get(inode) ?? path;
+    firstPaths.set(inode, first);
+    if (first === path) continue;
+
+    if (copy.read(path, hasSqliteHeader)) {
+      onLoss(`the hard link ${textOf(path)} becomes a separate file, because each name of a database has its own log`);
+      continue;
+    }
+
+    replaceByLink(copy, path, first);
+  }
+}
+
+/** Its folder may be read-only. */
+function replaceByLink(copy: FileTree, path: string, original: string): void {
+  const folder = copy.pathOf(dirname(path));
+  const { mode } = statSync(folder);
+
+  chmodSync(folder, mode | constants.S_IWUSR);
+  rmSync(copy.pathOf(path));
+  linkSync(copy.pathOf(original), copy.pathOf(path));
+  chmodSync(folder, mode);
+}
+
+function copyAttributes(source: FileTree, copy: FileTree, paths: readonly string[], onLoss: OnLoss): void {
+  const all = readAttributes(source, paths, onLoss);
+  const exported = all.filter(({ name }) => exportedAttribute.test(name));
+  writeAttributes(copy, exported, onLoss);
+
+  for (const attribute of all)
+    if (!exportedAttribute.test(attribute.name))
+      onLoss(lossText(attribute, 'only ACLs and user attributes leave the peer'));
 }
 
 /** Makes a database one file, because people pass it on without its log. */

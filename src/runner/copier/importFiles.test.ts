@@ -17,7 +17,13 @@ test('an import keeps links, and removes the drafts of a killed one, but not tho
 
   const unpack = (folder) =>
     execSync('mkdir a; echo text > a/note; ln -s a/note soft; ln a/note hard; chmod 555 a', { cwd: folder });
-  importFiles({ unpack, target: new FileTree(target), into: 'files', mayReplaceDatabases: true });
+  importFiles({
+    unpack,
+    target: new FileTree(target),
+    into: 'files',
+    mayReplaceDatabases: true,
+    onLoss: expect.unreachable,
+  });
 
   expect(readdirSync(target).sort()).toEqual([running, 'files']);
   expect(readFileSync(join(target, 'files/soft'), 'utf8')).toBe('text\n');

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { chmodSync, lstatSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { type Attribute, type OnLoss, readAttributes, writeAttributes } from './attributes.ts';
 import { FileTree, hasRoom, parentsOf, textOf } from './fileTree.ts';
 import { importDraftKeptMs } from './limits.ts';
 import type { Entry } from './messages.ts';
@@ -25,23 +26,41 @@ export interface ImportRequest {
   readonly hasOwners?: boolean;
   /** Containers see only the folders at the top of `target`, which are their volumes. */
   readonly hasVolumes?: boolean;
+  readonly onLoss: OnLoss;
 }
 
 /** Adds files to a folder. It stores and checks all of them first, and then each one appears whole. */
 export function importFiles(request: ImportRequest): void {
-  const { unpack, target, into, hasOwners } = request;
+  const { target, into, hasOwners, onLoss } = request;
   removeLeftDrafts(target);
 
   withDraftFolder(target, (folder) => {
     if (hasOwners) giveOwnerOfPlace(folder, target, into);
-    unpack(folder);
+    const attributes = unpackWithAttributes(folder, request);
     if (!hasRoom(folder, 0)) throw new Error('the disk has no room for the files');
 
     syncAll(target);
     moveIn(new FileTree(folder), request);
+
+    // Folders are made anew, and a change of the owner or the mode alters some attributes.
+    writeAttributes(target, attributes, onLoss);
   });
 
   syncAll(target);
+}
+
+/** Returns the attributes of the new entries, with their paths in the target. */
+function unpackWithAttributes(folder: string, { unpack, into, onLoss }: ImportRequest): readonly Attribute[] {
+  const draft = new FileTree(folder);
+  const inherited = readAttributes(draft, ['.'], onLoss);
+  const isInherited = ({ path, name, value }: Attribute): boolean =>
+    path === '.' && inherited.some((one) => one.name === name && one.value === value);
+
+  unpack(folder);
+
+  const paths = ['.', ...[...draft.walk()].map(([path]) => path)];
+  const unpacked = readAttributes(draft, paths, onLoss).filter((one) => !isInherited(one));
+  return unpacked.map((one) => ({ ...one, path: join(into, one.path) }));
 }
 
 /** Renaming keeps hard links and holes. */

@@ -61,3 +61,7 @@ export const alignPassMsMax = 60_000;
 export const reserveBytes = 256 * megabyte;
 /** The next import removes the drafts of another one after this time. */
 export const importDraftKeptMs = 6 * 3_600_000;
+/** The extended attributes that `selfman files` copies at once, with their paths. */
+export const attributeBytesMax = 64 * 1024 * 1024;
+/** It names this many things that it could not copy, and counts the others. */
+export const lossesShownMax = 10;
