@@ -53,6 +53,7 @@ export {
   type StoredEvents,
   storedComponent,
   storedEvents,
+  storedMessage,
 } from './callable/storedValues.ts';
 export { findNodes, setAttributes } from './componentGraph.ts';
 export { adviceLeftIn, cooldownLeftIn } from './damper.ts';

@@ -60,6 +60,11 @@ export class Deployment {
     });
   }
 
+  /** Whether the release has a part with this name. */
+  has(name: string): boolean {
+    return this.#release.has(name);
+  }
+
   /** Ends all instances without warning, and starts new ones. */
   crash(): Promise<void> {
     return this.#change(async () => {

@@ -217,3 +217,11 @@ test('fake timers inside a simulation get a message, and the real ones return wi
   await delay(1);
   expect(Math.abs(Date.now() - performance.timeOrigin - performance.now())).toBeLessThan(dayMs);
 });
+
+test('a message to a type that is never served fails the test', async () => {
+  const Shop = callable('shop', { state: {}, calls: { refund: ({ send }) => void send(Account, 'ann').credit(1) } });
+  const refund = async (app) => (await app.serve(Shop)).get('one').refund();
+
+  await expect(simulateApp(refund)).rejects.toThrow('A message to account "ann" was never delivered');
+  await simulateApp((app) => refund(app).then(() => app.serve(Account)));
+});

@@ -22,6 +22,7 @@ import type { SimulatedApp } from './simulatedApp.ts';
 import type { Backend } from './simulatedClient.ts';
 import { SimulatedInstance } from './simulatedInstance.ts';
 import { causeOf, Trace } from './trace.ts';
+import { waitingReceiversIn } from './undelivered.ts';
 import { areGlobalsHidden, testProcessName } from './virtualGlobals.ts';
 
 export interface SimulationInit {
@@ -94,6 +95,7 @@ export class Simulation {
     const runTest = async (caller: App): Promise<void> => {
       await test(appFacade(this, caller));
       await this.advance(0);
+      await this.#checkDeliveries();
     };
     this.#caller.run(runTest).then(
       () => this.scheduler.end(),
@@ -112,6 +114,20 @@ export class Simulation {
   async advance(ms: number): Promise<void> {
     await this.#sleep(ms);
     await this.#catchUp();
+  }
+
+  /** A message to a type that no instance serves would wait for ever. */
+  async #checkDeliveries(): Promise<void> {
+    const receiver = waitingReceiversIn(this.#backend.store).find(({ type }) => !this.deployment.has(type));
+    if (receiver === undefined) return;
+
+    const subject = labelOf(receiver);
+    const error = new Error(
+      `A message to ${subject} was never delivered. Pass the type ${receiver.type} to app.serve.`,
+    );
+    if (this.#init.onError === undefined) throw error;
+
+    await this.#init.onError(error, subject);
   }
 
   async #drive(): Promise<void> {
