@@ -35,3 +35,14 @@ test('with --advertise the servers for clients listen on every address', () => {
   const given = { name: 'a', listen: '203.0.113.7:7401', advertise: 'a.example.org:7401' };
   expect(flagsFor(given)).toMatchObject({ redis: '0.0.0.0:6401', http: '0.0.0.0:8401' });
 });
+
+test('a member of a system on a network does not move to loopback by mistake', () => {
+  const member = { ...released, hasOtherPeers: true };
+
+  expect(() => flagsFor({ name: 'a' }, member)).toThrow('know a at 203.0.113.7:7401');
+  expect(() => flagsFor({ listen: '[::1]:7401' }, member)).toThrow('cannot reach it');
+
+  expect(flagsFor({}, member).listen).toBe(released.address);
+  expect(flagsFor({ name: 'a', advertise: '127.0.0.1:7401' }, member).listen).toBe('127.0.0.1:7401');
+  expect(flagsFor({ name: 'a' }, released).listen).toBe('127.0.0.1:7401');
+});

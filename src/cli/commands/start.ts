@@ -1,4 +1,4 @@
-import { isLoopback } from '../../base/index.ts';
+import { isLoopback, shellWord } from '../../base/index.ts';
 import { hostOf } from '../../gateway/index.ts';
 import { keepTickShape } from '../../network/index.ts';
 import { type RememberedOptions, readNote } from '../../peer/folder/index.ts';
@@ -39,7 +39,22 @@ export interface StartFlags extends RememberedOptions {
 
 /** The options with what follows from others. Without a name the peer in the folder starts again as it was. */
 export function completed(flags: StartFlags, isGiven: (name: string) => boolean): StartFlags {
-  return flags.name === undefined ? remembered(flags, isGiven) : reachable(flags, isGiven);
+  const result = flags.name === undefined ? remembered(flags, isGiven) : reachable(flags, isGiven);
+  checkReachable(result);
+
+  return result;
+}
+
+/** A member that announced a loopback address would seem ready, while the others count it as dead. */
+function checkReachable({ data, listen, advertise }: StartFlags): void {
+  const note = readNote(data);
+  const isMember = note?.hasOtherPeers === true && !note.hasLeft;
+  if (!isMember || advertise !== undefined || isLocal(hostOf(note.address)) || !isLocal(hostOf(listen))) return;
+
+  throw new Exit(
+    2,
+    `The other peers know ${note.name} at ${note.address}, and cannot reach it at ${listen}. To start it as before: selfman start --data ${shellWord(data)}. If they all run on this machine now, add --advertise ${listen}.`,
+  );
 }
 
 function remembered(flags: StartFlags, isGiven: (name: string) => boolean): StartFlags {
