@@ -69,7 +69,7 @@ function addDeployCommand(program: Command, add: Add): void {
     .option('--env-file <path>', 'variables for the Compose file, instead of .env; can be repeated', repeated)
     .option(
       '--domain <[service=]name[:port]>',
-      'serve it under this name; can be repeated, and is remembered',
+      'also serve it under this name; can be repeated, and is remembered',
       repeated,
     )
     .option('--forget-domains', 'forget the names of earlier deployments')
@@ -203,6 +203,12 @@ function addDomainsCommand(program: Command, add: Add): void {
   const domains = add(program, 'domains', 'Show which application owns each domain.')
     .option('--json', 'print them as JSON')
     .action(async (options) => (await import('./apps/domains.ts')).listDomains(options));
+  add(domains, 'add <domain> <name>', 'serve an application, or APP.SERVICE, under a further domain').action(
+    async (domain, name, options) => (await import('./apps/domains.ts')).addDomain(domain, name, options),
+  );
+  add(domains, 'remove <domain> <name>', 'take a domain from an application').action(async (domain, name, options) =>
+    (await import('./apps/domains.ts')).removeDomain(domain, name, options),
+  );
   add(
     domains,
     'transfer <address> <name>',

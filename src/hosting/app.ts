@@ -46,6 +46,8 @@ export interface Release extends AppPlan {
   readonly secrets: Readonly<Record<string, string>>;
   /** All its instances were ready once. */
   readonly wasLive: boolean;
+  /** The release that was live when it was deployed. Missing if an older peer has made it. */
+  readonly replaces?: number | undefined;
   /** Missing if it was deployed when health checks sent no domain. It may run although it would fail them. */
   readonly hasStrictChecks?: true;
 }
@@ -140,6 +142,16 @@ export function entryOf<T>(record: Readonly<Record<string, T>>, name: string): T
 
 export function releaseOf({ releases }: Pick<App, 'releases'>, number: number): Release | undefined {
   return releases.find((release) => release.number === number);
+}
+
+/** Returns the release that served before this one. Those that a rollback had left by then do not count. */
+export function predecessorOf<T extends Pick<Release, 'number' | 'wasLive' | 'replaces'>>(
+  releases: readonly T[],
+  number: number,
+): T | undefined {
+  const latest = releases.find((one) => one.number === number)?.replaces ?? number - 1;
+
+  return releases.findLast((one) => one.wasLive && one.number <= latest);
 }
 
 /** Whether a rollout is in progress. */

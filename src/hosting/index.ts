@@ -16,6 +16,7 @@ export {
   type Job,
   memoryOf,
   newApp,
+  predecessorOf,
   type Release,
   type Rollout,
   type RolloutPhase,
@@ -146,6 +147,7 @@ export {
 } from './dns/addressRules.ts';
 export { type Address, addressesIn, isBelow, rootPath, textOfAddress } from './domains/address.ts';
 export { addressProblem, isOnlyReceiverOf, withRestoredClaims, withTransfer } from './domains/claims.ts';
+export { droppedAddresses, exposureWarnings } from './domains/exposure.ts';
 export { conflictsIn, namedBy, type Owner, ownerAt, ownersOf, recipientsOf, servedBy } from './domains/owners.ts';
 export type { Endpoint, EndpointInstance } from './endpoints.ts';
 export { Hosting } from './hosting.ts';

@@ -33,6 +33,8 @@ export interface AppReport {
     readonly number: number;
     readonly atMs: number;
     readonly wasLive: boolean;
+    /** The release that was live when it was deployed. Missing from older peers. */
+    readonly replaces?: number | undefined;
     readonly commit?: Commit | undefined;
   }[];
   /** The end of a preview, in milliseconds since 1970. */
@@ -153,6 +155,8 @@ export interface GivenDomain {
   readonly service: string;
   readonly domain: string;
   readonly port?: number | undefined;
+  /** The service had it from its file or the policy. If the file names domains, those take its place. */
+  readonly isInherited?: true | undefined;
 }
 
 /** The choices of one deployment that hold for the next ones too. */
@@ -178,6 +182,10 @@ export interface AppSetup {
   readonly baseDomain?: string | undefined;
   /** A live service gets the requests under the name of the application. */
   readonly hasDefaultRoute?: boolean;
+  /** The domains of its live release. Missing from older peers. */
+  readonly liveDomains?: readonly GivenDomain[] | undefined;
+  /** This peer takes secrets with a deployment. */
+  readonly takesSecrets?: true;
   /** The kind of its live or last release; `none` without one. Missing from older peers. */
   readonly format?: 'compose' | 'other' | 'none';
   /** The variables that have a value from the shell or from a file in its live release. */
@@ -211,6 +219,8 @@ export interface DomainReport {
   readonly owner: string;
   /** The application that gets its requests; missing: none. After a transfer it is the former owner for a while. */
   readonly servedBy?: string;
+  /** In the response to a transfer: the application that got its requests before. */
+  readonly takenFrom?: string;
 }
 
 /** A certificate for the host name of an application. */
@@ -283,6 +293,8 @@ export interface Changed {
   readonly wasPreview?: true;
   /** The services that lose their `basic_auth` by a rollback. */
   readonly opened?: readonly string[];
+  /** The addresses and public ports that the application loses. */
+  readonly dropped?: readonly string[];
 }
 
 /** The life of a preview after its last deployment. */

@@ -87,6 +87,8 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'PUT /apps/:name': ['operate', 'all', '', 400],
   'DELETE /apps/:name': ['operate', 'all', '', 400],
   'POST /apps/:name/rollback': ['operate', 'all', '', 400],
+  'POST /apps/:name/domains': ['operate', 'all', 'domain=example.org', 400],
+  'DELETE /apps/:name/domains': ['operate', 'all', 'domain=example.org', 400],
   'POST /apps/:name/secrets': ['operate', 'all', '', 400],
   'POST /apps/:name/generated': ['operate', 'all', '', 400],
   'POST /apps/:name/run': ['operate', 'all', '', 400],

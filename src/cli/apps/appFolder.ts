@@ -48,6 +48,8 @@ export interface DeployedApp extends Pick<AppFolder, 'name' | 'file' | 'source' 
   readonly folder: string;
   /** The secrets of this release alone. */
   readonly values: Readonly<Record<string, string>>;
+  /** The secrets that an environment gets from its own file. */
+  readonly secrets?: Readonly<Record<string, string>>;
   readonly notes: readonly string[];
 }
 

@@ -26,7 +26,8 @@ export async function changeApp(what: keyof typeof done, name: string, flags: Pe
 }
 
 export async function removeApp(name: string, flags: PeerFlags): Promise<void> {
-  const { hasKeptSecrets, wasPreview } = await change(`/apps/${name}`, flags, undefined, 'DELETE');
+  const { hasKeptSecrets, wasPreview, dropped } = await change(`/apps/${name}`, flags, undefined, 'DELETE');
+  if (dropped !== undefined) console.log(`${name} no longer serves ${dropped.join(', ')}.`);
   if (wasPreview) return console.log(`The preview ${name} is removed. Its instances stop, and its data is deleted.`);
 
   console.log(`${name} is removed. Its instances stop.`);
@@ -43,7 +44,8 @@ export async function removeApp(name: string, flags: PeerFlags): Promise<void> {
 /** Back to an earlier release. */
 export async function rollback(name: string, { to, ...flags }: PeerFlags & { readonly to?: string }): Promise<void> {
   const query = to === undefined ? '' : `?to=${to.replace(/^v/, '')}`;
-  const { release = 0, opened = [] } = await change(`/apps/${name}/rollback${query}`, flags);
+  const { release = 0, opened = [], dropped } = await change(`/apps/${name}/rollback${query}`, flags);
+  if (dropped !== undefined) console.log(`Warning: with v${release} ${name} no longer serves ${dropped.join(', ')}.`);
   for (const service of opened)
     console.error(`Warning: v${release} has no basic_auth for ${service}, so everyone will reach that service.`);
 

@@ -118,12 +118,13 @@ export async function checkLevel(
   throw new Exit(1, `Nothing was ${action}: ${field} needs ${version} on all peers. Upgrade them, or remove it.`);
 }
 
-async function formOf({ file, values }: DeployedApp, files: Buffer): Promise<Form> {
+async function formOf({ file, values, secrets }: DeployedApp, files: Buffer): Promise<Form> {
   const { build, name: _name, ...plan } = file;
   const form = new FormData();
   form.set('plan', JSON.stringify(plan));
   form.set('build', build);
   form.set('values', JSON.stringify(values));
+  if (secrets !== undefined) form.set('secrets', JSON.stringify(secrets));
   form.set('files', new Blob([new Uint8Array(files)]), 'files.tgz');
   const response = new Response(form);
   return { body: new Uint8Array(await response.arrayBuffer()), type: response.headers.get('content-type')! };

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { predecessorOf } from '../../hosting/index.ts';
 import type { AppReport } from '../../httpApi/index.ts';
 import { Exit, interruptedCode } from '../exit.ts';
 import { timeText } from '../format.ts';
@@ -161,7 +162,7 @@ function failureText(name: string, { to, reason, isUnprepared }: Rollout): strin
 /** Returns the message for a release that has become live. */
 export function liveText(app: AppReport, addresses: readonly string[]): string {
   const { name, release, releases, services } = app;
-  const before = releases.findLast(({ number, wasLive }) => wasLive && number < release);
+  const before = predecessorOf(releases, release);
   const isPublic = services.some(({ path }) => path !== '');
   const back = before === undefined ? '' : `    Back to v${before.number}: selfman rollback ${name}`;
   if (isPublic && addresses.length === 0) return `v${release} is live${back}\n${noIngressText}`;

@@ -1,7 +1,9 @@
 /** The domains that an application gets without its file: from `deploy --domain`, and below that of the policy. */
+
 import { domainPattern } from '../../autopilot/document/index.ts';
 import { failure, type Result, success } from '../../base/index.ts';
 import type { AppSetup, GivenDomain, Remembered } from '../../httpApi/index.ts';
+import { domainsMax } from '../index.ts';
 import { hasInstances, type StoredService } from '../service/index.ts';
 import { normalisedName } from './compose/names.ts';
 import { isPostgresImage } from './containers/wellKnown.ts';
@@ -69,7 +71,7 @@ export function needsName(service: StoredService, all: Services): boolean {
   );
 }
 
-/** Changes the services, and returns the domains to remember. Options replace earlier domains of their services. */
+/** Changes the services, and returns the domains to remember. Options add to the domains that their services have. */
 export function giveDomains(
   services: Services,
   main: StoredService | undefined,
@@ -85,9 +87,16 @@ export function giveDomains(
     domain,
     port: port ?? earlier.find((one) => one.service === service)?.port,
   }));
-  const isReplaced = (old: GivenDomain): boolean =>
-    added.some(({ service, domain }) => service === old.service || domain === old.domain);
-  const all = [...earlier.filter((one) => !isReplaced(one)), ...added];
+  const kept = [...earlier, ...inheritedDomains(added, earlier, setup)].flatMap((old) => {
+    const own = added.filter(({ service }) => service === old.service);
+    const isMoved =
+      added.some(({ domain }) => domain === old.domain) && own.every(({ domain }) => domain !== old.domain);
+
+    return isMoved
+      ? []
+      : (own.find(({ domain }) => domain === old.domain) ?? { ...old, port: own[0]?.port ?? old.port });
+  });
+  const all = withFileDomains([...new Set([...kept, ...added])], services);
   if (all.length === 0) return success(undefined);
 
   // The next deployment takes the first one for the main service.
@@ -109,6 +118,32 @@ export function giveDomains(
     : failure(`Two services would have the address ${twice}. Give each its own domain`);
 }
 
+/** Returns the live domains of the services that get their first one by an option. */
+function inheritedDomains(
+  added: readonly GivenDomain[],
+  earlier: readonly GivenDomain[],
+  { liveDomains = [] }: AppSetup,
+): readonly GivenDomain[] {
+  const names = (list: readonly GivenDomain[], name: string): boolean => list.some(({ service }) => service === name);
+
+  return liveDomains
+    .filter(({ service }) => names(added, service) && !names(earlier, service))
+    .map((one) => ({ ...one, isInherited: true }));
+}
+
+/** A service that has inherited domains keeps following its file. */
+function withFileDomains(given: readonly GivenDomain[], services: Services): GivenDomain[] {
+  const isChosen = (domain: string): boolean => given.some((one) => one.domain === domain && !one.isInherited);
+
+  return given.flatMap((one) => {
+    const ofFile = services.find(({ name }) => name === one.service)?.domains ?? [];
+    if (!one.isInherited || ofFile.length === 0) return one;
+
+    const isFirst = one === given.find(({ service, isInherited }) => service === one.service && isInherited);
+    return isFirst ? ofFile.filter((domain) => !isChosen(domain)).map((domain) => ({ ...one, domain })) : [];
+  });
+}
+
 function giveTo(name: string, services: Services, given: readonly GivenDomain[]): string | undefined {
   const able = services.filter((one) => hasInstances(one) && one.protocol === undefined && !isPostgres(one));
   const service = able.find((one) => one.name === name);
@@ -124,6 +159,8 @@ function giveTo(name: string, services: Services, given: readonly GivenDomain[])
   // The services at other paths of the same site move with it.
   const site = service.domains.join();
   const domains = [...new Set(given.map(({ domain }) => domain))];
+  if (domains.length > domainsMax) return `${name} would have more than ${domainsMax} domains. Remove some first`;
+
   for (const one of services)
     if (one === service || (site !== '' && one.domains.join() === site)) one.domains = domains;
 

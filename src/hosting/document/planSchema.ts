@@ -22,7 +22,7 @@ const job = objectOf<Job>({ name: nameSchema, ...shapeOf(jobFields) });
 const flag = z.literal(true).optional();
 const remembered = z.object({
   domains: z
-    .array(z.object({ service: nameSchema, domain: hostNameSchema, port: portSchema.optional() }))
+    .array(z.object({ service: nameSchema, domain: hostNameSchema, port: portSchema.optional(), isInherited: flag }))
     .max(partsMax * domainsMax)
     .optional(),
   baseDomain: hostNameSchema.optional(),

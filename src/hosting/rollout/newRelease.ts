@@ -1,4 +1,4 @@
-import type { App, Release } from '../app.ts';
+import { type App, predecessorOf, type Release } from '../app.ts';
 import { releasesKept } from '../limits.ts';
 import { isOnceIn } from '../placement.ts';
 import type { StoredService } from '../service/index.ts';
@@ -10,7 +10,13 @@ export type ReleaseContent = Omit<Release, 'number' | 'atMs' | 'wasLive'>;
 /** The application with a new release, which begins to replace the one that serves. */
 export function withRelease(app: App, content: ReleaseContent, nowMs: number): App {
   const number = Math.max(0, ...app.releases.map((release) => release.number)) + 1;
-  const release = { ...withAllSecrets(content, Object.keys(content.secrets)), number, atMs: nowMs, wasLive: false };
+  const release = {
+    ...withAllSecrets(content, Object.keys(content.secrets)),
+    number,
+    atMs: nowMs,
+    wasLive: false,
+    replaces: app.live,
+  };
   const phase = content.prepare !== '' ? 'preparing' : canHaveCanary(app, content) ? 'first' : 'replacing';
   const rollout = { to: number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
   return { ...app, isStopped: app.awaitsData ?? false, rollout, releases: kept([...app.releases, release], app.live) };
@@ -25,8 +31,10 @@ export function canHaveCanary({ live }: App, content: ReleaseContent): boolean {
   return live !== 0 && !content.services.some((service) => awaited.includes(service.name) && startsLate(service));
 }
 
-/** The last releases, the last ones that served, and the one that serves. */
+/** The last releases, the last ones that served, and the one that serves with its predecessor. */
 function kept(releases: readonly Release[], live: number): readonly Release[] {
   const last = [...releases.slice(-releasesKept), ...releases.filter(({ wasLive }) => wasLive).slice(-releasesKept)];
-  return releases.filter((release) => last.includes(release) || release.number === live);
+  const predecessor = predecessorOf(releases, live);
+
+  return releases.filter((release) => last.includes(release) || release === predecessor || release.number === live);
 }

@@ -12,7 +12,12 @@ export interface SetupFlags {
   readonly dropPrivileges?: boolean;
 }
 
-export const setupOfNewApp: AppSetup = { secrets: [], remembered: { followsHints: true }, format: 'none' };
+export const setupOfNewApp: AppSetup = {
+  secrets: [],
+  remembered: { followsHints: true },
+  format: 'none',
+  takesSecrets: true,
+};
 
 /** Exits if no peer answers: a secret that was missed would become an empty variable, and a domain would be lost. */
 export async function readSetup(name: string, flags: PeerFlags): Promise<AppSetup> {
@@ -53,7 +58,11 @@ export function withOptions(
     ...(pathsAsVolumes && { hasPathsAsVolumes: pathsAsVolumes }),
     ...(dropPrivileges && { dropsPrivileges: dropPrivileges }),
   };
-  return { ...setup, remembered: setup.remembered && { ...setup.remembered, ...forgotten, ...added } };
+  return {
+    ...setup,
+    ...(forgetDomains && { liveDomains: undefined }),
+    remembered: setup.remembered && { ...setup.remembered, ...forgotten, ...added },
+  };
 }
 
 export function domainOptionsIn({ domain = [] }: SetupFlags): readonly DomainOption[] {

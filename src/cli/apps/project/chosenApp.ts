@@ -26,6 +26,7 @@ import { domainOptionsIn, withOptions } from './appSetup.ts';
 import { type ComposeFlags, type ComposeHost, composeAppIn } from './composeApp.ts';
 import { prefersCompose } from './composePreference.ts';
 import { checkEnvironment, inEnvironment } from './environment.ts';
+import { productionFilePattern } from './environmentSecrets.ts';
 import { LocalProject } from './localProject.ts';
 import { packageAdviceFor } from './packageAdvice.ts';
 
@@ -149,8 +150,10 @@ function ownAppIn(folder: string, givenName: string | undefined): DeployedApp {
 }
 
 function secretFileNotes(folder: string, name: string, furtherAdvice: string): readonly string[] {
-  return secretFilesIn(folder).map(
-    (file) =>
-      `${file} stays here. To pass on its values: selfman secrets set ${name} --file ${shellWord(join(folder, file))}${furtherAdvice}`,
-  );
+  return secretFilesIn(folder)
+    .filter((file) => productionFilePattern.test(file))
+    .map(
+      (file) =>
+        `${file} stays here. To pass on its values: selfman secrets set ${name} --file ${shellWord(join(folder, file))}${furtherAdvice}`,
+    );
 }

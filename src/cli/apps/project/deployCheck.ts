@@ -1,4 +1,5 @@
 import { kindOf } from '../../../hosting/service/index.ts';
+import type { AppSetup } from '../../../httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import type { PeerFlags } from '../../httpClient.ts';
 import type { DeployedApp } from '../appFolder.ts';
@@ -19,7 +20,8 @@ const volumeNeeds = 'Volumes survive a machine if the peers can mount them. depl
 export async function checkDeployment(folder: string, flags: CheckFlags): Promise<void> {
   try {
     const host = { shell: process.env, setupOf: (name: string) => guessSetup(name, flags) };
-    const app = await chosenAppIn(folder, flags, host).then((chosen) => withNames(chosen, flags, host));
+    const named = await chosenAppIn(folder, flags, host).then((chosen) => withNames(chosen, flags, host));
+    const app = withLossNote(named, await host.setupOf(named.name));
     const packed = await packedRelease(app);
 
     console.log(flags.json ? jsonOf(app) : textOf(app, packed));
@@ -31,6 +33,14 @@ export async function checkDeployment(folder: string, flags: CheckFlags): Promis
     );
     throw new Exit(error.code, '');
   }
+}
+
+function withLossNote(app: DeployedApp, { liveDomains = [] }: AppSetup): DeployedApp {
+  const kept = app.file.services.flatMap(({ domains }) => domains);
+  const lost = new Set(liveDomains.map(({ domain }) => domain).filter((domain) => !kept.includes(domain)));
+  if (lost.size === 0) return app;
+
+  return { ...app, notes: [...app.notes, `Warning: ${app.name} would no longer serve ${[...lost].join(', ')}.`] };
 }
 
 function jsonOf({ name, source, file, files, notes }: DeployedApp): string {

@@ -16,7 +16,10 @@ afterEach(() => rmSync(dirname(folder), { recursive: true }));
 async function read(files, flags, baseDomain?: string) {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
 
-  const host = { shell: {}, setupOf: async () => ({ secrets: [], remembered: { followsHints: true }, baseDomain }) };
+  const host = {
+    shell: {},
+    setupOf: async () => ({ secrets: [], remembered: { followsHints: true }, baseDomain, takesSecrets: true }),
+  };
   return withNames(await chosenAppIn(folder, flags, host), flags, host);
 }
 
@@ -157,3 +160,18 @@ test('a release has its commit', async () => {
   expect((await read({}, {})).file.commit).toEqual({ hash });
   expect((await read({ 'server.js': '1' }, {})).file.commit).toEqual({ hash, hasChanges: true });
 });
+
+test.each([{ 'selfman.yaml': appFile }, { Procfile: 'web: serve' }, { Dockerfile: 'FROM busybox' }])(
+  'an environment without a Compose file gets its own values, and production does not: %#',
+  async (files) => {
+    const preview = await read({ ...files, '.env': 'LIVE=1', '.env.pr': 'KEY=42' }, { env: 'pr-1' });
+    expect(preview.secrets).toEqual({ KEY: '42' });
+    expect((await read({}, { env: 'pr1' })).notes.join()).toContain('there is no .env.pr1');
+
+    const production = await read({}, {});
+    expect([production.secrets, production.notes.join()]).toEqual([
+      undefined,
+      expect.not.stringContaining('.env.pr stays'),
+    ]);
+  },
+);

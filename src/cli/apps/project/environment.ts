@@ -12,6 +12,7 @@ import {
 import { Exit } from '../../exit.ts';
 import { appFileIn, type DeployedApp, placesIn, textIn } from '../appFolder.ts';
 import type { ComposeHost } from './composeApp.ts';
+import { withEnvironmentSecrets } from './environmentSecrets.ts';
 import { InvalidFiles } from './invalidFiles.ts';
 import { LocalProject } from './localProject.ts';
 
@@ -50,20 +51,21 @@ export async function inEnvironment(
 
   // They would advise giving it the files with the secrets of production.
   const notes = app.notes.filter((note) => !note.includes(`secrets set ${app.name} `));
-  if (!isThere) return { ...app, name, notes };
+  if (!isThere) return withEnvironmentSecrets({ ...app, name, notes }, env, host);
 
   const { file, withOwnDomains } = mergedFile(app.folder, path, overlay);
   const services = file.services.map((service) => ({ ...service }));
   const inheriting = services.filter((service) => !withOwnDomains.includes(service.name));
   dropDomains(inheriting, services, { app: name, baseDomain: baseDomainOf(await host.setupOf(name)) });
 
-  return {
+  const merged = {
     ...app,
     name,
     file: { ...file, services },
     source: overlay === undefined ? app.source : `${app.source} and ${basename(overlay)}`,
     notes: overlay === undefined ? [missingOverlayNote(app.source, env), ...notes] : notes,
   };
+  return withEnvironmentSecrets(merged, env, host);
 }
 
 function mergedFile(folder: string, path: string, overlay: string | undefined) {

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openedRecords } from '../../../../test/openedRecords.ts';
 import { web } from '../../../../test/rigs/appCluster.ts';
+import { withAddedDomain } from '../../../hosting/document/index.ts';
 import { type HostReport, noPlacements } from '../../../hosting/index.ts';
 import { orderFor } from '../../../hosting/order.ts';
 import { systemRecords } from '../../../records/index.ts';
@@ -85,4 +86,49 @@ test('the secret of a password must exist, stays while it is used, and only the 
   expect(JSON.stringify(appReports({ apps: [app], placements: new Map(), hosts: [], figures: [] }))).not.toContain(
     'hush',
   );
+});
+
+/** Deploys an application. `finish` makes the target of its rollout live. */
+async function liveApp(name: string, service = web) {
+  const store = new AppStore(records.records, async () => (await records.state()).view);
+  const admin = new AppAdmin(store, new SecretSeal(undefined), () => undefined);
+  const finish = () =>
+    store.change(name, (app) => ({
+      ...app,
+      live: app.rollout.to,
+      rollout: { ...app.rollout, phase: 'live' },
+      releases: app.releases.map((one) => ({ ...one, wasLive: true })),
+    }));
+
+  const deployment = { plan: { services: [service], jobs: [], prepare: '' }, packed: Buffer.from('x') };
+  await expect.poll(async () => (await admin.deploy(name, deployment)).ok).toBe(true);
+  await finish();
+
+  const add = (domain: string) => admin.changeDomains(name, (plan) => withAddedDomain(plan, domain), false);
+  return { admin, finish, add };
+}
+
+test('each rollback returns to the release that served before, and names what that lacks', async () => {
+  const { admin, finish, add } = await liveApp('blog');
+
+  for (const domain of ['a.example.org', 'b.example.org']) {
+    await add(domain);
+    await finish();
+
+    expect((await admin.rollback('blog', undefined, 'ann', false)).value).toEqual({ release: 1, dropped: [domain] });
+    await finish();
+  }
+});
+
+test('only an administrator changes a release without isolation', async () => {
+  const { admin, add } = await liveApp('open', { ...web, isolation: 'none', keep: 'data' });
+  expect(await admin.openFolderProblem('open')).toContain('only an administrator');
+
+  const results = [
+    await add('c.example.org'),
+    await admin.rollback('open', 1, 'ann', false),
+    await admin.setSecrets('open', { A: '' }, false),
+  ];
+
+  for (const { error } of results) expect(error).toContain('only an administrator');
 });

@@ -1,6 +1,7 @@
 import { randomBytes, webcrypto } from 'node:crypto';
 import { size } from '../../../autopilot/index.ts';
 import { failure, type Result, success } from '../../../base/index.ts';
+import type { RoutedPlan } from '../../../hosting/document/index.ts';
 import {
   type App,
   type AppPlan,
@@ -12,6 +13,7 @@ import {
   convertedSince,
   countOf,
   databaseRunOf,
+  droppedAddresses,
   entryOf,
   generatedSecretsOf,
   type Host,
@@ -21,6 +23,7 @@ import {
   newApp,
   noPlacements,
   type PlacedApp,
+  predecessorOf,
   type ReleaseContent,
   releaseBytesMax,
   releaseOf,
@@ -58,6 +61,9 @@ export interface Deployment {
   /** The application when the plan was completed. */
   readonly before?: App | undefined;
 }
+
+/** Values by their names; undefined removes a secret. */
+export type SecretChanges = Readonly<Record<string, string | undefined>>;
 
 export type AppChange = 'start' | 'stop' | 'restart';
 
@@ -109,14 +115,19 @@ export class AppAdmin {
   }
 
   /** Fails if the plan names an address of another application, or a secret without a value. Returns the unused secrets. */
-  async check(name: string, plan: AppPlan): Promise<Result<readonly string[], string>> {
+  async check(
+    name: string,
+    plan: AppPlan,
+    comingSecrets: readonly string[] = [],
+  ): Promise<Result<readonly string[], string>> {
     const apps = await this.#store.apps();
     if (apps === undefined) return failure(unreachable);
 
     const problem = addressProblem(name, plan, apps);
     if (problem !== undefined) return failure(problem);
 
-    const known = Object.keys(apps.find((app) => app.name === name)?.secrets ?? {});
+    const stored = Object.keys(apps.find((app) => app.name === name)?.secrets ?? {});
+    const known = [...new Set([...stored, ...comingSecrets])];
     const missing = listedSecrets(plan).filter((secret) => !known.includes(secret));
     if (missing.length === 0) return success(unusedSecrets(plan, known));
 
@@ -125,6 +136,18 @@ export class AppAdmin {
         ? `the secret ${missing[0]} has no value yet. Run: selfman secrets set ${name} ${missing[0]} < FILE`
         : `the secrets ${missing.join(', ')} have no value yet. Run: selfman secrets set ${name} --file FILE`,
     );
+  }
+
+  /** Returns why only an administrator may write to the folders of an application: their files may be code. */
+  async openFolderProblem(name: string): Promise<string | undefined> {
+    const apps = await this.#store.apps();
+    if (apps === undefined) return unreachable;
+
+    const app = apps.find((one) => one.name === name) ?? newApp(name);
+    const services = [currentRelease(app), releaseOf(app, app.live)].flatMap((release) => release?.services ?? []);
+    const open = services.find(({ isolation, keep }) => isolation === 'none' && keep !== undefined);
+
+    return open && `only an administrator may do this, because ${open.name} keeps a folder and has isolation: none`;
   }
 
   /** Adds a release, and begins to replace the one that serves. Returns its number. `hasDomains`: it may name new ones. */
@@ -163,22 +186,23 @@ export class AppAdmin {
     name: string,
     to: number | undefined,
     rolledBackBy: string,
-    isByToken: boolean,
+    isAdmin: boolean,
   ): Promise<Result<Changed, string>> {
+    let dropped: readonly string[] = [];
     const done = await this.#store.change(name, (app) => {
       if (app === undefined) throw new Error(unknown(name));
 
       // During a rollout the release before is the one that still serves.
-      const latest = isRollingOut(app) ? app.live : app.live - 1;
-      const earlier = app.releases.filter(({ wasLive, number }) => wasLive && number <= latest);
-      const target = to === undefined ? earlier.at(-1) : releaseOf(app, to);
+      const earlier = isRollingOut(app) ? releaseOf(app, app.live) : predecessorOf(app.releases, app.live);
+      const target = to === undefined ? earlier : releaseOf(app, to);
       if (target === undefined)
         throw new Error(
           to === undefined
             ? `${name} has no earlier release that ran`
             : `${name} has no release v${to}. There are ${app.releases.map(({ number }) => `v${number}`).join(', ')}`,
         );
-      if (isByToken) refuseOpen(target);
+      if (!isAdmin) refuseOpen(target);
+      dropped = droppedAddresses(app, target);
 
       const nowMs = Date.now();
       const phase = target.wasLive || target.prepare === '' ? 'replacing' : 'preparing';
@@ -191,7 +215,34 @@ export class AppAdmin {
 
     const app = done.value!;
     const opened = servicesOpenedBy(app, app.rollout!.to);
-    return success({ release: app.rollout!.to, ...(opened.length > 0 && { opened }) });
+    return success({
+      release: app.rollout!.to,
+      ...(opened.length > 0 && { opened }),
+      ...(dropped.length > 0 && { dropped }),
+    });
+  }
+
+  /** Adds a release that differs from the current one only in its domains. */
+  async changeDomains(
+    name: string,
+    change: (plan: RoutedPlan) => Result<RoutedPlan, string>,
+    isAdmin: boolean,
+  ): Promise<Result<Changed, string>> {
+    let dropped: readonly string[] = [];
+    const released = await this.#release(name, true, (app) => {
+      const current = currentRelease(app);
+      if (current === undefined) throw new Error(unknown(name));
+      if (app.isStopped) throw new Error(`${name} is stopped. Run: selfman apps start ${name}`);
+      if (!isAdmin) refuseOpen(current);
+
+      const changed = change(current);
+      if (!changed.ok) throw new Error(changed.error);
+
+      dropped = droppedAddresses(app, changed.value);
+      return { ...current, ...changed.value };
+    });
+
+    return released.ok ? success({ release: released.value, ...(dropped.length > 0 && { dropped }) }) : released;
   }
 
   change(name: string, what: AppChange): Promise<Result<Changed, string>> {
@@ -231,21 +282,17 @@ export class AppAdmin {
     return done.ok ? success({ instances: allowed }) : done;
   }
 
-  /** Gives secrets values, or removes those without one. A running application gets a new release with them. */
-  async setSecrets(
-    name: string,
-    values: Readonly<Record<string, string | undefined>>,
-    isByToken = false,
-  ): Promise<Result<Changed, string>> {
+  /** Gives secrets values for the next release, or removes those without one. */
+  storeSecrets(name: string, values: SecretChanges, isAdmin: boolean): Promise<Result<App | undefined, string>> {
     const changed = (app: App): App['secrets'] => {
       const sealed = Object.entries(values).map(([secret, value]) => [secret, value && this.#seal.seal(value)]);
       const all = { ...app.secrets, ...Object.fromEntries(sealed) };
       return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as App['secrets'];
     };
 
-    const done = await this.#store.change(name, (known) => {
+    return this.#store.change(name, (known) => {
       const app = known ?? newApp(name);
-      if (isByToken) refuseOpen(currentRelease(app));
+      if (!isAdmin) for (const release of [currentRelease(app), releaseOf(app, app.live)]) refuseOpen(release);
 
       const last = app.releases.at(-1);
       const used = last === undefined || last.hasAllSecrets ? [] : listedSecrets(last);
@@ -254,7 +301,11 @@ export class AppAdmin {
       if (lost !== undefined) throw new Error(`${name} uses the secret ${lost}. Deploy it without that first`);
       return { ...app, secrets };
     });
+  }
 
+  /** Like `storeSecrets`, but a running application gets a new release with them. */
+  async setSecrets(name: string, values: SecretChanges, isAdmin = true): Promise<Result<Changed, string>> {
+    const done = await this.storeSecrets(name, values, isAdmin);
     if (!done.ok) return done;
 
     // A release that does not start may be waiting for just this secret.
@@ -344,7 +395,8 @@ function currentRelease(app: App): ReturnType<typeof releaseOf> {
 /** TOKEN-1: a variable such as `NODE_OPTIONS` is code, and code without isolation reaches all applications. */
 function refuseOpen(release: ReleaseContent | undefined): void {
   const open = release?.services.find(({ isolation }) => isolation === 'none');
-  if (open !== undefined) throw new Error(`a token may not do this, because ${open.name} has isolation: none`);
+  if (open !== undefined)
+    throw new Error(`only an administrator may do this, because ${open.name} has isolation: none`);
 }
 
 function secretsOf({ secrets }: ReleaseContent, owner: 'application' | 'release'): App['secrets'] {

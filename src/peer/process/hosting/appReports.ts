@@ -86,7 +86,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
         },
       }),
       ...regressionIn(app, hosts),
-      releases: releases.map(({ number, atMs, wasLive, commit }) => ({ number, atMs, wasLive, commit })),
+      releases: releases.map(releaseReport),
       ...previewReport(app),
       services: (release?.services ?? []).map((service) => {
         const own = data.find(
@@ -126,6 +126,16 @@ function roomReporter(all: readonly PlacedApp[], hosts: readonly Host[]) {
 
     return { ...(shortage && { shortage }), ...(isStarved && { lackingBytes: claimedBytes(needOf(owner, service)) }) };
   };
+}
+
+function releaseReport({
+  number,
+  atMs,
+  wasLive,
+  replaces,
+  commit,
+}: App['releases'][number]): AppReport['releases'][number] {
+  return { number, atMs, wasLive, replaces, commit };
 }
 
 function previewReport({ expiresMs, dataFrom, awaitsData, areJobsHeld }: App): Partial<AppReport> {

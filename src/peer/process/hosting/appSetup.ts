@@ -13,13 +13,23 @@ export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSe
   const ownName = `${name}.${remembered.baseDomain}`;
   const services = releaseOf(app, live)?.services ?? [];
   const hasDefaultRoute = services.some(({ path, domains }) => path === '/' && domains.every((one) => one === ownName));
+  const liveDomains = services.flatMap((one) => one.domains.map((domain) => ({ service: one.name, domain })));
 
   const format = formatOf(releaseOf(app, live) ?? releases.at(-1));
   const localVariables = localVariablesOf(releaseOf(app, live), seal)
     .variables.filter(({ hasValue }) => hasValue)
     .map((one) => ({ name: one.name, isOfEnvFile: one.isOfEnvFile }));
 
-  return { secrets: Object.keys(secrets), remembered, baseDomain, hasDefaultRoute, localVariables, format };
+  return {
+    secrets: Object.keys(secrets),
+    remembered,
+    baseDomain,
+    hasDefaultRoute,
+    liveDomains,
+    takesSecrets: true,
+    localVariables,
+    format,
+  };
 }
 
 function formatOf(release: Release | undefined): NonNullable<AppSetup['format']> {

@@ -2,14 +2,14 @@ import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type Address,
   type App,
-  type AppPlan,
-  addressesIn,
+  droppedAddresses,
   isOnlyReceiverOf,
   newApp,
   type Owner,
   ownerAt,
   ownersOf,
   recipientsOf,
+  releaseOf,
   textOfAddress,
   withTransfer,
 } from '../../../hosting/index.ts';
@@ -37,13 +37,13 @@ export class DomainAdmin {
     return success(reports.sort((a, b) => a.address.localeCompare(b.address)));
   }
 
-  /** An application gets the requests for each name that begins with its own. Says why a plan would take one away. */
-  async takenByName(name: string, plan: AppPlan): Promise<string | undefined> {
+  /** An application gets the requests for each name that begins with its own. Says why these addresses would take one away. */
+  async takenByName(name: string, addresses: readonly Address[]): Promise<string | undefined> {
     const apps = await this.#store.apps();
     if (apps === undefined) return unreachable;
 
     const owners = ownersOf(apps);
-    for (const address of addressesIn(plan).filter((one) => ownerAt(owners, one) === undefined)) {
+    for (const address of addresses.filter((one) => ownerAt(owners, one) === undefined)) {
       const other = apps.find((app) => app.name !== name && address.domain.startsWith(`${app.name}.`));
       if (other !== undefined)
         return `${address.domain} leads to another application by its name. Deploy it once as a user`;
@@ -52,13 +52,29 @@ export class DomainAdmin {
     return undefined;
   }
 
+  /** Names the addresses that applications lose if those of a backup replace them. */
+  async restoreWarnings(saved: readonly App[]): Promise<readonly string[]> {
+    const present = saved.length === 0 ? [] : ((await this.#store.apps()) ?? []);
+
+    return saved.flatMap((next) => {
+      const app = present.find(({ name }) => name === next.name);
+      if (app === undefined) return [];
+
+      const dropped = droppedAddresses(app, releaseOf(next, next.live) ?? { services: [] });
+
+      return dropped.length === 0 ? [] : `Warning: the restored ${app.name} no longer serves ${dropped.join(', ')}.`;
+    });
+  }
+
   /** The receiver need not exist yet, because its first deployment may need the address. */
   async transfer(address: Address, receiver: string): Promise<Result<DomainReport, string>> {
     let others: readonly App[] = [];
+    let takenFrom: string | undefined;
     const done = await this.#store.changeAmongAll(receiver, (known, apps) => {
       const next = withTransfer(known ?? newApp(receiver), address, apps);
       if (!next.ok) throw new Error(next.error);
 
+      takenFrom = ownerAt(recipientsOf(apps), address)?.app;
       others = apps.filter(({ name }) => name !== receiver);
       return next.value;
     });
@@ -70,7 +86,8 @@ export class DomainAdmin {
       await this.#store.change(former.name, (app) => (app && isOnlyReceiverOf(app, address) ? undefined : app));
 
     this.#changed();
-    return success(reportOf({ ...address, app: receiver }, recipientsOf([...others, done.value!])));
+    const report = reportOf({ ...address, app: receiver }, recipientsOf([...others, done.value!]));
+    return success({ ...report, ...(takenFrom !== undefined && takenFrom !== receiver && { takenFrom }) });
   }
 }
 

@@ -6,6 +6,8 @@ import { failure, levelFor, type Result, success } from '../../../base/index.ts'
 import {
   type Assignment,
   dataNameOf,
+  droppedAddresses,
+  exposureWarnings,
   type Host,
   type JobStatus,
   newApp,
@@ -27,7 +29,7 @@ import { recordClientOf, unreachable } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 import { ServiceTunnels } from './access/serviceTunnels.ts';
-import { AppAdmin, type CommandRequest, type Deployment } from './appAdmin.ts';
+import { AppAdmin, type CommandRequest, type Deployment, type SecretChanges } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
 import type { AppRuntime } from './appRuntime.ts';
 import { setupOf } from './appSetup.ts';
@@ -46,6 +48,8 @@ import { buildRelease } from './releaseBuild.ts';
 import { type Client, printLine } from './runnerProcess.ts';
 
 export interface DeployOptions {
+  /** Secrets that the application gets first, and whether an administrator sets them. */
+  readonly secrets?: { readonly values: SecretChanges; readonly isAdmin: boolean } | undefined;
   /** The command that builds the files; empty: none. */
   readonly build: string;
   readonly mayLeaveData: boolean;
@@ -185,14 +189,17 @@ export class HostedApps {
   /** Builds the files, if `build` says how, and deploys them. Returns the number of the release. */
   async deploy(
     name: string,
-    { build, mayLeaveData, preview = {}, keepsPriority, ...sent }: Deployment & DeployOptions,
+    { build, mayLeaveData, preview = {}, keepsPriority, secrets, ...sent }: Deployment & DeployOptions,
     client: Client,
   ): Promise<Result<number, string>> {
-    const unused = await this.admin.check(name, sent.plan);
+    const unused = await this.admin.check(name, sent.plan, Object.keys(secrets?.values ?? {}));
     if (!unused.ok) return unused;
 
     const marked = await this.#previews.mark(name, sent.plan, preview);
     if (!marked.ok) return marked;
+
+    const stored = secrets && (await this.admin.storeSecrets(name, secrets.values, secrets.isAdmin));
+    if (stored?.ok === false) return stored;
 
     const generated = await this.generated.fill(name, sent.plan);
     if (!generated.ok) return generated;
@@ -219,6 +226,8 @@ export class HostedApps {
       Boolean,
     ))
       await printLine(client, line);
+    for (const line of exposureWarnings(before ?? newApp(name), deployment.plan)) await printLine(client, line);
+
     if (build === '') return this.admin.deploy(name, deployment);
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
 
@@ -233,10 +242,14 @@ export class HostedApps {
 
   /** The data of an application stays, unless it is a preview. */
   async remove(name: string): Promise<Result<Changed, string>> {
+    const app = (await this.#store.apps())?.find((one) => one.name === name);
+    const dropped = app === undefined ? [] : droppedAddresses(app, { services: [] });
+
     const ended = await this.#previewRemoval.end(name);
     if (!ended.ok) return ended;
 
-    return ended.value ? success({ wasPreview: true }) : this.admin.remove(name);
+    const removed = ended.value ? success<Changed>({ wasPreview: true }) : await this.admin.remove(name);
+    return removed.ok && dropped.length > 0 ? success({ ...removed.value, dropped }) : removed;
   }
 
   /** Restarts one service, or without a name all. */

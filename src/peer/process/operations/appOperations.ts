@@ -2,10 +2,10 @@ import type { Context } from 'hono';
 import { z } from 'zod';
 import { attempt, failure, type Result, success } from '../../../base/index.ts';
 import { appNamePattern, countAdvice, parseCount, planSchema, valuesSchema } from '../../../hosting/document/index.ts';
-import { archivePartBytes, releaseBytesMax, releaseValuePrefix } from '../../../hosting/index.ts';
+import { addressesIn, archivePartBytes, releaseBytesMax, releaseValuePrefix } from '../../../hosting/index.ts';
 import { type Changed, previewSecondsMax } from '../../../httpApi/index.ts';
 import type { Output } from '../../../runner/index.ts';
-import type { AppAdmin } from '../hosting/appAdmin.ts';
+import type { AppAdmin, SecretChanges } from '../hosting/appAdmin.ts';
 import type { DeployOptions, HostedApps } from '../hosting/hostedApps.ts';
 import { isAdmin, requesterOf } from '../http/httpAccess.ts';
 import { lines } from '../http/lineStream.ts';
@@ -73,7 +73,7 @@ export const appOperations: readonly Operation[] = [
     auditedInput: ['expires', 'data-from'],
     bodyBytesMax: releaseBytesMax + 1024 * 1024,
     summary:
-      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`. The response has lines of JSON (type `DeployLine`)',
+      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`. The response has lines of JSON (type `DeployLine`)',
     run({ apps }, input, context) {
       const { expires, 'data-from': dataFrom, 'with-jobs': runsJobs, 'leave-data': mayLeaveData } = input;
       const preview = { lifeMs: expires && expires * 1_000, dataFrom, runsJobs };
@@ -125,10 +125,10 @@ export const appOperations: readonly Operation[] = [
     ...codeChange,
     route: 'POST /apps/:name/rollback',
     input: { to: optional('NUMBER') },
-    summary: 'Returns to the release before, or to the one with this number',
+    summary: 'Returns to the release that served before, or to the one with this number',
     run: ({ apps }, { to }, context) =>
       replyTo(
-        apps.admin.rollback(nameOf(context), to ? Number(to) : undefined, requesterOf(context), hasToken(context)),
+        apps.admin.rollback(nameOf(context), to ? Number(to) : undefined, requesterOf(context), isAdmin(context)),
       ),
   }),
   operation({
@@ -187,12 +187,16 @@ async function replyTo(result: Result<Changed, string> | Promise<Result<Changed,
   return jsonOr('Nothing has changed', await result, 400);
 }
 
-function hasToken(context: Context): boolean {
-  return tokenOf(context) !== undefined;
+async function setSecrets(admin: AppAdmin, context: Context): Promise<Result<Changed, string>> {
+  const values = secretsIn(await context.req.text());
+
+  return values.ok ? admin.setSecrets(nameOf(context), values.value, isAdmin(context)) : values;
 }
 
-async function setSecrets(admin: AppAdmin, context: Context): Promise<Result<Changed, string>> {
-  const values = secretsSchema.safeParse(valueIn(await context.req.text()));
+function secretsIn(json: string): Result<SecretChanges, string> {
+  if (Buffer.byteLength(json) > secretsBytesMax) return failure(`they have more than ${secretsBytesMax} bytes`);
+
+  const values = secretsSchema.safeParse(valueIn(json));
   if (!values.success) return failure('the body is no JSON object with a text or null for each name');
 
   const reserved = Object.keys(values.data).find((secret) => secret.startsWith(releaseValuePrefix));
@@ -200,9 +204,7 @@ async function setSecrets(admin: AppAdmin, context: Context): Promise<Result<Cha
     return failure(`names that begin with ${releaseValuePrefix} are reserved. Rename ${reserved}`);
 
   const binary = Object.keys(values.data).find((secret) => values.data[secret]?.includes('\0'));
-  return binary === undefined
-    ? admin.setSecrets(nameOf(context), values.data, hasToken(context))
-    : failure(`${binary} has a zero byte, which no variable can hold`);
+  return binary === undefined ? success(values.data) : failure(`${binary} has a zero byte, which no variable can hold`);
 }
 
 /** Parses JSON. Returns undefined if it is invalid. */
@@ -231,18 +233,32 @@ async function deploy(apps: HostedApps, options: Omit<DeployOptions, 'build'>, c
   if (values === undefined)
     return reply(`Invalid values. Use texts whose names begin with ${releaseValuePrefix}.`, 400);
 
+  const secretsText = form?.fields.get('secrets');
+  const given = secretsText === undefined ? undefined : secretsIn(secretsText);
+  if (given?.ok === false) return reply(`Invalid secrets: ${given.error}.`, 400);
+
   const isOpen = parsed.data.services.some(({ isolation }) => isolation === 'none');
   if (isOpen && !isAdmin(context)) return reply('Only an administrator may deploy services with isolation: none.', 403);
 
-  const taken = tokenOf(context) && (await apps.domains.takenByName(name, parsed.data));
+  // The live release would return to the files that a failing one has written.
+  const problem = isAdmin(context) ? undefined : await apps.admin.openFolderProblem(name);
+  if (problem !== undefined) return reply(`Nothing was deployed: ${problem}.`, 403);
+
+  const taken = tokenOf(context) && (await apps.domains.takenByName(name, addressesIn(parsed.data)));
   if (taken !== undefined) return reply(`A token may not deploy this: ${taken}.`, 403);
 
   const build = form?.fields.get('build') ?? '';
+  const secrets = given && { values: given.value, isAdmin: isAdmin(context) };
+
   return lines(context, async (say, left) => {
     const decoder = new TextDecoder();
     const print = ({ bytes }: Output): Promise<void> =>
       say({ kind: 'text', text: decoder.decode(Buffer.from(bytes, 'base64'), { stream: true }) });
-    const done = await apps.deploy(name, { plan: parsed.data, build, packed, values, ...options }, { print, left });
+    const done = await apps.deploy(
+      name,
+      { plan: parsed.data, build, packed, values, secrets, ...options },
+      { print, left },
+    );
     await say(done.ok ? { kind: 'release', release: done.value } : { kind: 'error', error: done.error });
   });
 }

@@ -123,11 +123,16 @@ async function restore(peer: PeerServices, records: readonly SystemRecord[], isC
     );
 
   const others = isCheck ? [] : records.filter((one) => one !== policy);
+  const apps = others.filter(({ name }) => systemRecords.apps.matches(name));
+  const warnings = await peer.apps.domains.restoreWarnings(
+    apps.map(({ value }) => systemRecords.apps.codec.decode(value)),
+  );
+
   let stored: Result<unknown, string> = await restoreRecords(peer.root, others, peer.seal);
   if (stored.ok && peer.security !== undefined) stored = await peer.security.reseal();
   if (stored.ok && policy !== undefined && !isCheck) stored = await peer.policy.write(document, values.value);
   if (!stored.ok) return reply(`The records of the system cannot be restored: ${stored.error}. Try again later.`, 503);
-  return reply(isCheck ? 'The records can be restored.' : 'The records are restored.');
+  return reply(isCheck ? 'The records can be restored.' : ['The records are restored.', ...warnings].join('\n'));
 }
 
 function recordsIn(body: Uint8Array): readonly SystemRecord[] | undefined {

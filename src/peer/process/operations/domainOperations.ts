@@ -1,8 +1,19 @@
-import { appNamePattern, parseAddress } from '../../../hosting/document/index.ts';
+import { failure, type Result, success } from '../../../base/index.ts';
+import {
+  appNamePattern,
+  parseAddress,
+  parseDomainOption,
+  type RoutedPlan,
+  withAddedDomain,
+  withoutDomain,
+} from '../../../hosting/document/index.ts';
+import { rootPath } from '../../../hosting/index.ts';
 import { isOlder } from '../../../httpApi/index.ts';
-import { ofUsableApps } from '../http/tokenAccess.ts';
-import { jsonOr, type Operation, operation, reply } from './operation.ts';
-import { required } from './parameters.ts';
+import { isAdmin } from '../http/httpAccess.ts';
+import { ofUsableApps, tokenOf } from '../http/tokenAccess.ts';
+import { codeChange } from './appOperations.ts';
+import { jsonOr, nameOf, type Operation, operation, reply } from './operation.ts';
+import { optional, required } from './parameters.ts';
 
 /** The ingresses of earlier versions do not know owners. */
 const ownersVersion = '0.6.0';
@@ -39,4 +50,51 @@ export const domainOperations: readonly Operation[] = [
       return jsonOr('Nothing has changed', await apps.domains.transfer(parsed.value, to), 400);
     },
   }),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/domains',
+    input: { domain: required('DOMAIN'), service: optional('NAME') },
+    auditedInput: ['domain', 'service'],
+    summary: 'Adds a domain by a new release. Without `service`, the one with the shortest path gets it',
+    async run({ apps }, input, context) {
+      const name = nameOf(context);
+      const domain = domainIn(input.domain);
+      if (!domain.ok) return reply(domain.error, 400);
+
+      const taken =
+        tokenOf(context) && (await apps.domains.takenByName(name, [{ domain: domain.value, path: rootPath }]));
+      if (taken !== undefined) return reply(`A token may not add this: ${taken}.`, 403);
+
+      const change = (plan: RoutedPlan) => withAddedDomain(plan, domain.value, input.service);
+      return jsonOr('Nothing has changed', await apps.admin.changeDomains(name, change, isAdmin(context)), 400);
+    },
+  }),
+  operation({
+    ...codeChange,
+    route: 'DELETE /apps/:name/domains',
+    input: { domain: required('DOMAIN') },
+    auditedInput: ['domain'],
+    summary: 'Removes a domain by a new release',
+    async run({ apps }, input, context) {
+      const domain = domainIn(input.domain);
+      if (!domain.ok) return reply(domain.error, 400);
+
+      const change = (plan: RoutedPlan) => withoutDomain(plan, domain.value);
+      return jsonOr(
+        'Nothing has changed',
+        await apps.admin.changeDomains(nameOf(context), change, isAdmin(context)),
+        400,
+      );
+    },
+  }),
 ];
+
+function domainIn(text: string): Result<string, string> {
+  const option = parseDomainOption(text);
+  if (!option.ok) return failure(`Invalid domain. ${option.error}`);
+
+  const { service, domain, port } = option.value;
+  return (service ?? port) === undefined
+    ? success(domain)
+    : failure('Invalid domain. Write only the host name. To choose a port, use selfman deploy --domain.');
+}

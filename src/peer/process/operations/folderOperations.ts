@@ -2,6 +2,7 @@ import { failure, type Result, success } from '../../../base/index.ts';
 import { appNamePattern } from '../../../hosting/document/index.ts';
 import { dataNameOf, partsOfDataName } from '../../../hosting/index.ts';
 import type { FolderRestoreRequest } from '../data/folderRestore.ts';
+import { isAdmin } from '../http/httpAccess.ts';
 import { refusalOfApp } from '../http/tokenAccess.ts';
 import { jsonOr, type Operation, operation } from './operation.ts';
 import { optional } from './parameters.ts';
@@ -17,12 +18,16 @@ export const folderOperations: readonly Operation[] = [
     auditedInput: ['from'],
     summary:
       'Begins to restore a kept folder from its last backup up to a time in ISO 8601. `from` takes the backup of another folder. JSON: `restore` has the id of the restore, and `atMs` the time of the backup',
-    async run({ data }, input, context) {
+    async run({ apps, data }, input, context) {
       const { req } = context;
       const refusal = input.from === undefined ? undefined : refusalOfApp(context, partsOfDataName(input.from).app);
       if (refusal !== undefined) return refusal;
 
       const name = dataNameOf(req.param('name')!, req.param('service')!);
+      const needsCheck = (input.from ?? name) !== name && !isAdmin(context);
+      const problem = needsCheck ? await apps.admin.openFolderProblem(req.param('name')!) : undefined;
+      if (problem !== undefined) return jsonOr('Nothing has changed', failure(problem), 403);
+
       const request = requestOf(name, input);
       const begun = request.ok ? await data.admin.restoreFolder(name, request.value) : request;
       if (!begun.ok) return jsonOr('Nothing has changed', begun, 400);

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { AppReport, DataReport, LoginReport } from '../../../httpApi/index.ts';
+import type { AppReport, Changed, DataReport, LoginReport } from '../../../httpApi/index.ts';
 import { action, withDeployKey } from '../parts/actions.ts';
 import { pathWith } from '../parts/requests.ts';
 
@@ -58,12 +58,14 @@ export function rollbackButton(app: string, to: number, login: LoginReport): Com
   const question = {
     title: `Roll ${app} back to v${to}`,
     verb: 'Roll back',
-    text: `The files and secrets of v${to} replace the current ones. Stored data stays as it is.`,
+    text: `The files, domains and secrets of v${to} replace the current ones. Stored data stays as it is.`,
     command: `selfman rollback ${app} --to ${to}`,
   };
   const rollBack = async (): Promise<string> => {
-    await withDeployKey(login, 'POST', `apps/${app}/rollback?to=${to}`);
-    return `${app} is going back to v${to}.`;
+    const response = await withDeployKey(login, 'POST', `apps/${app}/rollback?to=${to}`);
+    const { dropped } = (await response.json()) as Changed;
+
+    return `${app} is going back to v${to}${dropped ? `, and no longer serves ${dropped.join(', ')}` : ''}.`;
   };
   return login.mayOperate && login.hasAllKeys && action('Roll back', question, rollBack);
 }
