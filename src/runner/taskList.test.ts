@@ -213,3 +213,22 @@ test('a build changes its folder, with the variables of a process and a larger h
   expect(await tasks.run({ kind: 'command', task: build, hasInput: false }, () => undefined)).toBe(3);
   expect(readFileSync(join(folder, 'built'), 'utf8')).toBe('shop production --max-old-space-size=3072\n');
 });
+
+test('SLOW-2: programs with a slow page or a migration start, and one that does nothing gets twice the time', async () => {
+  const serve = (delayMs: number) =>
+    `exec ${process.execPath} -e 'http.createServer((_, r) => setTimeout(() => r.end(), ${delayMs})).listen(process.env.PORT, "127.0.0.1")'`;
+  const late = { check: '/', firstStartMs: 100 };
+  const reportOf = (id: string) => tasks.report.instances.find((one) => one.id === id);
+
+  tellServices();
+  tasks.follow([
+    task('slow.1', serve(2_500), { check: '/' }),
+    task('migrating.1', `echo migrating; sleep 5; ${serve(0)}`, { ...late, hasData: true }),
+    task('idle.1', 'exec sleep 600', late),
+  ]);
+
+  for (const id of ['slow.1', 'migrating.1'])
+    await expect.poll(() => reportOf(id)).toMatchObject({ state: 'ready', restarts: 0 });
+  expect(logOf('migrating.1')).toContain('It gets more time');
+  await expect.poll(() => logOf('idle.1')).toMatch(/within 0.1 s.*within 0.2 s/s);
+});
