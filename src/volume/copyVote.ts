@@ -5,9 +5,10 @@ import type { RemoteCopy } from './remoteCopy.ts';
 export interface VoteResult {
   /** Whether most copies have the bytes of the primary in all extents. */
   readonly hasMajority: boolean;
-  /** The copies that differ, and where. */
-  readonly dissenters: ReadonlySet<RemoteCopy>;
-  readonly differingRegions: ReadonlySet<number>;
+  /** The other copies that have them. */
+  readonly agreeing: readonly RemoteCopy[];
+  /** The regions with those extents. */
+  readonly regions: readonly number[];
 }
 
 /** Compares some extents of a volume that is not in use, and changes nothing (VOL-14). */
@@ -15,10 +16,10 @@ export class CopyVote {
   readonly #host: VolumeHost;
   readonly #copies: readonly RemoteCopy[];
   readonly #extents: ReadonlySet<number>;
+  readonly #regions: readonly number[];
   readonly #pendingRegions: number[];
   readonly #done: (result: VoteResult) => void;
   readonly #dissenters = new Set<RemoteCopy>();
-  readonly #differingRegions = new Set<number>();
   /** The copies that owe their digests; undefined while none were requested. */
   #open: Set<RemoteCopy> | undefined;
 
@@ -32,7 +33,8 @@ export class CopyVote {
     this.#host = host;
     this.#copies = copies;
     this.#extents = extents;
-    this.#pendingRegions = [...new Set([...extents].map((extent) => Math.floor((extent * extentBytes) / regionBytes)))];
+    this.#regions = [...new Set([...extents].map((extent) => Math.floor((extent * extentBytes) / regionBytes)))];
+    this.#pendingRegions = [...this.#regions];
     this.#done = done;
 
     this.#compareNext();
@@ -53,7 +55,7 @@ export class CopyVote {
 
     const region = this.#pendingRegions.pop();
     if (region === undefined || agreeing.length === 0)
-      return this.#done({ hasMajority, dissenters: this.#dissenters, differingRegions: this.#differingRegions });
+      return this.#done({ hasMajority, agreeing, regions: this.#regions });
 
     disk.read(rangeOf(region, geometry.regionBytes), (bytes) => {
       const own = extentsIn(bytes, geometry).map((extent) => this.#host.digest(extent));
@@ -71,7 +73,6 @@ export class CopyVote {
       if (own.every((digest, i) => digest === reply.digests[i] || !this.#extents.has(region * own.length + i))) return;
 
       this.#dissenters.add(copy);
-      this.#differingRegions.add(region);
     });
   }
 }

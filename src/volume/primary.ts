@@ -101,8 +101,10 @@ export class Primary implements Device {
   compare(extents: ReadonlySet<number>, done: (hasMajority: boolean) => void): void {
     const voters = [...this.#copies].flatMap(([peer, copy]) => (this.#givenUpPeers.has(peer) ? [] : copy));
 
-    this.#vote = new CopyVote(this.#host, voters, extents, ({ hasMajority, dissenters, differingRegions }) => {
-      if (hasMajority) this.#repairAgain(dissenters, [...differingRegions]);
+    this.#vote = new CopyVote(this.#host, voters, extents, ({ hasMajority, agreeing, regions }) => {
+      const others = [...this.#copies.values()].filter((copy) => !agreeing.includes(copy));
+      if (hasMajority && others.length > 0) this.#repairAgain(others, regions);
+
       done(hasMajority);
     });
   }
@@ -179,8 +181,8 @@ export class Primary implements Device {
     return peer !== sync && peer !== next && peer !== preferred && this.#copies.get(sync)?.phase === 'whole';
   }
 
-  /** VOL-15: a copy that is outvoted keeps its version, because a repair saves what it overwrites. */
-  #repairAgain(copies: Iterable<RemoteCopy>, regions: readonly number[]): void {
+  /** VOL-15: a copy that was outvoted or has not voted keeps its version, because a repair saves what it overwrites. */
+  #repairAgain(copies: readonly RemoteCopy[], regions: readonly number[]): void {
     this.#image.removeStamps(regions);
     for (const region of regions) this.#lastWrites.set(region, { tick: this.#ticks, isBlank: false });
 

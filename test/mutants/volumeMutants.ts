@@ -107,5 +107,6 @@ export const volumeMutants: readonly Mutant[] = [
     find: "this.#saved.size > 0 ? 'retireSaved' : 'dropSaved'",
     replace: "'dropSaved'",
     ...seeds,
+    firstSeed: 31,
   },
 ];

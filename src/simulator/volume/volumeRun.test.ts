@@ -79,12 +79,14 @@ class Story extends VolumeRun {
 
 // Seed 1051 found a mount without a flush, after a move that was given up. The next two found a failed primary
 // that got the patience of a planned move. Seed 735 found a new copy that did not save what it lost to damage.
+// The last found a repair after a forced takeover that reached a good copy as an ordinary write.
 test.each([
   [1, 3],
   [1051, 2],
   [7311580, 2],
   [7311880, 2],
   [735, 2],
+  [4820801, 2],
 ])('seed %i keeps all invariants with %i peers', (seed, peers) => {
   const run = new VolumeRun('volume', { seed, peers }, {});
   run.improvise();

@@ -24,6 +24,8 @@ export class VolumeServer implements DataServer {
   readonly #disk: DiskModel;
   #running: { readonly copy: VolumeCopy; readonly record: Volume } | undefined;
   #user: VolumeUser | undefined;
+  /** The term of the last mount that has ended for a move. */
+  #unmountedTerm = 0;
 
   constructor(machine: DataMachine, network: VolumeNetwork, disk: DiskModel) {
     this.#machine = machine;
@@ -31,8 +33,9 @@ export class VolumeServer implements DataServer {
     this.#disk = disk;
   }
 
+  /** Whether it has mounted in its present term. */
   get hasPassedCheck(): boolean {
-    return this.#user?.hasPassedCheck ?? false;
+    return this.#user?.hasPassedCheck === true || this.#unmountedTerm === this.#running?.record.term;
   }
 
   report(): ReturnType<DataServer['report']> {
@@ -59,6 +62,7 @@ export class VolumeServer implements DataServer {
       this.#user ??= new VolumeUser(this.#network, this.#machine.random, this.#running.copy, this.#running.record);
       this.#user.step();
     } else if (this.#user?.isAtRest) {
+      this.#unmountedTerm = this.#running!.record.term;
       this.#user = undefined;
     }
   }
