@@ -49,6 +49,7 @@ import { crowdedServer } from './gate/crowdedServer.ts';
 import { ImageUpkeep } from './image/imageUpkeep.ts';
 import { orderAgeMsMax, serverSilentMs, standbyExitsMax, standbyReplyMsMax } from './limits.ts';
 import { limitLogOfStandby } from './logRetention.ts';
+import { LostPages } from './lostPages.ts';
 import { openHome } from './openHome.ts';
 import type { DatabaseParts, PostgresHome } from './postgresHome.ts';
 import { PostgresServer } from './postgresServer.ts';
@@ -72,6 +73,7 @@ export class DatabaseCopy {
   readonly #folder: StoreFolder;
   readonly #promotion: Promotion;
   readonly #restorer: Restorer;
+  readonly #lostPages: LostPages;
   /** Only for a database with an image. */
   readonly #upkeep: ImageUpkeep | undefined;
   readonly #alarm = new Alarm();
@@ -104,6 +106,7 @@ export class DatabaseCopy {
     this.#folder = new StoreFolder(parts.context.stores, order.record);
     this.#promotion = new Promotion(this.#folder.base);
     this.#restorer = new Restorer(parts);
+    this.#lostPages = new LostPages(parts);
     this.#upkeep = order.record.hasImage && new ImageUpkeep();
 
     // The server of an earlier runner may still use the files.
@@ -380,10 +383,22 @@ export class DatabaseCopy {
     const isAwaited = rows === undefined || !hasNamedStandby(record) || record.sleep !== undefined;
     if (timeline === undefined) return isAwaited ? busyServerPollMs : serverPollMs;
 
-    if (timeline === primaryTimeline) this.#followedTerm = record.term;
+    if (timeline === primaryTimeline) {
+      this.#followedTerm = record.term;
+      void this.#checkFiles(run, this.#work.signal);
+    }
+
     this.#onHealthy(run, record);
     await limitLogOfStandby(run.server, this.#order.bytes);
     return timeline === primaryTimeline ? msUntilPoll() : serverPollMs;
+  }
+
+  /** PG-18. It runs beside the steps, so that a promotion never waits for it. */
+  async #checkFiles(run: ServerRun, signal: AbortSignal): Promise<void> {
+    const path = await this.#lostPages.searchIfDue(run.server, signal);
+    const isFollowing = !signal.aborted && this.#phase.run === run && this.#order.record.primary !== this.#self;
+
+    if (path !== undefined && isFollowing) this.#copyReason = `its file ${path} has shrunk or vanished`;
   }
 
   /** The phase changes before the request. If its reply is lost, the server must still count as one that has led. */

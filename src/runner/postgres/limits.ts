@@ -78,3 +78,6 @@ export const creationMsMax = 3_600_000;
 /** How often the settings of `ALTER SYSTEM` are compared, and the size of their file. */
 export const systemSettingsMs = 1_000;
 export const systemSettingsBytesMax = 256 * 1024;
+/** How often a standby compares the sizes of its files with those of the primary, and how soon it confirms a finding. */
+export const pageCheckMs = 60_000;
+export const pageRecheckMs = 10_000;

@@ -4,7 +4,7 @@ import type { BackupJob } from './backupProgram.ts';
 
 /** Runs `use` in a session of the superuser on the primary. A new term breaks it, and so does the signal of the job. */
 export async function withPrimarySession<T>(
-  { parts, record, signal }: BackupJob,
+  { parts, record, signal }: Pick<BackupJob, 'parts' | 'record' | 'signal'>,
   use: (client: Client) => Promise<T>,
 ): Promise<T> {
   const { Client } = (await import('pg')).default;

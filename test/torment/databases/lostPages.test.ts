@@ -1,0 +1,48 @@
+import { rmSync, statSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { addOrders, countOrders, DatabaseSystem, patience } from './databaseSystem.ts';
+
+const churn = `drop table if exists passing; create table passing as select generate_series(1, 5000);
+  truncate queue; insert into queue select generate_series(1, 5000)`;
+
+test('PG-18: a standby whose file has shrunk or vanished is copied again, and no other', {
+  timeout: 600_000,
+}, async () => {
+  const apps = new DatabaseSystem();
+  onTestFinished(() => apps.stop());
+  await apps.open(3);
+
+  const { primary, standby } = await apps.untilWhole();
+  const third = apps.running.find(({ name }) => name !== primary && name !== standby).name;
+  await apps.sql(`${addOrders(1, 2_000)}; create table queue (n int)`);
+  await apps.sql('create unlogged table cache as select point(1, 1) p; create index on cache using gist (p)');
+
+  // A clean shutdown writes the pages to the disk.
+  for (const peer of [standby, primary]) {
+    await apps.selfman(['apps', 'promote', 'shop.db', peer]);
+    await apps.untilWhole();
+  }
+
+  const path = await apps.sql("select pg_relation_filepath('orders')");
+  const directories = (peer) => apps.directoriesOn(apps.peer(peer)).sort();
+  const fileOn = (peer) => join(directories(peer)[0], path);
+  const untilCopied = (peer) =>
+    expect.poll(() => apps.sql(churn).then(() => directories(peer)), patience).toHaveLength(2);
+
+  truncateSync(fileOn(standby), statSync(fileOn(standby)).size - 9_000);
+  await untilCopied(standby);
+  expect(directories(third)).toHaveLength(1);
+
+  rmSync(fileOn(third));
+  await untilCopied(third);
+
+  for (const peer of [standby, third]) {
+    await apps.untilWhole();
+    await apps.selfman(['apps', 'promote', 'shop.db', peer]);
+    expect(await apps.sql(`${countOrders} where note <> ''`)).toBe('2000');
+  }
+
+  const log = await apps.selfman(['logs', 'shop.db', '--lines', '1000']);
+  expect(log.match(/its file \S+ has shrunk/g)).toEqual(Array(2).fill(`its file ${path} has shrunk`));
+});
