@@ -64,8 +64,9 @@ export const ephemeralPortFrom = 32_768;
 /** The firewall learns of new UDP ports at the first interval, and tries again after a failure at the second. */
 export const udpPollMs = 1_000;
 export const firewallRetryMs = 10_000;
-/** How long it remembers a refused attempt, and a silent partner over UDP. Each of its sets has `flowsMax` entries. */
+/** How long it remembers a refused attempt, a query of DNS, and another silent partner over UDP. Each set has `flowsMax` entries. */
 export const closedPortSeconds = 5;
+export const querySeconds = 10;
 export const flowSeconds = 120;
 export const flowsMax = 65_535;
 /** Without a firewall, the first and the longest pause between searches for open ports, and how many are named. */

@@ -1,4 +1,6 @@
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { attempt } from '../../../base/index.ts';
 import { firewallRetryMs, udpPollMs } from '../limits.ts';
 import { udpPortsOfUsers } from '../ports.ts';
 import { NftShell } from './nftShell.ts';
@@ -43,7 +45,7 @@ export class Firewall {
     try {
       this.#table ??= await this.#createTable();
       await this.#fill(this.#table);
-      this.obstacle = undefined;
+      this.obstacle = cookieObstacle();
     } catch (error) {
       this.obstacle = (error as Error).message;
     }
@@ -85,4 +87,11 @@ export class Firewall {
     this.#table = undefined;
     if (hasWorked) void this.#enqueueUpdate();
   }
+}
+
+/** With this setting no reply to a SYN has a user. */
+function cookieObstacle(): string | undefined {
+  const setting = attempt(() => readFileSync('/proc/sys/net/ipv4/tcp_syncookies', 'utf8'));
+
+  return Number(setting) === 2 ? 'net.ipv4.tcp_syncookies is 2, and must be 1' : undefined;
 }

@@ -1,4 +1,4 @@
-import { closedPortSeconds, ephemeralPortFrom, flowSeconds, flowsMax } from '../limits.ts';
+import { closedPortSeconds, ephemeralPortFrom, flowSeconds, flowsMax, querySeconds } from '../limits.ts';
 
 const families = [
   { header: 'ip', address: 'ipv4_addr' },
@@ -56,6 +56,7 @@ function tcpCommands(table: string, { header, address }: (typeof families)[numbe
  */
 function udpCommands(table: string, { header, address }: (typeof families)[number]): readonly string[] {
   const asked = `asked_${header}`;
+  const queries = `queries_${header}`;
   const strangers = `strangers_${header}`;
   const type = `${address} . inet_service . inet_service`;
   const outgoing = `${header} daddr . udp dport . udp sport`;
@@ -63,8 +64,12 @@ function udpCommands(table: string, { header, address }: (typeof families)[numbe
 
   return [
     expiringSet(table, asked, type, flowSeconds),
+    // Each query of DNS has another port. They must not fill the set of other flows, nor fail if that is full.
+    expiringSet(table, queries, type, querySeconds),
     expiringSet(table, strangers, type, closedPortSeconds),
     `add rule ${table} output ${outgoing} @${strangers} meta skuid @users drop`,
+    `add rule ${table} output udp dport 53 meta skuid @users update @${queries} { ${outgoing} } return`,
+    `add rule ${table} input ${incoming} @${queries} return`,
     `add rule ${table} output meta l4proto udp meta skuid @users update @${asked} { ${outgoing} } return`,
     // A listed port may have passed to another program.
     `add rule ${table} output udp sport @udp_ports update @${asked} { ${outgoing} }`,
