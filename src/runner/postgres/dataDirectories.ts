@@ -1,10 +1,10 @@
-import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../base/index.ts';
-import { publish, publishSync, syncTree } from '../../disk/index.ts';
+import { publish, publishFileSync, publishSync, syncTree } from '../../disk/index.ts';
 import type { Database } from '../../hosting/index.ts';
 import { diskReserveBytes, replacedName, replaceFile, StoreFolder } from '../data/index.ts';
-import { makePassage, remove, removedName, spaceOf } from '../machine/index.ts';
+import { makePassage, privateFileMode, remove, removedName, spaceOf } from '../machine/index.ts';
 import { clockSettleMs, oldLineageMs } from './limits.ts';
 import type { PostgresHome } from './postgresHome.ts';
 
@@ -155,6 +155,29 @@ function retire(own: string, name: string): void {
 
 function namesIn(own: string): readonly string[] {
   return attempt(() => readdirSync(own)) ?? [];
+}
+
+/** PG-18: the reason why a copy must not follow again before it is replaced. It outlasts restarts and failed attempts. */
+export class DamageNote {
+  readonly #path: string;
+  reason: string | undefined;
+
+  constructor(base: string) {
+    this.#path = join(base, 'damaged');
+    this.reason = attempt(() => readFileSync(this.#path, 'utf8'));
+  }
+
+  set(reason: string): void {
+    this.reason = reason;
+
+    // On a full disk only this process knows it, and the next one finds the damage again.
+    attempt(() => publishFileSync(this.#path, reason, privateFileMode));
+  }
+
+  clear(): void {
+    this.reason = undefined;
+    rmSync(this.#path, { force: true });
+  }
 }
 
 /** The lineage and the term in which this copy was promoted last. */

@@ -40,6 +40,7 @@ import {
 import {
   copyDirectory,
   createDirectory,
+  DamageNote,
   hasDirectory,
   Promotion,
   removeExpired,
@@ -73,6 +74,7 @@ export class DatabaseCopy {
   readonly #folder: StoreFolder;
   readonly #promotion: Promotion;
   readonly #restorer: Restorer;
+  readonly #damage: DamageNote;
   readonly #lostPages: LostPages;
   /** Only for a database with an image. */
   readonly #upkeep: ImageUpkeep | undefined;
@@ -106,6 +108,7 @@ export class DatabaseCopy {
     this.#folder = new StoreFolder(parts.context.stores, order.record);
     this.#promotion = new Promotion(this.#folder.base);
     this.#restorer = new Restorer(parts);
+    this.#damage = new DamageNote(this.#folder.base);
     this.#lostPages = new LostPages(parts);
     this.#upkeep = order.record.hasImage && new ImageUpkeep();
 
@@ -215,6 +218,8 @@ export class DatabaseCopy {
   async #step(order: DatabaseOrder, signal: AbortSignal): Promise<number> {
     const { record, spec } = order;
     const isPrimary = record.primary === this.#self;
+
+    if (!isPrimary) this.#copyReason ??= this.#damage.reason;
 
     // A clean shutdown would add a checkpoint to the log, after which a former primary could not follow the new one.
     const isOutdated = this.#phase.run?.lineage !== record.lineage || isDeposed(this.#phase, record);
@@ -346,6 +351,7 @@ export class DatabaseCopy {
       this.#log(`Copying the database from ${primary}, because ${reason}.`);
 
       await copyDirectory(home, { lineage, bytes, hasFollowed: this.#followedTerm === record.term }, signal);
+      this.#damage.clear();
     } else if (origin === 'new') {
       this.#log('Creating the database, because it is new.');
       if (record.hasImage) await Promotion.noteOrigin(home.folder, home.uid, record);
@@ -398,7 +404,7 @@ export class DatabaseCopy {
     const path = await this.#lostPages.searchIfDue(run.server, signal);
     const isFollowing = !signal.aborted && this.#phase.run === run && this.#order.record.primary !== this.#self;
 
-    if (path !== undefined && isFollowing) this.#copyReason = `its file ${path} has shrunk or vanished`;
+    if (path !== undefined && isFollowing) this.#damage.set(`its file ${path} has lost pages`);
   }
 
   /** The phase changes before the request. If its reply is lost, the server must still count as one that has led. */

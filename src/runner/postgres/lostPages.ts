@@ -1,5 +1,5 @@
 import { withPrimarySession } from './backup/primarySession.ts';
-import { pageCheckMs, pageRecheckMs } from './limits.ts';
+import { pageCheckMs, pageRecheckMs, sampledPagesMax, sampledPagesPerFile } from './limits.ts';
 import type { DatabaseParts } from './postgresHome.ts';
 import type { PostgresServer } from './postgresServer.ts';
 
@@ -9,21 +9,38 @@ const filesQuery = `with names as (select 'base/' || id || '/' || name as path
   select path, (pg_stat_file(path, true)).size from names
   where path ~ '/[0-9.]+$' and split_part(path, '.', 1) || '_init' not in (select path from names where path ~ '_init$')`;
 
-const positionQuery = `select (pg_last_wal_replay_lsn() - '0/0')::text as replayed, array_agg(oid)::text as databases
+/** All changes up to `replayed` have extended their files, and those up to `written` are on the disk. */
+const positionQuery = `select (pg_last_wal_replay_lsn() - '0/0')::text as replayed,
+    ((pg_control_checkpoint()).redo_lsn - '0/0')::text as written, array_agg(oid)::text as databases
   from pg_database where datallowconn`;
 const sizesQuery = `select jsonb_object_agg(path, size)::text as sizes from (${filesQuery}) files`;
 
-/** For each file that is shorter in the sizes `$2`: the start of the first page that is not whole there. */
-const headersQuery = `select path, pg_read_binary_file(path, other - other % current_setting('block_size')::int, 8, true) as header
-  from (select *, coalesce(($2::jsonb ->> path)::bigint, 0) as other from (${filesQuery}) files) compared where other < size`;
+const pageBytes = "current_setting('block_size')::int";
 
 /**
- * PG-18: finds a file of a standby that has shrunk or vanished. PostgreSQL takes it for a shorter table. As the primary
+ * A later write fills the lost part of a file with zeros. This finds such pages among the first ones of the files and
+ * a sample, which moves on with the round `$2`. The catalogs of a new database have shorter names, and are left out.
+ */
+const blanksQuery = `select coalesce(jsonb_agg(pages), '[]')::text as blanks
+  from (select path, start from (select *, size / ${pageBytes} / ${sampledPagesPerFile} + 1 as step from (${filesQuery}) files) stepped,
+      lateral (select 0 union select generate_series($2::int % step * ${pageBytes}, size - 1, step * ${pageBytes})) starts(start)
+    where path ~ '/[0-9]{5}[0-9.]*$' order by md5(path || $2::int), start limit ${sampledPagesMax}) pages
+  where pg_read_binary_file(path, start, 8, true) = int8send(0)`;
+
+/** For the primary: the headers of the first pages that the sizes `$2` lack, and of the blank pages `$3`. */
+const headersQuery = `select path, "isBlank", pg_read_binary_file(path, start, 8, true) as header from (
+    select path, other - other % ${pageBytes} as start, false as "isBlank"
+    from (select *, coalesce(($2::jsonb ->> path)::bigint, 0) as other from (${filesQuery}) files) sized where other < size
+    union all select path, start, true from jsonb_to_recordset($3::jsonb) as blank(path text, start bigint)) pages`;
+
+/**
+ * PG-18: finds a file of a standby that has lost pages. PostgreSQL takes it for a smaller table. As the primary
  * it would write new pages there, and its log would replace the rows of the good copies.
  */
 export class LostPages {
   readonly #parts: DatabaseParts;
   #dueMs = performance.now() + pageRecheckMs;
+  #round = 0;
   #suspects: readonly string[] = [];
 
   constructor(parts: DatabaseParts) {
@@ -35,35 +52,45 @@ export class LostPages {
     if (performance.now() < this.#dueMs) return undefined;
     this.#dueMs = Number.POSITIVE_INFINITY;
 
-    // Without an answer nothing is known, and the state of the copy shows the reason.
     const limited = AbortSignal.any([signal, AbortSignal.timeout(pageCheckMs)]);
-    const found = await this.#search(standby, limited).catch(() => []);
+    const found = await this.#search(standby, limited).catch(({ message }: Error) => {
+      if (!signal.aborted) standby.home.log(`The files were not compared with those of the primary: ${message}\n`);
+      return [];
+    });
 
     // A standby may replay the removal of a table before the primary removes its file.
     const confirmed = found.find((path) => this.#suspects.includes(path));
     this.#suspects = confirmed === undefined ? found : [];
     this.#dueMs = performance.now() + (this.#suspects.length > 0 ? pageRecheckMs : pageCheckMs);
+    if (this.#suspects.length === 0) this.#round++;
+
     return confirmed;
   }
 
   async #search(standby: PostgresServer, signal: AbortSignal): Promise<readonly string[]> {
-    const { replayed, databases, sizes } = await standby.withSession(standby.maintenance, async (client) => {
-      const [position] = (await client.query(positionQuery)).rows;
-      const [files] = (await client.query(sizesQuery, [position.databases])).rows;
-      return { ...position, ...files };
-    });
+    const { replayed, written, databases, sizes, blanks } = await standby.withSession(
+      standby.maintenance,
+      async (client) => {
+        const [position] = (await client.query(positionQuery)).rows;
+        const [files] = (await client.query(sizesQuery, [position.databases])).rows;
+        const [sample] = (await client.query(blanksQuery, [position.databases, this.#round])).rows;
+        return { ...position, ...files, ...sample };
+      },
+    );
 
     const { rows } = await withPrimarySession({ parts: this.#parts, record: standby.home.record, signal }, (client) =>
-      client.query<{ path: string; header: Buffer | null }>(headersQuery, [databases, sizes]),
+      client.query<{ path: string; isBlank: boolean; header: Buffer | null }>(headersQuery, [databases, sizes, blanks]),
     );
-    return rows.filter(({ header }) => wasReplayed(header, BigInt(replayed))).map(({ path }) => path);
+    return rows
+      .filter(({ header, isBlank }) => isChangedBy(header, BigInt(isBlank ? written : replayed)))
+      .map(({ path }) => path);
   }
 }
 
 /** A page begins with the position of its last change in the log. That of an unused page is 0. */
-function wasReplayed(header: Buffer | null, replayed: bigint): boolean {
+function isChangedBy(header: Buffer | null, position: bigint): boolean {
   if (header?.length !== 8) return false;
 
   const changed = (BigInt(header.readUInt32LE(0)) << 32n) + BigInt(header.readUInt32LE(4));
-  return changed > 0n && changed <= replayed;
+  return changed > 0n && changed <= position;
 }

@@ -1,4 +1,4 @@
-import { rmSync, statSync, truncateSync } from 'node:fs';
+import { statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { addOrders, countOrders, DatabaseSystem, patience } from './databaseSystem.ts';
@@ -18,8 +18,11 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and no
   await apps.sql(`${addOrders(1, 2_000)}; create table queue (n int)`);
   await apps.sql('create unlogged table cache as select point(1, 1) p; create index on cache using gist (p)');
 
+  // A later vacuum would send whole pages, and so repair the damage.
+  await apps.sql('vacuum freeze analyze orders');
+
   // A clean shutdown writes the pages to the disk.
-  for (const peer of [standby, primary]) {
+  for (const peer of [third, primary]) {
     await apps.selfman(['apps', 'promote', 'shop.db', peer]);
     await apps.untilWhole();
   }
@@ -34,7 +37,9 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and no
   await untilCopied(standby);
   expect(directories(third)).toHaveLength(1);
 
-  rmSync(fileOn(third));
+  // It has vanished, and a write at its end has made it again.
+  const { size } = statSync(fileOn(third));
+  for (const length of [0, size]) truncateSync(fileOn(third), length);
   await untilCopied(third);
 
   for (const peer of [standby, third]) {
@@ -44,5 +49,5 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and no
   }
 
   const log = await apps.selfman(['logs', 'shop.db', '--lines', '1000']);
-  expect(log.match(/its file \S+ has shrunk/g)).toEqual(Array(2).fill(`its file ${path} has shrunk`));
+  expect(log.match(/its file \S+ has lost pages/g)).toEqual(Array(2).fill(`its file ${path} has lost pages`));
 });
