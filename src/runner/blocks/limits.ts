@@ -27,6 +27,8 @@ export const hostReserveBytes = { snapshot: 3 * diskReserveBytes, files: 2 * dis
 /** The size of a file that is deleted when the disk is full, so that the writes in progress can end. */
 export const spareBytes = 64 * mebibyte;
 
+/** The numbers of all regions of a full device, as text. */
+export const regionListBytesMax = 32 * mebibyte;
 /** The regions of one copy whose checksums are in memory. Each takes 4 KiB. */
 export const cachedRegionsMax = 8_192;
 /** A sync stores the checksums of at most this many regions, and leaves the others to the next one. */

@@ -14,14 +14,17 @@ import {
   rangeOf,
   type Stamp,
   type StoredCopy,
+  unitsOf,
 } from '../../../volume/index.ts';
 import { makePassage, privateDirectoryMode } from '../../machine/index.ts';
 import { geometry, sectorBytes } from '../limits.ts';
+import { allocatedRegionsOf } from './allocatedRegions.ts';
 import { DirectFile } from './directFile.ts';
 import { ReplacedBlocks } from './replacedBlocks.ts';
 import { SavedExtents } from './savedExtents.ts';
 import { SectorChecksums } from './sectorChecksums.ts';
 import { TableFile } from './tableFile.ts';
+import { isZero } from './zeros.ts';
 
 /** The folder of a copy, in the `base` of its `StoreFolder`. docs/internals/volumes.md has the format. */
 export const blocksName = 'blocks';
@@ -84,9 +87,11 @@ export class CopyFiles {
     for (const path of [stamps, checksums, image]) (await DirectFile.open(path)).close();
     for (const path of [folder, base, dirname(base), dirname(dirname(base))]) await syncPath(path);
 
+    const allocated = statSync(image).size === 0 ? [] : await allocatedRegionsOf(image);
     const table = await TableFile.open(stamps);
     const files = new CopyFiles(folder, await DirectFile.open(image), table, await DirectFile.open(checksums));
     if (existsSync(files.#savedFolder)) await files.#openSaved();
+    await files.#replaceLostStamps(allocated);
 
     return files;
   }
@@ -148,6 +153,26 @@ export class CopyFiles {
     for (const file of [this.image, this.checksums, this.#stamps, this.#saved]) file?.close();
   }
 
+  /** VOL-3: a lost stamp reads as `blank`, and repairs and comparisons would skip the data of its region. */
+  async #replaceLostStamps(regions: readonly number[]): Promise<void> {
+    for (const region of regions) {
+      const offset = offsetOfStamp(region);
+      const isLost = isZero(this.#stamps.get(offset, stampBytes)) && (await this.#hasDataIn(region));
+
+      if (isLost) this.#stamps.set(offset, entryOf(dirtyStamp));
+    }
+  }
+
+  /** An unreadable extent counts as data. The next comparison reports its error. */
+  async #hasDataIn(region: number): Promise<boolean> {
+    for (const extent of unitsOf(rangeOf(region, geometry.regionBytes), geometry.extentBytes)) {
+      const isEmpty = await this.image.read(rangeOf(extent, geometry.extentBytes)).then(isZero, () => false);
+      if (!isEmpty) return true;
+    }
+
+    return false;
+  }
+
   async #setStamp(region: number, stamp: Stamp): Promise<void> {
     this.checkLength();
 
@@ -160,7 +185,7 @@ export class CopyFiles {
     }
 
     await this.checksums.noteStamp(region, stamp);
-    this.#stamps.set(offsetOfStamp(region), Buffer.from(storedStamps[stamp] ?? stamp, 'hex'));
+    this.#stamps.set(offsetOfStamp(region), entryOf(stamp));
   }
 
   #writeHeader(): void {
@@ -231,6 +256,10 @@ export function setAsideIfIncomplete(base: string): string | undefined {
   const isComplete = header === undefined ? length === 0 : length >= (header.imageBytes ?? 0);
 
   return isComplete ? undefined : new ReplacedBlocks(base).setAside(folder);
+}
+
+function entryOf(stamp: Stamp): Buffer {
+  return Buffer.from(storedStamps[stamp] ?? stamp, 'hex');
 }
 
 function stampIn(entry: Buffer): Stamp {

@@ -162,3 +162,17 @@ test('an image that has shrunk confirms no write, and is set aside (VOL-17)', as
   await expect.poll(() => disk.failure?.message).toBe('its image has shrunk');
   expect(readdirSync(setAsideIfIncomplete(base))).toContain('image');
 });
+
+test('a region with data whose stamp is lost becomes dirty (VOL-3)', async () => {
+  const base = newBase();
+  const writeTo = (region, value) => [
+    { ...stamp(dirtyStamp), region },
+    { kind: 'write', change: filled({ offset: (region + 0.5) * geometry.regionBytes, length: sectorBytes }, value) },
+  ];
+  await storedAfter(base, [...written, ...writeTo(1, 0), ...writeTo(2_000, 1)]);
+  truncateSync(join(base, 'blocks/stamps'), 512);
+
+  const disk = await opened(base);
+  expect(Object.fromEntries(disk.stored.stamps)).toEqual({ 0: dirtyStamp, 2000: dirtyStamp });
+  expect(await damageOn(disk)).toEqual([]);
+});
