@@ -33,6 +33,8 @@ export const regionListBytesMax = 32 * mebibyte;
 export const cachedRegionsMax = 8_192;
 /** A sync stores the checksums of at most this many regions, and leaves the others to the next one. */
 export const storedRegionsMax = 64;
+/** On a copy that may lack checksums, a sync looks for missing ones in at most this many regions. */
+export const surveyedRegionsMax = 4;
 /** Of the extents that repairs have overwritten, a copy keeps those of this many repairs, up to this size together. */
 export const retiredRepairsMax = 64;
 export const retiredBytesMax = 256 * mebibyte;

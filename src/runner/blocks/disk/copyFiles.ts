@@ -17,7 +17,7 @@ import {
   unitsOf,
 } from '../../../volume/index.ts';
 import { makePassage, privateDirectoryMode } from '../../machine/index.ts';
-import { geometry, sectorBytes } from '../limits.ts';
+import { geometry, sectorBytes, surveyedRegionsMax } from '../limits.ts';
 import { allocatedRegionsOf } from './allocatedRegions.ts';
 import { DirectFile } from './directFile.ts';
 import { ReplacedBlocks } from './replacedBlocks.ts';
@@ -49,8 +49,8 @@ export class CopyFiles {
   readonly folder: string;
   readonly image: DirectFile;
   readonly checksums: SectorChecksums;
-  /** Whether each write since the creation of the copy has got its checksums. */
-  readonly hasChecksums: boolean;
+  /** The regions that a program without checksums may have written. */
+  readonly #unsurveyed: number[];
   readonly #stamps: TableFile;
   readonly #replaced: ReplacedBlocks;
   #header: Header;
@@ -69,7 +69,9 @@ export class CopyFiles {
     const found: StoredHeader = headerIn(stamps.get(0, headerBytes)) ?? newHeader;
     this.#header = { lineage: found.lineage, phase: found.phase, ...(found.isRejected && { isRejected: true }) };
     this.#imageBytes = Math.max(image.length, found.imageBytes ?? 0);
-    this.hasChecksums = found === newHeader || (found.hasChecksums === true && checksums.length > 0);
+
+    const hasChecksums = found.hasChecksums === true && checksums.length > 0;
+    this.#unsurveyed = hasChecksums ? [] : [...this.stored.stamps.keys()];
   }
 
   /** Creates an empty copy if there is none. */
@@ -102,6 +104,11 @@ export class CopyFiles {
       if (offset >= headerBytes) stamps.set((offset - headerBytes) / stampBytes, stampIn(entry));
 
     return { header: this.#header, stamps, saved: new Set(this.#saved?.marked) };
+  }
+
+  /** Whether all regions have got checksums, from their writes or from a comparison. */
+  get hasChecksums(): boolean {
+    return this.#unsurveyed.length === 0;
   }
 
   /** VOL-17: the image ends after the last region that may be written, so no write hides that it has shrunk. */
@@ -144,6 +151,7 @@ export class CopyFiles {
       case 'sync':
         await this.image.sync();
         await this.checksums.sync();
+        await this.#surveyChecksums();
         await this.#stamps.sync();
         return this.#saved?.sync();
     }
@@ -186,6 +194,16 @@ export class CopyFiles {
 
     await this.checksums.noteStamp(region, stamp);
     this.#stamps.set(offsetOfStamp(region), entryOf(stamp));
+  }
+
+  /** Stops at a region that lacks checksums, until a comparison has added them. */
+  async #surveyChecksums(): Promise<void> {
+    for (const region of this.#unsurveyed.slice(-surveyedRegionsMax).reverse()) {
+      if (!(await this.checksums.isComplete(region))) return;
+
+      this.#unsurveyed.pop();
+      if (this.hasChecksums) this.#writeHeader();
+    }
   }
 
   #writeHeader(): void {

@@ -176,3 +176,22 @@ test('a region with data whose stamp is lost becomes dirty (VOL-3)', async () =>
   expect(Object.fromEntries(disk.stored.stamps)).toEqual({ 0: dirtyStamp, 2000: dirtyStamp });
   expect(await damageOn(disk)).toEqual([]);
 });
+
+test('a copy without checksums has them for good once all its regions were compared', async () => {
+  const base = newBase();
+  await storedAfter(base, [...written, stamp('0123456789abcdef')]);
+  rmSync(join(base, 'blocks/checksums'));
+
+  const files = await CopyFiles.open(base);
+  for (const operation of [written[0], { kind: 'sync' }]) await files.execute(operation);
+  expect(files.hasChecksums).toBe(false);
+
+  const region = rangeOf(0, geometry.regionBytes);
+  await files.checksums.verify(region, await files.image.read(region));
+  await files.execute({ kind: 'sync' });
+  files.close();
+
+  const restarted = await CopyFiles.open(base);
+  restarted.close();
+  expect(restarted.hasChecksums).toBe(true);
+});

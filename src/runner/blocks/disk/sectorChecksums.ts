@@ -89,6 +89,16 @@ export class SectorChecksums {
     return damaged;
   }
 
+  /** Whether each sector of a region has a checksum, or the region is blank. */
+  async isComplete(region: number): Promise<boolean> {
+    if (this.#stampOf(region) === blankStamp) return true;
+
+    const table = await this.#tableOf(region);
+    for (let at = 0; at < tableBytes; at += checksumBytes) if (table.readUInt32LE(at) === noChecksum) return false;
+
+    return true;
+  }
+
   /** Whether a sector has not been written since its damage was found. */
   async isCurrent({ offset, checksum }: DamagedSector): Promise<boolean> {
     const table = await this.#tableOf(regionAt(offset));
