@@ -258,7 +258,7 @@ function attachTrial(attachment: Attachment, copy: VolumeCopy): Promise<void> {
 
 async function attachSnapshot(attachment: Attachment, taken: Promise<Snapshot>): Promise<void> {
   const watched = taken.then((snapshot) => {
-    snapshot.onClose = () => attachment.disconnect('the disk cannot hold the snapshot');
+    snapshot.onClose = (problem) => attachment.disconnect(problem);
     return snapshot;
   });
 

@@ -195,3 +195,23 @@ test('a copy without checksums has them for good once all its regions were compa
   restarted.close();
   expect(restarted.hasChecksums).toBe(true);
 });
+
+test('a snapshot returns no damaged sector that it has preserved (VOL-12)', async () => {
+  const base = newBase();
+  await storedAfter(base, [...written, stamp('0123456789abcdef')]);
+  flipByte(join(base, 'blocks/image'), sectorBytes);
+
+  const disk = await opened(base);
+  const snapshot = await disk.takeSnapshot(disk);
+  await snapshot.preserve(secondSector);
+
+  const [sector] = await damageOn(disk);
+  disk.apply({ kind: 'recover', sector, bytes: secondSector.bytes });
+  expect((await read(snapshot, secondSector))[0]).toBe(7);
+
+  const ended = new Promise((resolve) => {
+    snapshot.onClose = resolve;
+  });
+  disk.apply({ kind: 'write', change: filled(secondSector, 8) });
+  expect(await Promise.race([read(snapshot, secondSector), ended])).toBe('one of its sectors is damaged');
+});

@@ -89,6 +89,23 @@ export class SectorChecksums {
     return damaged;
   }
 
+  /** Changes nothing, so it may overlap other calls. `range` lies within one region, and is not written meanwhile. */
+  async findDamage(range: Range, bytes: Bytes): Promise<readonly DamagedSector[]> {
+    const region = regionAt(range.offset);
+    const table = this.#tables.get(region) ?? (await this.#readTable(region));
+    const damaged: DamagedSector[] = [];
+
+    for (let at = 0; at < range.length; at += sectorBytes) {
+      const offset = range.offset + at;
+      const checksum = table.readUInt32LE(placeOf(offset));
+      const isIntact = checksum === noChecksum || checksum === checksumOf(bytes.subarray(at, at + sectorBytes));
+
+      if (!isIntact) damaged.push({ offset, length: sectorBytes, checksum });
+    }
+
+    return damaged;
+  }
+
   /** Whether each sector of a region has a checksum, or the region is blank. */
   async isComplete(region: number): Promise<boolean> {
     if (this.#stampOf(region) === blankStamp) return true;
@@ -148,6 +165,10 @@ export class SectorChecksums {
   async #load(region: number): Promise<Buffer> {
     if (this.#tables.size >= cachedRegionsMax) await this.#evictOldest();
 
+    return this.#readTable(region);
+  }
+
+  async #readTable(region: number): Promise<Buffer> {
     const entry = await this.#file.read(rangeOf(region, entryBytes));
     const table = Buffer.from(entry.subarray(0, tableBytes));
     if (entry.readUInt32LE(tableBytes) === this.#sealOf(region, table)) return table;

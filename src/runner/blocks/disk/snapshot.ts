@@ -2,9 +2,10 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Bytes } from '../../../base/index.ts';
 import { applyTo, type Change, type Device, partOf, type Range, rangeOf, unitsOf } from '../../../volume/index.ts';
-import { geometry } from '../limits.ts';
+import { geometry, sectorBytes } from '../limits.ts';
 import type { CopyFiles } from './copyFiles.ts';
 import { DirectFile } from './directFile.ts';
+import { checksumOf, type SectorChecksums } from './sectorChecksums.ts';
 import { isZero } from './zeros.ts';
 
 const { extentBytes } = geometry;
@@ -15,30 +16,34 @@ const { extentBytes } = geometry;
  */
 export class Snapshot implements Device {
   readonly #image: DirectFile;
+  readonly #checksums: SectorChecksums;
   readonly #file: DirectFile;
   readonly #reader: Pick<Device, 'read'>;
   /** Each resolves when the file has that extent. */
   readonly #preserved = new Map<number, Promise<void>>();
+  /** By sector: the checksums that preserved sectors should have, and do not. */
+  readonly #damaged = new Map<number, number>();
   #lastCall: Promise<void> = Promise.resolve();
   #stopReading: (error: Error) => void = () => undefined;
   #closed: Promise<void> | undefined;
   /** Called when it ends. No call returns afterwards. */
-  onClose: () => void = () => undefined;
+  onClose: (problem: string) => void = () => undefined;
 
-  private constructor(image: DirectFile, file: DirectFile, reader: Pick<Device, 'read'>) {
+  private constructor({ image, checksums }: CopyFiles, file: DirectFile, reader: Pick<Device, 'read'>) {
     this.#image = image;
+    this.#checksums = checksums;
     this.#file = file;
     this.#reader = reader;
   }
 
-  static async of({ folder, image }: CopyFiles, reader: Pick<Device, 'read'>): Promise<Snapshot> {
-    const path = join(folder, 'snapshot');
+  static async of(files: CopyFiles, reader: Pick<Device, 'read'>): Promise<Snapshot> {
+    const path = join(files.folder, 'snapshot');
     await rm(path, { force: true });
 
     const file = await DirectFile.open(path);
     await rm(path);
 
-    return new Snapshot(image, file, reader);
+    return new Snapshot(files, file, reader);
   }
 
   /** Called before a range of the image changes. Never rejects. */
@@ -60,7 +65,8 @@ export class Snapshot implements Device {
         await this.#preserved.get(extent);
 
         const part = partOf(range, rangeOf(extent, extentBytes));
-        applyTo(bytes, range.offset, { ...part, bytes: await this.#file.read(part) });
+        const present = bytes.subarray(part.offset - range.offset);
+        applyTo(bytes, range.offset, { ...part, bytes: await this.#readPreserved(part, present) });
       }
 
       return bytes;
@@ -70,6 +76,8 @@ export class Snapshot implements Device {
   write(change: Change, done: () => void): void {
     this.#enqueue(done, async () => {
       await this.preserve(change);
+      if (this.#damaged.size > 0) for (const sector of unitsOf(change, sectorBytes)) this.#damaged.delete(sector);
+
       await (change.bytes === undefined ? this.#file.punch(change) : this.#file.write(change.offset, [change.bytes]));
     });
   }
@@ -79,12 +87,12 @@ export class Snapshot implements Device {
   }
 
   /** Resolves when it no longer uses the image. */
-  close(): Promise<void> {
+  close(problem = 'the disk cannot hold the snapshot'): Promise<void> {
     if (this.#closed !== undefined) return this.#closed;
 
     this.#closed = this.#release();
     this.#stopReading(new Error('the snapshot has ended'));
-    this.onClose();
+    this.onClose(problem);
     return this.#closed;
   }
 
@@ -94,6 +102,21 @@ export class Snapshot implements Device {
       this.#stopReading = reject;
       this.#reader.read(range, resolve);
     });
+  }
+
+  /** VOL-12: a damaged sector is taken from the `present` bytes of the volume. If those have changed, the snapshot ends. */
+  async #readPreserved(range: Range, present: Bytes): Promise<Bytes> {
+    const bytes = await this.#file.read(range);
+
+    for (const sector of unitsOf(range, sectorBytes).filter((one) => this.#damaged.has(one))) {
+      const at = sector * sectorBytes - range.offset;
+      const recovered = present.subarray(at, at + sectorBytes);
+
+      if (checksumOf(recovered) === this.#damaged.get(sector)) bytes.set(recovered, at);
+      else void this.close('one of its sectors is damaged');
+    }
+
+    return bytes;
   }
 
   async #release(): Promise<void> {
@@ -109,6 +132,9 @@ export class Snapshot implements Device {
 
     try {
       const bytes = await this.#image.read(range);
+      for (const { offset, checksum } of await this.#checksums.findDamage(range, bytes))
+        this.#damaged.set(offset / sectorBytes, checksum);
+
       if (!isZero(bytes)) await this.#file.write(range.offset, [bytes]);
     } catch {
       void this.close();
