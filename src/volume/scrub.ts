@@ -16,6 +16,8 @@ interface Comparison {
   readonly digests: Map<string, readonly string[]>;
   /** The writes since that point. */
   readonly later: Change[];
+  /** The bytes of the majority for each extent that differs, and the peers that lack them. */
+  readonly corrections: { readonly extent: number; readonly bytes: Bytes; readonly damaged: readonly string[] }[];
   own?: readonly Bytes[];
   /** The reads and requests that have not ended. */
   open: number;
@@ -82,7 +84,14 @@ export class Scrub {
 
   #compare(region: number, copies: Comparison['copies']): void {
     const { geometry } = this.#host;
-    const comparison: Comparison = { region, copies, digests: new Map(), later: [], open: copies.size + 1 };
+    const comparison: Comparison = {
+      region,
+      copies,
+      digests: new Map(),
+      later: [],
+      corrections: [],
+      open: copies.size + 1,
+    };
     this.#comparison = comparison;
 
     const onDigests = (peer: string, digests: readonly string[]): void => {
@@ -123,7 +132,7 @@ export class Scrub {
       const extent = region * own.length + i;
       // A copy that was made since the dispute has the bytes of the primary, whether or not they are right.
       if (majority === undefined || this.#disputed.get(region)?.includes(extent)) disputed.push(extent);
-      else if (majority.includes(this.#host.peer)) this.#rewrite(comparison, extent, bytes, damaged);
+      else if (majority.includes(this.#host.peer)) comparison.corrections.push({ extent, bytes, damaged });
       else this.#fetch(comparison, extent, copies.get(majority[0]!)!, damaged);
     }
 
@@ -137,37 +146,46 @@ export class Scrub {
     requests.send({ kind: 'read', extent }, (reply) => {
       if (reply.kind !== 'extent') return requests.close();
 
-      if (!isBroken(comparison)) this.#rewrite(comparison, extent, reply.bytes, damaged);
+      comparison.corrections.push({ extent, bytes: reply.bytes, damaged });
       this.#onEnded(comparison);
     });
   }
 
-  #rewrite({ later, copies, digests }: Comparison, extent: number, bytes: Bytes, damaged: readonly string[]): void {
-    const range = rangeOf(extent, this.#host.geometry.extentBytes);
-    for (const change of later) applyTo(bytes, range.offset, change);
-
-    // VOL-15: the majority may be copies of one damaged extent. A write within a repair keeps what it replaces.
-    const failsChecksum = (peer: string): boolean => {
+  /**
+   * VOL-15: the majority may be copies of one damaged extent. A write within a repair keeps what it replaces. A copy keeps
+   * a limited number of repairs, so the extents of a region share one.
+   */
+  #rewrite({ later, copies, digests, corrections }: Comparison): void {
+    const failsChecksum = (peer: string, extent: number): boolean => {
       const all = digests.get(peer)!;
       return all[extent % all.length] === damagedDigestOf(peer);
     };
-    const outvoted = damaged.filter((peer) => !failsChecksum(peer));
-    const isOwn = outvoted.includes(this.#host.peer);
-    const others = outvoted.flatMap((peer) => copies.get(peer) ?? []);
+    const isOutvoted = (peer: string): boolean =>
+      corrections.some(({ extent, damaged }) => damaged.includes(peer) && !failsChecksum(peer, extent));
+    const isOwn = isOutvoted(this.#host.peer);
+    const others = [...copies].flatMap(([peer, copy]) => (isOutvoted(peer) ? copy : []));
 
     if (isOwn) this.#image.beginRepair();
     for (const { requests } of others) requests.send({ kind: 'beginRepair' });
 
-    this.#write({ ...range, bytes });
+    for (const { extent, bytes, damaged } of corrections) {
+      const range = rangeOf(extent, this.#host.geometry.extentBytes);
+      for (const change of later) applyTo(bytes, range.offset, change);
+
+      this.#write({ ...range, bytes });
+      for (const peer of damaged) this.#host.onDamage(peer, extent);
+    }
 
     if (isOwn) this.#image.endRepair(this.#image.lineage);
     for (const { requests } of others) requests.send({ kind: 'endRepair' });
-    for (const peer of damaged) this.#host.onDamage(peer, extent);
   }
 
   #onEnded(comparison: Comparison): void {
     comparison.open--;
-    if (comparison.open === 0 && comparison === this.#comparison) this.#comparison = undefined;
+    if (comparison.open > 0 || comparison !== this.#comparison) return;
+
+    this.#comparison = undefined;
+    if (!isBroken(comparison)) this.#rewrite(comparison);
   }
 }
 

@@ -266,3 +266,18 @@ test('no write waits for a silent third copy, which catches up afterwards', () =
   story.run(10);
   expect(story.serverOf(primary).report().volumes[id].standbys).toContain(third.name);
 });
+
+test.each(['primary', 'sync'])('an outvoted %s keeps the extents of a region together (VOL-15)', (role) => {
+  const story = new Story(3);
+  story.rest();
+
+  const disk = story.diskOf(story.record[role]);
+  const first = story.damage(story.record[role]);
+  const inNeighbourExtent = first ^ 2;
+  disk.durable.image[inNeighbourExtent]++;
+  disk.losePower();
+  story.run(40);
+
+  expect(story.repairs).toHaveLength(2);
+  expect(story.operations.filter(({ kind }) => kind === 'retireSaved')).toHaveLength(1);
+});
