@@ -38,6 +38,9 @@ export const surveyedRegionsMax = 4;
 /** Of the extents that repairs have overwritten, a copy keeps those of this many repairs, up to this size together. */
 export const retiredRepairsMax = 64;
 export const retiredBytesMax = 256 * mebibyte;
+/** It also keeps the newest repair, and the first of this many terms, if the disk has their size and this much more free. */
+export const retiredTermsMax = 8;
+export const retiredRoomBytesMin = 2_048 * mebibyte;
 /** The reports of damage that a copy keeps. With this many, `e2fsck` repairs nothing more. */
 export const incidentsMax = 8;
 /** A copy looks for its reports once in this many heartbeats, and logs at most this many damaged places meanwhile. */

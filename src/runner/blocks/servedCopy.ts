@@ -74,6 +74,7 @@ export class ServedCopy {
     const isNewLineage = order.record.lineage !== this.#order.record.lineage;
     this.#order = order;
     this.#isDeleted = this.#running?.files.isDeleted ?? false;
+    if (this.#running !== undefined) this.#running.files.term = order.record.term;
 
     if (isNewLineage && this.#mustFormat && this.#running !== undefined) this.#lastChange = this.#reopen();
     else this.#running?.copy.follow(order);
@@ -205,6 +206,9 @@ export class ServedCopy {
       this.#openProblem = files instanceof Error ? files.message : undefined;
       if (files instanceof Error) continue;
 
+      files.term = this.#order.record.term;
+      files.onDropped = (place) =>
+        this.#log(`The blocks that a repair has overwritten exceed the limits, and were removed from ${place}`);
       files.onSetAside = (place) =>
         this.#log(`The blocks that a forced takeover has replaced stay for a day in ${place}`);
 

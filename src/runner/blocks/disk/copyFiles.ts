@@ -16,7 +16,7 @@ import {
   type StoredCopy,
   unitsOf,
 } from '../../../volume/index.ts';
-import { makePassage, privateDirectoryMode } from '../../machine/index.ts';
+import { makePassage, privateDirectoryMode, spaceOf } from '../../machine/index.ts';
 import { geometry, sectorBytes, surveyedRegionsMax } from '../limits.ts';
 import { allocatedRegionsOf } from './allocatedRegions.ts';
 import { DirectFile } from './directFile.ts';
@@ -58,6 +58,10 @@ export class CopyFiles {
   #saved: SavedExtents | undefined;
   /** Gets the folder in which overwritten extents stay. */
   onSetAside: ((place: string) => void) | undefined;
+  /** Gets such a folder that was removed before its time. */
+  onDropped: ((place: string) => void) | undefined;
+  /** The term that the copy follows. */
+  term = 0;
 
   private constructor(folder: string, image: DirectFile, stamps: TableFile, checksums: DirectFile) {
     this.folder = folder;
@@ -147,7 +151,7 @@ export class CopyFiles {
       case 'setSavedAside':
         return this.#removeSaved((folder) => this.#setAside(folder));
       case 'retireSaved':
-        return this.#removeSaved((folder) => this.#replaced.retire(folder));
+        return this.#removeSaved((folder) => this.#retire(folder));
       case 'sync':
         await this.image.sync();
         await this.checksums.sync();
@@ -232,6 +236,12 @@ export class CopyFiles {
 
     await syncPath(dirname(place));
     this.onSetAside?.(place);
+  }
+
+  async #retire(folder: string): Promise<void> {
+    const dropped = await this.#replaced.retire(folder, this.term, spaceOf(this.folder).free);
+
+    for (const place of dropped) this.onDropped?.(place);
   }
 
   async #removeSaved(remove: (folder: string) => Promise<void>): Promise<void> {

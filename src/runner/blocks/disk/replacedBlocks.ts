@@ -5,11 +5,19 @@ import { attempt } from '../../../base/index.ts';
 import { syncPath } from '../../../disk/index.ts';
 import { replacedName } from '../../data/index.ts';
 import { makePassage, privateDirectoryMode } from '../../machine/index.ts';
-import { incidentsMax, retiredBytesMax, retiredRepairsMax } from '../limits.ts';
+import { incidentsMax, retiredBytesMax, retiredRepairsMax, retiredRoomBytesMin, retiredTermsMax } from '../limits.ts';
 import { statBlockBytes } from './directFile.ts';
 
 const retiredName = 'overwritten';
 const reportName = 'report';
+const termName = 'term';
+
+/** The entry with the extents that one repair has overwritten. */
+interface Retired {
+  readonly place: string;
+  readonly bytes: number;
+  readonly term: string | undefined;
+}
 
 /** The entries of one copy among the replaced files, where they expire. Each call throws if the disk fails. */
 export class ReplacedBlocks {
@@ -48,19 +56,21 @@ export class ReplacedBlocks {
     return place;
   }
 
-  /** VOL-15: keeps the saved extents of a repair. The newest ones that fit the limits stay. */
-  async retire(saved: string): Promise<void> {
+  /** VOL-15: keeps the saved extents of a repair. Returns the entries that it has removed because of the limits. */
+  async retire(saved: string, term: number, freeBytes: number): Promise<readonly string[]> {
     const newest = this.#newFolder();
     renameSync(saved, join(newest, retiredName));
+    // A full disk must not stop the repair.
+    attempt(() => writeFileSync(join(newest, termName), String(term)));
     for (const path of [newest, this.#parent]) await syncPath(path);
 
-    let keptBytes = 0;
-    for (const [i, place] of this.#placesWith(retiredName).entries()) {
-      const bytes = (attempt(() => statSync(join(place, retiredName, 'extents')).blocks) ?? 0) * statBlockBytes;
+    const all = this.#placesWith(retiredName).map(retiredAt);
+    const filled = all.filter(({ bytes }) => bytes > 0);
+    const empty = all.filter(({ bytes }) => bytes === 0);
+    const surplus = surplusOf(filled, freeBytes);
+    for (const { place } of [...empty, ...surplus]) await rm(place, { recursive: true, force: true });
 
-      if (bytes > 0 && i < retiredRepairsMax && keptBytes + bytes <= retiredBytesMax) keptBytes += bytes;
-      else await rm(place, { recursive: true, force: true });
-    }
+    return surplus.map(({ place }) => place);
   }
 
   /** Returns the newest first. */
@@ -86,4 +96,26 @@ export class ReplacedBlocks {
       if (!existsSync(place)) return place;
     }
   }
+}
+
+function retiredAt(place: string): Retired {
+  const blocks = attempt(() => statSync(join(place, retiredName, 'extents')).blocks) ?? 0;
+
+  return { place, bytes: blocks * statBlockBytes, term: attempt(() => readFileSync(join(place, termName), 'utf8')) };
+}
+
+/** `entries`: the newest first. The first repair of a term is the one that brings the damage of a new primary. */
+function surplusOf(entries: readonly Retired[], freeBytes: number): readonly Retired[] {
+  const firsts = entries.filter(({ term }, i) => term !== entries[i + 1]?.term).slice(0, retiredTermsMax);
+  const isExempt = (entry: Retired): boolean =>
+    (entry === entries[0] || firsts.includes(entry)) && freeBytes >= entry.bytes + retiredRoomBytesMin;
+
+  const surplus: Retired[] = [];
+  let keptBytes = 0;
+  for (const [i, entry] of entries.filter((one) => !isExempt(one)).entries()) {
+    if (i < retiredRepairsMax && keptBytes + entry.bytes <= retiredBytesMax) keptBytes += entry.bytes;
+    else surplus.push(entry);
+  }
+
+  return surplus;
 }
