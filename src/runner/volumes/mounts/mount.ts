@@ -11,7 +11,7 @@ import { checkOutputLengthMax, releaseMsMax } from '../limits.ts';
 import type { AttachedDevice, VolumeProcess } from '../volumeProcess.ts';
 import { mountScript, trialScript } from './mountScript.ts';
 import { environmentWith, type Variables } from './shell.ts';
-import type { TrialResult, Verdict } from './trialResult.ts';
+import { type ExitVerdict, type TrialResult, verdictOf } from './trialResult.ts';
 
 const labelLengthMax = 16;
 
@@ -68,11 +68,11 @@ export class Mount {
 
   /** Checks the file system of a trial. `seconds`: the time for all its metadata, or 0. The caller closes it in any case. */
   async check(seconds: number): Promise<TrialResult> {
-    const verdict = (await this.#start(trialScript, { seconds })) as Verdict;
+    const verdict = (await this.#start(trialScript, { seconds })) as ExitVerdict;
     this.#shell?.input.end();
     await this.#shell?.ended;
 
-    return { verdict, output: this.#output };
+    return { verdict: verdictOf(verdict, this.#output), output: this.#output };
   }
 
   /** Starts the shell, and returns the first line that it prints. */

@@ -37,7 +37,7 @@ losetup --detach "$device"
 rm "$file"`;
 
 /**
- * Checks and mounts a device, prints a `Verdict`, and ends with descriptor 3. `$seconds` is the time for a check of all
+ * Checks and mounts a device, prints an `ExitVerdict`, and ends with descriptor 3. `$seconds` is the time for a check of all
  * metadata, or 0.
  */
 export const trialScript = `${attachScript}
@@ -53,7 +53,7 @@ verdict=clean
 
 if [ $verdict = clean ] && [ "$seconds" != 0 ]; then
   timeout --foreground --signal KILL "$seconds" e2fsck -fn "$device" >&2 || code=$?
-  case $code in 4 | 12) verdict=inconsistent ;; esac
+  case $code in 4 | 12) verdict=inconsistent ;; 124 | 137) verdict=unfinished ;; esac
 fi
 
 mkdir -m 0 "$point"
