@@ -1,3 +1,4 @@
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { attempt } from '../../base/index.ts';
 import { roomBytesMin, type Volume } from '../../hosting/index.ts';
@@ -81,18 +82,24 @@ export class FileSystemCheck {
     if (place === undefined) throw new Error(`it needs repairs too often (${finding}). ${this.#nextStep(true)}`);
 
     const { bytes } = process.stateOf(this.#record.id).figures;
-    if (spaceOf(context.stores).free > 2 * (bytes + roomBytesMin)) {
-      const script = 'cd "$place"; cp --sparse=always "$image" draft; sync draft; mv draft image; sync . ..';
-      await runScript(
-        context.machine,
-        script,
-        { place, image: join(this.#base, blocksName, 'image') },
-        this.#abort.signal,
-      );
-    }
+    if (spaceOf(context.stores).free > 2 * (bytes + roomBytesMin)) await this.#keepImage(place);
+    else this.#log('The disk has no room for the former image. Later writes may destroy files that e2fsck removes.');
 
     this.#log(`e2fsck repairs the file system. What it overwrites stays for a day in ${place}`);
     return join(place, 'undo');
+  }
+
+  /** A failure removes the entry: nothing was repaired, so it must not count against the limit. */
+  async #keepImage(place: string): Promise<void> {
+    const script = 'cd "$place"; cp --sparse=always "$image" draft; sync draft; mv draft image; sync . ..';
+    const image = join(this.#base, blocksName, 'image');
+
+    try {
+      await runScript(this.#parts.context.machine, script, { place, image }, this.#abort.signal);
+    } catch (error) {
+      await rm(place, { recursive: true, force: true });
+      throw error;
+    }
   }
 
   #log(line: string): void {
