@@ -1,4 +1,12 @@
-import { blockAllCommits, namesOf, type Replicated, successorOf, type Volume, withPrimary } from './dataRecords.ts';
+import {
+  blockAllCommits,
+  namesOf,
+  noPeer,
+  type Replicated,
+  successorOf,
+  type Volume,
+  withPrimary,
+} from './dataRecords.ts';
 import { unmountableMsMax } from './limits.ts';
 import { ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
 
@@ -16,7 +24,7 @@ export function yieldToSoundCopy(volume: Volume, situation: Situation): Step<Vol
 }
 
 function reasonToYield(
-  { id, term, primary, origin, former }: Volume,
+  { id, term, primary, sync, origin, former }: Volume,
   { self, hasLasted }: Situation,
 ): string | undefined {
   const own = self.volumes?.[id];
@@ -24,6 +32,8 @@ function reasonToYield(
 
   if (own.lacksData) return `the image on ${primary} is missing or incomplete`;
   if (own.defect === 'rejected') return `the file system on ${primary} is damaged`;
+  // A named standby takes over from a failed primary by itself.
+  if (own.role === 'failed' && sync === noPeer) return `the volume on ${primary} failed: ${own.problem}`;
 
   const isStuck = own.isUnchecked === true && own.mountProblem !== undefined;
   return hasLasted('uncheckable', isStuck, unmountableMsMax) ? `${primary} cannot mount it` : undefined;

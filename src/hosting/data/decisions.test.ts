@@ -78,3 +78,12 @@ test('a conversion ends with verified files or with the former folder, never wit
   expect(next(converted, { b: {}, c: {} }, 6_000)).toBeUndefined();
   expect(next(converted, { b: {}, c: {} }, 20_000)).toMatchObject(former);
 });
+
+test('a new primary whose disk fails yields to the former one, unless a flush may have returned (VOL-16)', () => {
+  const moved = { ...volume, sync: '', lastWhole: 'b', unusedTerm: 1 };
+  const failed = { state: { role: 'failed', problem: 'EIO', isUnchecked: true, standbys: [] } };
+
+  expect(next(moved, { a: failed, b: {} })).toMatchObject({ primary: 'b', term: 2 });
+  expect(next(moved, { a: failed, b: failed })?.primary).not.toBe('b');
+  expect(next({ ...moved, unusedTerm: undefined }, { a: failed, b: {} })?.primary).not.toBe('b');
+});
