@@ -80,7 +80,7 @@ export class DataTier {
     this.#volumeSupport = new VolumeSupport(dirname(folder));
 
     this.replaced = new ReplacedExpiry(folder, performance.now());
-    setInterval(() => void this.replaced.count(performance.now()), replacedPollMs).unref();
+    setInterval(() => void this.replaced.count(performance.now(), this.#lackingData), replacedPollMs).unref();
   }
 
   /** The last order; undefined before the first one. */
@@ -143,6 +143,11 @@ export class DataTier {
       this.#volumes.set(one.record.id, volume);
       volume.follow(one, repositoryFor(one));
     }
+  }
+
+  /** The names of the volumes whose copy here has no data, or cannot be opened. */
+  get #lackingData(): readonly string[] {
+    return [...this.#volumes.values()].flatMap(({ name, state }) => (state.lineage === '' ? name : []));
   }
 
   get #allFolders(): readonly (KeptFolder | ReplicatedVolume)[] {

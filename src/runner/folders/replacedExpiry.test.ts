@@ -48,3 +48,12 @@ test('the files of deleted data go at once', async () => {
   await new ReplacedExpiry(stores, 0).removeDeleted(['y']);
   expect(left()).toEqual(['1.shop.web.x']);
 });
+
+test('replaced files stay while the copy on their peer lacks its data', async () => {
+  const { stores, left } = storesWithEntries();
+  const expiry = new ReplacedExpiry(stores, 0);
+  expiry.follow([]);
+
+  for (const nowMs of [0, 9 * halfMs]) await expiry.count(nowMs, ['shop.web']);
+  expect(left()).toEqual(['1.shop.web.x']);
+});

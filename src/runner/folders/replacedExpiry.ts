@@ -30,10 +30,13 @@ export class ReplacedExpiry {
     for (const name of failing) this.#failedSinceCount.add(name);
   }
 
-  /** Adds the time since the last call to the ages, and removes the entries that are old enough. */
-  async count(nowMs: number): Promise<void> {
+  /**
+   * Adds the time since the last call to the ages, and removes the entries that are old enough. `lacking`: the names of
+   * the data that the copy on this peer lacks. Their entries do not age, because a sleeping service never fails.
+   */
+  async count(nowMs: number, lacking: readonly string[] = []): Promise<void> {
     const passedMs = this.#failing === undefined ? 0 : nowMs - this.#countedMs;
-    const failed = [...this.#failedSinceCount];
+    const failed = [...this.#failedSinceCount, ...lacking];
     this.#countedMs = nowMs;
     this.#failedSinceCount.clear();
     for (const name of this.#failing ?? []) this.#failedSinceCount.add(name);
