@@ -14,7 +14,7 @@ import { checksumOf } from './disk/sectorChecksums.ts';
 import type { Snapshot } from './disk/snapshot.ts';
 import { isZero } from './disk/zeros.ts';
 import { diskRetryMs, geometry, hostReserveBytes } from './limits.ts';
-import type { CopyLinks, FollowerLink, Greeting } from './links/copyLinks.ts';
+import { type CopyLinks, type FollowerLink, type Greeting, unmountedBytes } from './links/copyLinks.ts';
 import type { AttachOrder, BlockReport, BlockSettings, JudgeOrder } from './messages.ts';
 
 export interface CopyContext extends Pick<BlockSettings, 'self' | 'stores'> {
@@ -100,9 +100,8 @@ export class ServedCopy {
     if (role !== 'standby' || timeline !== term) return;
 
     this.#wasCompared = true;
-    // VOL-17: deleted files are intact while they are open, so they serve until the volume can spare them.
-    if (this.#isDeleted && !this.#isNeeded && this.#isPrimaryInUse)
-      this.#lastChange = this.#remake('its files were deleted');
+    // Only the greeting of a new link says whether the primary is still mounted.
+    if (this.#isDeleted && this.#isSpare) this.#link?.close();
   }
 
   /** Returns false if it cannot take the link now. */
@@ -111,6 +110,12 @@ export class ServedCopy {
 
     if (this.state.role === 'failed' || this.#context.space.isFull) {
       if (this.#isBetterRemade(bytes)) this.#lastChange = this.#remake(this.state.problem);
+      return false;
+    }
+
+    // VOL-17: deleted files are intact while they are open, so they serve until the volume can spare them.
+    if (this.#isDeleted && this.#isSpare && bytes !== unmountedBytes) {
+      this.#lastChange = this.#remake('its files were deleted');
       return false;
     }
 
@@ -157,6 +162,15 @@ export class ServedCopy {
     return sync !== noPeer || isAlone;
   }
 
+  /** Whether the record says that other copies have all its writes. */
+  get #isSpare(): boolean {
+    return this.state.lineage === this.#order.record.lineage && !this.#isNeeded && this.#isPrimaryInUse;
+  }
+
+  get #isMounted(): boolean {
+    return [...this.attachments].some(({ order, isConnected }) => order.source === 'live' && isConnected);
+  }
+
   get #isNeeded(): boolean {
     const { primary, sync, next } = this.#order.record;
     return [primary, sync, next].includes(this.#context.self);
@@ -164,15 +178,14 @@ export class ServedCopy {
 
   /**
    * A copy that fills its disk cannot learn that files were deleted, and one with a bad sector cannot be compared.
-   * The link proves that the primary has the data.
+   * A size that fits proves that the primary has mounted.
    */
   #isBetterRemade(primaryBytes: number): boolean {
     const { isFull, freeBytes } = this.#context.space;
     const isStuck = isFull || this.#running?.disk.failure?.code === 'EIO';
-    const hasOnlySharedWrites = this.state.lineage === this.#order.record.lineage;
     const wouldFit = primaryBytes + roomBytesMin < freeBytes + this.#allocatedBytes;
 
-    return isStuck && hasOnlySharedWrites && wouldFit && !this.#isNeeded && this.#isPrimaryInUse;
+    return isStuck && wouldFit && this.#isSpare;
   }
 
   async #remake(reason: string): Promise<void> {
@@ -235,7 +248,8 @@ export class ServedCopy {
       peer: self,
       geometry,
       disk,
-      dial: (peer, term) => links.dial(peer, { id, term, bytes: disk.allocatedBytes }),
+      dial: (peer, term) =>
+        links.dial(peer, { id, term, bytes: this.#isMounted ? disk.allocatedBytes : unmountedBytes }),
       digest: (bytes) => (isZero(bytes) ? 'zeros' : hash('sha256', bytes, 'base64')),
       checksum: checksumOf,
       newId: () => randomBytes(8).toString('hex'),

@@ -25,6 +25,9 @@ import { FrameStream } from './frameStream.ts';
 const greeting = record({ token: text, id: text, term: varint, bytes: varint });
 export type Greeting = Omit<Infer<typeof greeting>, 'token'>;
 
+/** The `bytes` of a primary that has not mounted. They fit on no disk, so even a copy of version 0.6.0 keeps its image. */
+export const unmountedBytes = Number.MAX_SAFE_INTEGER;
+
 export type FollowerLink = Link<CopyReply, CopyRequest>;
 
 export interface CopyLinksHost {
