@@ -1,7 +1,8 @@
 import { statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { addOrders, countOrders, DatabaseSystem, patience } from './databaseSystem.ts';
+import { pageCheckMs } from '../../../src/runner/postgres/limits.ts';
+import { addOrders, countOrders, DatabaseSystem } from './databaseSystem.ts';
 
 const churn = `drop table if exists passing; create table passing as select generate_series(1, 5000);
   truncate queue; insert into queue select generate_series(1, 5000)`;
@@ -22,7 +23,7 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and no
   await apps.sql('vacuum freeze analyze orders');
 
   // A clean shutdown writes the pages to the disk.
-  for (const peer of [third, primary]) {
+  for (const peer of [standby, third, primary]) {
     await apps.selfman(['apps', 'promote', 'shop.db', peer]);
     await apps.untilWhole();
   }
@@ -30,8 +31,14 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and no
   const path = await apps.sql("select pg_relation_filepath('orders')");
   const directories = (peer) => apps.directoriesOn(apps.peer(peer)).sort();
   const fileOn = (peer) => join(directories(peer)[0], path);
+  const log = () => apps.selfman(['logs', 'shop.db', '--lines', '1000']);
+
+  // Other files come and go meanwhile.
   const untilCopied = (peer) =>
-    expect.poll(() => apps.sql(churn).then(() => directories(peer)), patience).toHaveLength(2);
+    expect
+      .poll(() => apps.sql(churn).then(() => directories(peer)), { timeout: 3 * pageCheckMs, interval: 1_000 })
+      .toHaveLength(2)
+      .catch(async () => expect.fail(`${peer} was not copied again:\n${await log()}`));
 
   truncateSync(fileOn(standby), statSync(fileOn(standby)).size - 9_000);
   await untilCopied(standby);
@@ -48,6 +55,5 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and no
     expect(await apps.sql(`${countOrders} where note <> ''`)).toBe('2000');
   }
 
-  const log = await apps.selfman(['logs', 'shop.db', '--lines', '1000']);
-  expect(log.match(/its file \S+ has lost pages/g)).toEqual(Array(2).fill(`its file ${path} has lost pages`));
+  expect((await log()).match(/its file \S+ has lost pages/g)).toEqual(Array(2).fill(`its file ${path} has lost pages`));
 });
