@@ -4,11 +4,11 @@ import { isOnceIn } from '../placement.ts';
 import type { StoredService } from '../service/index.ts';
 import { withAllSecrets } from '../variables.ts';
 
-/** The content of a new release. */
-export type ReleaseContent = Omit<Release, 'number' | 'atMs' | 'wasLive'>;
+/** The content of a new release. `isPrepared`: its prepare command has succeeded with the same files and secrets. */
+export type ReleaseContent = Omit<Release, 'number' | 'atMs' | 'wasLive'> & { readonly isPrepared?: boolean };
 
 /** The application with a new release, which begins to replace the one that serves. */
-export function withRelease(app: App, content: ReleaseContent, nowMs: number): App {
+export function withRelease(app: App, { isPrepared, ...content }: ReleaseContent, nowMs: number): App {
   const number = Math.max(0, ...app.releases.map((release) => release.number)) + 1;
   const release = {
     ...withAllSecrets(content, Object.keys(content.secrets)),
@@ -17,7 +17,8 @@ export function withRelease(app: App, content: ReleaseContent, nowMs: number): A
     wasLive: false,
     replaces: app.live,
   };
-  const phase = content.prepare !== '' ? 'preparing' : canHaveCanary(app, content) ? 'first' : 'replacing';
+  const phase =
+    content.prepare !== '' && !isPrepared ? 'preparing' : canHaveCanary(app, content) ? 'first' : 'replacing';
   const rollout = { to: number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
   return { ...app, isStopped: app.awaitsData ?? false, rollout, releases: kept([...app.releases, release], app.live) };
 }

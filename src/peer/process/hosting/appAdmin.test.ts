@@ -7,6 +7,7 @@ import { orderFor } from '../../../hosting/order.ts';
 import { systemRecords } from '../../../records/index.ts';
 import { AppAdmin } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
+import { setupOf } from './appSetup.ts';
 import { AppStore } from './appStore.ts';
 import { SecretSeal } from './secretSeal.ts';
 import { withOpenedLogins } from './secrets/openedLogins.ts';
@@ -131,4 +132,30 @@ test('only an administrator changes a release without isolation', async () => {
   ];
 
   for (const { error } of results) expect(error).toContain('only an administrator');
+});
+
+test('DOMAIN-4: a change of domains repeats no migration, and neither a slow nor a failed deployment undoes it', async () => {
+  const store = new AppStore(records.records, async () => (await records.state()).view);
+  const seal = new SecretSeal(undefined);
+  const admin = new AppAdmin(store, seal, () => undefined);
+  const plan = { services: [web], jobs: [], prepare: 'migrate', remembered: {} };
+  const deploy = (before?) => admin.deploy('news', { plan, packed: Buffer.from('x'), before });
+  const add = () => admin.changeDomains('news', (one) => withAddedDomain(one, 'news.example.org'), true);
+  const settleOn = async (live) => {
+    const served = (app) => app.releases.map((one) => ({ ...one, wasLive: one.number <= live }));
+    return (await store.change('news', (app) => ({ ...app, live, rollout: null, releases: served(app) }))).value;
+  };
+
+  await expect.poll(async () => (await deploy()).ok).toBe(true);
+  expect((await add()).error).toContain('v1 of news is being deployed');
+
+  const before = await settleOn(1);
+  await add();
+  expect((await store.apps()).find(({ name }) => name === 'news').rollout).toMatchObject({ to: 2, phase: 'first' });
+  expect((await deploy(before)).error).toContain('have changed meanwhile');
+
+  expect((await deploy(await settleOn(2))).value).toBe(3);
+  expect(setupOf(await settleOn(2), undefined, seal).remembered.domains).toMatchObject([
+    { domain: 'news.example.org' },
+  ]);
 });

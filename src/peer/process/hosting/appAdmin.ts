@@ -39,6 +39,7 @@ import {
 import { authSecretsOf, hasInstances, runsCode, type StoredService } from '../../../hosting/service/index.ts';
 import type { Changed } from '../../../httpApi/index.ts';
 import { unreachable } from '../records/recordStore.ts';
+import { wouldUndoDomains } from './appSetup.ts';
 import type { AppStore } from './appStore.ts';
 import type { SecretSeal } from './secretSeal.ts';
 import { withSecretsAsVariables } from './secrets/releaseVariables.ts';
@@ -105,6 +106,8 @@ export class AppAdmin {
 
       const converted = before && convertedSince(before, app);
       if (converted !== undefined) throw new Error(`${converted} became a managed database meanwhile. Deploy again`);
+      if (before !== undefined && wouldUndoDomains(plan, before, app))
+        throw new Error(`the domains of ${name} have changed meanwhile. Deploy again`);
 
       return { ...plan, files, bytes: packed.length, secrets: { ...app.secrets, ...sealed }, hasStrictChecks: true };
     };
@@ -235,11 +238,14 @@ export class AppAdmin {
       if (app.isStopped) throw new Error(`${name} is stopped. Run: selfman apps start ${name}`);
       if (!isAdmin) refuseOpen(current);
 
+      if (isRollingOut(app) && app.rollout!.phase !== 'failing')
+        throw new Error(`v${current.number} of ${name} is being deployed. Try again when it is live`);
+
       const changed = change(current);
       if (!changed.ok) throw new Error(changed.error);
 
       dropped = droppedAddresses(app, changed.value);
-      return { ...current, ...changed.value };
+      return { ...current, ...changed.value, isPrepared: current.wasLive };
     });
 
     return released.ok ? success({ release: released.value, ...(dropped.length > 0 && { dropped }) }) : released;

@@ -1,5 +1,5 @@
-import { type App, type Release, releaseOf } from '../../../hosting/index.ts';
-import type { AppSetup } from '../../../httpApi/index.ts';
+import { type App, type AppPlan, isRollingOut, type Release, releaseOf } from '../../../hosting/index.ts';
+import type { AppSetup, Remembered } from '../../../httpApi/index.ts';
 import type { SecretSeal } from './secretSeal.ts';
 import { localVariablesOf } from './secrets/releaseVariables.ts';
 
@@ -7,8 +7,7 @@ import { localVariablesOf } from './secrets/releaseVariables.ts';
 export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSeal): AppSetup {
   const { name, releases, secrets, live } = app;
   const hasServed = releases.some(({ wasLive }) => wasLive);
-  const remembered =
-    releases.findLast((one) => one.remembered)?.remembered ?? (hasServed ? {} : { followsHints: true });
+  const remembered = withLiveDomains(lastRemembered(app) ?? (hasServed ? {} : { followsHints: true }), app);
 
   const ownName = `${name}.${remembered.baseDomain}`;
   const services = releaseOf(app, live)?.services ?? [];
@@ -30,6 +29,32 @@ export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSe
     localVariables,
     format,
   };
+}
+
+/** DOMAIN-4: whether the given domains have changed since a plan was made for the application `before`. */
+export function wouldUndoDomains(plan: AppPlan, before: App, now: App): boolean {
+  const namesIn = (remembered?: Remembered): string => remembered?.domains?.map(({ domain }) => domain).join() ?? '';
+  const releases = now.releases.filter(({ number }) => releaseOf(before, number) === undefined);
+  const present = namesIn(lastRemembered(now));
+
+  return releases.length > 0 && present !== namesIn(lastRemembered(before)) && present !== namesIn(plan.remembered);
+}
+
+function lastRemembered({ releases }: App): Remembered | undefined {
+  return releases.findLast((one) => one.remembered)?.remembered;
+}
+
+/** A release that has failed or was rolled back takes no domain from the next deployment. */
+function withLiveDomains(remembered: Remembered, app: App): Remembered {
+  const { domains = [] } = remembered;
+  const live = releaseOf(app, app.live)?.remembered?.domains ?? [];
+  const missing = live.filter((one) => domains.every(({ domain }) => domain !== one.domain));
+  if (missing.length === 0 || isRollingOut(app)) return remembered;
+
+  // A service gets its requests at one port.
+  const portOf = (name: string): number | undefined => domains.find(({ service }) => service === name)?.port;
+  const kept = missing.map((one) => ({ ...one, port: portOf(one.service) ?? one.port }));
+  return { ...remembered, domains: [...domains, ...kept] };
 }
 
 function formatOf(release: Release | undefined): NonNullable<AppSetup['format']> {
