@@ -1,4 +1,5 @@
 import { type AuditReport, auditShownMax } from '../../httpApi/index.ts';
+import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 
 interface AuditFlags extends PeerFlags {
@@ -13,10 +14,11 @@ export async function audit(flags: AuditFlags): Promise<void> {
   for (const one of [...found].reverse()) console.log(flags.json ? JSON.stringify(one) : lineOf(one));
 }
 
-/** Returns the entries, the newest first. A peer refuses an invalid limit. */
+/** Returns the entries, the newest first. */
 async function readEntries(flags: AuditFlags): Promise<readonly AuditReport[]> {
   const { limit } = flags;
   if (limit === undefined) return fetchJson('/audit', flags);
+  if (!Number.isInteger(limit) || limit < 1) throw new Exit(2, 'Invalid option --limit. Use a whole number from 1 on.');
 
   const found: AuditReport[] = [];
   for (;;) {

@@ -36,6 +36,7 @@ export const domainOperations: readonly Operation[] = [
     keys: 'all',
     needsDeployKey: true,
     input: { address: required('DOMAIN[/PATH]'), to: required('APP') },
+    auditedInput: ['address', 'to'],
     summary: 'Makes an application the owner of a domain, or of a path on it. JSON: its `DomainReport`',
     async run({ apps, status }, { address, to }) {
       const parsed = parseAddress(address);
