@@ -20,7 +20,7 @@ export const experiment = {
   parts: Object.keys(parts),
 
   async run({ part, isSmall }: { readonly part?: string; readonly isSmall: boolean }) {
-    if (part !== 'slow') requirePackages(['mariadb', 'fio']);
+    if (part !== 'slow' && part !== 'failover') requirePackages(['mariadb', 'fio']);
 
     const results: PartResult[] = [];
     for (const name of part === undefined ? Object.keys(parts) : [part])
