@@ -9,18 +9,18 @@ const isolated = [
   // `acmeOrder.ts` configures a global of `acme-client`, and so does its copy in `dist`, which other tests load.
   'src/peer/process/hosting/certificates/*.test.ts',
   // These change the process: its environment, its listeners or its clock.
-  'src/backup/cycle/backupCycle.test.ts',
+  'src/management/backup/cycle/backupCycle.test.ts',
   'src/cli/switches.test.ts',
-  'src/client/transactions/transactionScope.test.ts',
+  'src/sdk/client/transactions/transactionScope.test.ts',
   'src/peer/process/dns/managedNames.test.ts',
-  'src/runner/folders/folderSync.test.ts',
+  'src/apps/runner/folders/folderSync.test.ts',
   // Its handler turns on the promise hooks of Node for good, which changes stacks.
-  'src/appSdk/app.test.ts',
+  'src/sdk/appSdk/app.test.ts',
   // These set a flag of V8 to collect garbage.
-  'src/client/watch.test.ts',
-  'src/gateway/protocol/requestParser.test.ts',
-  'src/lua/runtime/memoryWatch.test.ts',
-  'src/state/history.test.ts',
+  'src/sdk/client/watch.test.ts',
+  'src/redis/gateway/protocol/requestParser.test.ts',
+  'src/redis/lua/runtime/memoryWatch.test.ts',
+  'src/store/state/history.test.ts',
 ];
 /** Node loads these itself. Vitest would compile each module again, and turn each import into a getter. */
 const server = { deps: { external: [/\/dist\//, /bench\/autopilot\//] } };

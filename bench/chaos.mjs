@@ -6,7 +6,7 @@
  * Exits with 0 if nothing was found; otherwise it keeps the folders and the peers' output.
  */
 import { parseArgs } from 'node:util';
-import { Random } from '../dist/base/index.js';
+import { Random } from '../dist/foundation/base/index.js';
 import { Cluster, pause } from './chaos/cluster.mjs';
 import { Gauges } from './chaos/gauges.mjs';
 import { Load } from './chaos/load.mjs';

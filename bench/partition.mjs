@@ -9,7 +9,7 @@ import { appendFileSync } from 'node:fs';
 import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Random } from '../dist/base/index.js';
+import { Random } from '../dist/foundation/base/index.js';
 import { Cluster, pause } from './chaos/cluster.mjs';
 import { Registers } from './chaos/registers.mjs';
 import { Probe } from './partition/probe.mjs';

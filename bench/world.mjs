@@ -6,10 +6,10 @@
 import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { bytes, record, varint } from '../dist/base/index.js';
-import { component, System } from '../dist/component/index.js';
-import { Durability, protocol } from '../dist/world/index.js';
-import { openPlatform } from '../dist/world/real/index.js';
+import { bytes, record, varint } from '../dist/foundation/base/index.js';
+import { component, System } from '../dist/foundation/component/index.js';
+import { Durability, protocol } from '../dist/foundation/world/index.js';
+import { openPlatform } from '../dist/foundation/world/real/index.js';
 
 const folder = mkdtempSync(join(resolve(process.argv[2] ?? '.'), 'bench-world-'));
 const value = new Uint8Array(128).fill(7);

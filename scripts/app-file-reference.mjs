@@ -1,6 +1,12 @@
 // Writes docs/reference/app-file.md from the table of settings. `--check` writes nothing and fails if the page is not up to date.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { appFields, composeFields, jobFields, resourceFields, serviceFields } from '../dist/hosting/document/fields.js';
+import {
+  appFields,
+  composeFields,
+  jobFields,
+  resourceFields,
+  serviceFields,
+} from '../dist/apps/hosting/document/fields.js';
 
 const page = new URL('../docs/reference/app-file.md', import.meta.url);
 const self = 'node scripts/app-file-reference.mjs';

@@ -17,7 +17,7 @@ const shared = ['cli/exit.js', 'cli/simulation/simulate.js', 'cli/commands/trial
 /** Modules that start another program, with its path from there and the path of its bundle. */
 const launchers = [
   ['peerThreads.js', './threadMain.js', 'threadMain.js'],
-  ['runnerProcess.js', '../../../runner/main.js', 'runner/main.js'],
+  ['runnerProcess.js', '../../../apps/runner/main.js', 'runner/main.js'],
   ['volumeProcess.js', '../blocks/main.js', 'blocks/main.js'],
   ['videoProcess.js', '../../../video/server/main.js', 'video.js'],
 ];
@@ -86,8 +86,8 @@ rmSync(target, { recursive: true, force: true });
 const bundled = [
   await bundle('.', { start: './cli/commands/start.js', threadMain: './peer/process/threads/threadMain.js' }, ['lmdb']),
   await bundle('.', { video: './video/server/main.js' }, ['bufferutil', 'utf-8-validate']),
-  await bundle('runner', './runner/main.js', isOtherPackage),
-  await bundle('blocks', './runner/blocks/main.js', isOtherPackage),
+  await bundle('runner', './apps/runner/main.js', isOtherPackage),
+  await bundle('blocks', './apps/runner/blocks/main.js', isOtherPackage),
   await bundle('cli', './cli/commandLine.js', isOtherPackage),
 ];
 writeFileSync(join(target, 'LICENCES'), licences(bundled.flat()).join('\n---\n\n'));

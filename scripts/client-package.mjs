@@ -5,10 +5,16 @@ import { dirname, join, relative } from 'node:path';
 import { rolldown } from 'rolldown';
 
 /** The entry points of the package, with their folders in dist. */
-const entries = { client: 'client/node', app: 'appSdk', 'app/testing': 'appSdk/testing', component: 'component' };
+const entries = {
+  client: 'sdk/client/node',
+  app: 'sdk/appSdk',
+  'app/testing': 'sdk/appSdk/testing',
+  component: 'foundation/component',
+};
 
 export async function buildClientPackage(root) {
   const dist = join(root, 'dist');
+  // Users' projects name this path in their package.json.
   const target = join(dist, 'client/package');
   rmSync(target, { recursive: true, force: true });
   // The client stays one file. The others must share one runtime of components.

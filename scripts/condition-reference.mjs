@@ -1,7 +1,7 @@
 // Writes the manual's table of conditions and the Prometheus rules. `--check` writes nothing and fails if one is not up to date.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { stringify } from 'yaml';
-import { isAboutPeer, kindOf, rowGroups, rows } from '../dist/health/index.js';
+import { isAboutPeer, kindOf, rowGroups, rows } from '../dist/peer/health/index.js';
 
 const self = 'node scripts/condition-reference.mjs';
 const origin = `Made from the table of conditions by \`${self}\`.`;

@@ -150,12 +150,13 @@ async function build() {
 function removeStale() {
   const dist = join(root, 'dist');
   if (!existsSync(dist)) return;
+  const compiled = /\.(js|js\.map|d\.ts)$/;
   const pending = [''];
   for (let folder = pending.pop(); folder !== undefined; folder = pending.pop()) {
     for (const entry of readdirSync(join(dist, folder), { withFileTypes: true })) {
       const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
       if (entry.isDirectory()) pending.push(path);
-      else if (/\.js$/.test(path) && !existsSync(join(root, 'src', path.replace(/\.js$/, '.ts'))))
+      else if (compiled.test(path) && !existsSync(join(root, 'src', path.replace(compiled, '.ts'))))
         rmSync(join(dist, path));
     }
   }

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { bytesOfText, checksumOfKey, type Key } from '../src/base/index.ts';
+import { bytesOfText, checksumOfKey, type Key } from '../src/foundation/base/index.ts';
 
 /** Returns a name that begins with a text and has the checksum 0xffffffff: four more bytes cancel the state of CRC-32. */
 function withHighestChecksum(start: Key): Key {

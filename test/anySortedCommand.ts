@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { Command, Selection, Span } from '../src/command/index.ts';
+import type { Command, Selection, Span } from '../src/store/command/index.ts';
 import { collectionKeys } from './anyCollectionCommand.ts';
 
 /** Names that sort in several ways beside scores that do, too. */

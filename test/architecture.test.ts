@@ -20,33 +20,45 @@ test('the source follows the architecture rules', () => {
 describe('reports one planted violation of each rule', () => {
   const planted: readonly (readonly [rule: string, path: string, source: string])[] = [
     ['package', 'src/unlisted/box.ts', ''],
-    ['file name', 'src/router/Store_Thing.ts', ''],
-    ['file name', 'src/router/keyUtils.ts', ''],
-    ['file length', 'src/router/long.ts', 'f();\n'.repeat(601)],
-    ['function length', 'src/router/long.ts', `export function f() {${'f();\n'.repeat(61)}}`],
-    ['layer', 'src/router/up.ts', "import { Peer } from '../peer/index.ts';"],
-    ['layer', 'src/peer/beside.ts', "import { Store } from '../client/index.ts';"],
-    ['layer', 'src/runner/machine/cycle.ts', "import type { Task } from '../workload/index.ts';"],
-    ['layer', 'src/runner/postgres/beside.ts', "import { KeptFolder } from '../folders/index.ts';"],
-    ['entry point', 'src/router/deep.ts', "import { Overlay } from '../membership/membershipPeer.ts';"],
-    ['allowed environment', 'src/router/later.ts', "import { exclusive } from '../component/async/index.ts';"],
-    ['restricted package', 'src/peer/world.ts', "import { openFolder } from '../world/real/index.ts';"],
-    ['restricted package', 'src/peer/process/world.ts', "import { Universe } from '../../world/simulated/index.ts';"],
-    ['import', 'src/router/path.ts', "import { key } from './key.js';"],
-    ['external import', 'src/router/node.ts', "import { readFileSync } from 'node:fs';"],
-    ['external import', 'src/gateway/package.ts', "import { z } from 'zod';"],
-    ['impure', 'src/membership/clock.ts', 'export const now = () => Date.now();'],
-    ['impure', 'src/membership/luck.ts', 'export const luck = () => Math.random();'],
-    ['impure', 'src/router/later.ts', 'export const later = (f: () => void) => setTimeout(f, 1);'],
-    ['impure', 'src/router/promise.ts', 'export const promise = Promise.resolve(1);'],
-    ['impure', 'src/router/global.ts', 'export const all = globalThis;'],
-    ['await', 'src/gateway/wait.ts', 'export async function wait() {}'],
-    ['default export', 'src/router/nameless.ts', 'export default 1;'],
-    ['tuple assignment', 'src/router/packed.ts', 'const [a, b] = [1, 2] as const;'],
-    ['tuple assignment', 'src/router/packed.ts', '[a, b] = [b, a + b];'],
-    ['literal spread', 'src/router/packed.ts', 'const a = { ...{ b, c }, d };'],
-    ['return void', 'src/router/packed.ts', 'function f() { return void g(); }'],
-    ['erasable', 'src/router/colour.ts', 'export enum Colour { Red }'],
+    ['file name', 'src/store/router/Store_Thing.ts', ''],
+    ['file name', 'src/store/router/keyUtils.ts', ''],
+    ['file length', 'src/store/router/long.ts', 'f();\n'.repeat(601)],
+    ['function length', 'src/store/router/long.ts', `export function f() {${'f();\n'.repeat(61)}}`],
+    ['layer', 'src/store/router/up.ts', "import { Peer } from '../../peer/index.ts';"],
+    ['layer', 'src/peer/beside.ts', "import { assess } from './health/index.ts';"],
+    ['layer', 'src/apps/runner/machine/cycle.ts', "import type { Task } from '../workload/index.ts';"],
+    ['layer', 'src/apps/runner/postgres/beside.ts', "import { KeptFolder } from '../folders/index.ts';"],
+    [
+      'entry point',
+      'src/store/router/deep.ts',
+      "import { Overlay } from '../../foundation/membership/membershipPeer.ts';",
+    ],
+    [
+      'allowed environment',
+      'src/store/router/later.ts',
+      "import { exclusive } from '../../foundation/component/async/index.ts';",
+    ],
+    ['restricted package', 'src/peer/world.ts', "import { openFolder } from '../foundation/world/real/index.ts';"],
+    [
+      'restricted package',
+      'src/peer/process/world.ts',
+      "import { Universe } from '../../foundation/world/simulated/index.ts';",
+    ],
+    ['import', 'src/store/router/path.ts', "import { key } from './key.js';"],
+    ['external import', 'src/store/router/node.ts', "import { readFileSync } from 'node:fs';"],
+    ['external import', 'src/redis/gateway/package.ts', "import { z } from 'zod';"],
+    ['impure', 'src/foundation/membership/clock.ts', 'export const now = () => Date.now();'],
+    ['impure', 'src/foundation/membership/luck.ts', 'export const luck = () => Math.random();'],
+    ['impure', 'src/store/router/later.ts', 'export const later = (f: () => void) => setTimeout(f, 1);'],
+    ['impure', 'src/store/router/promise.ts', 'export const promise = Promise.resolve(1);'],
+    ['impure', 'src/store/router/global.ts', 'export const all = globalThis;'],
+    ['await', 'src/redis/gateway/wait.ts', 'export async function wait() {}'],
+    ['default export', 'src/store/router/nameless.ts', 'export default 1;'],
+    ['tuple assignment', 'src/store/router/packed.ts', 'const [a, b] = [1, 2] as const;'],
+    ['tuple assignment', 'src/store/router/packed.ts', '[a, b] = [b, a + b];'],
+    ['literal spread', 'src/store/router/packed.ts', 'const a = { ...{ b, c }, d };'],
+    ['return void', 'src/store/router/packed.ts', 'function f() { return void g(); }'],
+    ['erasable', 'src/store/router/colour.ts', 'export enum Colour { Red }'],
   ];
   test.each(planted)('%s: %s', (rule, path, source) => {
     expect(check(path, source).map((violation) => violation.rule)).toContain(rule);
@@ -58,7 +70,7 @@ test.each([
   ['a conditional field', 'const a = { ...(b && { b }) };'],
   ['any number of comments and blank lines', `function f() {${'\n// é\n/*\n */\n'.repeat(601)}}`],
 ])('allows %s', (_name, source) => {
-  expect(check('src/router/plain.ts', source)).toEqual([]);
+  expect(check('src/store/router/plain.ts', source)).toEqual([]);
 });
 
 describe('the compiler and the linter enforce purity too', () => {
@@ -74,14 +86,14 @@ describe('the compiler and the linter enforce purity too', () => {
   }
 
   test('the compiler has no Node types in a pure package', () => {
-    withFile('router', 'export const id: number = process.pid;\n', (path) => {
-      const config = join('src', 'router', 'planted.tsconfig.json');
+    withFile('store/router', 'export const id: number = process.pid;\n', (path) => {
+      const config = 'src/store/router/planted.tsconfig.json';
       writeFileSync(
         config,
         JSON.stringify({
-          extends: '../../tsconfig.base.json',
+          extends: '../../../tsconfig.base.json',
           compilerOptions: { noEmit: true, composite: false },
-          files: [join('..', '..', path)],
+          files: [join('../../..', path)],
         }),
       );
       try {
@@ -94,7 +106,7 @@ describe('the compiler and the linter enforce purity too', () => {
   });
 
   test('the linter rejects nondeterministic globals', () => {
-    withFile('router', 'export const now = (): number => Date.now();\n', (path) => {
+    withFile('store/router', 'export const now = (): number => Date.now();\n', (path) => {
       const lint = spawnSync('node_modules/.bin/biome', ['lint', path], { encoding: 'utf8' });
       expect(lint.status).not.toBe(0);
       expect(lint.stderr + lint.stdout).toContain('noRestrictedGlobals');
@@ -109,12 +121,15 @@ test('no unit test sets a time limit of its own, which a slow machine would exce
   expect(limited).toEqual([]);
 });
 
-test.each(['src/runner/build', 'src/runner/copier'])('%s is installed alone, and imports nothing else', (folder) => {
-  const importsOf = (file: string) =>
-    [...readFileSync(file, 'utf8').matchAll(/^import (?!type )[^;]* from '(?!node:)(.+)'/gm)].map(([, source]) =>
-      source.startsWith('.') ? join(dirname(file), source) : source,
-    );
+test.each(['src/apps/runner/build', 'src/apps/runner/copier'])(
+  '%s is installed alone, and imports nothing else',
+  (folder) => {
+    const importsOf = (file: string) =>
+      [...readFileSync(file, 'utf8').matchAll(/^import (?!type )[^;]* from '(?!node:)(.+)'/gm)].map(([, source]) =>
+        source.startsWith('.') ? join(dirname(file), source) : source,
+      );
 
-  const files = sourceFiles(folder).filter((file) => !file.endsWith('.test.ts'));
-  expect(files.flatMap(importsOf).filter((path) => !path.startsWith(`${folder}/`))).toEqual([]);
-});
+    const files = sourceFiles(folder).filter((file) => !file.endsWith('.test.ts'));
+    expect(files.flatMap(importsOf).filter((path) => !path.startsWith(`${folder}/`))).toEqual([]);
+  },
+);

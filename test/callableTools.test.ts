@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { RangeKeys } from '../src/appSdk/core/index.ts';
-import { callable, loop } from '../src/appSdk/index.ts';
-import { attribute, wholeNumber } from '../src/component/index.ts';
+import { attribute, wholeNumber } from '../src/foundation/component/index.ts';
+import { RangeKeys } from '../src/sdk/appSdk/core/index.ts';
+import { callable, loop } from '../src/sdk/appSdk/index.ts';
 import { callableRig, namesUpTo } from './rigs/callableRig.ts';
 
 const { serving, peer } = callableRig();

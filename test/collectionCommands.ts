@@ -1,7 +1,7 @@
 // Short forms of the commands for collections, for tests of the state.
-import { emptyBytes, type Key } from '../src/base/index.ts';
-import type { BasicCollectionKind, CollectionQuery, Edit, SimpleCommand } from '../src/command/index.ts';
-import type { Member } from '../src/state/sortedSets/member.ts';
+import { emptyBytes, type Key } from '../src/foundation/base/index.ts';
+import type { BasicCollectionKind, CollectionQuery, Edit, SimpleCommand } from '../src/store/command/index.ts';
+import type { Member } from '../src/store/state/sortedSets/member.ts';
 import type { LoggedState } from './loggedState.ts';
 
 export function edit(key: Key, of: BasicCollectionKind, does: Edit): SimpleCommand {

@@ -1,9 +1,19 @@
-import { encode, f64, list, parse, prefixRange, type Range, record, text, varint } from '../src/base/index.ts';
-import { batch, operationGroup } from '../src/command/operation.ts';
-import type { AppliedGroup, CellState, LogPosition, SplitOff } from '../src/state/cellState.ts';
-import { History } from '../src/state/history.ts';
-import { LoadSampler } from '../src/state/loadSampler.ts';
-import type { RowReader } from '../src/state/storage/rowSlots.ts';
+import {
+  encode,
+  f64,
+  list,
+  parse,
+  prefixRange,
+  type Range,
+  record,
+  text,
+  varint,
+} from '../src/foundation/base/index.ts';
+import { batch, operationGroup } from '../src/store/command/operation.ts';
+import type { AppliedGroup, CellState, LogPosition, SplitOff } from '../src/store/state/cellState.ts';
+import { History } from '../src/store/state/history.ts';
+import { LoadSampler } from '../src/store/state/loadSampler.ts';
+import type { RowReader } from '../src/store/state/storage/rowSlots.ts';
 
 const row = record({ epoch: varint, index: varint, timeMs: f64, executed: list(text) });
 const number = record({ value: varint });

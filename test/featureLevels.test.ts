@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { levelFor } from '../src/base/index.ts';
-import { featureLevel } from '../src/membership/index.ts';
+import { levelFor } from '../src/foundation/base/index.ts';
+import { featureLevel } from '../src/foundation/membership/index.ts';
 
 test('this program announces the highest level of its features', () => {
   expect(featureLevel).toBe(Math.max(...Object.values(levelFor)));

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 
 const folder = mkdtempSync(join(tmpdir(), 'selfman-lock-'));
-const entryPoint = pathToFileURL(resolve(import.meta.dirname, '../dist/world/real/index.js'));
+const entryPoint = pathToFileURL(resolve(import.meta.dirname, '../dist/foundation/world/real/index.js'));
 const reader = `import { OfflineFolder } from '${entryPoint}';
 console.log('held by', OfflineFolder.holder('${folder}/data'));`;
 const holds = `import { Folder } from '${entryPoint}';

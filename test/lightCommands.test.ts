@@ -29,5 +29,9 @@ function packagesOf(module: string, seen = new Set<string>()): Set<string> {
 test.each(commands)('the command %s starts without loading a peer', (command) => {
   const loaded = [...packagesOf(`src/cli/${command}.ts`)];
   expect(loaded).toContain(`src/cli/${command}.ts`);
-  expect(loaded.filter((path) => /^src\/(peer\/(?!folder)|cell\/|simulator\/)/.test(path))).toEqual([]);
+  expect(
+    loaded.filter((path) =>
+      /^src\/(peer\/(?!folder|health|maintenance|backupFiles)|store\/cell\/|simulator\/)/.test(path),
+    ),
+  ).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import { encode, fullRange, type Key, parse, type Range } from '../src/base/index.ts';
+import { encode, fullRange, type Key, parse, type Range } from '../src/foundation/base/index.ts';
 import {
   type Answer,
   batch,
@@ -8,12 +8,12 @@ import {
   operationGroup,
   operationResult,
   type SimpleCommand,
-} from '../src/command/index.ts';
-import { sessionNameOf } from '../src/command/sessionName.ts';
-import type { ReadResult } from '../src/state/cellState.ts';
-import type { History } from '../src/state/history.ts';
-import { type CellState, makeState, stateRanges } from '../src/state/index.ts';
-import { isLaidOutByKey } from '../src/state/storage/slotLayout.ts';
+} from '../src/store/command/index.ts';
+import { sessionNameOf } from '../src/store/command/sessionName.ts';
+import type { ReadResult } from '../src/store/state/cellState.ts';
+import type { History } from '../src/store/state/history.ts';
+import { type CellState, makeState, stateRanges } from '../src/store/state/index.ts';
+import { isLaidOutByKey } from '../src/store/state/storage/slotLayout.ts';
 import { MemoryStorage } from './memoryStorage.ts';
 
 export const session = 'a-session';

@@ -1,5 +1,13 @@
-import { type Bytes, type Key, type Range, SortedMap } from '../src/base/index.ts';
-import type { Batch, JournalPosition, Recovery, Scan, ScanLimit, Snapshot, Storage } from '../src/world/index.ts';
+import { type Bytes, type Key, type Range, SortedMap } from '../src/foundation/base/index.ts';
+import type {
+  Batch,
+  JournalPosition,
+  Recovery,
+  Scan,
+  ScanLimit,
+  Snapshot,
+  Storage,
+} from '../src/foundation/world/index.ts';
 
 /** An engine in memory that applies a commit when the test says so, and damages rows when the test says so. */
 export class MemoryStorage implements Storage {

@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { orThrow } from '../src/base/index.ts';
-import { checkpointBytes, memberDeadMs, usualReplicas } from '../src/cell/index.ts';
-import { System } from '../src/component/index.ts';
-import { Figures } from '../src/gateway/index.ts';
+import { orThrow } from '../src/foundation/base/index.ts';
+import { System } from '../src/foundation/component/index.ts';
+import { openPlatform } from '../src/foundation/world/real/index.ts';
 import { machineRoot, type Root } from '../src/peer/process/root.ts';
-import { EventualFigures } from '../src/router/index.ts';
-import { openPlatform } from '../src/world/real/index.ts';
+import { Figures } from '../src/redis/gateway/index.ts';
+import { checkpointBytes, memberDeadMs, usualReplicas } from '../src/store/cell/index.ts';
+import { EventualFigures } from '../src/store/router/index.ts';
 
 /** A peer alone in a temporary folder, with the records of its system. Call `close` after the test. */
 export async function openedRecords(): Promise<Root & { readonly close: () => Promise<void> }> {

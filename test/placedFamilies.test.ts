@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { component, type Fault, System } from '../dist/component/index.js';
-import { type Placement, place } from '../dist/component/worker/index.js';
+import { component, type Fault, System } from '../dist/foundation/component/index.js';
+import { type Placement, place } from '../dist/foundation/component/worker/index.js';
 import { hangMs } from './hangLimit.ts';
 // @ts-expect-error: a worker loads plain JavaScript, and what it loads is loaded here too.
 import { Echo as AnyEcho, Ping as AnyPing } from './placed/mail.mjs';

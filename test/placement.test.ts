@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { component, type Fault, type Supervision, System } from '../dist/component/index.js';
-import { type Placement, place } from '../dist/component/worker/index.js';
+import { component, type Fault, type Supervision, System } from '../dist/foundation/component/index.js';
+import { type Placement, place } from '../dist/foundation/component/worker/index.js';
 import { hangMs } from './hangLimit.ts';
 // @ts-expect-error: a worker loads plain JavaScript, and what it loads is loaded here too.
 import { Names as AnyNames, Summer as AnySummer } from './placed/sums.mjs';

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { chosenAppIn } from '../src/cli/apps/project/chosenApp.ts';
-import { planSchema } from '../src/hosting/document/index.ts';
+import { planSchema } from '../src/apps/hosting/document/index.ts';
 import {
   type App,
   type AppPlan,
@@ -13,8 +12,9 @@ import {
   withRelease,
   withReplacements,
   withVolumeFolders,
-} from '../src/hosting/index.ts';
-import { orderFor } from '../src/hosting/order.ts';
+} from '../src/apps/hosting/index.ts';
+import { orderFor } from '../src/apps/hosting/order.ts';
+import { chosenAppIn } from '../src/cli/apps/project/chosenApp.ts';
 
 // After an intended change, `vitest run test/plans.test.ts --update` rewrites the saved files.
 

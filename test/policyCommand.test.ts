@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Peer } from '../dist/peer/process/index.js';
-import { jobsOf } from '../src/autopilot/index.ts';
+import { jobsOf } from '../src/management/autopilot/index.ts';
 
 const anywhere = '127.0.0.1:0';
 let folder: string;

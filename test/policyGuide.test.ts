@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { fields } from '../src/autopilot/document/fields.ts';
-import { parsePolicy, settingsReport } from '../src/autopilot/document/index.ts';
-import { effectiveSettings } from '../src/autopilot/index.ts';
+import { fields } from '../src/management/autopilot/document/fields.ts';
+import { parsePolicy, settingsReport } from '../src/management/autopilot/document/index.ts';
+import { effectiveSettings } from '../src/management/autopilot/index.ts';
 import { readGuide } from './guideBlock.ts';
 
 test('the page of the policy lists every setting as the program knows it', () => {

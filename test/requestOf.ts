@@ -1,5 +1,5 @@
-import { bytesOfText } from '../src/base/index.ts';
-import { Request } from '../src/gateway/protocol/request.ts';
+import { bytesOfText } from '../src/foundation/base/index.ts';
+import { Request } from '../src/redis/gateway/protocol/request.ts';
 
 /** A request of texts. */
 export function requestOf(...texts: readonly string[]): Request {

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import { type ClientHost, RemoteCalls } from '../src/client/remote/index.ts';
-import type { Command } from '../src/command/index.ts';
-import type { Reply } from '../src/router/index.ts';
+import { type ClientHost, RemoteCalls } from '../src/sdk/client/remote/index.ts';
 import type { SimulatedSystem } from '../src/simulator/simulatedSystem.ts';
+import type { Command } from '../src/store/command/index.ts';
+import type { Reply } from '../src/store/router/index.ts';
 
 /** A client of simulated peers. The address `other` is a peer of `otherSystem`. */
 export function simulatedClient(system: SimulatedSystem, addresses: readonly string[], otherSystem?: SimulatedSystem) {

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../src/resp/index.ts';
+import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../src/redis/resp/index.ts';
 import type { SimulatedSystem } from '../src/simulator/simulatedSystem.ts';
 
 /** A line is split at spaces, an array is taken as it is. */

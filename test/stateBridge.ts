@@ -1,6 +1,6 @@
-import type { Bridge } from '../src/client/index.ts';
-import { type Command, highestCommandLevel, isRead } from '../src/command/index.ts';
-import type { Reply } from '../src/router/index.ts';
+import type { Bridge } from '../src/sdk/client/index.ts';
+import { type Command, highestCommandLevel, isRead } from '../src/store/command/index.ts';
+import type { Reply } from '../src/store/router/index.ts';
 import { LoggedState } from './loggedState.ts';
 
 /** The store of one cell without replication, as a client library sees it: what is asked in one turn is one entry of the log. */

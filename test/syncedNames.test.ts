@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 
-const entryPoint = pathToFileURL(resolve(import.meta.dirname, '../dist/world/real/index.js'));
+const entryPoint = pathToFileURL(resolve(import.meta.dirname, '../dist/foundation/world/real/index.js'));
 
 /** Starts a peer's platform in a new folder and prints the path of everything that was synced, in order, and which names were there then. */
 const starts = (data: string) => `import fs from 'node:fs';

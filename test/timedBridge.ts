@@ -1,7 +1,7 @@
-import { SortedMap } from '../src/base/index.ts';
-import type { Bridge } from '../src/client/index.ts';
-import { type Command, isRead } from '../src/command/index.ts';
-import type { Reply } from '../src/router/index.ts';
+import { SortedMap } from '../src/foundation/base/index.ts';
+import type { Bridge } from '../src/sdk/client/index.ts';
+import { type Command, isRead } from '../src/store/command/index.ts';
+import type { Reply } from '../src/store/router/index.ts';
 import { LoggedState, startMs } from './loggedState.ts';
 
 const stepMs = 1;

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { type PeerLogin, securedFetch } from '../dist/httpApi/client/index.js';
+import { localLogin, parseLogin } from '../dist/foundation/security/index.js';
+import { type PeerLogin, securedFetch } from '../dist/management/httpApi/client/index.js';
 import { Peer } from '../dist/peer/process/index.js';
 import { operations } from '../dist/peer/process/operations/table.js';
-import { localLogin, parseLogin } from '../dist/security/index.js';
 import { outcomeOf } from './e2e/processes.ts';
 import { hangMs } from './hangLimit.ts';
 import { httpRequests } from './permissions/httpRequests.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
-import { Random } from '../../dist/base/index.js';
+import { Random } from '../../dist/foundation/base/index.js';
 import { SimulatedSystem } from '../../dist/simulator/simulatedSystem.js';
 
 /** Every simulated command stands for many: its cost is that of a real one times this factor. */

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, connect, must, text, textKey } from 'selfman/client';
-import type { RepositoryReport } from '../../src/httpApi/index.ts';
+import type { RepositoryReport } from '../../src/management/httpApi/index.ts';
 import { startPeers } from '../shared/clusters.mjs';
 import { machineOf, median } from '../store/lab.mjs';
 

@@ -1,4 +1,4 @@
-import { component, event, port } from '../../dist/component/index.js';
+import { component, event, port } from '../../dist/foundation/component/index.js';
 import { cpuUs, leastFirst, makeSystem, summary } from './rig.mjs';
 
 /** Requests go to all replicas through a port. Each reply goes to its requester through a reference. */

@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { component, event, port } from '../../dist/component/index.js';
+import { component, event, port } from '../../dist/foundation/component/index.js';
 import { Balls, cpuUs, leastFirst, makeSystem, mostFirst, Pinger, Ponger, Shell, summary } from './rig.mjs';
 
 const repeats = 11;

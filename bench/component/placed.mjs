@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
-import { record, varint } from '../../dist/base/index.js';
-import { component, event, port, System } from '../../dist/component/index.js';
-import { place } from '../../dist/component/worker/index.js';
+import { record, varint } from '../../dist/foundation/base/index.js';
+import { component, event, port, System } from '../../dist/foundation/component/index.js';
+import { place } from '../../dist/foundation/component/worker/index.js';
 import { mostFirst, summary } from './rig.mjs';
 
 const ball = record({ number: varint });

@@ -1,4 +1,4 @@
-import { ask, component, event, port } from '../../dist/component/index.js';
+import { ask, component, event, port } from '../../dist/foundation/component/index.js';
 import { cpuUs, makeSystem, mostFirst, summary } from './rig.mjs';
 
 const Store = port('store', { requests: { get: event() }, indications: { value: event() } });

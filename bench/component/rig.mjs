@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import { component, event, port, System } from '../../dist/component/index.js';
+import { component, event, port, System } from '../../dist/foundation/component/index.js';
 
 /** Creates a system that its own loop runs until it is idle, so that the figures measure only the model. */
 export function makeSystem({ after = refuse } = {}) {

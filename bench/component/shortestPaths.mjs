@@ -1,4 +1,4 @@
-import { component, event, port } from '../../dist/component/index.js';
+import { component, event, port } from '../../dist/foundation/component/index.js';
 import { cpuUs, leastFirst, makeSystem, summary } from './rig.mjs';
 
 /** After each phase, a block sends its data to the others in its row and column. */

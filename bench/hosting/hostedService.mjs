@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { Random } from '../../dist/base/index.js';
-import { AppController } from '../../dist/hosting/appController.js';
+import { AppController } from '../../dist/apps/hosting/appController.js';
 import {
   bucketOf,
   latencyBuckets,
@@ -10,9 +9,10 @@ import {
   quantile,
   wantedOf,
   withRelease,
-} from '../../dist/hosting/index.js';
-import { orderFor } from '../../dist/hosting/order.js';
-import { TrafficHistory } from '../../dist/hosting/scaling/trafficHistory.js';
+} from '../../dist/apps/hosting/index.js';
+import { orderFor } from '../../dist/apps/hosting/order.js';
+import { TrafficHistory } from '../../dist/apps/hosting/scaling/trafficHistory.js';
+import { Random } from '../../dist/foundation/base/index.js';
 import { SimulatedRunner } from '../../dist/simulator/apps/simulatedRunner.js';
 import { Stage } from '../../dist/simulator/apps/stage.js';
 import { GuardedInstance } from './overload/guardedInstance.mjs';

@@ -1,4 +1,4 @@
-import { readProcFile } from '../../src/runner/machine/processTable.ts';
+import { readProcFile } from '../../src/apps/runner/machine/processTable.ts';
 import { startWithImages } from '../../test/containers/containerBed.ts';
 import { deployFiles } from '../../test/containers/projects.ts';
 import { testImage } from '../../test/containers/testImages.ts';

@@ -1,4 +1,4 @@
-import { isBetween } from '../../dist/overlay/ring/index.js';
+import { isBetween } from '../../dist/foundation/overlay/ring/index.js';
 import { RingCluster } from './ringCluster.mjs';
 
 const peers = 10_000;

@@ -1,6 +1,6 @@
-import { component } from '../../dist/component/index.js';
-import { isBetween } from '../../dist/overlay/ring/index.js';
-import { Universe } from '../../dist/world/simulated/index.js';
+import { component } from '../../dist/foundation/component/index.js';
+import { isBetween } from '../../dist/foundation/overlay/ring/index.js';
+import { Universe } from '../../dist/foundation/world/simulated/index.js';
 import { ChordPeer, chordProtocol, placeAfter } from './chordPeer.mjs';
 import { holderIn, uniform } from './routedCluster.mjs';
 

@@ -1,8 +1,8 @@
-import * as base from '../../dist/base/index.js';
-import { list, optional, record, text, u32, union, variant } from '../../dist/base/index.js';
-import { component } from '../../dist/component/index.js';
-import { isBetween, isWithin } from '../../dist/overlay/ring/index.js';
-import { Links, protocol } from '../../dist/world/index.js';
+import * as base from '../../dist/foundation/base/index.js';
+import { list, optional, record, text, u32, union, variant } from '../../dist/foundation/base/index.js';
+import { component } from '../../dist/foundation/component/index.js';
+import { isBetween, isWithin } from '../../dist/foundation/overlay/ring/index.js';
+import { Links, protocol } from '../../dist/foundation/world/index.js';
 
 const fingersMax = 64;
 const successorsMax = 8;

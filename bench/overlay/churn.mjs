@@ -1,4 +1,4 @@
-import { frameBytes } from '../../dist/world/index.js';
+import { frameBytes } from '../../dist/foundation/world/index.js';
 import { holderIn } from './routedCluster.mjs';
 
 /** Counts every byte that a cluster's peers send: frames with their headers, and 40 bytes for IP and TCP. */

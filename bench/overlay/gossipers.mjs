@@ -1,5 +1,5 @@
-import { keyOfBytes } from '../../dist/base/index.js';
-import { component } from '../../dist/component/index.js';
+import { keyOfBytes } from '../../dist/foundation/base/index.js';
+import { component } from '../../dist/foundation/component/index.js';
 import {
   Aggregates,
   Aggregator,
@@ -14,8 +14,8 @@ import {
   Sampling,
   samplingProtocol,
   TMan,
-} from '../../dist/overlay/gossip/index.js';
-import { Universe } from '../../dist/world/simulated/index.js';
+} from '../../dist/foundation/overlay/gossip/index.js';
+import { Universe } from '../../dist/foundation/world/simulated/index.js';
 
 /** Records the gossip events of one peer for the experiment. */
 const Ears = component('ears', {

@@ -1,6 +1,6 @@
-import { bytesOfText } from '../../dist/base/index.js';
-import { component } from '../../dist/component/index.js';
-import { groupProtocol, Multicast, MulticastPeer } from '../../dist/overlay/multicast/index.js';
+import { bytesOfText } from '../../dist/foundation/base/index.js';
+import { component } from '../../dist/foundation/component/index.js';
+import { groupProtocol, Multicast, MulticastPeer } from '../../dist/foundation/overlay/multicast/index.js';
 import { RoutedCluster } from './routedCluster.mjs';
 
 /** Counts the messages that its peer receives, and sends messages for the experiment. */

@@ -1,5 +1,5 @@
-import { bytesOfText, fullRange } from '../../dist/base/index.js';
-import { arc, keySetOf } from '../../dist/overlay/multicast/index.js';
+import { bytesOfText, fullRange } from '../../dist/foundation/base/index.js';
+import { arc, keySetOf } from '../../dist/foundation/overlay/multicast/index.js';
 import { groupCluster, heardIn } from './groupCluster.mjs';
 import { holderIn } from './routedCluster.mjs';
 

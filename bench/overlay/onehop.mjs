@@ -1,4 +1,4 @@
-import { frameBytes, MessageCursor } from '../../dist/world/index.js';
+import { frameBytes, MessageCursor } from '../../dist/foundation/world/index.js';
 import { churn } from './churn.mjs';
 import { RoutedCluster } from './routedCluster.mjs';
 

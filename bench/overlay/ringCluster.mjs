@@ -1,7 +1,7 @@
-import { keyOfBytes } from '../../dist/base/index.js';
-import { component } from '../../dist/component/index.js';
-import { Ring, RingPeer, ringProtocol } from '../../dist/overlay/ring/index.js';
-import { constantLatency, Universe } from '../../dist/world/simulated/index.js';
+import { keyOfBytes } from '../../dist/foundation/base/index.js';
+import { component } from '../../dist/foundation/component/index.js';
+import { Ring, RingPeer, ringProtocol } from '../../dist/foundation/overlay/ring/index.js';
+import { constantLatency, Universe } from '../../dist/foundation/world/simulated/index.js';
 
 const keyBytes = 8;
 

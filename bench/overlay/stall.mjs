@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -34,11 +34,9 @@ async function run({ seed }) {
 /** The same build without the local health multiplier: every peer uses the timeouts of a healthy one. */
 function withoutLifeguard(folder) {
   const dist = fileURLToPath(new URL('../../dist/', import.meta.url));
-  for (const name of ['base', 'component', 'membership', 'world'])
-    cpSync(join(dist, name), join(folder, name), { recursive: true });
-  mkdirSync(folder, { recursive: true });
+  cpSync(join(dist, 'foundation'), join(folder, 'foundation'), { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
-  const file = join(folder, 'membership/failureDetection/localHealth.js');
+  const file = join(folder, 'foundation/membership/failureDetection/localHealth.js');
   const source = readFileSync(file, 'utf8');
   const bare = source.replace('return 1 + this.#score;', 'return 1;');
   if (bare === source) throw new Error('the local health multiplier is not where it was');

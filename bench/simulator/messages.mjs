@@ -1,7 +1,7 @@
-import { record, u32 } from '../../dist/base/index.js';
-import { component } from '../../dist/component/index.js';
-import { protocol } from '../../dist/world/index.js';
-import { Universe } from '../../dist/world/simulated/index.js';
+import { record, u32 } from '../../dist/foundation/base/index.js';
+import { component } from '../../dist/foundation/component/index.js';
+import { protocol } from '../../dist/foundation/world/index.js';
+import { Universe } from '../../dist/foundation/world/simulated/index.js';
 
 const balls = protocol('balls', 200, record({ left: u32 }), { mayJoin: true });
 const inEachRound = 500_000;

@@ -1,5 +1,5 @@
+import { Universe } from '../../dist/foundation/world/simulated/index.js';
 import { SimulatedAudience } from '../../dist/simulator/video/simulatedAudience.js';
-import { Universe } from '../../dist/world/simulated/index.js';
 import { joinAtHome } from './accessLines.mjs';
 
 const viewers = 1_000;

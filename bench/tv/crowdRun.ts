@@ -1,7 +1,7 @@
-import { Random } from '../../dist/base/index.js';
+import { Random } from '../../dist/foundation/base/index.js';
+import { Universe } from '../../dist/foundation/world/simulated/index.js';
 import { SimulatedAudience, type Watcher } from '../../dist/simulator/video/simulatedAudience.js';
 import { latencyFor } from '../../dist/video/stream/index.js';
-import { Universe } from '../../dist/world/simulated/index.js';
 import { defaultBandwidths, drawHome } from './accessLines.mjs';
 
 export const loss = 0.01;

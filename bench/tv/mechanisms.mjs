@@ -1,5 +1,5 @@
+import { Universe } from '../../dist/foundation/world/simulated/index.js';
 import { SimulatedAudience } from '../../dist/simulator/video/simulatedAudience.js';
-import { Universe } from '../../dist/world/simulated/index.js';
 
 const viewers = 40;
 const runs = 5;

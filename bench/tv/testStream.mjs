@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { parse } from '../../dist/base/index.js';
+import { parse } from '../../dist/foundation/base/index.js';
 import { announcementPage, readAnnouncement, streamPaths } from '../../dist/video/stream/index.js';
 import { program } from '../hosting/deployedApps.mjs';
 import { pause, RealSystem } from '../shared/realSystem.mjs';

@@ -1,5 +1,5 @@
 // Runs headless viewers of one kind. It answers each message with their stalls and its CPU time.
-import { orThrow } from '../../dist/base/index.js';
+import { orThrow } from '../../dist/foundation/base/index.js';
 import { startHeadless } from '../../dist/video/native/index.js';
 import { pause } from '../shared/realSystem.mjs';
 import { plainLoader, play, rivalLoader } from './otherPlayers.mjs';

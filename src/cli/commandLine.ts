@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { version } from '../httpApi/index.ts';
+import { version } from '../management/httpApi/index.ts';
 import { addAccessCommands } from './accessCommands.ts';
 import { addAppCommands } from './appCommands.ts';
 import { addBackupCommands } from './backups/backupCommands.ts';

@@ -12,7 +12,7 @@ export function table(titles: readonly string[], rows: readonly (readonly string
     .join('\n');
 }
 
-export { size } from '../httpApi/index.ts';
+export { size } from '../management/httpApi/index.ts';
 
 /** Returns a number with its noun, such as `1 file` or `2 files`. */
 export function counted(count: number, noun: string): string {

@@ -1,6 +1,6 @@
-import { attempt, shellWord } from '../base/index.ts';
-import { refusalIn } from '../httpApi/client/index.ts';
-import { otherSystemStatus, type StatusReport } from '../httpApi/index.ts';
+import { attempt, shellWord } from '../foundation/base/index.ts';
+import { refusalIn } from '../management/httpApi/client/index.ts';
+import { otherSystemStatus, type StatusReport } from '../management/httpApi/index.ts';
 import { chosenLogin, isSystemNamed, preferContact } from './contexts/chosenContext.ts';
 import { Exit } from './exit.ts';
 import { responseMsMax, slowResponseMsMax, workMsMax } from './limits.ts';

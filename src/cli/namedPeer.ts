@@ -1,5 +1,5 @@
-import { refusalIn } from '../httpApi/client/index.ts';
-import type { StatusReport } from '../httpApi/index.ts';
+import { refusalIn } from '../management/httpApi/client/index.ts';
+import type { StatusReport } from '../management/httpApi/index.ts';
 import { Exit } from './exit.ts';
 import { candidates, fetchFirst, noResponseError, type PeerFlags, presentPeers, urlOf } from './httpClient.ts';
 import { dataDefault } from './localPeers.ts';

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
-import { growYoungHeapUnderLoad, RecentLoad } from '../network/index.ts';
+import { growYoungHeapUnderLoad, RecentLoad } from '../foundation/network/index.ts';
 
 /**
  * Options of Node for peers. `bin/selfman.js` uses the same. Waiting calls survive many collections of a small young

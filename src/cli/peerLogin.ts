@@ -1,7 +1,7 @@
-import { formatAddress, must, splitAddress } from '../base/index.ts';
-import { type PeerLogin, type PeerRequest, plainFetch, securedFetch } from '../httpApi/client/index.ts';
-import { systemHeader } from '../httpApi/index.ts';
-import { authorityHashOf, localLogin, readKeys } from '../security/index.ts';
+import { formatAddress, must, splitAddress } from '../foundation/base/index.ts';
+import { authorityHashOf, localLogin, readKeys } from '../foundation/security/index.ts';
+import { type PeerLogin, type PeerRequest, plainFetch, securedFetch } from '../management/httpApi/client/index.ts';
+import { systemHeader } from '../management/httpApi/index.ts';
 import { localAddressOf, useSshRoutes } from './contexts/sshForwarding.ts';
 import type { StoredLogin } from './contexts/storedLogin.ts';
 import type { LocalPeer } from './localPeers.ts';

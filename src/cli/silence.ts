@@ -1,4 +1,4 @@
-import { type StatusReport, unavailableCells } from '../httpApi/index.ts';
+import { type StatusReport, unavailableCells } from '../management/httpApi/index.ts';
 import { isBehindSsh, SshFailure } from './contexts/sshForwarding.ts';
 import { dataDefault } from './localPeers.ts';
 import { LoginNeeded, loginFor } from './peerLogin.ts';

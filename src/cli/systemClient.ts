@@ -1,6 +1,6 @@
-import { must } from '../base/index.ts';
-import { httpAddressOf, type PeerFetch, runningPeer } from '../httpApi/client/index.ts';
-import { atParameter, hasStreams, type StatusReport } from '../httpApi/index.ts';
+import { must } from '../foundation/base/index.ts';
+import { httpAddressOf, type PeerFetch, runningPeer } from '../management/httpApi/client/index.ts';
+import { atParameter, hasStreams, type StatusReport } from '../management/httpApi/index.ts';
 import { fetchJson, lastAnswering, type PeerFlags } from './httpClient.ts';
 import { fetchPeer } from './peerLogin.ts';
 

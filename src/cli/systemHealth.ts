@@ -1,5 +1,5 @@
-import { assess, emptySources, type StoredObservation, unknownSources } from '../health/index.ts';
-import { type AppReport, type HealthReport, hasStreams, type StatusReport } from '../httpApi/index.ts';
+import { type AppReport, type HealthReport, hasStreams, type StatusReport } from '../management/httpApi/index.ts';
+import { assess, emptySources, type StoredObservation, unknownSources } from '../peer/health/index.ts';
 import { lastAnswering } from './httpClient.ts';
 import { healthMsMax } from './limits.ts';
 import { fetchPeer } from './peerLogin.ts';

@@ -1,4 +1,4 @@
-import { isPresent, type PeerId, type View } from '../membership/index.ts';
+import { isPresent, type PeerId, type View } from '../foundation/membership/index.ts';
 
 /** Since when other peers are dead or have left, by the clock of this peer. A restart of this peer resets it. */
 export class Absences {

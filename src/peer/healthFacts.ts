@@ -1,5 +1,5 @@
-import type { Bytes, Key } from '../base/index.ts';
-import type { Fact, PeerId, View } from '../membership/index.ts';
+import type { Bytes, Key } from '../foundation/base/index.ts';
+import type { Fact, PeerId, View } from '../foundation/membership/index.ts';
 
 const topicPrefix = 'health/';
 

@@ -1,7 +1,7 @@
-import type { Bytes } from '../base/index.ts';
-import type { CellHint, CellReport, PinReply, RescueRequest } from '../cell/index.ts';
-import { event, port, type Ref } from '../component/index.ts';
-import type { PeersWithoutData, PeerVersions, View } from '../membership/index.ts';
+import type { Bytes } from '../foundation/base/index.ts';
+import { event, port, type Ref } from '../foundation/component/index.ts';
+import type { PeersWithoutData, PeerVersions, View } from '../foundation/membership/index.ts';
+import type { CellHint, CellReport, PinReply, RescueRequest } from '../store/cell/index.ts';
 import type { Absences } from './absences.ts';
 import type { HealthFacts } from './healthFacts.ts';
 

@@ -1,4 +1,4 @@
-import type { RestartRule } from '../component/index.ts';
+import type { RestartRule } from '../foundation/component/index.ts';
 
 /** How often a peer without data that cannot start yet checks which peers must be upgraded first. */
 export const upgradeCheckMs = 5_000;

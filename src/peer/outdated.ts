@@ -1,6 +1,6 @@
-import { levelFor } from '../base/index.ts';
-import { type CellHint, peersThatCount } from '../cell/index.ts';
-import type { PeerVersions, View } from '../membership/index.ts';
+import { levelFor } from '../foundation/base/index.ts';
+import type { PeerVersions, View } from '../foundation/membership/index.ts';
+import { type CellHint, peersThatCount } from '../store/cell/index.ts';
 
 /** Why a peer without data cannot join yet, as text; undefined if all other peers are recent enough. */
 export function reasonToUpgrade(

@@ -1,3 +1,20 @@
+import { Apps, Hosting, type Runner } from '../apps/hosting/index.ts';
+import { type Bytes, failure, levelFor, parse } from '../foundation/base/index.ts';
+import { type Context, component, type InsideRequired, type Ref } from '../foundation/component/index.ts';
+import {
+  type Fact,
+  firstMembers,
+  foundingProtocol,
+  isAboutVersions,
+  type Membership,
+  Overlay,
+  type OverlayInit,
+  overlayProtocol,
+  PeersWithoutData,
+  PeerVersions,
+  type View,
+} from '../foundation/membership/index.ts';
+import { type Address, type Platform, patientClockOf } from '../foundation/world/index.ts';
 import {
   Autopilot,
   type AutopilotInit,
@@ -6,8 +23,8 @@ import {
   Protection,
   type Settings,
   Symptoms,
-} from '../autopilot/index.ts';
-import { type Bytes, failure, levelFor, parse } from '../base/index.ts';
+} from '../management/autopilot/index.ts';
+import { Channels, Gateway, type GatewayInit, ProgramRunner, pubsubProtocol } from '../redis/gateway/index.ts';
 import {
   CellDirectory,
   type CellPolicy,
@@ -22,27 +39,10 @@ import {
   type MakeState,
   type Member,
   originLevelIn,
-} from '../cell/index.ts';
-import { accessProtocol } from '../command/index.ts';
-import { type Context, component, type InsideRequired, type Ref } from '../component/index.ts';
-import { Channels, Gateway, type GatewayInit, ProgramRunner, pubsubProtocol } from '../gateway/index.ts';
-import { Apps, Hosting, type Runner } from '../hosting/index.ts';
-import {
-  type Fact,
-  firstMembers,
-  foundingProtocol,
-  isAboutVersions,
-  type Membership,
-  Overlay,
-  type OverlayInit,
-  overlayProtocol,
-  PeersWithoutData,
-  PeerVersions,
-  type View,
-} from '../membership/index.ts';
-import { EventualFigures, Relay, Router, relayProtocol, reservedKeys, StorePort } from '../router/index.ts';
-import { stateRanges } from '../state/index.ts';
-import { type Address, type Platform, patientClockOf } from '../world/index.ts';
+} from '../store/cell/index.ts';
+import { accessProtocol } from '../store/command/index.ts';
+import { EventualFigures, Relay, Router, relayProtocol, reservedKeys, StorePort } from '../store/router/index.ts';
+import { stateRanges } from '../store/state/index.ts';
 import { Absences } from './absences.ts';
 import { HealthFacts } from './healthFacts.ts';
 import { Lifecycle, type PeerState } from './lifecycle.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ask, problems, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { bytesOfText, textOfBytes } from '../base/index.ts';
-import { claimMs } from '../state/limits.ts';
+import { bytesOfText, textOfBytes } from '../foundation/base/index.ts';
+import { claimMs } from '../store/state/limits.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 /** A Redis client of a peer. The function sends lines, lets time pass, and returns the words of the new replies. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { component, type Definition, event, port, type System, state } from '../component/index.ts';
-import { service } from '../world/index.ts';
+import { component, type Definition, event, port, type System, state } from '../foundation/component/index.ts';
+import { service } from '../foundation/world/index.ts';
 import { linearizable } from './checks/sequential.ts';
 import { stepText } from './step.ts';
 import { asks, reconfigure } from './trials/action.ts';

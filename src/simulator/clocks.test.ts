@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { bytesOfText } from '../base/index.ts';
-import type { Command } from '../command/index.ts';
+import { bytesOfText } from '../foundation/base/index.ts';
+import type { Command } from '../store/command/index.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 const hourMs = 3_600_000;

@@ -1,5 +1,5 @@
-import type { CellReport } from '../cell/index.ts';
 import type { PeerState } from '../peer/index.ts';
+import type { CellReport } from '../store/cell/index.ts';
 
 /** Events that runs should include. A check proves nothing about events that never happened. */
 export type Seen =

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { bytesOfText, textOfBytes } from '../base/index.ts';
-import type { Command, SimpleCommand } from '../command/index.ts';
-import type { Reply } from '../router/index.ts';
+import { bytesOfText, textOfBytes } from '../foundation/base/index.ts';
+import type { Command, SimpleCommand } from '../store/command/index.ts';
+import type { Reply } from '../store/router/index.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 
 const timeoutMs = 20_000;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Command } from '../command/index.ts';
-import type { Reply } from '../router/index.ts';
+import type { Command } from '../store/command/index.ts';
+import type { Reply } from '../store/router/index.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 
 /** Maximum time for an operation, once the peers have noticed that a link is cut. */

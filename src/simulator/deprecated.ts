@@ -1,5 +1,5 @@
 /* Deprecated names of version 0.1, kept for existing programs. New programs use the names before `as`. */
-export type { PeerRun as Life, StartPeer as Boot } from '../world/simulated/index.ts';
+export type { PeerRun as Life, StartPeer as Boot } from '../foundation/world/simulated/index.ts';
 export {
   InteractiveRings as WatchedRings,
   type InteractiveRingsOptions as WatchedRingsOptions,

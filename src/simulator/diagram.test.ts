@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { traceLineText } from '../world/simulated/index.ts';
+import { traceLineText } from '../foundation/world/simulated/index.ts';
 import { spaceTimeDiagram } from './diagram.ts';
 import { diagramRowsMax } from './limits.ts';
 

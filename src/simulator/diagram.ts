@@ -1,4 +1,4 @@
-import { parseTraceLine, type TraceLine } from '../world/simulated/index.ts';
+import { parseTraceLine, type TraceLine } from '../foundation/world/simulated/index.ts';
 import { diagramRowsMax } from './limits.ts';
 
 const rowHeight = 16;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { bytesOfText } from '../base/index.ts';
-import type { Command } from '../command/index.ts';
-import { owedMax } from '../router/limits.ts';
+import { bytesOfText } from '../foundation/base/index.ts';
+import type { Command } from '../store/command/index.ts';
+import { owedMax } from '../store/router/limits.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 import type { AskWay } from './workloads/embeddedClient.ts';
 

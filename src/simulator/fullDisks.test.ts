@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import type { Command } from '../command/index.ts';
-import type { Reply } from '../router/index.ts';
+import type { Command } from '../store/command/index.ts';
+import type { Reply } from '../store/router/index.ts';
 
 const refused = { kind: 'refused', reason: expect.stringContaining('is full') };
 const removals: readonly Command[] = [

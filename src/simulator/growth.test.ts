@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Settings } from '../autopilot/index.ts';
+import type { Settings } from '../management/autopilot/index.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 
 const timeoutMs = 20_000;

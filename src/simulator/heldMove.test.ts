@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defaultSettings } from '../autopilot/index.ts';
+import { defaultSettings } from '../management/autopilot/index.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 
 const always = { when: { kind: 'always' }, expiry: { kind: 'never' }, returnPrevious: false } as const;

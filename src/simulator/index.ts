@@ -38,7 +38,7 @@ export {
   Universe,
   type UniverseOptions,
   uniformLatency,
-} from '../world/simulated/index.ts';
+} from '../foundation/world/simulated/index.ts';
 export { type Act, describe, History, type Operation } from './checks/history.ts';
 export { checkLinearizable } from './checks/linearizability.ts';
 export { linearizable, type SequentialModel } from './checks/sequential.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../test/rigs/servingSystem.ts';
-import { bytesOfText, textOfBytes } from '../base/index.ts';
-import type { Command } from '../command/index.ts';
-import type { Reply } from '../router/index.ts';
+import { bytesOfText, textOfBytes } from '../foundation/base/index.ts';
+import type { Command } from '../store/command/index.ts';
+import type { Reply } from '../store/router/index.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 /** Three peers and two cells: the second begins at m. */

@@ -1,4 +1,4 @@
-import type { Locality } from '../cell/index.ts';
+import type { Locality } from '../store/cell/index.ts';
 import { seededRandom } from './seededDraw.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { problems, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { isReservedCell } from '../cell/index.ts';
-import type { Command } from '../command/index.ts';
-import { nameOfPeer } from '../membership/index.ts';
-import { type Mirrored, putOf, RecordClient, RecordMirror, systemRecords } from '../records/index.ts';
+import { nameOfPeer } from '../foundation/membership/index.ts';
+import { isReservedCell } from '../store/cell/index.ts';
+import type { Command } from '../store/command/index.ts';
+import { type Mirrored, putOf, RecordClient, RecordMirror, systemRecords } from '../store/records/index.ts';
 
 const family = systemRecords.challenges;
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { bytesOfText } from '../base/index.ts';
-import type { Reply } from '../router/index.ts';
+import { bytesOfText } from '../foundation/base/index.ts';
+import type { Reply } from '../store/router/index.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 /** Reads a key through the given peer and accepts data up to `maxStalenessMs` old. */

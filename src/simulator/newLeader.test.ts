@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { bytesOfText } from '../base/index.ts';
+import { bytesOfText } from '../foundation/base/index.ts';
 
 test.each([1, 2])('CELL-8: a new leader reads a write that only the old one knew to be chosen (seed %i)', (seed) => {
   const system = servingSystem(seed);

@@ -1,4 +1,4 @@
-import { type Bytes, bytesOfKey, bytesOfText, checksum, emptyBytes, fullRange } from '../base/index.ts';
+import { type Bytes, bytesOfKey, bytesOfText, checksum, emptyBytes, fullRange } from '../foundation/base/index.ts';
 import {
   type AppliedGroup,
   type CellRow,
@@ -7,7 +7,7 @@ import {
   type LogPosition,
   type MergeStage,
   type SplitOff,
-} from '../state/index.ts';
+} from '../store/state/index.ts';
 import type { ChangeRecord } from './workloads/watchClients.ts';
 
 /** The effect of a log entry on the state of its cell. Configurations are left out. */

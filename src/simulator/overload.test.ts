@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bytesOfText } from '../base/index.ts';
-import { type RedisReply, ReplyReader } from '../resp/index.ts';
+import { bytesOfText } from '../foundation/base/index.ts';
+import { type RedisReply, ReplyReader } from '../redis/resp/index.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 
 const clients = 12;

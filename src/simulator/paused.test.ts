@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { bytesOfText } from '../base/index.ts';
-import { beatMs } from '../cell/limits.ts';
+import { bytesOfText } from '../foundation/base/index.ts';
+import { beatMs } from '../store/cell/limits.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 const pauseMs = 3_000;

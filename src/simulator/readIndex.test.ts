@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { Random, textOfBytes } from '../base/index.ts';
-import { readIndexGetsMin } from '../router/limits.ts';
+import { Random, textOfBytes } from '../foundation/base/index.ts';
+import { readIndexGetsMin } from '../store/router/limits.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 const batch = (value: string): string[] => new Array(2 * readIndexGetsMin).fill(value);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Decision } from '../autopilot/index.ts';
-import { textOfBytes } from '../base/index.ts';
-import type { Answer, Command } from '../command/index.ts';
-import { systemRecords } from '../records/index.ts';
-import type { SimulatedHost } from '../world/simulated/index.ts';
+import { textOfBytes } from '../foundation/base/index.ts';
+import type { SimulatedHost } from '../foundation/world/simulated/index.ts';
+import type { Decision } from '../management/autopilot/index.ts';
+import type { Answer, Command } from '../store/command/index.ts';
+import { systemRecords } from '../store/records/index.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 
 function systemOf(seed: number, peers: number, memberDeadMs: number): SimulatedSystem {

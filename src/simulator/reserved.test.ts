@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { bytesOfText } from '../base/index.ts';
-import type { Answer, Command, SimpleCommand } from '../command/index.ts';
-import { type RedisReply, ReplyReader } from '../resp/index.ts';
-import type { Reply } from '../router/index.ts';
+import { bytesOfText } from '../foundation/base/index.ts';
+import { type RedisReply, ReplyReader } from '../redis/resp/index.ts';
+import type { Answer, Command, SimpleCommand } from '../store/command/index.ts';
+import type { Reply } from '../store/router/index.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 const seed = 1;

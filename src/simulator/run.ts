@@ -1,4 +1,4 @@
-import type { Moment, TraceFilter } from '../world/simulated/index.ts';
+import type { Moment, TraceFilter } from '../foundation/world/simulated/index.ts';
 import { AppOperators } from './apps/appOperators.ts';
 import { ChangeLogCheck } from './checks/changeLogCheck.ts';
 import { checkExpiries } from './checks/expiryCheck.ts';

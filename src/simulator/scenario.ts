@@ -1,5 +1,5 @@
-import type { Settings } from '../autopilot/index.ts';
-import type { CommitWay } from '../router/index.ts';
+import type { Settings } from '../management/autopilot/index.ts';
+import type { CommitWay } from '../store/router/index.ts';
 import type { Seen } from './coverage.ts';
 import type { NemesisOptions } from './faults/nemesis.ts';
 

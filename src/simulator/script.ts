@@ -1,4 +1,4 @@
-import { failure, type Result, success } from '../base/index.ts';
+import { failure, type Result, success } from '../foundation/base/index.ts';
 import type { Script, Step } from './step.ts';
 
 /** A script as the text of a file that people can read and edit: one line for each step. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { bytesOfText } from '../base/index.ts';
-import type { CellReport } from '../cell/index.ts';
-import type { Command } from '../command/index.ts';
-import type { SimulatedHost } from '../world/simulated/index.ts';
+import { bytesOfText } from '../foundation/base/index.ts';
+import type { SimulatedHost } from '../foundation/world/simulated/index.ts';
+import type { CellReport } from '../store/cell/index.ts';
+import type { Command } from '../store/command/index.ts';
 import { injectFault } from './faults/faultInjector.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 

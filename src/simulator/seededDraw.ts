@@ -1,4 +1,4 @@
-import { Random } from '../base/index.ts';
+import { Random } from '../foundation/base/index.ts';
 
 /**
  * A number in [0, 1) that follows from a seed and a word (FNV-1a, mixed). Adding a draw changes no other draw of the

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { textOfBytes } from '../base/index.ts';
-import type { Answer, Command, SimpleCommand } from '../command/index.ts';
+import { textOfBytes } from '../foundation/base/index.ts';
+import type { Answer, Command, SimpleCommand } from '../store/command/index.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 const accounts = ['a', 'f', 'k', 'p', 'u', 'z'];

@@ -1,5 +1,5 @@
-import type { Key } from '../base/index.ts';
-import type { AdminRequest } from '../command/index.ts';
+import type { Key } from '../foundation/base/index.ts';
+import type { AdminRequest } from '../store/command/index.ts';
 import { type Act, actText } from './checks/history.ts';
 import { type Fault, faultText } from './faults/fault.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { bytesOfText, textOfBytes } from '../base/index.ts';
-import type { Command } from '../command/index.ts';
-import type { CommitWay, Reply } from '../router/index.ts';
-import type { SimulatedHost } from '../world/simulated/index.ts';
+import { bytesOfText, textOfBytes } from '../foundation/base/index.ts';
+import type { SimulatedHost } from '../foundation/world/simulated/index.ts';
+import type { Command } from '../store/command/index.ts';
+import type { CommitWay, Reply } from '../store/router/index.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 const timeoutMs = 5_000;

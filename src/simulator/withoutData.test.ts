@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
-import { nameOfPeer } from '../membership/index.ts';
+import { nameOfPeer } from '../foundation/membership/index.ts';
 import { SimulatedSystem } from './simulatedSystem.ts';
 
 function membersOf(subject: SimulatedSystem): string[] {

@@ -1,43 +1,66 @@
-/** The packages below `runner`, the lowest first. All of them need Node. */
-const runnerLayers = [
-  ['runner/build', 'runner/copier'],
-  ['runner/machine'],
-  ['runner/links'],
-  ['runner/workload', 'runner/data'],
-  ['runner/ingress', 'runner/release', 'runner/postgres', 'runner/folders', 'runner/blocks'],
-  ['runner/drivers', 'runner/volumes'],
-];
+type Layers = readonly (readonly string[])[];
 
-/** The layers of packages, the lowest first. A package may import only from lower layers. */
-export const layers: readonly (readonly string[])[] = [
-  ['base'],
-  ['component', 'control', 'disk', 'lua', 'network/protocol', 'resp'],
-  ['world', 'component/testing', 'component/async', 'component/worker'],
-  ['overlay/ring', 'security', 'video/stream'],
-  [
-    'overlay/gossip',
-    'overlay/multicast',
-    'membership',
-    'network',
-    'component/remote',
-    'peer/folder',
-    'world/real',
-    'world/simulated',
-  ],
-  ['command', 'overlay/spatialIndex', 'video/swarm'],
-  ['state', 'overlay', 'video/coordinator', 'video/playback', 'video/client'],
-  ['cell'],
-  ['router'],
-  ['records'],
-  ['httpApi', 'backup', 'backup/cycle', 'autopilot', 'client/remote', 'hosting/service'],
-  ['gateway', 'appSdk/core', 'httpApi/client', 'hosting', 'autopilot/document', 'backup/lines', 'backup/repository'],
-  ['volume'],
+/** Puts the names of a table below a folder. */
+function below(folder: string, layers: Layers): Layers {
+  return layers.map((layer) => layer.map((name) => `${folder}/${name}`));
+}
+
+const runnerLayers = below('apps/runner', [
+  ['build', 'copier'],
+  ['machine'],
+  ['links'],
+  ['workload', 'data'],
+  ['ingress', 'release', 'postgres', 'folders', 'blocks'],
+  ['drivers', 'volumes'],
+]);
+
+/** The layers of packages, group by group, the lowest first. A package may import only from lower layers. */
+export const layers: Layers = [
+  ...below('foundation', [
+    ['base'],
+    ['component', 'control', 'disk', 'network/protocol'],
+    ['world', 'component/testing', 'component/async', 'component/worker'],
+    ['overlay/ring', 'security'],
+    [
+      'overlay/gossip',
+      'overlay/multicast',
+      'membership',
+      'network',
+      'component/remote',
+      'world/real',
+      'world/simulated',
+    ],
+    ['overlay/spatialIndex'],
+    ['overlay'],
+  ]),
+
+  ...below('store', [['command'], ['state'], ['cell'], ['router'], ['records']]),
+
+  ...below('management', [
+    ['httpApi', 'backup', 'backup/cycle', 'autopilot'],
+    ['httpApi/client', 'autopilot/document', 'backup/lines', 'backup/repository'],
+    ['backup/writer'],
+  ]),
+
+  ...below('redis', [['lua', 'resp'], ['gateway']]),
+
+  ...below('apps', [['hosting/service'], ['hosting'], ['volume']]),
   ...runnerLayers,
-  ['peer', 'client', 'hosting/document', 'runner', 'health', 'maintenance', 'peer/installer'],
-  ['client/layers', 'appSdk', 'backup/writer', 'video/server', 'video/native'],
-  ['simulator', 'client/node', 'backup/files'],
-  ['peer/process', 'web/console', 'web/player', 'simulator/guard'],
-  ['simulator/explorer', 'web/simulator'],
+  ['apps/runner', 'apps/hosting/document'],
+
+  ...below('sdk', [['client/remote'], ['appSdk/core'], ['client'], ['client/layers', 'appSdk'], ['client/node']]),
+
+  ...below('video', [['stream'], ['swarm'], ['coordinator', 'playback', 'client'], ['server', 'native']]),
+
+  ['peer/folder'],
+  ['peer', 'peer/health', 'peer/maintenance', 'peer/installer', 'peer/backupFiles'],
+  ['peer/process'],
+
+  ['simulator'],
+  ...below('simulator', [['guard'], ['explorer']]),
+
+  ['web/console', 'web/player', 'web/simulator'],
+
   ['cli'],
 ];
 
@@ -45,31 +68,31 @@ export const layers: readonly (readonly string[])[] = [
 export type Environment = 'pure' | 'promises' | 'web' | 'node' | 'browser';
 
 export const environments: Readonly<Record<string, Environment>> = {
-  client: 'promises',
-  'client/layers': 'promises',
-  'client/node': 'node',
-  appSdk: 'node',
-  'component/async': 'promises',
-  'component/worker': 'node',
-  'autopilot/document': 'node',
-  'hosting/document': 'node',
-  'world/real': 'node',
-  disk: 'node',
-  security: 'node',
-  network: 'node',
-  'httpApi/client': 'node',
-  'backup/cycle': 'node',
-  'backup/files': 'node',
-  'backup/lines': 'node',
-  'backup/repository': 'node',
-  'backup/writer': 'node',
+  'sdk/client': 'promises',
+  'sdk/client/layers': 'promises',
+  'sdk/client/node': 'node',
+  'sdk/appSdk': 'node',
+  'foundation/component/async': 'promises',
+  'foundation/component/worker': 'node',
+  'management/autopilot/document': 'node',
+  'apps/hosting/document': 'node',
+  'foundation/world/real': 'node',
+  'foundation/disk': 'node',
+  'foundation/security': 'node',
+  'foundation/network': 'node',
+  'management/httpApi/client': 'node',
+  'management/backup/cycle': 'node',
+  'peer/backupFiles': 'node',
+  'management/backup/lines': 'node',
+  'management/backup/repository': 'node',
+  'management/backup/writer': 'node',
   'peer/folder': 'node',
   'peer/installer': 'node',
   'peer/process': 'node',
   'simulator/guard': 'node',
   'simulator/explorer': 'node',
   cli: 'node',
-  runner: 'node',
+  'apps/runner': 'node',
   ...Object.fromEntries(runnerLayers.flat().map((pkg) => [pkg, 'node'])),
   'video/server': 'node',
   'video/native': 'node',
@@ -93,8 +116,8 @@ export const bundled: readonly string[] = ['video/client', 'web/player', 'web/co
 
 /** The two implementations of `world`, and the only packages that may import each. */
 export const onlyFrom: Readonly<Record<string, readonly string[]>> = {
-  'world/real': ['peer/process'],
-  'world/simulated': ['simulator'],
+  'foundation/world/real': ['peer/process'],
+  'foundation/world/simulated': ['simulator'],
 };
 
 /** Neither limit counts comments or blank lines. */

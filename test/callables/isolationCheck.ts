@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import { values } from '../../src/appSdk/callable/values.ts';
-import { channelOf, memberKey } from '../../src/appSdk/core/callable/keys.ts';
-import { envelope, type Request } from '../../src/appSdk/core/callable/messages.ts';
-import { encode } from '../../src/base/index.ts';
+import { encode } from '../../src/foundation/base/index.ts';
+import { values } from '../../src/sdk/appSdk/callable/values.ts';
+import { channelOf, memberKey } from '../../src/sdk/appSdk/core/callable/keys.ts';
+import { envelope, type Request } from '../../src/sdk/appSdk/core/callable/messages.ts';
 import { eventually } from '../testBed/dataChecks.ts';
 import { type CounterApp, counterNames } from './counterApp.ts';
 

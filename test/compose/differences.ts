@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { expand, type Mount } from '../../src/apps/hosting/index.ts';
+import type { StoredService } from '../../src/apps/hosting/service/index.ts';
 import type { DeployedApp } from '../../src/cli/apps/appFolder.ts';
-import { expand, type Mount } from '../../src/hosting/index.ts';
-import type { StoredService } from '../../src/hosting/service/index.ts';
 
 /** A service in the output of `docker-compose config`. */
 export interface ReferenceService {

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { attempt } from '../../src/base/index.ts';
+import { attempt } from '../../src/foundation/base/index.ts';
 import { readme } from '../testBed/checkout.ts';
 import { eventually } from '../testBed/dataChecks.ts';
 import { admitPort } from '../testBed/firewall.ts';

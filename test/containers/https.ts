@@ -1,4 +1,4 @@
-import { shellWord } from '../../src/base/index.ts';
+import { shellWord } from '../../src/foundation/base/index.ts';
 import type { Machine } from '../testBed/machine.ts';
 import type { TestBed } from '../testBed/testBed.ts';
 

@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { shellWord } from '../../src/base/index.ts';
-import type { AppReport } from '../../src/httpApi/index.ts';
+import { shellWord } from '../../src/foundation/base/index.ts';
+import type { AppReport } from '../../src/management/httpApi/index.ts';
 import type { Machine } from '../testBed/machine.ts';
 import { commandMsMax } from '../testBed/terminal.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Bytes, bytes, record, varint } from '../../src/base/index.ts';
+import { type Bytes, bytes, record, varint } from '../../src/foundation/base/index.ts';
 import {
   ask,
   awakened,
@@ -10,8 +10,8 @@ import {
   passivate,
   port,
   state,
-} from '../../src/component/index.ts';
-import { protocol } from '../../src/world/index.ts';
+} from '../../src/foundation/component/index.ts';
+import { protocol } from '../../src/foundation/world/index.ts';
 import { type Arena, type Run, until, within } from './arena.ts';
 
 const Store = port('store', {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { bytesOfText, textOfBytes } from '../../src/base/index.ts';
-import { component, type InsideRequired } from '../../src/component/index.ts';
-import { type ConnectionId, Listener, outputHighBytes } from '../../src/world/index.ts';
+import { bytesOfText, textOfBytes } from '../../src/foundation/base/index.ts';
+import { component, type InsideRequired } from '../../src/foundation/component/index.ts';
+import { type ConnectionId, Listener, outputHighBytes } from '../../src/foundation/world/index.ts';
 import { type Arena, type ArenaPeer, type Run, type StreamEnd, until, within } from './arena.ts';
 
 type Port = InsideRequired<typeof Listener>;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { empty, record, varint } from '../../src/base/index.ts';
+import { empty, record, varint } from '../../src/foundation/base/index.ts';
 import {
   ask,
   component,
@@ -10,7 +10,7 @@ import {
   type Recipient,
   reference,
   subtype,
-} from '../../src/component/index.ts';
+} from '../../src/foundation/component/index.ts';
 import {
   ferryProtocol,
   hostable,
@@ -19,7 +19,7 @@ import {
   RemoteComponents,
   remote,
   watchLoss,
-} from '../../src/component/remote/index.ts';
+} from '../../src/foundation/component/remote/index.ts';
 import { type Arena, type Run, until, within } from './arena.ts';
 
 type Context = Parameters<Parameters<typeof component>[1]['setup']>[0];

@@ -7,14 +7,14 @@ import {
   type RolloutOutcome,
   RolloutTarget,
   state,
-} from '../../src/component/index.ts';
+} from '../../src/foundation/component/index.ts';
 import {
   exposeRolloutTarget,
   ferryProtocol,
   type Offer,
   RemoteComponents,
   remoteRolloutTarget,
-} from '../../src/component/remote/index.ts';
+} from '../../src/foundation/component/remote/index.ts';
 import { type Arena, type Run, until, within } from './arena.ts';
 
 const Count = port('count', { requests: { add: event() }, indications: { total: event<number>() } });

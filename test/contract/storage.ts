@@ -8,9 +8,15 @@ import {
   prefixRange,
   Random,
   textOfBytes,
-} from '../../src/base/index.ts';
-import { component } from '../../src/component/index.ts';
-import { Durability, recordBytesMax, rowKeyBytesMax, type Scan, type Storage } from '../../src/world/index.ts';
+} from '../../src/foundation/base/index.ts';
+import { component } from '../../src/foundation/component/index.ts';
+import {
+  Durability,
+  recordBytesMax,
+  rowKeyBytesMax,
+  type Scan,
+  type Storage,
+} from '../../src/foundation/world/index.ts';
 import { type Arena, type ArenaPeer, type Run, until, within } from './arena.ts';
 
 /** A peer's disk in the hands of a test: what was indicated, in order. */

@@ -1,4 +1,4 @@
-import type { Random } from '../../src/base/index.ts';
+import type { Random } from '../../src/foundation/base/index.ts';
 import { type Family, toolsOf } from './family.ts';
 
 /** The sizes in a family. Its keys end with `suffix`. */

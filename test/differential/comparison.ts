@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Redis } from 'ioredis';
 import { expect } from 'vitest';
-import { Random } from '../../src/base/index.ts';
+import { Random } from '../../src/foundation/base/index.ts';
 import { contentsOf, fieldExpiriesOf } from '../e2e/keyContents.ts';
 import { Processes, pause, portOf } from '../e2e/processes.ts';
 import { type RedisServer, startCurrent, startRedis } from '../e2e/redisServer.ts';

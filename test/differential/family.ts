@@ -1,4 +1,4 @@
-import type { Random } from '../../src/base/index.ts';
+import type { Random } from '../../src/foundation/base/index.ts';
 
 /**
  * Makes random requests, with keys on both sides of `m`. A request is a line of words, or several lines for a MULTI.

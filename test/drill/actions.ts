@@ -1,4 +1,4 @@
-import type { Random } from '../../src/base/index.ts';
+import type { Random } from '../../src/foundation/base/index.ts';
 import type { Machine } from '../testBed/machine.ts';
 import { killProcessesIn } from '../testBed/namespaceProcesses.ts';
 import { packNext } from '../testBed/nextVersion.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Random } from '../../src/base/index.ts';
+import type { Random } from '../../src/foundation/base/index.ts';
 import type { Machine } from '../testBed/machine.ts';
 import type { Action } from './actions.ts';
 import { falseAlerts } from './checks/falseAlerts.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Random } from '../../src/base/index.ts';
+import type { Random } from '../../src/foundation/base/index.ts';
 import type { Machine } from '../testBed/machine.ts';
 import { signalProcessesIn } from '../testBed/namespaceProcesses.ts';
 import type { FolderLoss, Span } from './history.ts';

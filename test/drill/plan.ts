@@ -1,4 +1,4 @@
-import { Random } from '../../src/base/index.ts';
+import { Random } from '../../src/foundation/base/index.ts';
 import { type Action, actions } from './actions.ts';
 import { type Fault, faults } from './faults.ts';
 

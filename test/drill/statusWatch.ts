@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { HealthReport } from '../../src/httpApi/index.ts';
+import type { HealthReport } from '../../src/management/httpApi/index.ts';
 import type { Machine } from '../testBed/machine.ts';
 import { statusEveryMs } from './limits.ts';
 import type { System } from './system.ts';

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { StatusReport } from '../../src/httpApi/index.ts';
+import type { StatusReport } from '../../src/management/httpApi/index.ts';
 import { run, until } from './processes.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { connect, must } from '../../src/client/node/index.ts';
+import { connect, must } from '../../src/sdk/client/node/index.ts';
 import { ask, HostedApps } from './hostedApps.ts';
 import { until } from './processes.ts';
 

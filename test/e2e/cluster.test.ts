@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { StatusReport } from '../../src/httpApi/index.ts';
+import type { StatusReport } from '../../src/management/httpApi/index.ts';
 import { Processes, until } from './processes.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');

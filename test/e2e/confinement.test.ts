@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { processIds, readProcFile } from '../../src/runner/machine/processTable.ts';
+import { processIds, readProcFile } from '../../src/apps/runner/machine/processTable.ts';
 import { deployFiles } from '../containers/projects.ts';
 import { Registry } from '../containers/registry.ts';
 import { testImage } from '../containers/testImages.ts';

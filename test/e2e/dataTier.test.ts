@@ -10,7 +10,7 @@ import { loseHolder } from '../../bench/hosting/keptFolder.mjs';
 import { loseRole } from '../../bench/hosting/lostPrimary.mjs';
 import { deployAgain } from '../../bench/hosting/movedFolder.mjs';
 import { pausePrimary } from '../../bench/hosting/pausedPrimary.mjs';
-import { int32, message, requestCodes, startupMessage } from '../../src/runner/postgres/gate/wireMessages.ts';
+import { int32, message, requestCodes, startupMessage } from '../../src/apps/runner/postgres/gate/wireMessages.ts';
 import { outcomeOf } from './processes.ts';
 
 const apps = new DataSystem();

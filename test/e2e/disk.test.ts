@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Launcher } from '../../src/runner/machine/isolation/launcher.ts';
+import { Launcher } from '../../src/apps/runner/machine/isolation/launcher.ts';
 import { outcomeOf, Processes } from './processes.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');

@@ -3,7 +3,7 @@ import { get } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { AppReport } from '../../src/httpApi/index.ts';
+import type { AppReport } from '../../src/management/httpApi/index.ts';
 import { outcomeOf, Processes } from './processes.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');

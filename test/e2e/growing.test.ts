@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { CellReport } from '../../src/httpApi/index.ts';
+import type { CellReport } from '../../src/management/httpApi/index.ts';
 import { Processes, pause, portOf, run, until } from './processes.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');

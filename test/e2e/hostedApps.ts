@@ -4,7 +4,7 @@ import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import type { AppReport } from '../../src/httpApi/index.ts';
+import type { AppReport } from '../../src/management/httpApi/index.ts';
 import { Processes, run } from './processes.ts';
 
 export const program = join(import.meta.dirname, '../../dist/cli/main.js');

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { releasesKept } from '../../src/hosting/index.ts';
-import { installScript } from '../../src/runner/build/layout.ts';
+import { releasesKept } from '../../src/apps/hosting/index.ts';
+import { installScript } from '../../src/apps/runner/build/layout.ts';
 import { type Files, RunnerRig } from './runnerRig.ts';
 
 describe.each(['jail', 'user'] as const)('with isolation %s', (isolation) => {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { CertificateReport } from '../../src/httpApi/index.ts';
+import type { CertificateReport } from '../../src/management/httpApi/index.ts';
 import { HostedApps } from './hostedApps.ts';
 import { freePort, run, until } from './processes.ts';
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { removedName } from '../../src/runner/index.ts';
+import { removedName } from '../../src/apps/runner/index.ts';
 import { processesWith } from './hostedApps.ts';
 import { RunnerRig } from './runnerRig.ts';
 

@@ -160,7 +160,7 @@ test('no command has a file of its peer open, and a runner ends even if its peer
   expect(await apps.selfman('run', 'shop', 'ls -l /proc/self/fd')).not.toContain(apps.processes.folder);
   const folder = mkdtempSync(join(tmpdir(), 'selfman-runner-'));
   const settings = { folder: join(folder, 'apps'), ingress: [], relayHost: '127.0.0.1', keys: '' };
-  const runner = fork(join(import.meta.dirname, '../../dist/runner/main.js'), [JSON.stringify(settings)]);
+  const runner = fork(join(import.meta.dirname, '../../dist/apps/runner/main.js'), [JSON.stringify(settings)]);
   runner.disconnect();
   await once(runner, 'exit');
   rmSync(folder, { recursive: true });

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { Random } from '../../src/base/index.ts';
+import { Random } from '../../src/foundation/base/index.ts';
 
 interface Noise {
   readonly host: string;

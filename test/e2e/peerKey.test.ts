@@ -4,7 +4,7 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync,
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { PieceWriter } from '../../src/backup/index.ts';
+import { PieceWriter } from '../../src/management/backup/index.ts';
 import { ask, HostedApps, program } from './hostedApps.ts';
 import { outcomeOf } from './processes.ts';
 

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import type { StatusReport } from '../../src/httpApi/index.ts';
+import type { StatusReport } from '../../src/management/httpApi/index.ts';
 
 const readyMsMax = 30_000;
 const responseMsMax = 3_000;

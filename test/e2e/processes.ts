@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { StatusReport } from '../../src/httpApi/index.ts';
+import type { StatusReport } from '../../src/management/httpApi/index.ts';
 import { type Addresses, PeerProcess } from './peerProcess.ts';
 
 const pollMs = 50;

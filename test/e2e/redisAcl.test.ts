@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type RedisReply, ReplyReader, stringIn } from '../../src/resp/index.ts';
+import { type RedisReply, ReplyReader, stringIn } from '../../src/redis/resp/index.ts';
 import { freePort, until } from './processes.ts';
 import { SecuredPeers } from './securedPeers.ts';
 

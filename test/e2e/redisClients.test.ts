@@ -1,7 +1,7 @@
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { StatusReport } from '../../src/httpApi/index.ts';
+import type { StatusReport } from '../../src/management/httpApi/index.ts';
 import { Processes, portOf, run } from './processes.ts';
 
 let processes: Processes;

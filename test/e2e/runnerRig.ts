@@ -3,9 +3,9 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { vi } from 'vitest';
+import type { Assignment, InstanceReport, Isolation } from '../../src/apps/hosting/index.ts';
 import { appIn } from '../../src/cli/apps/appFolder.ts';
 import { packed } from '../../src/cli/apps/packedFiles.ts';
-import type { Assignment, InstanceReport, Isolation } from '../../src/hosting/index.ts';
 import type * as Built from '../../src/peer/process/hosting/hostRunner.ts';
 import { ReleaseArchives } from '../../src/peer/process/hosting/releaseArchives.ts';
 import { buildRelease } from '../../src/peer/process/hosting/releaseBuild.ts';

@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { dialSecured, newKey, PeerCredential } from '../../src/security/index.ts';
+import { dialSecured, newKey, PeerCredential } from '../../src/foundation/security/index.ts';
 import { until } from './processes.ts';
 import { SecuredPeers } from './securedPeers.ts';
 

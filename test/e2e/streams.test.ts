@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { connect } from '../../src/client/node/index.ts';
+import { connect } from '../../src/sdk/client/node/index.ts';
 import { program } from './hostedApps.ts';
 import type { PeerProcess } from './peerProcess.ts';
 import { outcomeOf, Processes, portOf, until } from './processes.ts';

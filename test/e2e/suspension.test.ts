@@ -2,8 +2,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
-import { Guard } from '../../src/runner/machine/guard.ts';
-import { ProcessGroup } from '../../src/runner/machine/processGroup.ts';
+import { Guard } from '../../src/apps/runner/machine/guard.ts';
+import { ProcessGroup } from '../../src/apps/runner/machine/processGroup.ts';
 import { pause, until } from './processes.ts';
 
 const scriptCount = 20;

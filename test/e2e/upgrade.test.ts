@@ -5,10 +5,10 @@ import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
-import { connect } from '../../src/client/node/index.ts';
-import { version } from '../../src/httpApi/index.ts';
-import { featureLevel } from '../../src/membership/index.ts';
-import { folderFormat } from '../../src/world/real/dataFolder/folder.ts';
+import { featureLevel } from '../../src/foundation/membership/index.ts';
+import { folderFormat } from '../../src/foundation/world/real/dataFolder/folder.ts';
+import { version } from '../../src/management/httpApi/index.ts';
+import { connect } from '../../src/sdk/client/node/index.ts';
 import type { PeerProcess } from './peerProcess.ts';
 import { Processes, pause, portOf, run, until } from './processes.ts';
 

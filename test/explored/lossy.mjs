@@ -1,4 +1,5 @@
-import { component } from '../../dist/component/index.js';
+import { component } from '../../dist/foundation/component/index.js';
+import { service } from '../../dist/foundation/world/index.js';
 import {
   asks,
   constant,
@@ -9,7 +10,6 @@ import {
   startAfter,
   stochastic,
 } from '../../dist/simulator/index.js';
-import { service } from '../../dist/world/index.js';
 
 /** One peer that keeps a value in its memory alone: good until it loses power. */
 const program = component('cellar', {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { shellWord } from '../../src/base/index.ts';
+import { shellWord } from '../../src/foundation/base/index.ts';
 import { type Outcome, outcomeOf, pause, run } from '../e2e/processes.ts';
 import { killProcessesIn } from '../testBed/namespaceProcesses.ts';
 import { configure } from '../testBed/namespaceShell.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { shellWord } from '../../src/base/index.ts';
+import { shellWord } from '../../src/foundation/base/index.ts';
 import { writeFiles } from '../containers/projects.ts';
 import { run } from '../e2e/processes.ts';
 import { root } from '../testBed/checkout.ts';

@@ -1,4 +1,4 @@
-import { Random } from '../../src/base/index.ts';
+import { Random } from '../../src/foundation/base/index.ts';
 import { pause } from '../e2e/processes.ts';
 import type { GuestApps } from './guestApps.ts';
 import type { GuestServer } from './guestServer.ts';

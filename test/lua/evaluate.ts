@@ -1,4 +1,4 @@
-import { compileScript, type Resp, runScript, type ScriptHost, type ScriptInput } from '../../src/lua/index.ts';
+import { compileScript, type Resp, runScript, type ScriptHost, type ScriptInput } from '../../src/redis/lua/index.ts';
 
 /** Answers every command with its own words, and has no budget. */
 export const echoHost: ScriptHost = {

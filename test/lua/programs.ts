@@ -1,4 +1,4 @@
-import { Random } from '../../src/base/index.ts';
+import { Random } from '../../src/foundation/base/index.ts';
 import { branches, leaves, prelude } from './grammar.ts';
 
 export const batchPrograms = 50;

@@ -8,7 +8,7 @@ export const appMutants: readonly Mutant[] = [
   {
     name: 'commit without a fence',
     about: "An instance writes a loop's record without checking that it is unchanged (APP-1).",
-    file: 'appSdk/core/appInstance.ts',
+    file: 'sdk/appSdk/core/appInstance.ts',
     find: 'const checks = [{ key, version: this.#view.versionOf(name) }];',
     replace: 'const checks = [{ key, version: this.#view.versionOf(name) }].slice(1);',
     ...seeds,
@@ -16,7 +16,7 @@ export const appMutants: readonly Mutant[] = [
   {
     name: 'decide although held',
     about: 'A held loop still decides (APP-2).',
-    file: 'appSdk/core/loopRunner.ts',
+    file: 'sdk/appSdk/core/loopRunner.ts',
     find: "measured: record.isHeld ? 'held' :",
     replace: 'measured: record.isHeld ? { ok: true, value: 1 } :',
     ...seeds,
@@ -24,7 +24,7 @@ export const appMutants: readonly Mutant[] = [
   {
     name: 'component without fencing',
     about: 'A former owner still commits and answers (CALL-1).',
-    file: 'appSdk/core/callable/activation/workingCopy.ts',
+    file: 'sdk/appSdk/core/callable/activation/workingCopy.ts',
     find: 'checks.push(this.#range.fence, { key: this.#owner.key, version: this.#version });',
     replace: "checks.push({ key: 'missing', version: this.#version * 0 });",
     ...callSeeds,
@@ -32,7 +32,7 @@ export const appMutants: readonly Mutant[] = [
   {
     name: 'component replies early',
     about: 'A reply leaves before its commit (CALL-1).',
-    file: 'appSdk/core/callable/activation/workingCopy.ts',
+    file: 'sdk/appSdk/core/callable/activation/workingCopy.ts',
     find: 'this.#batch.responses.push({ task, outcome, isFinal });',
     replace:
       "if (task.request.action === 'call') task.respond(this.#range.type.services.exchange, outcome, isFinal); else this.#batch.responses.push({ task, outcome, isFinal });",
@@ -41,7 +41,7 @@ export const appMutants: readonly Mutant[] = [
   {
     name: 'component without deduplication',
     about: 'A repeated call is executed again (CALL-2).',
-    file: 'appSdk/core/callable/activation/executor.ts',
+    file: 'sdk/appSdk/core/callable/activation/executor.ts',
     find: 'if (receipt === undefined && !task.isNested)',
     replace: 'if (!task.isNested)',
     ...callSeeds,
@@ -49,7 +49,7 @@ export const appMutants: readonly Mutant[] = [
   {
     name: 'component keeps a failed change',
     about: 'The keys, messages and events of a handler that fails are committed (CALL-3).',
-    file: 'appSdk/core/callable/activation/executor.ts',
+    file: 'sdk/appSdk/core/callable/activation/executor.ts',
     find: 'this.copy.addReads(turn);',
     replace: 'if (!result.ok) this.copy.addEffects(turn);',
     ...callSeeds,
@@ -57,7 +57,7 @@ export const appMutants: readonly Mutant[] = [
   {
     name: 'component loses its messages',
     about: 'A new owner does not look for undelivered messages (CALL-4).',
-    file: 'appSdk/core/callable/outbox.ts',
+    file: 'sdk/appSdk/core/callable/outbox.ts',
     find: 'this.#load(prefixRange(keys.messages));',
     replace: 'this.#load(prefixRange(keys.fence));',
     ...callSeeds,
@@ -65,7 +65,7 @@ export const appMutants: readonly Mutant[] = [
   {
     name: 'component fires early',
     about: 'A timer fires before its time (CALL-5).',
-    file: 'appSdk/core/callable/activation/activation.ts',
+    file: 'sdk/appSdk/core/callable/activation/activation.ts',
     find: 'timer.atMs <= type',
     replace: 'timer.atMs - 100 <= type',
     ...callSeeds,

@@ -1,7 +1,7 @@
 import type { Mutant } from './mutants.ts';
 import type { StoryMutant } from './storyMutants.ts';
 
-const writer = 'state/changeLog/changeWriter.ts';
+const writer = 'store/state/changeLog/changeWriter.ts';
 
 export const changeLogSeedMutants: readonly Mutant[] = [
   {
@@ -40,17 +40,17 @@ export const changeLogMutants: readonly StoryMutant[] = [
   {
     name: 'the change log passes a gap',
     about: 'A restore lacks the changes of a dropped chunk, and reports success (LOG-1).',
-    file: 'state/changeLog/logProgress.ts',
+    file: 'store/state/changeLog/logProgress.ts',
     find: 'rest?.after.version === known.version',
     replace: 'rest !== undefined',
-    story: 'state/changeLog/logProgress.test.ts',
+    story: 'store/state/changeLog/logProgress.test.ts',
   },
   {
     name: 'a cursor continues with any later event',
     about: 'A subscriber whose next events have expired is not told (CALL-7).',
-    file: 'appSdk/callable/subscription.ts',
+    file: 'sdk/appSdk/callable/subscription.ts',
     find: 'return (events.previous ?? beginning) === this.#stamp;',
     replace: 'return events !== undefined;',
-    story: 'appSdk/callable/subscription.test.ts',
+    story: 'sdk/appSdk/callable/subscription.test.ts',
   },
 ];

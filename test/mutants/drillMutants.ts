@@ -11,7 +11,7 @@ interface DrillMutant extends Mutation {
 export const drillMutants: readonly DrillMutant[] = [
   {
     name: 'a new instance does not find the uploads',
-    file: 'runner/volumes/replicatedVolume.ts',
+    file: 'apps/runner/volumes/replicatedVolume.ts',
     find: 'claim.isOpen = true;',
     // Jobs claim the folder too, and would break the instance that runs.
     replace:
@@ -22,7 +22,7 @@ export const drillMutants: readonly DrillMutant[] = [
   },
   {
     name: 'failed requests are no condition',
-    file: 'health/limits.ts',
+    file: 'peer/health/limits.ts',
     find: 'export const failedShareMax = ',
     replace: 'export const failedShareMax = 1 + ',
     faults: 'failing-requests',
@@ -31,7 +31,7 @@ export const drillMutants: readonly DrillMutant[] = [
   },
   {
     name: 'a program restarts only after an hour',
-    file: 'runner/instance/program.ts',
+    file: 'apps/runner/instance/program.ts',
     find: 'await pause(waitMs * ',
     replace: 'await pause(3_600_000 * ',
     faults: 'crashing-worker',
@@ -40,7 +40,7 @@ export const drillMutants: readonly DrillMutant[] = [
   },
   {
     name: 'a disk with gigabytes free counts as full',
-    file: 'health/limits.ts',
+    file: 'peer/health/limits.ts',
     find: 'export const fullDiskBytes = ',
     replace: 'export const fullDiskBytes = 1_024 * ',
     faults: 'none',

@@ -11,7 +11,7 @@ export const membershipMutants: readonly MembershipMutant[] = [
   {
     name: 'the low mark as high as the other',
     about: 'A cut is decided while others are in doubt, so that one blackout is several cuts (MEM-9).',
-    file: 'membership/viewChange/cutDetector.ts',
+    file: 'foundation/membership/viewChange/cutDetector.ts',
     find: 'return Math.max(1, Math.ceil(observers / doubtShare));',
     replace: 'return observers < doubtShare ? 1 : goneMark(observers) + 1;',
     story: 'blackout',
@@ -19,7 +19,7 @@ export const membershipMutants: readonly MembershipMutant[] = [
   {
     name: 'observers that are gone are waited for',
     about: 'The silence of observers that crashed as well counts for their subjects (no implicit alerts).',
-    file: 'membership/viewChange/cutDetector.ts',
+    file: 'foundation/membership/viewChange/cutDetector.ts',
     find: 'const isImplied = mayImply && observer !== self && mute.has(observer);',
     replace: 'const isImplied = mayImply && observer === self && mute.has(observer);',
     story: 'neighbours',
@@ -27,7 +27,7 @@ export const membershipMutants: readonly MembershipMutant[] = [
   {
     name: 'a suspicion that is never withdrawn',
     about: 'A peer that answers again is silent for ever to who suspected it once (MEM-6).',
-    file: 'membership/failureDetection/observedPeer.ts',
+    file: 'foundation/membership/failureDetection/observedPeer.ts',
     find: `    this.#silentSinceMs = undefined;
     this.#isGone = false;`,
     replace: '    this.#deviationMs = Math.abs(this.#deviationMs);',
@@ -36,7 +36,7 @@ export const membershipMutants: readonly MembershipMutant[] = [
   {
     name: 'a report counted twice',
     about: 'The same report adds up with itself (MEM-7), so that what was withdrawn comes back.',
-    file: 'membership/failureDetection/reports.ts',
+    file: 'foundation/membership/failureDetection/reports.ts',
     find: `      if (count <= (changes.get(observer) ?? 0)) continue;
       changes.set(observer, count);`,
     replace: `      if (count === 0) continue;
@@ -46,7 +46,7 @@ export const membershipMutants: readonly MembershipMutant[] = [
   {
     name: 'votes counted in another view',
     about: 'A vote counts whatever electorate it was given in (MEM-5).',
-    file: 'membership/viewChange/fastPaxos.ts',
+    file: 'foundation/membership/viewChange/fastPaxos.ts',
     find: 'return a.high === b.high && a.low === b.low;',
     replace: 'return a.high === b.high || a.high !== b.high;',
     story: 'second blackout',
@@ -54,7 +54,7 @@ export const membershipMutants: readonly MembershipMutant[] = [
   {
     name: 'the deaf are heard',
     about: 'The word of peers that are to go counts, and who hears nobody takes others along (MEM-6).',
-    file: 'membership/viewChange/cutDetector.ts',
+    file: 'foundation/membership/viewChange/cutDetector.ts',
     find: 'const said = unheard.has(observer) ? isThere : this.#reports.finding(generation, observer);',
     replace: 'const said = unheard.size < 0 ? isThere : this.#reports.finding(generation, observer);',
     story: 'deaf',

@@ -18,7 +18,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'acknowledge before sync',
     about: 'What was accepted counts at once, and power that fails takes it away again (CELL-1).',
-    file: 'cell/consensus/acceptor.ts',
+    file: 'store/cell/consensus/acceptor.ts',
     find: `    this.#context.whenDurable(position, () => {
       if (this.epoch !== epoch || !sameBallot(this.#accepted, ballot) || end <= this.#durableEnd) return;
       this.#durableEnd = end;
@@ -36,7 +36,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'promise twice',
     about: 'A member promises a ballot although it promised a higher one to another (CELL-2).',
-    file: 'cell/consensus/voter.ts',
+    file: 'store/cell/consensus/voter.ts',
     find: `    if (order < 0) return this.#refuse(to);
     if (order === 0) {`,
     replace: '    if (order === 0) {',
@@ -47,7 +47,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'accept an older ballot',
     about: 'A member accepts entries of a leader although it promised a later one (CELL-2).',
-    file: 'cell/consensus/voter.ts',
+    file: 'store/cell/consensus/voter.ts',
     find: `    if (order < 0) this.#refuse(to);
     return order === 0;`,
     replace: '    return order <= 0;',
@@ -58,7 +58,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'forget a promise',
     about: 'After a start the promises in the journal do not count any more (CELL-2).',
-    file: 'cell/consensus/acceptor.ts',
+    file: 'store/cell/consensus/acceptor.ts',
     find: `    if (record.kind === 'promise') {
       this.#raise(record.ballot);
       return true;
@@ -77,7 +77,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'keep what another ballot accepted',
     about: 'A member keeps entries behind those that its new leader gave it (CELL-4).',
-    file: 'cell/consensus/acceptor.ts',
+    file: 'store/cell/consensus/acceptor.ts',
     find: `    this.log.truncate(from - 1);
     for (const entry of kept)`,
     replace: `    for (const entry of kept.slice(this.log.end + 1 - from))`,
@@ -88,7 +88,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a majority of one less',
     about: 'Half of the members decide, so that two halves can decide two things.',
-    file: 'cell/cellConfig.ts',
+    file: 'store/cell/cellConfig.ts',
     find: 'return (config.members.length >>> 1) + 1;',
     replace: 'return Math.max(1, config.members.length >>> 1);',
     scenario: 'partition',
@@ -98,7 +98,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'lease without bound',
     about: 'A lease that was granted once never ends, and a deposed leader answers from an old state (CELL-6).',
-    file: 'cell/consensus/lease.ts',
+    file: 'store/cell/consensus/lease.ts',
     find: 'return elapsedMs < leaseMs - leaseDriftMs;',
     replace: 'return elapsedMs < leaseMs * leaseDriftMs;',
     scenario: 'partition',
@@ -108,7 +108,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'read without asking anybody',
     about: 'A leader without a lease answers reads although nobody confirmed that it leads (CELL-5).',
-    file: 'cell/requests/quorumReads.ts',
+    file: 'store/cell/requests/quorumReads.ts',
     find: 'if (others === 0) this.#finish(state);',
     replace: 'if (others >= 0) this.#finish(state);',
     scenario: 'partition',
@@ -118,7 +118,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'append over a gap',
     about: 'A member appends entries although it missed those before them (CELL-3).',
-    file: 'cell/consensus/voter.ts',
+    file: 'store/cell/consensus/voter.ts',
     find: `    if (first > log.end + 1) return this.#host.fetch(to);
 
     const known = log.end + 1 - first;`,
@@ -130,7 +130,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'act on an unchosen stop-sign',
     about: 'A leader ends its epoch as soon as the stop-sign is on its own disk (CELL-9).',
-    file: 'cell/consensus/leadership.ts',
+    file: 'store/cell/consensus/leadership.ts',
     find: '    this.#selfAcked = end;\n    this.#advanceChosen();',
     replace:
       '    this.#selfAcked = end;\n    if (this.#stopSign === end) this.#host.choose(end);\n    else this.#advanceChosen();',
@@ -141,7 +141,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'both parts of a split keep the keys',
     about: 'The lower part of a split goes on to answer for the keys of the upper one (CELL-13).',
-    file: 'state/state.ts',
+    file: 'store/state/state.ts',
     find: '    this.#range = { from: this.#range.from, to: upper.from };',
     replace: '    void this.#range;',
     scenario: 'cells',
@@ -151,7 +151,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a split without log time and version floor',
     about: 'The upper part of a split begins at the beginning of time (CELL-13).',
-    file: 'state/state.ts',
+    file: 'store/state/state.ts',
     find: 'metaRows(upper.cell, position, figures)',
     replace: 'metaRows(upper.cell, position, { ...figures, timeMs: 0, version: 0 })',
     scenario: 'cells',
@@ -161,7 +161,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a split without what memory holds',
     about: 'The upper part of a split begins with what the last checkpoint had of it (CELL-14).',
-    file: 'state/storage/table.ts',
+    file: 'store/state/storage/table.ts',
     find: '    for (const { key, value } of this.#changes.takeFrom(from)) latest.set(key, value);',
     replace: '    this.#changes.takeFrom(from);',
     scenario: 'cells',
@@ -171,7 +171,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a split off cell before it is on the disk',
     about: 'The replica of a cell that was split off begins before its rows are committed (CELL-14).',
-    file: 'cell/storage/pendingSplits.ts',
+    file: 'store/cell/storage/pendingSplits.ts',
     find: `    this.#context.whenCommitted(ticket, () => {\n      if (children.length > 0) reachFailpoint(this.#context.world.log, 'split/4 both parts on the disk');\n      for (const splitOffCell of children) {\n        this.#underWay.delete(splitOffCell);\n        this.#context.startSplitOff(splitOffCell);\n      }\n`,
     replace:
       '    for (const splitOffCell of children) {\n      this.#underWay.delete(splitOffCell);\n      this.#context.startSplitOff(splitOffCell);\n    }\n    this.#context.whenCommitted(ticket, () => {\n',
@@ -182,7 +182,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a copy beside the cell that it was split off from',
     about: 'A peer takes a copy of a cell while another cell there still holds its keys (CELL-14).',
-    file: 'cell/splitMerge/localReplicas.ts',
+    file: 'store/cell/splitMerge/localReplicas.ts',
     find: 'if (this.overlapsNone(config)) return config;',
     replace: 'if (this.#replicas.size >= 0) return config;',
     scenario: 'cells',
@@ -192,7 +192,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'retry as new',
     about: 'An operation that arrives once more is executed once more.',
-    file: 'state/state.ts',
+    file: 'store/state/state.ts',
     find: '      if (before !== undefined) return before;',
     replace: '      void before;',
     scenario: 'churn',
@@ -203,7 +203,7 @@ export const mutants: readonly Mutant[] = [
     name: 'truncate at corruption',
     about:
       'A member whose journal lost records goes on with those before them, as if nothing had been there (CELL-10).',
-    file: 'cell/cells.ts',
+    file: 'store/cell/cells.ts',
     find: 'const isSound = damagedUpTo <= this.#trimmedBefore() && this.#replay(records);',
     replace: 'const isSound = this.#replay(records) || damagedUpTo > this.#trimmedBefore();',
     scenario: 'restart-all',
@@ -213,7 +213,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'snapshot without sessions',
     about: 'Who catches up by a snapshot does not know what was executed already.',
-    file: 'state/stateRanges.ts',
+    file: 'store/state/stateRanges.ts',
     find: '[expiryPrefix(cell), sessionPrefix(cell), metaPrefix(cell)]',
     replace: '[expiryPrefix(cell), metaPrefix(cell)]',
     scenario: 'members',
@@ -223,7 +223,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'half of a snapshot',
     about: 'A snapshot takes the place of what is here before its last rows have come (CELL-16).',
-    file: 'cell/catchUp/catchUp.ts',
+    file: 'store/cell/catchUp/catchUp.ts',
     find: 'if (install.range < install.ranges.length) {',
     replace: 'if (install.range < install.ranges.length - 1) {',
     scenario: 'members',
@@ -233,7 +233,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'checkpoint without the latest writes',
     about: 'A checkpoint says that it holds one entry more than it does.',
-    file: 'cell/storage/checkpointer.ts',
+    file: 'store/cell/storage/checkpointer.ts',
     find: "this.#acceptor.checkpoint('whole', index);",
     replace: "this.#acceptor.checkpoint('whole', index + 1);",
     scenario: 'churn',
@@ -243,7 +243,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'do what comes early',
     about: 'A write is done although the one before it on its connection was lost and will come later (TX-8).',
-    file: 'state/state.ts',
+    file: 'store/state/state.ts',
     find: '      if (followed === undefined || bytesEqual(followed, movedResult)) return early;\n',
     replace: '',
     scenario: 'gateway',
@@ -253,7 +253,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stay buried',
     about: 'A peer that was taken for dead does not object when it hears of it (MEM-2).',
-    file: 'membership/membershipPeer.ts',
+    file: 'foundation/membership/membershipPeer.ts',
     find: 'this.#restate({}, revision);',
     replace: 'void revision;',
     scenario: 'partition',
@@ -263,7 +263,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'transaction without checks',
     about: 'A transaction is executed although what it read has changed since.',
-    file: 'state/transactions/transaction.ts',
+    file: 'store/state/transactions/transaction.ts',
     find: '(data.live(key)?.version ?? 0) !== version',
     replace: '(data.live(key)?.version ?? 0) < 0 && version > 0',
     scenario: 'transfers',
@@ -273,7 +273,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'adopt unheard',
     about: 'A peer follows whoever it is told of, without having heard it (RING-2).',
-    file: 'overlay/ring/relaxedRing.ts',
+    file: 'foundation/overlay/ring/relaxedRing.ts',
     find: `    // A suspicion may be wrong, and a question costs little.
     this.askToFollow(predecessor);`,
     replace: '    this.#follow(predecessor, []);',
@@ -284,7 +284,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'copy successors unordered',
     about: 'The list of those behind is copied as it came, past the peer itself (RING-9).',
-    file: 'overlay/ring/neighbours.ts',
+    file: 'foundation/overlay/ring/neighbours.ts',
     find: 'if (!isBetween(list.at(-1)!.id, one.id, this.self.id)) break;',
     replace: 'if (one.id === this.self.id) break;',
     scenario: 'rings',
@@ -294,7 +294,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'short successor list',
     about: 'A peer remembers one peer behind it, so that two crashes leave it nobody.',
-    file: 'overlay/ring/limits.ts',
+    file: 'foundation/overlay/ring/limits.ts',
     find: 'export const successorsMax = 8;',
     replace: 'export const successorsMax = 1;',
     scenario: 'rings',
@@ -304,7 +304,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'suspect for ever',
     about: 'Who did not answer once is suspected although it is heard again.',
-    file: 'overlay/ring/suspects.ts',
+    file: 'foundation/overlay/ring/suspects.ts',
     find: 'if (this.#untilMs.size > 0) this.#untilMs.delete(address);',
     replace: 'void address;',
     scenario: 'rings',
@@ -314,7 +314,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'answer for the successor',
     about: 'A peer answers that its successor holds what lies between them, though a branch may hold it (RING-1).',
-    file: 'overlay/ring/relaxedRing.ts',
+    file: 'foundation/overlay/ring/relaxedRing.ts',
     find: 'if (neighbours.isAlone || neighbours.holds(key)) return',
     replace: 'if (neighbours.isAlone || neighbours.holds(key) || neighbours.holderBehind(key, () => false)) return',
     scenario: 'rings',
@@ -324,7 +324,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'pass over what did not fit',
     about: 'An answer that is full says that the next one begins behind the change that it had no room for (WATCH-1).',
-    file: 'state/history.ts',
+    file: 'store/state/history.ts',
     find: 'next: this.#changes.positionAt(at), missed: false };',
     replace:
       'next: { ...this.#changes.positionAt(at), offset: this.#changes.positionAt(at).offset + 1 }, missed: false };',
@@ -335,7 +335,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a new cell remembers nothing',
     about: 'What was split off does not know what changed before, and does not say so (WATCH-2).',
-    file: 'state/history.ts',
+    file: 'store/state/history.ts',
     find: 'if (this.#concerns(at, range)) part.#changes.pushFrom(this.#changes, at);',
     replace: 'void range;',
     scenario: 'cells',
@@ -345,7 +345,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'speak for all that was asked',
     about: 'A cell that holds a part of a range says that it told of all of it (WATCH-1).',
-    file: 'state/state.ts',
+    file: 'store/state/state.ts',
     find: "{ kind: 'changes', ...part }",
     replace: "{ kind: 'changes', ...part, from: command.from, to: command.to }",
     scenario: 'cells',

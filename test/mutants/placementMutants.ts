@@ -5,7 +5,7 @@ export const placementMutants: readonly Mutant[] = [
   {
     name: 'members stand together for ever',
     about: 'A newcomer in a zone of its own takes the place of nobody.',
-    file: 'cell/placement/placement.ts',
+    file: 'store/cell/placement/placement.ts',
     find: 'betterSpread(staying, newcomers)?.map(memberOf)',
     replace: '[staying].find(() => false)',
     scenario: 'members',
@@ -15,7 +15,7 @@ export const placementMutants: readonly Mutant[] = [
   {
     name: 'a degree for more than the prefix',
     about: 'A cell takes note of what a prefix asks for without ending where that ends (CELL-22).',
-    file: 'cell/requests/adminRequests.ts',
+    file: 'store/cell/requests/adminRequests.ts',
     find: '    if (border !== undefined) return this.#split(leadership, border);',
     replace: '    void border;',
     scenario: 'members',

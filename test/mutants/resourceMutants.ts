@@ -1,8 +1,8 @@
 import type { StoryMutant } from './storyMutants.ts';
 
-const sleep = { file: 'hosting/sleep/sleepRules.ts', story: 'hosting/sleep/sleepRules.test.ts' };
-const rest = { file: 'hosting/data/restRules.ts', story: 'hosting/data/restRules.test.ts' };
-const addresses = { file: 'hosting/dns/addressRules.ts', story: 'hosting/dns/addressRules.test.ts' };
+const sleep = { file: 'apps/hosting/sleep/sleepRules.ts', story: 'apps/hosting/sleep/sleepRules.test.ts' };
+const rest = { file: 'apps/hosting/data/restRules.ts', story: 'apps/hosting/data/restRules.test.ts' };
+const addresses = { file: 'apps/hosting/dns/addressRules.ts', story: 'apps/hosting/dns/addressRules.test.ts' };
 
 /** Defects for the invariants of docs/internals/resources.md. */
 export const resourceMutants: readonly StoryMutant[] = [
@@ -16,10 +16,10 @@ export const resourceMutants: readonly StoryMutant[] = [
   {
     name: 'a closing application takes clients',
     about: 'A peer reports that it holds new clients, and still forwards them (SLEEP-1).',
-    file: 'runner/links/appClients.ts',
+    file: 'apps/runner/links/appClients.ts',
     find: 'return isHolding(this.#entries.get(app)?.sleeper);',
     replace: "return this.#entries.get(app)?.sleeper?.phase === 'asleep';",
-    story: 'hosting/sleep/sleepRaces.test.ts',
+    story: 'apps/hosting/sleep/sleepRaces.test.ts',
   },
   {
     name: 'asleep through a job',
@@ -32,7 +32,7 @@ export const resourceMutants: readonly StoryMutant[] = [
     name: 'failover of a sleeping database',
     about: 'The usual rules apply to stopped servers (SLEEP-3).',
     ...rest,
-    file: 'hosting/data/decisions.ts',
+    file: 'apps/hosting/data/decisions.ts',
     find: 'if (set.sleep !== undefined) return wakeUp(set, spec, situation);',
     replace: '',
   },

@@ -5,7 +5,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'merge a joiner',
     about: 'A joiner is merged like a peer that has a place, and holds what the holder of its place holds (RING-4).',
-    file: 'overlay/ring/relaxedRing.ts',
+    file: 'foundation/overlay/ring/relaxedRing.ts',
     find: `    if (this.neighbours.predecessor === undefined) this.askForPlace(other);
     else this.#follow(other, behind);`,
     replace: `    if (this.neighbours.predecessor === undefined) {
@@ -19,7 +19,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'look up for ever',
     about: 'A lookup of a key that nobody holds goes around for as long as anything may (RING-24).',
-    file: 'overlay/ring/routing/routing.ts',
+    file: 'foundation/overlay/ring/routing/routing.ts',
     find: ' || lookup.isLast >= lastHopsMax',
     replace: '',
     scenario: 'rings',
@@ -29,7 +29,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'leave and hold',
     about: 'Whoever says goodbye goes on to hold its keys, which the one behind it holds too (RING-12).',
-    file: 'overlay/ring/relaxedRing.ts',
+    file: 'foundation/overlay/ring/relaxedRing.ts',
     find: `    this.neighbours.beNowhere();
     this.#effects.moved();`,
     replace: '    this.#effects.moved();',
@@ -40,7 +40,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'give a seat up unsaid',
     about: 'A seat is taken down without its goodbye, and holds its keys until then (RING-12).',
-    file: 'overlay/ring/virtualNodes/virtualNodes.ts',
+    file: 'foundation/overlay/ring/virtualNodes/virtualNodes.ts',
     find: '    seat.ways.leave.tell();\n',
     replace: '',
     scenario: 'rings',
@@ -50,7 +50,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'one name for all seats',
     about: 'Seats of one peer have the same address (RING-11).',
-    file: 'overlay/ring/virtualNodes/virtualNodes.ts',
+    file: 'foundation/overlay/ring/virtualNodes/virtualNodes.ts',
     find: 'world.entropy.hex(seatNameDigits)',
     replace: "'0'.repeat(seatNameDigits)",
     scenario: 'rings',
@@ -60,7 +60,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'average while waiting',
     about: 'Whoever waits for an answer averages with others meanwhile, and mass is lost (GOS-1).',
-    file: 'overlay/gossip/average.ts',
+    file: 'foundation/overlay/gossip/average.ts',
     find: 'this.#question !== undefined ? refusal : { kind',
     replace: 'nonce < 0 ? refusal : { kind',
     scenario: 'rings',
@@ -70,7 +70,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'take the same twice',
     about: 'A question that comes twice is averaged twice (GOS-1).',
-    file: 'overlay/gossip/average.ts',
+    file: 'foundation/overlay/gossip/average.ts',
     find: '    if (last?.nonce === nonce) return last;\n',
     replace: '',
     scenario: 'rings',
@@ -80,7 +80,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'leave it with the dead',
     about: 'Half of what was offered to a partner that died is not taken back (GOS-1).',
-    file: 'overlay/gossip/average.ts',
+    file: 'foundation/overlay/gossip/average.ts',
     find: `    this.#question = undefined;
     this.#silent.add(question.with);`,
     replace: `    this.#question = undefined;
@@ -93,7 +93,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'hear twice',
     about: 'A message to all that comes twice is delivered twice (GROUP-1).',
-    file: 'overlay/multicast/recentMessages.ts',
+    file: 'foundation/overlay/multicast/recentMessages.ts',
     find: 'if (this.#mails.has(name)) return false;',
     replace: 'if (this.#mails.has(name)) return true;',
     scenario: 'rings',
@@ -104,7 +104,7 @@ export const ringMutants: readonly Mutant[] = [
     name: 'wait for the silent',
     about:
       'Partners that did not answer are asked again and again, and no epoch comes to its end where not all can talk (GOS-2).',
-    file: 'overlay/gossip/average.ts',
+    file: 'foundation/overlay/gossip/average.ts',
     find: 'return this.#silent.has(partner);',
     replace: "return this.#silent.size < 0 && partner === '';",
     scenario: 'rings',
@@ -115,7 +115,7 @@ export const ringMutants: readonly Mutant[] = [
     name: 'pass on past the limit',
     about:
       'Of those that a peer passes a message on to all but one get stretches beyond the next, and overlap (GROUP-2).',
-    file: 'overlay/multicast/delegation.ts',
+    file: 'foundation/overlay/multicast/delegation.ts',
     find: '    limit = to.id;\n',
     replace: '    if (i === known.length - 1) limit = to.id;\n',
     scenario: 'rings',
@@ -125,7 +125,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'take nobody for crashed',
     about: 'Who did not answer counts as one that answers, until its suspicion is long over.',
-    file: 'overlay/ring/suspects.ts',
+    file: 'foundation/overlay/ring/suspects.ts',
     find: 'return untilMs !== undefined && this.#nowMs() < untilMs;',
     replace: 'return untilMs !== undefined && this.#nowMs() > untilMs;',
     scenario: 'rings',
@@ -135,7 +135,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'leave unsaid',
     about: 'Whoever leaves tells nobody, and those beside it find out (RING-12).',
-    file: 'overlay/ring/relaxedRing.ts',
+    file: 'foundation/overlay/ring/relaxedRing.ts',
     find: "      this.#effects.send(address, { kind: 'leaving', self, predecessor, successors });",
     replace: '      void [address, successors];',
     scenario: 'rings',
@@ -145,7 +145,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'never melt',
     about: 'A peer that was solid once says so whatever happens (RING-10).',
-    file: 'overlay/ring/phase.ts',
+    file: 'foundation/overlay/ring/phase.ts',
     find: 'if (step === 0 || (step < 0 &&',
     replace: 'if (step >= 0 || (step < 0 &&',
     scenario: 'rings',
@@ -155,7 +155,7 @@ export const ringMutants: readonly Mutant[] = [
   {
     name: 'solid on a branch',
     about: 'A peer that hangs on a branch, or is the root of one, calls itself solid (RING-10).',
-    file: 'overlay/ring/phase.ts',
+    file: 'foundation/overlay/ring/phase.ts',
     find: "return signs.isInBranch ? 'liquid1' : 'solid';",
     replace: "return signs.isSuccessorLate ? 'liquid1' : 'solid';",
     scenario: 'rings',

@@ -5,7 +5,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'commit on a missing vote',
     about: 'Who finishes a transaction takes one vote of yes for all of them (TX-9).',
-    file: 'router/transactions/outcomes.ts',
+    file: 'store/router/transactions/outcomes.ts',
     find: "if (votes.every(({ vote }) => vote === 'yes')) {",
     replace: "if (votes.some(({ vote }) => vote === 'yes')) {",
     scenario: 'transfers',
@@ -15,7 +15,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'take silence for a vote',
     about: 'A coordinator that hears nothing of a participant commits without it (TX-9).',
-    file: 'router/transactions/commit.ts',
+    file: 'store/router/transactions/commit.ts',
     find: "this.#failures.push({ kind: 'unknown', operation: reply.operation });",
     replace: '',
     scenario: 'transfers',
@@ -25,7 +25,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'a second vote overrides the first',
     about: 'Who asks how a cell has voted bars it, although it has voted yes (TX-9).',
-    file: 'state/transactions/participant.ts',
+    file: 'store/state/transactions/participant.ts',
     find: `  if (known !== undefined) return voted(name, voteOf(known), known.version);
   if (timeMs`,
     replace: `  if (known?.state === 'prepared') intents.settle(name.id, 0);
@@ -38,7 +38,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'reads pass an intention',
     about: 'A read answers from before a transaction that may be committed already (TX-10).',
-    file: 'state/state.ts',
+    file: 'store/state/state.ts',
     find: '    if (obstruction !== undefined) return obstruction;\n\n    this.#trials.yieldTo',
     replace: '    this.#trials.yieldTo',
     scenario: 'transfers',
@@ -48,7 +48,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'finish without asking',
     about: 'Who finishes a transaction commits it, whatever the votes are (TX-11).',
-    file: 'router/transactions/outcomes.ts',
+    file: 'store/router/transactions/outcomes.ts',
     find: '      const { outcome, version } = decide(answers);',
     replace: `      const version = this.#host.logMs * 2048 + 2 ** 28;
       const { outcome } = answers === undefined ? decide(answers) : { outcome: 'committed' as const };`,
@@ -59,7 +59,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'a split loses intentions',
     about: 'The upper part of a split knows nothing of transactions that the cell has voted for (TX-13).',
-    file: 'state/transactions/intents.ts',
+    file: 'store/state/transactions/intents.ts',
     find: 'if (upper !== undefined) rows.push({ key: prefix + id, value: bytesOfRecord(upper) });',
     replace: 'void upper;',
     scenario: 'cells',
@@ -69,7 +69,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'read each cell once',
     about: 'A read of several cells does not look whether they have changed meanwhile (TX-14).',
-    file: 'router/transactions/consistentRead.ts',
+    file: 'store/router/transactions/consistentRead.ts',
     find: 'const isStill = second.every((one, i) => isUnchanged(parts[i]!, first[i]!, one));',
     replace: 'const isStill = second.length > 0;',
     scenario: 'transfers',
@@ -79,7 +79,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'the locks of reads stay',
     about: 'A transaction that is decided goes on to keep others from what it read (TX-15).',
-    file: 'state/transactions/intents.ts',
+    file: 'store/state/transactions/intents.ts',
     find: `      if (rest.size === 0) this.#readers.delete(key);
       else this.#readers.set(key, rest);`,
     replace: '      void rest;',
@@ -90,7 +90,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'what is old counts as new',
     about: 'A member answers a near read by what it has applied, however long ago its leader vouched for that (TX-18).',
-    file: 'cell/consensus/staleness.ts',
+    file: 'store/cell/consensus/staleness.ts',
     find: 'return oldestMs(this.#reached.sentAt, momentOf(this.#clock)) <= ageMaxMs;',
     replace: 'return oldestMs(this.#reached.sentAt, momentOf(this.#clock)) <= ageMaxMs + 60_000;',
     scenario: 'near',
@@ -100,7 +100,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'what is chosen counts as applied',
     about: 'A member answers a near read although it has not applied yet what its leader vouched for (TX-18).',
-    file: 'cell/consensus/staleness.ts',
+    file: 'store/cell/consensus/staleness.ts',
     find: 'while (this.#waiting[0] !== undefined && this.#waiting[0].index <= applied) this.#reached = this.#waiting.shift();',
     replace:
       'while (this.#waiting[0] !== undefined) this.#reached = { ...this.#waiting.shift()!, index: Math.min(applied, 1) };',
@@ -111,7 +111,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'eventual writes bear no order',
     about: 'Eventual writes of one key are sent without saying which must follow which (TX-23).',
-    file: 'router/ordering/eventualWrites.ts',
+    file: 'store/router/ordering/eventualWrites.ts',
     find: 'connectionOrder: own,',
     replace: 'connectionOrder: 0 * own,',
     scenario: 'eventual',
@@ -121,7 +121,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'reads pass eventual writes',
     about: 'Who asks for a key does not wait for the eventual write of it that the same peer has answered (TX-24).',
-    file: 'router/ordering/eventualWrites.ts',
+    file: 'store/router/ordering/eventualWrites.ts',
     find: '    eventualWriteChain.wait(pending, this.#lastTicket);\n    return true;',
     replace: '    return false;',
     scenario: 'eventual',
@@ -131,7 +131,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'decide without a log',
     about: 'A coordinator in two phases tells its caller before its decision is logged anywhere (TX-19).',
-    file: 'router/transactions/twoPhase.ts',
+    file: 'store/router/transactions/twoPhase.ts',
     find: `    this.#ask(name, settling(name, version), (answers) => {
       if (answers === undefined) return this.#host.after(decisionPauseMs, () => this.decide(name, version, then));
       this.end(name);
@@ -147,7 +147,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'writes pass a reservation',
     about: 'A write does not look whether somebody else has reserved its key (TX-20).',
-    file: 'state/transactions/reservations.ts',
+    file: 'store/state/transactions/reservations.ts',
     find: '    if (this.isFree) return undefined;\n    if (clears)',
     replace: '    if (!clears) return undefined;\n    if (clears)',
     scenario: 'eager',
@@ -157,7 +157,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'sharing what one has for itself',
     about: 'Who reads is let in to a key that somebody else has reserved for writing (TX-20).',
-    file: 'state/transactions/reservationCommands.ts',
+    file: 'store/state/transactions/reservationCommands.ts',
     find: 'if (others.length > 0 && (isExclusive || known?.isExclusive))',
     replace: 'if (others.length > 0 && isExclusive)',
     scenario: 'eager',
@@ -167,7 +167,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'a lost lease commits',
     about: 'A transaction happens although what it rests on is not reserved any more (TX-21).',
-    file: 'state/transactions/reservationCommands.ts',
+    file: 'store/state/transactions/reservationCommands.ts',
     find: 'return commands.every((one) =>',
     replace: 'return commands.length === 0 || commands.some((one) =>',
     scenario: 'eager',
@@ -177,7 +177,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'leases without end',
     about: 'What is reserved by somebody who is gone stays so (TX-22).',
-    file: 'state/transactions/reservations.ts',
+    file: 'store/state/transactions/reservations.ts',
     find: 'if (timeMs < this.#endMs) return [];',
     replace: 'if (timeMs < this.#endMs + 3_600_000) return [];',
     scenario: 'eager',

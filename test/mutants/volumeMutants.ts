@@ -7,7 +7,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a volume accepts links of any term',
     about: 'A former primary writes to its successor, and goes on flushing (VOL-2).',
-    file: 'volume/volumeCopy.ts',
+    file: 'apps/volume/volumeCopy.ts',
     find: 'if (term !== record.term) return link.close();',
     replace: '',
     ...seeds,
@@ -15,7 +15,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a volume keeps the link of the last term',
     about: 'A former primary still gets replies from its standby (VOL-2).',
-    file: 'volume/volumeCopy.ts',
+    file: 'apps/volume/volumeCopy.ts',
     find: 'this.#follower?.close();\n    this.#primary = undefined;',
     replace: 'this.#primary = undefined;',
     ...seeds,
@@ -23,7 +23,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a flush waits only for the primary',
     about: 'It returns before the named standby has its writes (VOL-1).',
-    file: 'volume/primary.ts',
+    file: 'apps/volume/primary.ts',
     find: ', ...required.map((peer) => this.#flushedOn(peer))',
     replace: '',
     ...seeds,
@@ -31,7 +31,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a standby replies before its sync',
     about: 'A flush returns while its writes are in the cache of the standby (VOL-1).',
-    file: 'volume/follower.ts',
+    file: 'apps/volume/follower.ts',
     find: '        image.sync();\n',
     replace: '',
     ...seeds,
@@ -39,7 +39,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a half-repaired copy takes over',
     about: 'A mix of two states is mounted (VOL-4).',
-    file: 'volume/localImage.ts',
+    file: 'apps/volume/localImage.ts',
     find: 'this.#undoRepair();',
     replace: 'this.sync();',
     ...seeds,
@@ -47,7 +47,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a copy counts during its repair',
     about: 'A flush returns although the named standby lacks earlier writes (VOL-4).',
-    file: 'volume/remoteCopy.ts',
+    file: 'apps/volume/remoteCopy.ts',
     find: "if (this.#phase.kind !== 'whole') return;",
     replace: '',
     ...seeds,
@@ -55,7 +55,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a region changes before it is marked',
     about: 'After a power loss a repair skips a region that differs (VOL-3).',
-    file: 'volume/localImage.ts',
+    file: 'apps/volume/localImage.ts',
     find: 'if (stamped.length > 0) this.sync();',
     replace: '',
     ...seeds,
@@ -63,7 +63,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a repair undoes later writes',
     about: 'An extent is sent as it was at its comparison (VOL-3).',
-    file: 'volume/repair.ts',
+    file: 'apps/volume/repair.ts',
     find: 'for (const change of later.splice(0)) applyTo(own, start, change);',
     replace: '',
     ...seeds,
@@ -71,7 +71,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a volume opens before its first flush',
     about: 'A file system finds writes that a failover then loses (VOL-5).',
-    file: 'volume/volumeCopy.ts',
+    file: 'apps/volume/volumeCopy.ts',
     find: 'primary.flush(() => done(primary));',
     replace: 'done(primary);',
     ...seeds,
@@ -79,7 +79,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a volume ignores checksums',
     about: 'A damaged sector is read, and sent to good copies (VOL-12).',
-    file: 'volume/sectorRecovery.ts',
+    file: 'apps/volume/sectorRecovery.ts',
     find: 'if (damaged.length > 0) this.#recover',
     replace: 'if (damaged.length < 0) this.#recover',
     ...seeds,
@@ -87,7 +87,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a primary repairs others before its check',
     about: 'A copy that cannot mount overwrites good ones (VOL-13).',
-    file: 'volume/primary.ts',
+    file: 'apps/volume/primary.ts',
     find: 'if (this.#isChecked) this.#repairNext',
     replace: 'this.#repairNext',
     ...seeds,
@@ -95,7 +95,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a file system is repaired without a comparison',
     about: 'The errors of one copy cost all copies their files (VOL-14).',
-    file: 'volume/copyVote.ts',
+    file: 'apps/volume/copyVote.ts',
     find: '2 * (agreeing.length + 1) > this.#copies.length + 1',
     replace: 'true',
     ...seeds,
@@ -103,7 +103,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'a repair drops what it has overwritten',
     about: 'Damage without a checksum replaces the last good version (VOL-15).',
-    file: 'volume/localImage.ts',
+    file: 'apps/volume/localImage.ts',
     find: "this.#saved.size > 0 ? 'retireSaved' : 'dropSaved'",
     replace: "'dropSaved'",
     ...seeds,

@@ -1,4 +1,4 @@
-import type { Role } from '../../src/gateway/index.ts';
+import type { Role } from '../../src/redis/gateway/index.ts';
 
 /** The lowest role that may use a route, the keys that it needs, a query with `K` for a key, and the status it then gets. */
 type Entry = readonly [role: Role | 'open', keys: 'none' | 'named' | 'all', query: string, status: number];

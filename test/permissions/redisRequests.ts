@@ -1,4 +1,4 @@
-import type { Role } from '../../src/gateway/index.ts';
+import type { Role } from '../../src/redis/gateway/index.ts';
 
 /** A valid request for one command. `K` stands for keys. */
 export interface RedisRequest {
@@ -46,7 +46,7 @@ const table: Readonly<Record<Role, Readonly<Record<string, string>>>> = {
     'lib-name x': 'client|setinfo',
     'USER secret': 'auth',
     '1.a-1': 'selfman|outcome',
-    // The handshake of the client. src/gateway/calls/planCall.test.ts has its commands.
+    // The handshake of the client. src/redis/gateway/calls/planCall.test.ts has its commands.
     '\x01': 'selfman|call',
   },
   write: {

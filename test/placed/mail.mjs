@@ -1,5 +1,5 @@
-import { record, text, varint } from '../../dist/base/index.js';
-import { component, event, openEvent, port, subtype } from '../../dist/component/index.js';
+import { record, text, varint } from '../../dist/foundation/base/index.js';
+import { component, event, openEvent, port, subtype } from '../../dist/foundation/component/index.js';
 
 export const Message = openEvent('message', event(record({ to: text })));
 export const Ping = subtype(Message, 'ping', event(record({ nonce: varint })));

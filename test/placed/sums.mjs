@@ -1,5 +1,5 @@
-import { record, text, varint } from '../../dist/base/index.js';
-import { ask, component, correlation, event, port } from '../../dist/component/index.js';
+import { record, text, varint } from '../../dist/foundation/base/index.js';
+import { ask, component, correlation, event, port } from '../../dist/foundation/component/index.js';
 
 export const Sums = port('sums', {
   requests: { add: event(varint), say: event(text) },

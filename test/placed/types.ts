@@ -1,4 +1,10 @@
-import type { Correlated, Definition, EventType, OpenEventType, PortType } from '../../dist/component/index.js';
+import type {
+  Correlated,
+  Definition,
+  EventType,
+  OpenEventType,
+  PortType,
+} from '../../dist/foundation/component/index.js';
 
 /** The types of what `sums.mjs` exports. */
 export type SumsPort = PortType<

@@ -1,9 +1,16 @@
-import { AppController, type Change } from '../../src/hosting/appController.ts';
-import { type Allowance, type App, type AppPlan, newApp, noPlacements, withRelease } from '../../src/hosting/index.ts';
-import type { Host, Traffic } from '../../src/hosting/instance.ts';
-import { orderFor, type PlacedApp, type RunnerReport } from '../../src/hosting/order.ts';
-import { TrafficHistory } from '../../src/hosting/scaling/trafficHistory.ts';
-import type { StoredService } from '../../src/hosting/service/index.ts';
+import { AppController, type Change } from '../../src/apps/hosting/appController.ts';
+import {
+  type Allowance,
+  type App,
+  type AppPlan,
+  newApp,
+  noPlacements,
+  withRelease,
+} from '../../src/apps/hosting/index.ts';
+import type { Host, Traffic } from '../../src/apps/hosting/instance.ts';
+import { orderFor, type PlacedApp, type RunnerReport } from '../../src/apps/hosting/order.ts';
+import { TrafficHistory } from '../../src/apps/hosting/scaling/trafficHistory.ts';
+import type { StoredService } from '../../src/apps/hosting/service/index.ts';
 import { type Behaviour, SimulatedRunner } from '../../src/simulator/apps/simulatedRunner.ts';
 import { Stage } from '../../src/simulator/apps/stage.ts';
 

@@ -1,8 +1,8 @@
-import { must } from '../../src/base/index.ts';
-import { component, type System } from '../../src/component/index.ts';
-import { ferryProtocol, type Offer, RemoteComponents } from '../../src/component/remote/index.ts';
-import type { World } from '../../src/world/index.ts';
-import { type PeerRun, type SimulatedHost, Universe } from '../../src/world/simulated/index.ts';
+import { must } from '../../src/foundation/base/index.ts';
+import { component, type System } from '../../src/foundation/component/index.ts';
+import { ferryProtocol, type Offer, RemoteComponents } from '../../src/foundation/component/remote/index.ts';
+import type { World } from '../../src/foundation/world/index.ts';
+import { type PeerRun, type SimulatedHost, Universe } from '../../src/foundation/world/simulated/index.ts';
 
 /** The context that a peer's root receives in its setup. */
 export type RootContext = Parameters<Parameters<typeof component>[1]['setup']>[0];

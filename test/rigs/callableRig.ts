@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, onTestFinished } from 'vitest';
 import { Peer } from '../../dist/peer/process/index.js';
-import { openApp } from '../../src/appSdk/index.ts';
-import { connect } from '../../src/client/node/index.ts';
+import { openApp } from '../../src/sdk/appSdk/index.ts';
+import { connect } from '../../src/sdk/client/node/index.ts';
 
 /** A real peer for a test file, and instances that end with their test. */
 export function callableRig() {

@@ -1,17 +1,22 @@
-import { bytesEqual, bytesOfText, copyBytes, encode, type Result } from '../../src/base/index.ts';
-import { cellProtocol } from '../../src/cell/cellMessages.ts';
-import type { CellReport } from '../../src/cell/cellReport.ts';
-import type { CellStatus } from '../../src/cell/cellStatus.ts';
-import { Cells } from '../../src/cell/cells.ts';
-import { checkpointBytes } from '../../src/cell/limits.ts';
-import type { DataLoss } from '../../src/cell/placement/quorumLossRecovery.ts';
-import type { CellPolicy } from '../../src/cell/replicaContext.ts';
-import { LocalReads } from '../../src/cell/requests/localReads.ts';
-import { operationGroup } from '../../src/command/operation.ts';
-import { accessProtocol, type RequestMessage } from '../../src/command/requestMessages.ts';
-import { component, type InsideProvided, type InsideRequired } from '../../src/component/index.ts';
-import { Membership, type PeerInfo, type PeerStatus } from '../../src/membership/index.ts';
-import { type NetworkConditions, type PeerRun, type SimulatedHost, Universe } from '../../src/world/simulated/index.ts';
+import { bytesEqual, bytesOfText, copyBytes, encode, type Result } from '../../src/foundation/base/index.ts';
+import { component, type InsideProvided, type InsideRequired } from '../../src/foundation/component/index.ts';
+import { Membership, type PeerInfo, type PeerStatus } from '../../src/foundation/membership/index.ts';
+import {
+  type NetworkConditions,
+  type PeerRun,
+  type SimulatedHost,
+  Universe,
+} from '../../src/foundation/world/simulated/index.ts';
+import { cellProtocol } from '../../src/store/cell/cellMessages.ts';
+import type { CellReport } from '../../src/store/cell/cellReport.ts';
+import type { CellStatus } from '../../src/store/cell/cellStatus.ts';
+import { Cells } from '../../src/store/cell/cells.ts';
+import { checkpointBytes } from '../../src/store/cell/limits.ts';
+import type { DataLoss } from '../../src/store/cell/placement/quorumLossRecovery.ts';
+import type { CellPolicy } from '../../src/store/cell/replicaContext.ts';
+import { LocalReads } from '../../src/store/cell/requests/localReads.ts';
+import { operationGroup } from '../../src/store/command/operation.ts';
+import { accessProtocol, type RequestMessage } from '../../src/store/command/requestMessages.ts';
 import { CounterState, counterRanges, decodeCount } from '../counterState.ts';
 
 const systemId = '5e1f5e1f5e1f5e1f';

@@ -1,4 +1,4 @@
-import type { CheckHost } from '../../src/runner/workload/index.ts';
+import type { CheckHost } from '../../src/apps/runner/workload/index.ts';
 
 /** The only instance of a new release, which has no data and does nothing. */
 export function checkHost(changes: Partial<CheckHost> = {}): CheckHost {

@@ -1,4 +1,4 @@
-import { type Context, component, type Fault, System } from '../../src/component/index.ts';
+import { type Context, component, type Fault, System } from '../../src/foundation/component/index.ts';
 
 /** A system that runs when told, with a clock that goes when told, and all that went wrong in it. */
 export class ComponentRig {

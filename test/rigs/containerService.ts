@@ -1,5 +1,5 @@
-import type { Container, Mount } from '../../src/hosting/index.ts';
-import type { StoredService } from '../../src/hosting/service/index.ts';
+import type { Container, Mount } from '../../src/apps/hosting/index.ts';
+import type { StoredService } from '../../src/apps/hosting/service/index.ts';
 import { web } from './appCluster.ts';
 
 const image = { digest: `sha256:${'a'.repeat(64)}`, architecture: 'amd64', bytes: 1, ports: [80], volumes: [] };

@@ -3,12 +3,12 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { FileTree, hashOf } from '../../src/runner/copier/fileTree.ts';
-import { OwnerAccess } from '../../src/runner/copier/receiving/ownerAccess.ts';
-import type { PreservedFiles } from '../../src/runner/copier/receiving/preservedFiles.ts';
-import { Receiver } from '../../src/runner/copier/receiving/receiver.ts';
-import { Sender } from '../../src/runner/copier/sending/sender.ts';
-import { sqlitePackage } from '../../src/runner/copier/sqlite/driver.ts';
+import { FileTree, hashOf } from '../../src/apps/runner/copier/fileTree.ts';
+import { OwnerAccess } from '../../src/apps/runner/copier/receiving/ownerAccess.ts';
+import type { PreservedFiles } from '../../src/apps/runner/copier/receiving/preservedFiles.ts';
+import { Receiver } from '../../src/apps/runner/copier/receiving/receiver.ts';
+import { Sender } from '../../src/apps/runner/copier/sending/sender.ts';
+import { sqlitePackage } from '../../src/apps/runner/copier/sqlite/driver.ts';
 
 export const { DatabaseSync } = createRequire(import.meta.url)(
   'sqlite' in process.versions ? 'node:sqlite' : sqlitePackage,

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
 import { vi } from 'vitest';
-import type { Database, DatabaseState, DataOrder, Folder, MachineData } from '../../src/hosting/index.ts';
-import { DataTier } from '../../src/runner/dataTier.ts';
-import { openPlainPort } from '../../src/runner/ingress/port.ts';
-import { ChildSockets } from '../../src/runner/links/index.ts';
-import { Machine } from '../../src/runner/machine/machine.ts';
+import type { Database, DatabaseState, DataOrder, Folder, MachineData } from '../../src/apps/hosting/index.ts';
+import { DataTier } from '../../src/apps/runner/dataTier.ts';
+import { openPlainPort } from '../../src/apps/runner/ingress/port.ts';
+import { ChildSockets } from '../../src/apps/runner/links/index.ts';
+import { Machine } from '../../src/apps/runner/machine/machine.ts';
 
 export const patience = { timeout: 240_000, interval: 200 };
 

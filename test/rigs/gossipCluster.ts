@@ -1,5 +1,5 @@
-import { keyOfBytes } from '../../src/base/index.ts';
-import { component, type Ref } from '../../src/component/index.ts';
+import { keyOfBytes } from '../../src/foundation/base/index.ts';
+import { component, type Ref } from '../../src/foundation/component/index.ts';
 import {
   Aggregates,
   Aggregator,
@@ -16,9 +16,14 @@ import {
   Sampling,
   samplingProtocol,
   TMan,
-} from '../../src/overlay/gossip/index.ts';
-import type { Contact } from '../../src/overlay/ring/index.ts';
-import { type NetworkConditions, type PeerRun, type SimulatedHost, Universe } from '../../src/world/simulated/index.ts';
+} from '../../src/foundation/overlay/gossip/index.ts';
+import type { Contact } from '../../src/foundation/overlay/ring/index.ts';
+import {
+  type NetworkConditions,
+  type PeerRun,
+  type SimulatedHost,
+  Universe,
+} from '../../src/foundation/world/simulated/index.ts';
 
 /** One peer's knowledge from gossip. */
 export interface Gossiper {

@@ -1,5 +1,5 @@
-import { bytesOfText, type Key, keyOfBytes, type Random } from '../../src/base/index.ts';
-import { component, type InsideRequired, type Ref } from '../../src/component/index.ts';
+import { bytesOfText, type Key, keyOfBytes, type Random } from '../../src/foundation/base/index.ts';
+import { component, type InsideRequired, type Ref } from '../../src/foundation/component/index.ts';
 import {
   type Delivered,
   type Gathered,
@@ -7,10 +7,10 @@ import {
   type Message,
   Multicast,
   MulticastPeer,
-} from '../../src/overlay/multicast/index.ts';
-import { type Contact, RingPeer, ringProtocol } from '../../src/overlay/ring/index.ts';
-import { type Axis, SpatialIndex, SpatialIndexPeer } from '../../src/overlay/spatialIndex/index.ts';
-import { type PeerRun, type SimulatedHost, Universe } from '../../src/world/simulated/index.ts';
+} from '../../src/foundation/overlay/multicast/index.ts';
+import { type Contact, RingPeer, ringProtocol } from '../../src/foundation/overlay/ring/index.ts';
+import { type Axis, SpatialIndex, SpatialIndexPeer } from '../../src/foundation/overlay/spatialIndex/index.ts';
+import { type PeerRun, type SimulatedHost, Universe } from '../../src/foundation/world/simulated/index.ts';
 
 export interface Inhabitant {
   readonly host: SimulatedHost;

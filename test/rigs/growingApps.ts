@@ -1,4 +1,4 @@
-import { Random } from '../../src/base/index.ts';
+import { Random } from '../../src/foundation/base/index.ts';
 import { MemoryWorld, type ModelApp, megabyte, type ObservedMove } from './memoryWorld.ts';
 
 const runSeconds = 3_600;

@@ -1,15 +1,15 @@
-import { assert, type Bytes, parse, Random } from '../../src/base/index.ts';
-import type { CellReport } from '../../src/cell/index.ts';
-import { type Answer, type Command, operationResult } from '../../src/command/index.ts';
-import { newApp, type Runner, withRelease } from '../../src/hosting/index.ts';
-import { nameOfPeer } from '../../src/membership/index.ts';
-import { putOf, RecordClient, RecordMirror, systemRecords } from '../../src/records/index.ts';
+import { newApp, type Runner, withRelease } from '../../src/apps/hosting/index.ts';
+import { assert, type Bytes, parse, Random } from '../../src/foundation/base/index.ts';
+import { nameOfPeer } from '../../src/foundation/membership/index.ts';
+import type { SimulatedHost } from '../../src/foundation/world/simulated/index.ts';
 import { program } from '../../src/simulator/apps/appOperators.ts';
 import { SimulatedRunner } from '../../src/simulator/apps/simulatedRunner.ts';
 import { Stage } from '../../src/simulator/apps/stage.ts';
 import { type AppMachines, SimulatedSystem } from '../../src/simulator/simulatedSystem.ts';
 import { answerIn } from '../../src/simulator/workloads/actor.ts';
-import type { SimulatedHost } from '../../src/world/simulated/index.ts';
+import type { CellReport } from '../../src/store/cell/index.ts';
+import { type Answer, type Command, operationResult } from '../../src/store/command/index.ts';
+import { putOf, RecordClient, RecordMirror, systemRecords } from '../../src/store/records/index.ts';
 
 export interface SystemSize {
   readonly peers: number;

@@ -1,6 +1,6 @@
-import { Random } from '../../src/base/index.ts';
-import { FairShares } from '../../src/hosting/overload/fairShares.ts';
-import type { Ticket } from '../../src/hosting/overload/ticket.ts';
+import { FairShares } from '../../src/apps/hosting/overload/fairShares.ts';
+import type { Ticket } from '../../src/apps/hosting/overload/ticket.ts';
+import { Random } from '../../src/foundation/base/index.ts';
 
 /** The time that a request needs a worker, or that it waits without one. */
 type Need = { readonly workMs: number } | { readonly idleMs: number };

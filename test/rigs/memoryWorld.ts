@@ -1,7 +1,14 @@
-import { AppController } from '../../src/hosting/appController.ts';
-import { type AppPlan, type Host, newApp, noPlacements, type PlacedApp, withRelease } from '../../src/hosting/index.ts';
-import { memoryBytesDefault } from '../../src/hosting/limits.ts';
-import { TrafficHistory } from '../../src/hosting/scaling/trafficHistory.ts';
+import { AppController } from '../../src/apps/hosting/appController.ts';
+import {
+  type AppPlan,
+  type Host,
+  newApp,
+  noPlacements,
+  type PlacedApp,
+  withRelease,
+} from '../../src/apps/hosting/index.ts';
+import { memoryBytesDefault } from '../../src/apps/hosting/limits.ts';
+import { TrafficHistory } from '../../src/apps/hosting/scaling/trafficHistory.ts';
 import { web } from './appCluster.ts';
 
 export const megabyte = 2 ** 20;

@@ -1,11 +1,11 @@
-import { defaultSettings } from '../../src/autopilot/index.ts';
+import { defaultSettings } from '../../src/management/autopilot/index.ts';
 import {
   assess,
   encodeMachineReport,
   machineReportOf,
   type Observation,
   parseMachineReport,
-} from '../../src/health/index.ts';
+} from '../../src/peer/health/index.ts';
 
 export const nowMs = Date.UTC(2027, 0, 1);
 export const dayMs = 86_400_000;

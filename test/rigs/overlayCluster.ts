@@ -1,5 +1,5 @@
-import { type Bytes, fullRange } from '../../src/base/index.ts';
-import { component, type Ref } from '../../src/component/index.ts';
+import { type Bytes, fullRange } from '../../src/foundation/base/index.ts';
+import { component, type Ref } from '../../src/foundation/component/index.ts';
 import {
   foundingProtocol,
   Membership,
@@ -7,9 +7,14 @@ import {
   overlayProtocol,
   PeerVersions,
   type View,
-} from '../../src/membership/index.ts';
-import type { OverlayMessage } from '../../src/membership/messages.ts';
-import { type NetworkConditions, type PeerRun, type SimulatedHost, Universe } from '../../src/world/simulated/index.ts';
+} from '../../src/foundation/membership/index.ts';
+import type { OverlayMessage } from '../../src/foundation/membership/messages.ts';
+import {
+  type NetworkConditions,
+  type PeerRun,
+  type SimulatedHost,
+  Universe,
+} from '../../src/foundation/world/simulated/index.ts';
 
 /** The events from the overlay of one peer. */
 export interface Seen {

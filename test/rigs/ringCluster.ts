@@ -1,5 +1,5 @@
-import { keyOfBytes } from '../../src/base/index.ts';
-import { component, type Ref } from '../../src/component/index.ts';
+import { keyOfBytes } from '../../src/foundation/base/index.ts';
+import { component, type Ref } from '../../src/foundation/component/index.ts';
 import {
   type Arity,
   type Contact,
@@ -13,8 +13,8 @@ import {
   RingPeer,
   ringProtocol,
   type Surroundings,
-} from '../../src/overlay/ring/index.ts';
-import { type PeerRun, type SimulatedHost, Universe } from '../../src/world/simulated/index.ts';
+} from '../../src/foundation/overlay/ring/index.ts';
+import { type PeerRun, type SimulatedHost, Universe } from '../../src/foundation/world/simulated/index.ts';
 
 interface Resident {
   readonly host: SimulatedHost;

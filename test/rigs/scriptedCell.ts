@@ -8,7 +8,7 @@ import {
   list,
   parse,
   textOfBytes,
-} from '../../src/base/index.ts';
+} from '../../src/foundation/base/index.ts';
 import {
   type Answer,
   batch,
@@ -19,8 +19,8 @@ import {
   operationResult,
   type SimpleCommand,
   simpleCommand,
-} from '../../src/command/index.ts';
-import { makeState, type ScriptRunner, WrittenKeys } from '../../src/state/index.ts';
+} from '../../src/store/command/index.ts';
+import { makeState, type ScriptRunner, WrittenKeys } from '../../src/store/state/index.ts';
 import { LoggedState } from '../loggedState.ts';
 import { MemoryStorage } from '../memoryStorage.ts';
 

@@ -1,6 +1,6 @@
-import { defaultSettings, type Settings } from '../../src/autopilot/index.ts';
-import type { PeerLoad } from '../../src/autopilot/peerLoads.ts';
-import type { CellSnapshot, Memory, PeerSnapshot, Snapshot } from '../../src/autopilot/snapshot.ts';
+import { defaultSettings, type Settings } from '../../src/management/autopilot/index.ts';
+import type { PeerLoad } from '../../src/management/autopilot/peerLoads.ts';
+import type { CellSnapshot, Memory, PeerSnapshot, Snapshot } from '../../src/management/autopilot/snapshot.ts';
 
 const calm: Memory = {
   highTicks: 3,

@@ -1,7 +1,7 @@
-import { bytesOfText } from '../../src/base/index.ts';
-import type { Command, SimpleCommand } from '../../src/command/index.ts';
-import type { Reply } from '../../src/router/index.ts';
+import { bytesOfText } from '../../src/foundation/base/index.ts';
 import { SimulatedSystem } from '../../src/simulator/simulatedSystem.ts';
+import type { Command, SimpleCommand } from '../../src/store/command/index.ts';
+import type { Reply } from '../../src/store/router/index.ts';
 
 /** How long a caller waits for an answer. */
 export const timeoutMs = 20_000;

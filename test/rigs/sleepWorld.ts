@@ -1,10 +1,10 @@
-import { Random } from '../../src/base/index.ts';
-import { AppController } from '../../src/hosting/appController.ts';
-import { type Host, newApp, noPlacements, withRelease } from '../../src/hosting/index.ts';
-import { orderFor, type PlacedApp, type RunnerOrder } from '../../src/hosting/order.ts';
-import { TrafficHistory } from '../../src/hosting/scaling/trafficHistory.ts';
-import { sleepersIn } from '../../src/hosting/sleep/sleepers.ts';
-import { AppClients } from '../../src/runner/links/appClients.ts';
+import { AppController } from '../../src/apps/hosting/appController.ts';
+import { type Host, newApp, noPlacements, withRelease } from '../../src/apps/hosting/index.ts';
+import { orderFor, type PlacedApp, type RunnerOrder } from '../../src/apps/hosting/order.ts';
+import { TrafficHistory } from '../../src/apps/hosting/scaling/trafficHistory.ts';
+import { sleepersIn } from '../../src/apps/hosting/sleep/sleepers.ts';
+import { AppClients } from '../../src/apps/runner/links/appClients.ts';
+import { Random } from '../../src/foundation/base/index.ts';
 import { SimulatedRunner } from '../../src/simulator/apps/simulatedRunner.ts';
 import { Stage } from '../../src/simulator/apps/stage.ts';
 import { web } from './appCluster.ts';

@@ -1,4 +1,4 @@
-import type { Snapshot } from '../../src/backup/index.ts';
+import type { Snapshot } from '../../src/management/backup/index.ts';
 
 export const database = { kind: 'database', name: 'shop.db', data: 'd1' } as const;
 

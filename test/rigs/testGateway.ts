@@ -9,9 +9,10 @@ import {
   type Range,
   reservedFrom,
   textOfBytes,
-} from '../../src/base/index.ts';
-import { batch, command, isRead, operationGroup, operationResult } from '../../src/command/index.ts';
-import { component, System } from '../../src/component/index.ts';
+} from '../../src/foundation/base/index.ts';
+import { component, System } from '../../src/foundation/component/index.ts';
+import { featureLevel, levelHint, Membership } from '../../src/foundation/membership/index.ts';
+import { Listener, type World } from '../../src/foundation/world/index.ts';
 import {
   type AdmissionPolicy,
   Figures,
@@ -21,11 +22,10 @@ import {
   pubsubProtocol,
   type StoreUsers,
   type UserDirectory,
-} from '../../src/gateway/index.ts';
-import { featureLevel, levelHint, Membership } from '../../src/membership/index.ts';
-import { type Call, type Reply, StorePort } from '../../src/router/index.ts';
-import { type CellState, makeState } from '../../src/state/index.ts';
-import { Listener, type World } from '../../src/world/index.ts';
+} from '../../src/redis/gateway/index.ts';
+import { batch, command, isRead, operationGroup, operationResult } from '../../src/store/command/index.ts';
+import { type Call, type Reply, StorePort } from '../../src/store/router/index.ts';
+import { type CellState, makeState } from '../../src/store/state/index.ts';
 import { MemoryStorage } from '../memoryStorage.ts';
 
 const startMs = 1_700_000_000_000;

@@ -1,5 +1,5 @@
 import { expect, vi } from 'vitest';
-import type { DataReport } from '../../src/httpApi/index.ts';
+import type { DataReport } from '../../src/management/httpApi/index.ts';
 import type { Machine } from './machine.ts';
 
 /** Repeats a check until it passes, and returns its result. Fails with its last error. */

@@ -1,6 +1,6 @@
 import { appendFileSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellWord } from '../../src/base/index.ts';
+import { shellWord } from '../../src/foundation/base/index.ts';
 import { writeFiles } from '../containers/projects.ts';
 import { eventually } from './dataChecks.ts';
 import { configure } from './namespaceShell.ts';

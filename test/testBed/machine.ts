@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
-import type { DataReport, StatusReport } from '../../src/httpApi/index.ts';
+import type { DataReport, StatusReport } from '../../src/management/httpApi/index.ts';
 import { until } from '../e2e/processes.ts';
 import { readme } from './checkout.ts';
 import { killProcessesIn } from './namespaceProcesses.ts';

@@ -31,11 +31,11 @@ export async function packNext(parent: string, next: NextVersion): Promise<strin
   edit('program/start.js', () => `${next.beforeStart ?? ''};\nexport * from '../cli/commands/start.js';`);
   edit('program/cli/commandLine.js', () => "export * from '../../cli/commandLine.js';");
   edit('cli/main.js', (code) => code.replace('\n', `\n${next.beforeCommand ?? ''};\n`));
-  edit('runner/main.js', (code) => `${next.inRunner ?? ''};\n${code}`);
-  edit('httpApi/version.js', (code) => code.replace(manifest.version, next.version));
+  edit('apps/runner/main.js', (code) => `${next.inRunner ?? ''};\n${code}`);
+  edit('management/httpApi/version.js', (code) => code.replace(manifest.version, next.version));
   if (next.raisesLevel) {
-    edit('membership/peerVersions.js', (code) => code.replace('featureLevel = ', '$&1 + '));
-    edit('world/real/dataFolder/folder.js', (code) => code.replace('folderFormat = ', '$&1 + '));
+    edit('foundation/membership/peerVersions.js', (code) => code.replace('featureLevel = ', '$&1 + '));
+    edit('foundation/world/real/dataFolder/folder.js', (code) => code.replace('folderFormat = ', '$&1 + '));
   }
 
   const path = join(parent, `selfman-${next.version}.tgz`);

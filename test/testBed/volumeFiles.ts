@@ -2,8 +2,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { deviceBytes } from '../../src/runner/blocks/index.ts';
-import { MountPlaces } from '../../src/runner/volumes/mounts/mountPlaces.ts';
+import { deviceBytes } from '../../src/apps/runner/blocks/index.ts';
+import { MountPlaces } from '../../src/apps/runner/volumes/mounts/mountPlaces.ts';
 
 /** `folder`: that of a peer. `name`: `APP.SERVICE`. */
 function copyNameOf(folder: string, name: string): string {

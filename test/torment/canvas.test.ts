@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { connect, json, must, tupleKey } from '../../src/client/node/index.ts';
+import { connect, json, must, tupleKey } from '../../src/sdk/client/node/index.ts';
 import { HostedApps } from '../e2e/hostedApps.ts';
 import { portOf, run } from '../e2e/processes.ts';
 

@@ -1,8 +1,8 @@
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { attempt } from '../../src/base/index.ts';
-import type { DiskReport } from '../../src/httpApi/index.ts';
+import { attempt } from '../../src/foundation/base/index.ts';
+import type { DiskReport } from '../../src/management/httpApi/index.ts';
 import { writeFiles } from '../containers/projects.ts';
 import { pause } from '../e2e/processes.ts';
 import { bedForTest, testMsMax } from '../testBed/bedForTest.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { sha1Hex } from '../../src/lua/index.ts';
+import { sha1Hex } from '../../src/redis/lua/index.ts';
 import { recordedChecksums } from '../lua/checksums.ts';
 import { evaluate } from '../lua/evaluate.ts';
 import { batchOf, batchPrograms } from '../lua/programs.ts';

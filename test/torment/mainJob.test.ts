@@ -2,7 +2,7 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
-import { featureLevel } from '../../src/membership/index.ts';
+import { featureLevel } from '../../src/foundation/membership/index.ts';
 import { run, until } from '../e2e/processes.ts';
 import { bedForTest, testMsMax } from '../testBed/bedForTest.ts';
 import { readme, root } from '../testBed/checkout.ts';

@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { Random } from '../../src/base/index.ts';
+import { Random } from '../../src/foundation/base/index.ts';
 import { connectionOrderViolations } from '../../src/simulator/checks/connectionOrder.ts';
 import { Processes, portOf, until } from '../e2e/processes.ts';
 

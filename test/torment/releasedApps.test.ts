@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
 import { query } from '../../bench/hosting/data/dataSystem.mjs';
 import { notesApp } from '../../bench/hosting/data/notesApp.mjs';
-import { type AppReport, type DataReport, version } from '../../src/httpApi/index.ts';
+import { type AppReport, type DataReport, version } from '../../src/management/httpApi/index.ts';
 import { streamPaths } from '../../src/video/stream/index.ts';
 import { ask } from '../e2e/hostedApps.ts';
 import type { PeerProcess } from '../e2e/peerProcess.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
-import { version } from '../../src/httpApi/index.ts';
-import { featureLevel } from '../../src/membership/index.ts';
+import { featureLevel } from '../../src/foundation/membership/index.ts';
+import { version } from '../../src/management/httpApi/index.ts';
 import { setUpBackups } from '../containers/containerBed.ts';
 import { deployFiles, reportOf, runIn } from '../containers/projects.ts';
 import { Registry } from '../containers/registry.ts';

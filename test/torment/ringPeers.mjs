@@ -1,10 +1,10 @@
 // So many peers of a ring in one process, each with a folder and a listening socket of its own. Told `places` it says where each stands.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { keyOfBytes } from '../../dist/base/index.js';
-import { component, System } from '../../dist/component/index.js';
-import { Ring, RingPeer, ringProtocol } from '../../dist/overlay/ring/index.js';
-import { openPlatform } from '../../dist/world/real/index.js';
+import { keyOfBytes } from '../../dist/foundation/base/index.js';
+import { component, System } from '../../dist/foundation/component/index.js';
+import { Ring, RingPeer, ringProtocol } from '../../dist/foundation/overlay/ring/index.js';
+import { openPlatform } from '../../dist/foundation/world/real/index.js';
 
 const [folder, prefix, count, contact] = process.argv.slice(2);
 const joinPauseMs = 20;

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { attempt } from '../../src/base/index.ts';
-import { connect } from '../../src/client/node/index.ts';
+import { attempt } from '../../src/foundation/base/index.ts';
+import { connect } from '../../src/sdk/client/node/index.ts';
 import { ask, HostedApps } from '../e2e/hostedApps.ts';
 
 const wait = { timeout: 120_000, interval: 250 };

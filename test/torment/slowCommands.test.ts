@@ -1,7 +1,7 @@
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { DataSystem, databaseApp } from '../../bench/hosting/data/dataSystem.mjs';
-import type { AppReport } from '../../src/httpApi/index.ts';
+import type { AppReport } from '../../src/management/httpApi/index.ts';
 import { pause } from '../e2e/processes.ts';
 
 const elements = 1_000_000;

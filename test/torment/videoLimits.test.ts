@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { videoRequestsMax } from '../../src/runner/ingress/limits.ts';
+import { videoRequestsMax } from '../../src/apps/runner/ingress/limits.ts';
 import { joinsPerSecond, socketsMax, stunPerSecond } from '../../src/video/server/limits.ts';
 import { streamPaths } from '../../src/video/stream/index.ts';
 import { pause, run, until } from '../e2e/processes.ts';

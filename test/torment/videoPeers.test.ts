@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { builtCommit } from '../../bench/builtCommit.mjs';
-import type { StreamReport } from '../../src/httpApi/index.ts';
+import type { StreamReport } from '../../src/management/httpApi/index.ts';
 import { hexOf, streamPaths } from '../../src/video/stream/index.ts';
 import { PeerProcess } from '../e2e/peerProcess.ts';
 import { freePort, Processes, run, until } from '../e2e/processes.ts';

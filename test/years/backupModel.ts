@@ -23,8 +23,8 @@ import {
   systemPart,
   type TrialAccounts,
   uploadPauseMs,
-} from '../../src/backup/index.ts';
-import { hasFinishedRound } from '../../src/httpApi/index.ts';
+} from '../../src/management/backup/index.ts';
+import { hasFinishedRound } from '../../src/management/httpApi/index.ts';
 import { dayMs, type SteppingClock } from './steppingClock.ts';
 
 export const peers = ['a', 'b', 'c'] as const;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { type BackupPart, Sequencer, snapshotAt } from '../../src/backup/index.ts';
-import { chooseBackups } from '../../src/runner/postgres/restore/backupChoice.ts';
-import { pairsFor } from '../../src/runner/postgres/restore/backupSearch.ts';
-import { rangeOf } from '../../src/runner/postgres/restore/backupSources.ts';
+import { chooseBackups } from '../../src/apps/runner/postgres/restore/backupChoice.ts';
+import { pairsFor } from '../../src/apps/runner/postgres/restore/backupSearch.ts';
+import { rangeOf } from '../../src/apps/runner/postgres/restore/backupSources.ts';
+import { type BackupPart, Sequencer, snapshotAt } from '../../src/management/backup/index.ts';
 import { BackupModel, peers, type Stored, settings } from './backupModel.ts';
 import { dayMs, hourMs, minuteMs, SteppingClock } from './steppingClock.ts';
 

@@ -3,12 +3,12 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { releasesKept } from '../../src/hosting/index.ts';
+import { releasesKept } from '../../src/apps/hosting/index.ts';
+import { ReplacedExpiry } from '../../src/apps/runner/folders/replacedExpiry.ts';
+import { KeptLogs, logName } from '../../src/apps/runner/machine/keptLogs.ts';
+import { keptLogsMax } from '../../src/apps/runner/machine/limits.ts';
+import { PackageCaches } from '../../src/apps/runner/machine/packageCaches.ts';
 import { ReleaseArchives } from '../../src/peer/process/hosting/releaseArchives.ts';
-import { ReplacedExpiry } from '../../src/runner/folders/replacedExpiry.ts';
-import { KeptLogs, logName } from '../../src/runner/machine/keptLogs.ts';
-import { keptLogsMax } from '../../src/runner/machine/limits.ts';
-import { PackageCaches } from '../../src/runner/machine/packageCaches.ts';
 import { dayMs, SteppingClock } from './steppingClock.ts';
 
 const lengthMs = 730 * dayMs;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { minuteText, Random } from '../../src/base/index.ts';
-import { Durations } from '../../src/hosting/durations.ts';
-import { newApp, noPlacements, withRelease } from '../../src/hosting/index.ts';
-import { placeRuns } from '../../src/hosting/jobs/runs.ts';
-import { releasesKept, runsKept } from '../../src/hosting/limits.ts';
+import { Durations } from '../../src/apps/hosting/durations.ts';
+import { newApp, noPlacements, withRelease } from '../../src/apps/hosting/index.ts';
+import { placeRuns } from '../../src/apps/hosting/jobs/runs.ts';
+import { releasesKept, runsKept } from '../../src/apps/hosting/limits.ts';
+import { minuteText, Random } from '../../src/foundation/base/index.ts';
 import { isOrderDue, withFailure } from '../../src/peer/process/hosting/certificates/renewal.ts';
 import { web } from '../rigs/appCluster.ts';
 import { dayMs, hourMs, minuteMs, SteppingClock } from './steppingClock.ts';

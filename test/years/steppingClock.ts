@@ -1,4 +1,4 @@
-import { Random } from '../../src/base/index.ts';
+import { Random } from '../../src/foundation/base/index.ts';
 
 export const minuteMs = 60_000;
 export const hourMs = 60 * minuteMs;

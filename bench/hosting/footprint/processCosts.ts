@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { attempt } from '../../../src/base/index.ts';
+import { attempt } from '../../../src/foundation/base/index.ts';
 import { processesIn } from '../../../test/testBed/namespaceProcesses.ts';
 import type { TestBed } from '../../../test/testBed/testBed.ts';
 import { pause } from '../deployedApps.mjs';

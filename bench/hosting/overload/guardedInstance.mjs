@@ -1,4 +1,4 @@
-import { FairShares } from '../../../dist/hosting/index.js';
+import { FairShares } from '../../../dist/apps/hosting/index.js';
 
 /** The fair shares before a simulated instance that answers in order. All requests come from one address. */
 export class GuardedInstance {

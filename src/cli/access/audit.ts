@@ -1,4 +1,4 @@
-import { type AuditReport, auditShownMax } from '../../httpApi/index.ts';
+import { type AuditReport, auditShownMax } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { RotationReport } from '../../httpApi/index.ts';
-import { type Authorities, createAuthority, readKeys, textOfAuthorities } from '../../security/index.ts';
+import { type Authorities, createAuthority, readKeys, textOfAuthorities } from '../../foundation/security/index.ts';
+import type { RotationReport } from '../../management/httpApi/index.ts';
 import { readAuthorityFile } from '../authorityFile.ts';
 import { Exit } from '../exit.ts';
 import { dataWords, fetchJson, fetchText, type PeerFlags, presentPeers } from '../httpClient.ts';

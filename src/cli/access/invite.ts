@@ -1,4 +1,4 @@
-import { refusalIn } from '../../httpApi/client/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
 

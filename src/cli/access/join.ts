@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
-import { formatAddress, splitAddress } from '../../base/index.ts';
-import { readNote } from '../../peer/folder/index.ts';
+import { formatAddress, splitAddress } from '../../foundation/base/index.ts';
 import {
   authorityHashOf,
   type Invitation,
@@ -11,7 +10,8 @@ import {
   readKeys,
   redeemInvitation,
   writeKeys,
-} from '../../security/index.ts';
+} from '../../foundation/security/index.ts';
+import { readNote } from '../../peer/folder/index.ts';
 import type { StartFlags } from '../commands/start.ts';
 import { Exit } from '../exit.ts';
 import { runCommitted } from '../maintenance/committedProgram.ts';

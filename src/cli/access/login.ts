@@ -1,4 +1,4 @@
-import { findAuthority, parseLogin } from '../../security/index.ts';
+import { findAuthority, parseLogin } from '../../foundation/security/index.ts';
 import { chosenContextName, isSystemNamed } from '../contexts/chosenContext.ts';
 import { currentContext, defaultContext, type StoredLogin, storeLogin } from '../contexts/storedLogin.ts';
 import { Exit } from '../exit.ts';

@@ -1,6 +1,6 @@
-import { formatAddress, splitAddress } from '../../base/index.ts';
-import type { NewToken, StatusReport, TokenReport } from '../../httpApi/index.ts';
-import { textOfLogin } from '../../security/index.ts';
+import { formatAddress, splitAddress } from '../../foundation/base/index.ts';
+import { textOfLogin } from '../../foundation/security/index.ts';
+import type { NewToken, StatusReport, TokenReport } from '../../management/httpApi/index.ts';
 import { tokenVariable } from '../contexts/contextOption.ts';
 import { durationMsOf } from '../duration.ts';
 import { Exit } from '../exit.ts';

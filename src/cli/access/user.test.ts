@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { StatusReport } from '../../httpApi/index.ts';
+import type { StatusReport } from '../../management/httpApi/index.ts';
 import { announcedAddress } from './user.ts';
 
 test('clients get the advertised address of a peer behind NAT', () => {

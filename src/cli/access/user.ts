@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { type Role, roles, rulesOfRole } from '../../gateway/index.ts';
-import { passwordBytes, type StatusReport, setUserCommand, userInLine } from '../../httpApi/index.ts';
-import { type RedisReply, stringIn } from '../../resp/index.ts';
-import { textOfLogin } from '../../security/index.ts';
+import { textOfLogin } from '../../foundation/security/index.ts';
+import { passwordBytes, type StatusReport, setUserCommand, userInLine } from '../../management/httpApi/index.ts';
+import { type Role, roles, rulesOfRole } from '../../redis/gateway/index.ts';
+import { type RedisReply, stringIn } from '../../redis/resp/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson } from '../format.ts';
 import { dataWords, fetchJson, type PeerFlags } from '../httpClient.ts';

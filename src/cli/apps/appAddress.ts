@@ -1,6 +1,6 @@
-import { isLoopback, splitAddress, wildcardOf } from '../../base/index.ts';
-import { textOfAddress } from '../../hosting/index.ts';
-import type { AppReport, CertificateReport } from '../../httpApi/index.ts';
+import { textOfAddress } from '../../apps/hosting/index.ts';
+import { isLoopback, splitAddress, wildcardOf } from '../../foundation/base/index.ts';
+import type { AppReport, CertificateReport } from '../../management/httpApi/index.ts';
 import { fetchJson, type PeerFlags, presentPeers } from '../httpClient.ts';
 
 const usualPorts = [80, 443];

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { isDegraded, preallocatedBytesMin } from '../../health/index.ts';
-import type { DataReport } from '../../httpApi/index.ts';
+import type { DataReport } from '../../management/httpApi/index.ts';
+import { isDegraded, preallocatedBytesMin } from '../../peer/health/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, size, table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { unpack } from '../../runner/index.ts';
+import { unpack } from '../../apps/runner/index.ts';
 import { appIn } from './appFolder.ts';
 import { packed } from './packedFiles.ts';
 

@@ -12,7 +12,7 @@ import {
   parseProcfile,
   planFrom,
   withBuild,
-} from '../../hosting/document/index.ts';
+} from '../../apps/hosting/document/index.ts';
 import { Exit } from '../exit.ts';
 import { textOf } from '../transfer/utf8.ts';
 import { filesIn, uncommittedIn } from './deployedFiles.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Fault, nowMs, observed, requests } from '../../../test/rigs/observedSystem.ts';
-import { assess } from '../../health/index.ts';
+import { assess } from '../../peer/health/index.ts';
 import { appsText } from './appList.ts';
 
 const stuck = { name: 'tick', succeededAtMs: nowMs, stuck: { sinceMs: nowMs, skipped: 2 } };

@@ -1,4 +1,3 @@
-import { emptySources } from '../../health/index.ts';
 import {
   type AppReport,
   type Condition,
@@ -6,7 +5,8 @@ import {
   type StatusReport,
   severityLabels,
   textOfCondition,
-} from '../../httpApi/index.ts';
+} from '../../management/httpApi/index.ts';
+import { emptySources } from '../../peer/health/index.ts';
 import { Exit } from '../exit.ts';
 import { table, timeText } from '../format.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';

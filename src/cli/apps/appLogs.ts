@@ -1,5 +1,5 @@
-import { LogFollower, type LogWindow, refusalIn } from '../../httpApi/client/index.ts';
-import type { PeerReport } from '../../httpApi/index.ts';
+import { LogFollower, type LogWindow, refusalIn } from '../../management/httpApi/client/index.ts';
+import type { PeerReport } from '../../management/httpApi/index.ts';
 import { parseDuration } from '../duration.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';

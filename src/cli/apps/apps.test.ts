@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { AppReport } from '../../httpApi/index.ts';
+import type { AppReport } from '../../management/httpApi/index.ts';
 import { addressesWith } from './appAddress.ts';
 import { sinceMsOf } from './appLogs.ts';
 import { isolationWarning, liveText } from './rollout.ts';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { LogFilter } from '../../httpApi/client/index.ts';
-import type { AppReport, Changed, DataReport } from '../../httpApi/index.ts';
+import type { LogFilter } from '../../management/httpApi/client/index.ts';
+import type { AppReport, Changed, DataReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { logLinesDefault, logPollMs } from '../limits.ts';

@@ -1,5 +1,5 @@
-import { minuteText } from '../../base/index.ts';
-import type { CertificateReport } from '../../httpApi/index.ts';
+import { minuteText } from '../../foundation/base/index.ts';
+import type { CertificateReport } from '../../management/httpApi/index.ts';
 import { table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
 import { textIn } from './appFolder.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type AppReport, atParameter } from '../../httpApi/index.ts';
+import { type AppReport, atParameter } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { deployPollMs, leadMsMax } from '../limits.ts';

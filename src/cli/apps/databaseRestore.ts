@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { attempt, shellWord } from '../../base/index.ts';
-import { partsOfDataName } from '../../hosting/index.ts';
-import type { AppReport, DataReport, RepositoryReport } from '../../httpApi/index.ts';
+import { partsOfDataName } from '../../apps/hosting/index.ts';
+import { attempt, shellWord } from '../../foundation/base/index.ts';
+import type { AppReport, DataReport, RepositoryReport } from '../../management/httpApi/index.ts';
 import { openRepository } from '../backups/openRepository.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
@@ -124,7 +124,7 @@ async function writeDirectory(
   const source = { name, owners: ids.slice(0, 1), ancestors: ids.slice(1), snapshot: flags.snapshot };
   const backups = await new PatientReader(flags).read<RepositoryReport | null>('/backups');
   const { savedMs } = backups?.parts.find((part) => part.kind === 'database' && part.name === name) ?? {};
-  const { writeLocalCopy } = await import('../../runner/index.ts');
+  const { writeLocalCopy } = await import('../../apps/runner/index.ts');
 
   try {
     mkdirSync(dirname(directory), { recursive: true });

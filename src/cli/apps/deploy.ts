@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { levelFor } from '../../base/index.ts';
-import { dataKindOf, hasRequestLimits, needsContainerLevel, needsNetworkLevel } from '../../hosting/index.ts';
-import { previewSecondsMax, type StatusReport } from '../../httpApi/index.ts';
+import { dataKindOf, hasRequestLimits, needsContainerLevel, needsNetworkLevel } from '../../apps/hosting/index.ts';
+import { levelFor } from '../../foundation/base/index.ts';
+import { previewSecondsMax, type StatusReport } from '../../management/httpApi/index.ts';
 import { durationMsOf } from '../duration.ts';
 import { Exit } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';

@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
-import { refusalIn } from '../../httpApi/client/index.ts';
-import type { DeployLine } from '../../httpApi/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
+import type { DeployLine } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, type PeerFlags, unreachable } from '../httpClient.ts';
 import { heartbeatMsMax } from '../limits.ts';

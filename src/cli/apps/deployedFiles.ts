@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import type { Commit } from '../../httpApi/index.ts';
+import type { Commit } from '../../management/httpApi/index.ts';
 import { gitBytesMax } from '../limits.ts';
 
 /** `.selfman` is the default folder of a peer. */

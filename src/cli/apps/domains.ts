@@ -1,4 +1,4 @@
-import type { DomainReport } from '../../httpApi/index.ts';
+import type { DomainReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';

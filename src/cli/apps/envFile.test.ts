@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { success } from '../../base/index.ts';
+import { success } from '../../foundation/base/index.ts';
 import { parseEnvFile } from './envFile.ts';
 
 test.each([

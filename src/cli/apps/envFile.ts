@@ -1,5 +1,5 @@
 import { parse } from 'dotenv';
-import { failure, type Result, success } from '../../base/index.ts';
+import { failure, type Result, success } from '../../foundation/base/index.ts';
 
 /**
  * Returns the values of a `.env` file as the dotenv package reads them. Fails with the first line that dotenv would

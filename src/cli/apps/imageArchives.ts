@@ -1,7 +1,7 @@
 import { createReadStream, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt } from '../../base/index.ts';
-import { type AppPlan, archivePartBytes } from '../../hosting/index.ts';
+import { type AppPlan, archivePartBytes } from '../../apps/hosting/index.ts';
+import { attempt } from '../../foundation/base/index.ts';
 import { Exit } from '../exit.ts';
 import { size } from '../format.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';

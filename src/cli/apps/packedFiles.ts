@@ -1,7 +1,7 @@
 import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { create } from 'tar';
-import { releaseBytesMax } from '../../hosting/index.ts';
+import { releaseBytesMax } from '../../apps/hosting/index.ts';
 import { Exit } from '../exit.ts';
 import { counted, size } from '../format.ts';
 import { largestShownMax } from '../limits.ts';

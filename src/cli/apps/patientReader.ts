@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { refusalIn } from '../../httpApi/client/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, lastAnswering, type PeerFlags } from '../httpClient.ts';
 import { deployPollMs, responseMsMax, silenceMsMax, slowResponseMsMax } from '../limits.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { predecessorOf } from '../../hosting/index.ts';
-import type { AppReport } from '../../httpApi/index.ts';
+import { predecessorOf } from '../../apps/hosting/index.ts';
+import type { AppReport } from '../../management/httpApi/index.ts';
 import { Exit, interruptedCode } from '../exit.ts';
 import { timeText } from '../format.ts';
 import type { PeerFlags } from '../httpClient.ts';

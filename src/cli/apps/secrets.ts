@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { unusedText } from '../../hosting/index.ts';
-import type { AppReport, OverriddenSecret } from '../../httpApi/index.ts';
+import { unusedText } from '../../apps/hosting/index.ts';
+import type { AppReport, OverriddenSecret } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { textOf } from '../transfer/utf8.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { AppReport } from '../../httpApi/index.ts';
+import type { AppReport } from '../../management/httpApi/index.ts';
 import { deployPollMs, returnMsMax, returnRestartsMax } from '../limits.ts';
 
 /** Waits until the live release serves again after a failed one, or clearly does not. Returns the words for that. */

@@ -5,10 +5,10 @@ import {
   roundTimes,
   type Snapshot,
   wasRepeated,
-} from '../../backup/index.ts';
-import { Repository } from '../../backup/repository/index.ts';
-import { refusalIn } from '../../httpApi/client/index.ts';
-import type { BackupPartReport, RepositoryReport, StatusReport } from '../../httpApi/index.ts';
+} from '../../management/backup/index.ts';
+import { Repository } from '../../management/backup/repository/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
+import type { BackupPartReport, RepositoryReport, StatusReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, size, table } from '../format.ts';
 import { candidates, fetchFirst, fetchJson, type PeerFlags, unreachable } from '../httpClient.ts';

@@ -1,5 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type BackupPartReport, hasFinishedRound, partText, type RepositoryReport } from '../../httpApi/index.ts';
+import {
+  type BackupPartReport,
+  hasFinishedRound,
+  partText,
+  type RepositoryReport,
+} from '../../management/httpApi/index.ts';
 import { PatientReader } from '../apps/patientReader.ts';
 import { Exit } from '../exit.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';

@@ -1,5 +1,5 @@
-import type { RepositoryAccess } from '../../backup/index.ts';
-import { Repository } from '../../backup/repository/index.ts';
+import type { RepositoryAccess } from '../../management/backup/index.ts';
+import { Repository } from '../../management/backup/repository/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';
 

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { readRecords, readStoreFiles, type SavedSystem } from '../../backup/files/index.ts';
-import { type SystemRecord, storePart, systemPart } from '../../backup/index.ts';
-import { partsOfDataName } from '../../hosting/index.ts';
-import { type AppReport, type LoginReport, partText, type RecoveryPhase } from '../../httpApi/index.ts';
-import { systemRecords } from '../../records/index.ts';
+import { partsOfDataName } from '../../apps/hosting/index.ts';
+import { type SystemRecord, storePart, systemPart } from '../../management/backup/index.ts';
+import { type AppReport, type LoginReport, partText, type RecoveryPhase } from '../../management/httpApi/index.ts';
+import { readRecords, readStoreFiles, type SavedSystem } from '../../peer/backupFiles/index.ts';
+import { systemRecords } from '../../store/records/index.ts';
 import { untilRotated } from '../access/authority.ts';
 import { sinceMsOf } from '../apps/appLogs.ts';
 import { changeApp } from '../apps/apps.ts';

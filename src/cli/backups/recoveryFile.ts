@@ -1,8 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
-import { addressForms, locationOf, type RepositoryAccess } from '../../backup/index.ts';
-import { attempt } from '../../base/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
+import { attempt } from '../../foundation/base/index.ts';
+import { addressForms, locationOf, type RepositoryAccess } from '../../management/backup/index.ts';
+import type { StatusReport } from '../../management/httpApi/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
 import { printJson } from '../format.ts';

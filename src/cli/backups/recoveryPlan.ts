@@ -1,13 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
-  checkStoreFiles,
-  checkSystemFiles,
-  fetchStore,
-  type SavedSystem,
-  StoreRefusal,
-} from '../../backup/files/index.ts';
-import {
   type BackupPart,
   endOfStore,
   inheritedSnapshot,
@@ -17,9 +10,16 @@ import {
   snapshotAt,
   storePart,
   systemPart,
-} from '../../backup/index.ts';
-import { Repository } from '../../backup/repository/index.ts';
-import { partText } from '../../httpApi/index.ts';
+} from '../../management/backup/index.ts';
+import { Repository } from '../../management/backup/repository/index.ts';
+import { partText } from '../../management/httpApi/index.ts';
+import {
+  checkStoreFiles,
+  checkSystemFiles,
+  fetchStore,
+  type SavedSystem,
+  StoreRefusal,
+} from '../../peer/backupFiles/index.ts';
 import { Exit } from '../exit.ts';
 import { size } from '../format.ts';
 import { timeText } from './backupList.ts';

@@ -1,6 +1,6 @@
-import { documentOf } from '../../autopilot/document/index.ts';
-import type { SystemRecord } from '../../backup/index.ts';
-import { systemRecords } from '../../records/index.ts';
+import { documentOf } from '../../management/autopilot/document/index.ts';
+import type { SystemRecord } from '../../management/backup/index.ts';
+import { systemRecords } from '../../store/records/index.ts';
 
 const { codec } = systemRecords.policy;
 

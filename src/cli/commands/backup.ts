@@ -1,5 +1,5 @@
-import { writeBackup } from '../../backup/writer/index.ts';
-import type { DataReport, StreamReport } from '../../httpApi/index.ts';
+import { writeBackup } from '../../management/backup/writer/index.ts';
+import type { DataReport, StreamReport } from '../../management/httpApi/index.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { save } from '../transfer/output.ts';
 

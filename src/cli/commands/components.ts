@@ -1,5 +1,5 @@
-import type { InventoryEntry } from '../../component/index.ts';
-import type { AppNodesReport, NodeReport, NodesReport } from '../../httpApi/index.ts';
+import type { InventoryEntry } from '../../foundation/component/index.ts';
+import type { AppNodesReport, NodeReport, NodesReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printableJson, printJson, table } from '../format.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';

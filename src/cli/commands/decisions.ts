@@ -1,4 +1,4 @@
-import type { DecisionReport } from '../../httpApi/index.ts';
+import type { DecisionReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchJson, type PeerFlags, unreachable } from '../httpClient.ts';
 import { fetchPeer } from '../peerLogin.ts';

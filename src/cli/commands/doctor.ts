@@ -1,6 +1,6 @@
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { nameOfPeer } from '../../membership/index.ts';
+import { nameOfPeer } from '../../foundation/membership/index.ts';
 import { seatFolder, seatsIn } from '../../peer/folder/index.ts';
 import type { examineFolder, FolderReport } from '../../peer/process/index.ts';
 import { Exit } from '../exit.ts';

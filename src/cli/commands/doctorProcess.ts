@@ -1,4 +1,4 @@
-import { failure } from '../../base/index.ts';
+import { failure } from '../../foundation/base/index.ts';
 import { examineFolder } from '../../peer/process/index.ts';
 
 // Forked by `doctor`: checks the folder in its argument, sends the report to its parent and exits.

@@ -1,7 +1,7 @@
-import { amountIn } from '../../backup/index.ts';
-import { jsonLineOf, type Row, rowsIn } from '../../backup/lines/index.ts';
-import { drain, openSource } from '../../backup/writer/index.ts';
-import { encodeCommands } from '../../resp/index.ts';
+import { amountIn } from '../../management/backup/index.ts';
+import { jsonLineOf, type Row, rowsIn } from '../../management/backup/lines/index.ts';
+import { drain, openSource } from '../../management/backup/writer/index.ts';
+import { encodeCommands } from '../../redis/resp/index.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { save } from '../transfer/output.ts';
 import { commandsOfRow } from '../transfer/redisWriter.ts';

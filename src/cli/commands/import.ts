@@ -1,5 +1,5 @@
-import type { Row } from '../../backup/lines/index.ts';
-import { shellWord } from '../../base/index.ts';
+import { shellWord } from '../../foundation/base/index.ts';
+import type { Row } from '../../management/backup/lines/index.ts';
 import { Exit } from '../exit.ts';
 import { errorsCountedMax, errorsShownMax } from '../limits.ts';
 import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';

@@ -1,5 +1,5 @@
-import { refusalIn } from '../../httpApi/client/index.ts';
-import type { AppLoopReport, LoopsReport } from '../../httpApi/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
+import type { AppLoopReport, LoopsReport } from '../../management/httpApi/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
 import { printJson, table } from '../format.ts';

@@ -1,4 +1,4 @@
-import { type NetworkReport, pathTextOf, roundTripTextOf } from '../../httpApi/index.ts';
+import { type NetworkReport, pathTextOf, roundTripTextOf } from '../../management/httpApi/index.ts';
 import { printJson, table } from '../format.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 

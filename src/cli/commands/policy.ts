@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { type PolicyReport, policyBytesMax, type SettingReport } from '../../httpApi/index.ts';
+import { type PolicyReport, policyBytesMax, type SettingReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';

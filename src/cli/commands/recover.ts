@@ -1,5 +1,5 @@
-import { refusalIn } from '../../httpApi/client/index.ts';
-import type { CellReport, StatusReport } from '../../httpApi/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
+import type { CellReport, StatusReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { noResponseError } from '../httpClient.ts';
 import { type NamedFlags, namedPeer } from '../namedPeer.ts';

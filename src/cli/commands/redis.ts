@@ -1,6 +1,6 @@
-import { splitAddress } from '../../base/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
-import { encodeCommands, type RedisReply, ReplyReader } from '../../resp/index.ts';
+import { splitAddress } from '../../foundation/base/index.ts';
+import type { StatusReport } from '../../management/httpApi/index.ts';
+import { encodeCommands, type RedisReply, ReplyReader } from '../../redis/resp/index.ts';
 import { chosenLogin } from '../contexts/chosenContext.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, presentPeers } from '../httpClient.ts';

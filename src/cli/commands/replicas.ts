@@ -1,5 +1,5 @@
-import { degreesAllowed } from '../../cell/index.ts';
-import type { DegreeReport } from '../../httpApi/index.ts';
+import type { DegreeReport } from '../../management/httpApi/index.ts';
+import { degreesAllowed } from '../../store/cell/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, table } from '../format.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';

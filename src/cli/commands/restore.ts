@@ -1,8 +1,14 @@
-import { type Contents, checkedRecords, checkMagic, recordsOf, verifyBackupFile } from '../../backup/files/index.ts';
-import type { SystemRecord } from '../../backup/index.ts';
-import type { Row } from '../../backup/lines/index.ts';
-import { rowsIn } from '../../backup/lines/index.ts';
-import type { AppReport, StatusReport } from '../../httpApi/index.ts';
+import type { SystemRecord } from '../../management/backup/index.ts';
+import type { Row } from '../../management/backup/lines/index.ts';
+import { rowsIn } from '../../management/backup/lines/index.ts';
+import type { AppReport, StatusReport } from '../../management/httpApi/index.ts';
+import {
+  type Contents,
+  checkedRecords,
+  checkMagic,
+  recordsOf,
+  verifyBackupFile,
+} from '../../peer/backupFiles/index.ts';
 import type { PartFlags } from '../backups/partOptions.ts';
 import { isForPart, restorePart } from '../backups/partRestore.ts';
 import { Exit } from '../exit.ts';

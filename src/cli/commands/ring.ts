@@ -1,4 +1,4 @@
-import type { CellReport, PeerReport, StatusReport } from '../../httpApi/index.ts';
+import type { CellReport, PeerReport, StatusReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';

@@ -1,8 +1,8 @@
-import { isLoopback, shellWord } from '../../base/index.ts';
-import { hostOf } from '../../gateway/index.ts';
-import { keepTickShape } from '../../network/index.ts';
+import { isLoopback, shellWord } from '../../foundation/base/index.ts';
+import { keepTickShape } from '../../foundation/network/index.ts';
 import { type RememberedOptions, readNote } from '../../peer/folder/index.ts';
 import { Peer, type PeerOptions, StartError } from '../../peer/process/index.ts';
+import { hostOf } from '../../redis/gateway/index.ts';
 import { readAuthorityFile } from '../authorityFile.ts';
 import { Exit, ignoreBrokenPipe, ignoreHangUps, interruptedCode } from '../exit.ts';
 import type { Restart } from '../maintenance/launch.ts';

@@ -1,4 +1,3 @@
-import { toleranceOfCells, toleranceText } from '../../health/index.ts';
 import {
   allCells,
   type HealthReport,
@@ -6,7 +5,8 @@ import {
   type StatusReport,
   severityLabels,
   textOfCondition,
-} from '../../httpApi/index.ts';
+} from '../../management/httpApi/index.ts';
+import { toleranceOfCells, toleranceText } from '../../peer/health/index.ts';
 import { keyRange, size, table } from '../format.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { majorityAdvice } from '../silence.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { emptySources, rowOf } from '../../health/index.ts';
-import { cellsAtLeaders, type PeerFetch } from '../../httpApi/client/index.ts';
-import type { HealthReport, StatusReport } from '../../httpApi/index.ts';
+import { cellsAtLeaders, type PeerFetch } from '../../management/httpApi/client/index.ts';
+import type { HealthReport, StatusReport } from '../../management/httpApi/index.ts';
+import { emptySources, rowOf } from '../../peer/health/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
 import { responseMsMax, servicesMsMax, statusPollMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';

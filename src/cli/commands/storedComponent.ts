@@ -1,4 +1,4 @@
-import type { CallableReport } from '../../httpApi/index.ts';
+import type { CallableReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson } from '../format.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';

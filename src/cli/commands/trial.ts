@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { attempt, type Result } from '../../base/index.ts';
+import { attempt, type Result } from '../../foundation/base/index.ts';
 import {
   type AnyTrial,
   type AnyTrialReport,

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { refusalIn } from '../../httpApi/client/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, unreachable } from '../httpClient.ts';
 import { watchRestMs } from '../limits.ts';

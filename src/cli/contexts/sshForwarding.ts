@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { formatAddress, type HostAndPort } from '../../base/index.ts';
+import { formatAddress, type HostAndPort } from '../../foundation/base/index.ts';
 import { sshAliveSeconds, sshConnectSecondsMax, sshErrorLengthMax } from '../limits.ts';
 
 /** The way in which `ssh` reaches a machine. */

@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { attempt } from '../../base/index.ts';
-import { publishFileSync } from '../../disk/index.ts';
-import type { PeerLogin } from '../../httpApi/client/index.ts';
+import { attempt } from '../../foundation/base/index.ts';
+import { publishFileSync } from '../../foundation/disk/index.ts';
+import type { PeerLogin } from '../../management/httpApi/client/index.ts';
 import { Exit } from '../exit.ts';
 import type { SshRoute } from './sshForwarding.ts';
 

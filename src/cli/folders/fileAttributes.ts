@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { levelFor } from '../../base/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
+import { levelFor } from '../../foundation/base/index.ts';
+import type { StatusReport } from '../../management/httpApi/index.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 
 /** The files of an application must not get capabilities on this machine. */

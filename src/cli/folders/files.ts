@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import { attempt, levelFor, shellWord } from '../../base/index.ts';
+import { attempt, levelFor, shellWord } from '../../foundation/base/index.ts';
 import { runRemotely } from '../apps/access/remoteCommand.ts';
 import { appNamed } from '../apps/apps.ts';
 import { checkLevel } from '../apps/deploy.ts';

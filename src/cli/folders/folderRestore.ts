@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { chooseFolderBackup } from '../../hosting/index.ts';
-import type { DataReport } from '../../httpApi/index.ts';
+import { chooseFolderBackup } from '../../apps/hosting/index.ts';
+import type { DataReport } from '../../management/httpApi/index.ts';
 import { sinceMsOf } from '../apps/appLogs.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { PatientReader } from '../apps/patientReader.ts';

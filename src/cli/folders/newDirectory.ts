@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { attempt } from '../../base/index.ts';
-import { publish } from '../../disk/index.ts';
+import { attempt } from '../../foundation/base/index.ts';
+import { publish } from '../../foundation/disk/index.ts';
 import { Exit } from '../exit.ts';
 
 /** Makes a directory appear whole or not at all. `fill` gets a scratch directory, and must create `files` in it. */

@@ -1,6 +1,6 @@
-import { must } from '../../base/index.ts';
-import { toleranceText } from '../../health/index.ts';
-import { type StatusReport, version } from '../../httpApi/index.ts';
+import { must } from '../../foundation/base/index.ts';
+import { type StatusReport, version } from '../../management/httpApi/index.ts';
+import { toleranceText } from '../../peer/health/index.ts';
 import { whole } from '../commands/statusWait.ts';
 import { currentContext } from '../contexts/storedLogin.ts';
 import { Exit } from '../exit.ts';

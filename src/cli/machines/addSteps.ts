@@ -1,4 +1,4 @@
-import { version } from '../../httpApi/index.ts';
+import { version } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { contactsMax } from '../limits.ts';
 import { nodeScript, packagesScript, programScript } from './installScripts.ts';

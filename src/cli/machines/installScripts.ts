@@ -1,5 +1,5 @@
 /** The scripts that install and remove software on a machine. Each can be repeated after an interruption. */
-import { shellWord } from '../../base/index.ts';
+import { shellWord } from '../../foundation/base/index.ts';
 import {
   addedPackagesFile,
   commandFile,

@@ -1,4 +1,4 @@
-import { shellWord } from '../../base/index.ts';
+import { shellWord } from '../../foundation/base/index.ts';
 import type { SshRoute } from '../contexts/sshForwarding.ts';
 
 /** The exit codes that mean that a command has not run as root. The first two are those of `ssh` and of cloud-init. */

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
-import { splitAddress } from '../../base/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
-import { parseLogin } from '../../security/index.ts';
+import { splitAddress } from '../../foundation/base/index.ts';
+import { parseLogin } from '../../foundation/security/index.ts';
+import type { StatusReport } from '../../management/httpApi/index.ts';
 import { chooseContext, chosenContextName } from '../contexts/chosenContext.ts';
 import { tokenVariable } from '../contexts/contextOption.ts';
 import type { SshRoute } from '../contexts/sshForwarding.ts';

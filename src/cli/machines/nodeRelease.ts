@@ -1,4 +1,4 @@
-import { failure, type Result, success } from '../../base/index.ts';
+import { failure, type Result, success } from '../../foundation/base/index.ts';
 
 /** One archive of nodejs.org. */
 export interface NodeArchive {

@@ -1,5 +1,5 @@
 /** The scripts that start and stop the peer of a machine. */
-import { formatAddress, shellWord, splitAddress } from '../../base/index.ts';
+import { formatAddress, shellWord, splitAddress } from '../../foundation/base/index.ts';
 import { unitFolder, unitNameOf } from '../setup/unitFile.ts';
 import { dataFolder, ingressPorts, logFile, peerPort } from './layout.ts';
 import { connectSecondsMax, startSecondsMax } from './limits.ts';

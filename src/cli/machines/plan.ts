@@ -1,5 +1,5 @@
-import { failure, type Result, success } from '../../base/index.ts';
-import type { PeerReport } from '../../httpApi/index.ts';
+import { failure, type Result, success } from '../../foundation/base/index.ts';
+import type { PeerReport } from '../../management/httpApi/index.ts';
 import { commandFile, dataFolder, usedPorts } from './layout.ts';
 import { type NodeArchive, type NodeSource, nodeArchive } from './nodeRelease.ts';
 import type { PeerPlace } from './peerScripts.ts';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
-import { shellWord } from '../../base/index.ts';
+import { shellWord } from '../../foundation/base/index.ts';
 import { type SshRoute, sshOptions } from '../contexts/sshForwarding.ts';
 import { Exit } from '../exit.ts';
 import { lockFile, logFile, peerPort } from './layout.ts';

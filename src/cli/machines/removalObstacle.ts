@@ -1,4 +1,4 @@
-import type { CellReport, PeerReport } from '../../httpApi/index.ts';
+import type { CellReport, PeerReport } from '../../management/httpApi/index.ts';
 
 type Peer = Pick<PeerReport, 'name' | 'status' | 'isWithoutData'>;
 type Cell = Pick<CellReport, 'cell' | 'members'>;

@@ -1,4 +1,4 @@
-import { allCells, type PeerReport, type StatusReport } from '../../httpApi/index.ts';
+import { allCells, type PeerReport, type StatusReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { drain } from '../maintenance/drain.ts';
 import { leave } from '../maintenance/leave.ts';

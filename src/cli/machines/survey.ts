@@ -1,4 +1,4 @@
-import { attempt, isLoopback } from '../../base/index.ts';
+import { attempt, isLoopback } from '../../foundation/base/index.ts';
 import { type FolderNote, notePathIn } from '../../peer/folder/index.ts';
 import { unitNameOf } from '../setup/unitFile.ts';
 import { debianPackages } from './debianPackages.ts';

@@ -1,4 +1,4 @@
-import { failure, type Result, success } from '../../base/index.ts';
+import { failure, type Result, success } from '../../foundation/base/index.ts';
 import type { SshRoute } from '../contexts/sshForwarding.ts';
 import { portMax } from '../limits.ts';
 import { targetLengthMax } from './limits.ts';

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { attempt } from '../../base/index.ts';
-import { isOlder, version } from '../../httpApi/index.ts';
+import { attempt } from '../../foundation/base/index.ts';
+import { isOlder, version } from '../../management/httpApi/index.ts';
 import { type CommittedProgram, ProgramFolder, packageEntry } from '../../peer/folder/index.ts';
 import { Exit } from '../exit.ts';
 import { type Launch, launchVariable } from './launch.ts';

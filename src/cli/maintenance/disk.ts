@@ -1,6 +1,6 @@
-import { failure, type Result, success } from '../../base/index.ts';
-import { refusalIn } from '../../httpApi/client/index.ts';
-import { type DiskReport, type PeerReport, size, storedKinds } from '../../httpApi/index.ts';
+import { failure, type Result, success } from '../../foundation/base/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
+import { type DiskReport, type PeerReport, size, storedKinds } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { printJson, table } from '../format.ts';
 import type { PeerFlags } from '../httpClient.ts';

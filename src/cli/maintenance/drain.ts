@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { refusalIn, runningPeer } from '../../httpApi/client/index.ts';
-import { atParameter, type StatusReport } from '../../httpApi/index.ts';
+import { refusalIn, runningPeer } from '../../management/httpApi/client/index.ts';
+import { atParameter, type StatusReport } from '../../management/httpApi/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { attempt } from '../../base/index.ts';
-import { version } from '../../httpApi/index.ts';
+import { attempt } from '../../foundation/base/index.ts';
+import { version } from '../../management/httpApi/index.ts';
 import type { Restart } from './launch.ts';
 import type { LauncherSettings } from './launcher.ts';
 

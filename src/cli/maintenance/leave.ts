@@ -1,5 +1,5 @@
-import { refusalIn } from '../../httpApi/client/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
+import type { StatusReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { type NamedFlags, namedPeer } from '../namedPeer.ts';
 import { fetchPeer } from '../peerLogin.ts';

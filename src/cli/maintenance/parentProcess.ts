@@ -1,4 +1,4 @@
-import { version } from '../../httpApi/index.ts';
+import { version } from '../../management/httpApi/index.ts';
 import { interruptedCode } from '../exit.ts';
 import { type Launch, type LauncherReport, launchVariable, type StartReport, stopMessage } from './launch.ts';
 import { heartbeatMs } from './limits.ts';

@@ -1,13 +1,13 @@
 import { readFileSync, statSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { refusalIn } from '../../httpApi/client/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
 import {
   isUnderWay,
   packageBytesMax,
   type UpgradeReport,
   type UpgradeState,
   type UpgradeStatus,
-} from '../../httpApi/index.ts';
+} from '../../management/httpApi/index.ts';
 import { hashOf, inspectPackage } from '../../peer/installer/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { firstResponse } from '../apps/deployLines.ts';

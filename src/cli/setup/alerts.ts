@@ -1,4 +1,4 @@
-import type { AlertTestReport } from '../../httpApi/index.ts';
+import type { AlertTestReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { table } from '../format.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';

@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs
 import { delimiter, dirname, isAbsolute, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
-import { attempt } from '../../base/index.ts';
-import { publishFileSync, syncPathSync } from '../../disk/index.ts';
+import { attempt } from '../../foundation/base/index.ts';
+import { publishFileSync, syncPathSync } from '../../foundation/disk/index.ts';
+import { readKeys } from '../../foundation/security/index.ts';
 import { readNote } from '../../peer/folder/index.ts';
-import { readKeys } from '../../security/index.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, presentPeers } from '../httpClient.ts';
 import { type LocalPeer, localPeers } from '../localPeers.ts';

@@ -9,9 +9,9 @@ import { portMax } from '../limits.ts';
 const host = '127.0.0.1';
 const dist = new URL('../../', import.meta.url);
 
-/** The files that are served: the pages, and the modules of the pure packages that they run. */
+/** The files that are served: the pages, and the modules that they run. */
 export const served =
-  /^\/(?:web|base|component|control|lua|resp|network\/protocol|appSdk\/core|client\/remote|world|overlay|video|membership|command|state|cell|router|records|httpApi|gateway|peer|autopilot|hosting|volume|simulator)\/[\w/]+\.(js|css|html)$/;
+  /^\/(?:foundation|store|management|redis|apps|sdk|video|peer|simulator|web)\/[\w/]+\.(js|css|html)$/;
 const types: Readonly<Record<string, string>> = {
   html: 'text/html; charset=utf-8',
   css: 'text/css; charset=utf-8',

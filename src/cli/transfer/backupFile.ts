@@ -1,4 +1,4 @@
-import type { BackupSource } from '../../backup/files/index.ts';
+import type { BackupSource } from '../../peer/backupFiles/index.ts';
 import { Exit } from '../exit.ts';
 import type { FileSource } from './fileSource.ts';
 

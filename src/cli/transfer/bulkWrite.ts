@@ -1,5 +1,5 @@
-import { bytesOfRow, isFirst, type Row } from '../../backup/lines/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
+import { bytesOfRow, isFirst, type Row } from '../../management/backup/lines/index.ts';
+import type { StatusReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { fetchJson, type PeerFlags } from '../httpClient.ts';
 import { Progress } from '../progress.ts';

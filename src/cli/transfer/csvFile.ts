@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { pipeline, Readable } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
-import { encodingAdvice, parseRow, type Row, toUtf8 } from '../../backup/lines/index.ts';
-import { failure, type Result, shellWord } from '../../base/index.ts';
+import { failure, type Result, shellWord } from '../../foundation/base/index.ts';
+import { encodingAdvice, parseRow, type Row, toUtf8 } from '../../management/backup/lines/index.ts';
 import { Exit } from '../exit.ts';
 import { lineBytesMax } from '../limits.ts';
 import type { FileSource } from './fileSource.ts';

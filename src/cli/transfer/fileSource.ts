@@ -1,6 +1,6 @@
 import { createReadStream, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { shellWord } from '../../base/index.ts';
+import { shellWord } from '../../foundation/base/index.ts';
 import { Exit } from '../exit.ts';
 import { chunkBytes, headBytes } from '../limits.ts';
 import { PipeBuffer } from './pipeBuffer.ts';

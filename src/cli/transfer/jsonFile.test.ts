@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { jsonLineOf } from '../../backup/lines/index.ts';
+import { jsonLineOf } from '../../management/backup/lines/index.ts';
 import { FileSource } from './fileSource.ts';
 import { entriesOf } from './jsonFile.ts';
 

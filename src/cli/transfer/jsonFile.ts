@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import type { Result } from '../../foundation/base/index.ts';
 import {
   encodingAdvice,
   notJson,
@@ -7,8 +8,7 @@ import {
   type Row,
   rowFields,
   toUtf8,
-} from '../../backup/lines/index.ts';
-import type { Result } from '../../base/index.ts';
+} from '../../management/backup/lines/index.ts';
 import { Exit } from '../exit.ts';
 import { lineBytesMax } from '../limits.ts';
 import type { FileSource } from './fileSource.ts';

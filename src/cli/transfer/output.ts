@@ -1,5 +1,11 @@
 import { appendFile, fstatSync } from 'node:fs';
-import { FileSink, SavingError, type Sink, type Source, type SystemEntry } from '../../backup/writer/index.ts';
+import {
+  FileSink,
+  SavingError,
+  type Sink,
+  type Source,
+  type SystemEntry,
+} from '../../management/backup/writer/index.ts';
 import { Exit, ignoreBrokenPipe } from '../exit.ts';
 import type { PeerFlags } from '../httpClient.ts';
 import { makeOutputPrivate } from '../privateOutput.ts';

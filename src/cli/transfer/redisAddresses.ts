@@ -1,5 +1,5 @@
-import { reachablePeers } from '../../httpApi/client/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
+import { reachablePeers } from '../../management/httpApi/client/index.ts';
+import type { StatusReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../exit.ts';
 import { type PeerFlags, presentPeers } from '../httpClient.ts';
 

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { splitAddress } from '../../base/index.ts';
-import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../../resp/index.ts';
+import { splitAddress } from '../../foundation/base/index.ts';
+import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../../redis/resp/index.ts';
 import { Exit } from '../exit.ts';
 import { replyMsMax } from '../limits.ts';
 import { usedSystem } from '../peerLogin.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ReplyReader } from '../../resp/index.ts';
+import { ReplyReader } from '../../redis/resp/index.ts';
 import { bareReply, formatReply } from './redisReply.ts';
 
 test('programs get the exact bytes of a value, people get a readable form', () => {

@@ -1,4 +1,4 @@
-import { type RedisReply, stringIn } from '../../resp/index.ts';
+import { type RedisReply, stringIn } from '../../redis/resp/index.ts';
 
 const lineEnd = Buffer.from('\n');
 

@@ -1,8 +1,8 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { formatAddress } from '../../base/index.ts';
-import type { PeerLogin } from '../../httpApi/client/index.ts';
-import { trusting } from '../../security/index.ts';
+import { formatAddress } from '../../foundation/base/index.ts';
+import { trusting } from '../../foundation/security/index.ts';
+import type { PeerLogin } from '../../management/httpApi/client/index.ts';
 import { localAddressOf } from '../contexts/sshForwarding.ts';
 import { connectMsMax } from '../limits.ts';
 import { isHandshakeError, loginFor } from '../peerLogin.ts';

@@ -3,7 +3,7 @@ import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
-import { ReplyReader } from '../../resp/index.ts';
+import { ReplyReader } from '../../redis/resp/index.ts';
 import { bareReply } from './redisReply.ts';
 import { RedisSource } from './redisSource.ts';
 

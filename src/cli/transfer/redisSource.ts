@@ -1,6 +1,7 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { unescape as decoded } from 'node:querystring';
 import { connect as connectTls } from 'node:tls';
+import { textOfBytes } from '../../foundation/base/index.ts';
 import {
   bytesOfElements,
   bytesOfRow,
@@ -9,17 +10,22 @@ import {
   elementOf,
   type Row,
   storedKeyOf,
-} from '../../backup/lines/index.ts';
-import { textOfBytes } from '../../base/index.ts';
+} from '../../management/backup/lines/index.ts';
+import { foreignReply, type RedisReply } from '../../redis/resp/index.ts';
 import {
   type BasicCollectionKind,
   bytesOfScore,
   databaseCount,
   fieldExpiryMsMax,
   prefixOfDatabase,
-} from '../../command/index.ts';
-import { foreignReply, type RedisReply } from '../../resp/index.ts';
-import { keyBytesMax, longKeyBytesMax, streamNameBytesMax, validateNamed, valueBytesMax } from '../../state/index.ts';
+} from '../../store/command/index.ts';
+import {
+  keyBytesMax,
+  longKeyBytesMax,
+  streamNameBytesMax,
+  validateNamed,
+  valueBytesMax,
+} from '../../store/state/index.ts';
 import { Exit } from '../exit.ts';
 import { aheadBytesMax, collectionsAheadMax, scanElementsMax, scanKeys } from '../limits.ts';
 import type { Words } from './redisConnection.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { ReplyReader } from '../../resp/index.ts';
+import { ReplyReader } from '../../redis/resp/index.ts';
 import { bareReply } from './redisReply.ts';
 import { RedisWriter } from './redisWriter.ts';
 

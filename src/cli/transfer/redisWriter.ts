@@ -7,8 +7,8 @@ import {
   partsOf,
   type Row,
   repeatedStreamWrite,
-} from '../../backup/lines/index.ts';
-import type { RedisReply } from '../../resp/index.ts';
+} from '../../management/backup/lines/index.ts';
+import type { RedisReply } from '../../redis/resp/index.ts';
 import { Exit } from '../exit.ts';
 import { batchBytesMax, batchCommandsMax, writeAgainMs, writerPatienceMs } from '../limits.ts';
 import { RedisConnection, type Words } from './redisConnection.ts';

@@ -1,4 +1,4 @@
-import { isSequence, type Row, storedKeyOf } from '../../backup/lines/index.ts';
+import { isSequence, type Row, storedKeyOf } from '../../management/backup/lines/index.ts';
 import { keysRememberedMax } from '../limits.ts';
 
 /** The state of a key after the rows so far: its type, and for a list or a stream also its length. */

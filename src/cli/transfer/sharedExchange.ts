@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { RedisReply } from '../../resp/index.ts';
+import type { RedisReply } from '../../redis/resp/index.ts';
 import { exchange, type Words } from './redisConnection.ts';
 
 /** Sends the commands of concurrent callers together, so that they share one round trip. */

@@ -1,6 +1,6 @@
-import { streamPageEntries } from '../../backup/lines/index.ts';
-import { idAfter, parseId, type StreamId, type StreamItem, textOfId } from '../../command/index.ts';
-import type { RedisReply } from '../../resp/index.ts';
+import { streamPageEntries } from '../../management/backup/lines/index.ts';
+import type { RedisReply } from '../../redis/resp/index.ts';
+import { idAfter, parseId, type StreamId, type StreamItem, textOfId } from '../../store/command/index.ts';
 import { scanElementsMax } from '../limits.ts';
 import type { Words } from './redisConnection.ts';
 

@@ -1,4 +1,4 @@
-import { PieceWriter, type SystemRecord } from '../../backup/index.ts';
+import { PieceWriter, type SystemRecord } from '../../management/backup/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';
 

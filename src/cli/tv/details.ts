@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
-import { captionBytesMax, type StreamDetails } from '../../httpApi/index.ts';
+import { captionBytesMax, type StreamDetails } from '../../management/httpApi/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';

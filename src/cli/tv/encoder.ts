@@ -1,4 +1,4 @@
-import type { EncoderAccess } from '../../httpApi/index.ts';
+import type { EncoderAccess } from '../../management/httpApi/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
 import { fetchText, type PeerFlags } from '../httpClient.ts';

@@ -1,5 +1,5 @@
-import { levelFor } from '../../base/index.ts';
-import { refusalIn } from '../../httpApi/client/index.ts';
+import { levelFor } from '../../foundation/base/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
 import { checkLevel } from '../apps/deploy.ts';
 import { firstResponse, linesOf } from '../apps/deployLines.ts';
 import { Exit } from '../exit.ts';

@@ -1,8 +1,8 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { publish } from '../../disk/index.ts';
-import { refusalIn } from '../../httpApi/client/index.ts';
+import { publish } from '../../foundation/disk/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
 import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';

@@ -1,4 +1,4 @@
-import type { StreamLink } from '../../httpApi/index.ts';
+import type { StreamLink } from '../../management/httpApi/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { Exit } from '../exit.ts';
 import { printJson } from '../format.ts';

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { parse } from 'node:path';
-import { levelFor } from '../../base/index.ts';
-import { refusalIn } from '../../httpApi/client/index.ts';
-import { type PublishRequest, type StreamReport, uploadPartBytes } from '../../httpApi/index.ts';
+import { levelFor } from '../../foundation/base/index.ts';
+import { refusalIn } from '../../management/httpApi/client/index.ts';
+import { type PublishRequest, type StreamReport, uploadPartBytes } from '../../management/httpApi/index.ts';
 import { checkLevel } from '../apps/deploy.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { linesOf } from '../apps/deployLines.ts';

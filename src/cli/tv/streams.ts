@@ -1,4 +1,4 @@
-import type { StreamReport } from '../../httpApi/index.ts';
+import type { StreamReport } from '../../management/httpApi/index.ts';
 import { deployKeyIn } from '../apps/deployKey.ts';
 import { printJson, table } from '../format.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { SiteRange } from '../../hosting/index.ts';
+import type { SiteRange } from '../../apps/hosting/index.ts';
 import { wholeNumber } from '../wholeNumber.ts';
 
 const title = new Option('--title <text>', 'the heading of its page');

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt } from '../../base/index.ts';
-import { publishFileSync } from '../../disk/index.ts';
-import type { Log } from '../../world/index.ts';
+import { attempt } from '../../foundation/base/index.ts';
+import { publishFileSync } from '../../foundation/disk/index.ts';
+import type { Log } from '../../foundation/world/index.ts';
 
 const noteName = 'addresses.json';
 const seatsName = 'seats';

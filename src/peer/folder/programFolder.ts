@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { syncPathSync } from '../../disk/index.ts';
-import { makePassableFolder, writePrivateFile } from '../../security/index.ts';
+import { syncPathSync } from '../../foundation/disk/index.ts';
+import { makePassableFolder, writePrivateFile } from '../../foundation/security/index.ts';
 
 /** The package that a peer starts instead of the global installation. */
 export interface CommittedProgram {

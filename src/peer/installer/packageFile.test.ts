@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { Header } from 'tar';
 import { expect, test } from 'vitest';
-import { Random } from '../../base/index.ts';
+import { Random } from '../../foundation/base/index.ts';
 import { inspectPackage } from './packageFile.ts';
 
 function packed(manifest, entry = 'bin/selfman.js') {

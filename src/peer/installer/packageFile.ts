@@ -1,5 +1,5 @@
 import { createGunzip } from 'node:zlib';
-import { attempt, failure, type Result, success } from '../../base/index.ts';
+import { attempt, failure, type Result, success } from '../../foundation/base/index.ts';
 import { packageEntry } from '../folder/index.ts';
 import { manifestBytesMax, unpackedBytesMax } from './limits.ts';
 

@@ -1,7 +1,7 @@
-import { compareKeys, failure, type Result, success, userEnd } from '../../base/index.ts';
-import { type CellRemains, type Examination, inspectCells, isReservedCell } from '../../cell/index.ts';
-import { belongingIn } from '../../membership/index.ts';
-import { OfflineFolder, type OfflineJournal } from '../../world/real/index.ts';
+import { compareKeys, failure, type Result, success, userEnd } from '../../foundation/base/index.ts';
+import { belongingIn } from '../../foundation/membership/index.ts';
+import { OfflineFolder, type OfflineJournal } from '../../foundation/world/real/index.ts';
+import { type CellRemains, type Examination, inspectCells, isReservedCell } from '../../store/cell/index.ts';
 import { textOfKey } from './http/keyText.ts';
 
 /** A finding in a folder, and what to do about it. */

@@ -1,4 +1,4 @@
-import { hasOlderPeer } from '../../membership/index.ts';
+import { hasOlderPeer } from '../../foundation/membership/index.ts';
 import { levelMsMax } from './limits.ts';
 import type { Root } from './root.ts';
 import { poll } from './timeLimit.ts';

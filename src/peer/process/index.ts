@@ -4,8 +4,7 @@
  * part of one.
  */
 
-export type { CellRemains } from '../../cell/index.ts';
-export * from '../../client/node/index.ts';
+export { adoptFolder } from '../../foundation/world/real/index.ts';
 export {
   type BackupReport,
   type CellReport,
@@ -19,8 +18,9 @@ export {
   type SelfReport,
   type StatusReport,
   version,
-} from '../../httpApi/index.ts';
-export { adoptFolder } from '../../world/real/index.ts';
+} from '../../management/httpApi/index.ts';
+export * from '../../sdk/client/node/index.ts';
+export type { CellRemains } from '../../store/cell/index.ts';
 export { type FolderNote, readNote, seatFolder, seatsIn } from '../folder/index.ts';
 export * from './deprecated.ts';
 export { examineFolder, type FolderReport, type JournalReport, type Symptom } from './doctor.ts';

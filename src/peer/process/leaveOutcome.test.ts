@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PeerInfo } from '../../membership/index.ts';
+import type { PeerInfo } from '../../foundation/membership/index.ts';
 import { isLastPeer } from './leaveOutcome.ts';
 
 function peers(all: Readonly<Record<string, PeerInfo['status']>>): PeerInfo[] {

@@ -1,4 +1,4 @@
-import { processOf, type View } from '../../membership/index.ts';
+import { processOf, type View } from '../../foundation/membership/index.ts';
 
 /** Outcome of a request to leave. `alone`: there is no other peer to take over the data, so nothing was started. `only copy`: the same for a database or a kept folder. */
 export type LeaveOutcome = 'left' | 'not yet' | 'alone' | 'only copy';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { pino } from 'pino';
-import { failpointTopic, type Log } from '../../world/index.ts';
+import { failpointTopic, type Log } from '../../foundation/world/index.ts';
 
 const isTerminal = isatty(2);
 

@@ -1,4 +1,4 @@
-import { flatten, type GivenSettings, type SettingPath, unflatten } from '../../autopilot/index.ts';
+import { flatten, type GivenSettings, type SettingPath, unflatten } from '../../management/autopilot/index.ts';
 import type { CheckedOptions } from './options.ts';
 
 type SettingOption = 'memberDeadMs' | 'splitBytes' | 'splitCommands' | 'mergeBytes' | 'scrubHours';

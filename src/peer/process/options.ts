@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import { z } from 'zod';
+import { isNetwork } from '../../apps/runner/index.ts';
 import {
   failure,
   formatAddress,
@@ -8,9 +9,8 @@ import {
   parseAddress,
   type Result,
   success,
-} from '../../base/index.ts';
-import { memberDeadMsMin } from '../../cell/index.ts';
-import { isNetwork } from '../../runner/index.ts';
+} from '../../foundation/base/index.ts';
+import { memberDeadMsMin } from '../../store/cell/index.ts';
 import { namesLengthMax, scrubHoursMin, seatsMax, splitBytesMin } from './limits.ts';
 import { sentence } from './startup/startupStatus.ts';
 

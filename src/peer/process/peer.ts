@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
-import { Cells, memberDeadMs as usualDeadMs } from '../../cell/index.ts';
-import { json, Store, textKey } from '../../client/index.ts';
-import type { PeerFetch } from '../../httpApi/client/index.ts';
-import type { StatusReport } from '../../httpApi/index.ts';
-import { textOfAuthorities } from '../../security/index.ts';
-import { type FileBudget, fileBudget, openFileLimit } from '../../world/real/index.ts';
+import { textOfAuthorities } from '../../foundation/security/index.ts';
+import { type FileBudget, fileBudget, openFileLimit } from '../../foundation/world/real/index.ts';
+import type { PeerFetch } from '../../management/httpApi/client/index.ts';
+import type { StatusReport } from '../../management/httpApi/index.ts';
+import { json, Store, textKey } from '../../sdk/client/index.ts';
+import { Cells, memberDeadMs as usualDeadMs } from '../../store/cell/index.ts';
 import { readNote, removeNote, writeNote } from '../folder/index.ts';
 import { backupHost } from './backups/backupHost.ts';
 import { BackupSchedule } from './backups/backupSchedule.ts';

@@ -1,5 +1,3 @@
-import { bytesOfText, type Random, textOfBytes } from '../../base/index.ts';
-import type { Answer, Command } from '../../command/index.ts';
 import {
   type App,
   type AppPlacements,
@@ -10,11 +8,13 @@ import {
   releaseOf,
   wantedOf,
   withRelease,
-} from '../../hosting/index.ts';
-import type { StoredService } from '../../hosting/service/index.ts';
-import { systemRecords } from '../../records/index.ts';
-import type { Reply } from '../../router/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+} from '../../apps/hosting/index.ts';
+import type { StoredService } from '../../apps/hosting/service/index.ts';
+import { bytesOfText, type Random, textOfBytes } from '../../foundation/base/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
+import type { Answer, Command } from '../../store/command/index.ts';
+import { systemRecords } from '../../store/records/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import { seededRandom } from '../seededDraw.ts';
 import type { AppMachines } from '../simulatedSystem.ts';
 import { answerIn, type Subject } from '../workloads/actor.ts';

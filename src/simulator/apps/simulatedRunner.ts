@@ -5,7 +5,7 @@ import type {
   Runner,
   RunnerOrder,
   RunnerReport,
-} from '../../hosting/index.ts';
+} from '../../apps/hosting/index.ts';
 import type { Stage } from './stage.ts';
 
 /** How the instances of an application behave. */

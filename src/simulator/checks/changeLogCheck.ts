@@ -1,6 +1,6 @@
-import { bytesEqual, contains, fullRange, type Key, textOfBytes } from '../../base/index.ts';
-import type { Answer, Command } from '../../command/index.ts';
-import type { Reply } from '../../router/index.ts';
+import { bytesEqual, contains, fullRange, type Key, textOfBytes } from '../../foundation/base/index.ts';
+import type { Answer, Command } from '../../store/command/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import {
   type ChangeChunk,
   ChangedKeys,
@@ -9,7 +9,7 @@ import {
   isNodeRow,
   LogProgress,
   type RowChange,
-} from '../../state/index.ts';
+} from '../../store/state/index.ts';
 import { accountPrefix } from '../workloads/bank.ts';
 
 interface Subject {

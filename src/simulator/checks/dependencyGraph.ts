@@ -1,4 +1,4 @@
-import { partitionPoint } from '../../base/index.ts';
+import { partitionPoint } from '../../foundation/base/index.ts';
 
 /** A transaction that was executed: its reads and writes, with values as texts. */
 export interface TransactionRecord {

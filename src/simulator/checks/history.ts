@@ -1,4 +1,4 @@
-import type { Key } from '../../base/index.ts';
+import type { Key } from '../../foundation/base/index.ts';
 import { historyLinesMax } from '../limits.ts';
 
 /** A client's operation on one key. Written values are unique strings, so that a read identifies the write it saw. */

@@ -1,4 +1,4 @@
-import { lowerBound } from '../../base/index.ts';
+import { lowerBound } from '../../foundation/base/index.ts';
 import { execute, isSame, type KeyState, mayExpire, type Operation } from './history.ts';
 import type { Judge } from './linearizationSearch.ts';
 

@@ -1,4 +1,4 @@
-import type { Key } from '../../base/index.ts';
+import type { Key } from '../../foundation/base/index.ts';
 import { checkedStatesMax } from '../limits.ts';
 import { describe, type History, type KeyState, type Operation } from './history.ts';
 import { KeyModel } from './keyModel.ts';

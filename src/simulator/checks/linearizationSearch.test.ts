@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Random } from '../../base/index.ts';
+import { Random } from '../../foundation/base/index.ts';
 import { type Act, execute, History, isSame, type KeyState, type Operation } from './history.ts';
 import { KeyModel } from './keyModel.ts';
 import { checkLinearizable } from './linearizability.ts';

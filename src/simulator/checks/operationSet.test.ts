@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Random } from '../../base/index.ts';
+import { Random } from '../../foundation/base/index.ts';
 import { OperationSet } from './operationSet.ts';
 
 test('equal sets of operations have equal texts, and different sets have different texts', () => {

@@ -1,4 +1,4 @@
-import { assert } from '../../base/index.ts';
+import { assert } from '../../foundation/base/index.ts';
 import { checkedStatesMax } from '../limits.ts';
 import { type HistoryCheck, history } from '../trials/check.ts';
 import { type Exchange, exchangesText, isAnswered } from '../trials/exchange.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Random } from '../../base/index.ts';
+import { Random } from '../../foundation/base/index.ts';
 import type { Exchange } from '../trials/exchange.ts';
 import { strictlySerializable } from './serializability.ts';
 

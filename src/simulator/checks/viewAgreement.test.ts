@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { PeersWithoutData, PeerVersions } from '../../membership/index.ts';
+import { PeersWithoutData, PeerVersions } from '../../foundation/membership/index.ts';
 import { Absences, type PeerState } from '../../peer/index.ts';
 import { viewDisagreements } from './viewAgreement.ts';
 

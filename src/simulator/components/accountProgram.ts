@@ -1,5 +1,5 @@
-import { type CallableProgram, definitionOf, putJson, type Turn } from '../../appSdk/core/index.ts';
-import { type AnyDefinition, upgrade } from '../../component/index.ts';
+import { type AnyDefinition, upgrade } from '../../foundation/component/index.ts';
+import { type CallableProgram, definitionOf, putJson, type Turn } from '../../sdk/appSdk/core/index.ts';
 import { balanceOf, type LedgerEntry, type Payment, paymentKey } from './ledgerCheck.ts';
 
 export const accountType = 'account';

@@ -1,6 +1,6 @@
-import { CallableComponents, type CallableHost, callTimeoutMs, RecordView } from '../../appSdk/core/index.ts';
-import type { Random } from '../../base/index.ts';
-import { type ClientHost, RemoteCalls, type Stream } from '../../client/remote/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import { CallableComponents, type CallableHost, callTimeoutMs, RecordView } from '../../sdk/appSdk/core/index.ts';
+import { type ClientHost, RemoteCalls, type Stream } from '../../sdk/client/remote/index.ts';
 import { breakingClientHost, type ClientSystem } from '../workloads/remoteClients.ts';
 
 /** A publication is sometimes held back, so that a repeated request overtakes it. */

@@ -1,4 +1,4 @@
-import type { Outcome } from '../../appSdk/core/index.ts';
+import type { Outcome } from '../../sdk/appSdk/core/index.ts';
 
 const openingBalance = 100;
 

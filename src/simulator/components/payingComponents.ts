@@ -1,4 +1,4 @@
-import { decoded, type Outcome, RangeKeys, storedEvents } from '../../appSdk/core/index.ts';
+import { decoded, type Outcome, RangeKeys, storedEvents } from '../../sdk/appSdk/core/index.ts';
 import { seededRandom } from '../seededDraw.ts';
 import { Actor } from '../workloads/actor.ts';
 import type { ClientSystem } from '../workloads/remoteClients.ts';

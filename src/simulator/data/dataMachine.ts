@@ -1,9 +1,9 @@
-import type { Random } from '../../base/index.ts';
-import type { Answer, Command } from '../../command/index.ts';
-import { type DataOrder, DataPeer, type MachineData, type Replicated, servedKindOf } from '../../hosting/index.ts';
-import { RecordClient } from '../../records/index.ts';
-import type { Call } from '../../router/index.ts';
-import type { Universe } from '../../world/simulated/index.ts';
+import { type DataOrder, DataPeer, type MachineData, type Replicated, servedKindOf } from '../../apps/hosting/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { Universe } from '../../foundation/world/simulated/index.ts';
+import type { Answer, Command } from '../../store/command/index.ts';
+import { RecordClient } from '../../store/records/index.ts';
+import type { Call } from '../../store/router/index.ts';
 
 export const dataName = 'shop.db';
 const stepMs = 100;

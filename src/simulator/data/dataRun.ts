@@ -1,8 +1,8 @@
-import { AssertionError } from '../../base/index.ts';
-import type { Answer, Command } from '../../command/index.ts';
-import { idOfRecord, type Replicated } from '../../hosting/index.ts';
-import { putOf, systemRecords } from '../../records/index.ts';
-import { Universe } from '../../world/simulated/index.ts';
+import { idOfRecord, type Replicated } from '../../apps/hosting/index.ts';
+import { AssertionError } from '../../foundation/base/index.ts';
+import { Universe } from '../../foundation/world/simulated/index.ts';
+import type { Answer, Command } from '../../store/command/index.ts';
+import { putOf, systemRecords } from '../../store/records/index.ts';
 import type { Seen } from '../coverage.ts';
 import type { RunOptions, RunReport } from '../run.ts';
 import type { Step } from '../step.ts';

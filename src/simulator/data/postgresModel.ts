@@ -1,5 +1,5 @@
-import type { Random } from '../../base/index.ts';
-import { type Database, type DatabaseOrder, type DatabaseState, namesOf } from '../../hosting/index.ts';
+import { type Database, type DatabaseOrder, type DatabaseState, namesOf } from '../../apps/hosting/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
 
 /** The files of a copy. They outlive a crash. */
 export interface Disk {

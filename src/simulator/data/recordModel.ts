@@ -1,6 +1,6 @@
-import type { Bytes, Key } from '../../base/index.ts';
-import type { Answer, ChangeRow, Command, SimpleAnswer } from '../../command/index.ts';
-import type { RecordRef } from '../../records/index.ts';
+import type { Bytes, Key } from '../../foundation/base/index.ts';
+import type { Answer, ChangeRow, Command, SimpleAnswer } from '../../store/command/index.ts';
+import type { RecordRef } from '../../store/records/index.ts';
 
 interface Row {
   readonly value: Bytes;

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { type Result, success } from '../../base/index.ts';
+import { type Result, success } from '../../foundation/base/index.ts';
 import { type Exploration, type ExploreOptions, repeatEverySeeds } from '../index.ts';
 import { loadTrial, type TrialJob, type Verdict } from './trialJob.ts';
 import { overWorkers } from './workers.ts';

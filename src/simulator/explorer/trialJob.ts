@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { failure, type Result, success } from '../../base/index.ts';
+import { failure, type Result, success } from '../../foundation/base/index.ts';
 import { escapeText, runGuarded } from '../guard/index.ts';
 import { checkTrialRepeats, type RunOptions, simulate, type Trial, type TrialReport } from '../index.ts';
 

@@ -1,4 +1,4 @@
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
 
 /**
  * Decides which disk of a run may be damaged. It is only one: damage can stay hidden for long, and the other members

@@ -1,6 +1,6 @@
-import type { Random } from '../../base/index.ts';
-import { failpoints } from '../../cell/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
+import { failpoints } from '../../store/cell/index.ts';
 import type { Fault, FaultKind, PeerFault } from './fault.ts';
 import type { FaultTarget } from './nemesis.ts';
 

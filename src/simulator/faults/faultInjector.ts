@@ -1,5 +1,5 @@
-import { assert, type Random, unreachable } from '../../base/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+import { assert, type Random, unreachable } from '../../foundation/base/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
 import { outvotedMs } from '../limits.ts';
 import type { Fault, PeerFault } from './fault.ts';
 import type { FaultTarget } from './nemesis.ts';

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/index.ts';
-import type { SimulatedHost, Universe } from '../../world/simulated/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { SimulatedHost, Universe } from '../../foundation/world/simulated/index.ts';
 import { faultLastsMsMax, faultLastsMsMin, longFaultMsMax, longFaultProbability } from '../limits.ts';
 import type { FaultStep } from '../step.ts';
 import type { DiskDamageLimit } from './diskDamageLimit.ts';

@@ -1,4 +1,4 @@
-import type { Random } from '../../base/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
 import { faultKeptProbability } from '../limits.ts';
 import type { FaultKind } from './fault.ts';
 

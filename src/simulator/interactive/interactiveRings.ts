@@ -1,5 +1,5 @@
-import type { Random } from '../../base/index.ts';
-import { parseTraceLine, type SimulatedHost, type TraceLine } from '../../world/simulated/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import { parseTraceLine, type SimulatedHost, type TraceLine } from '../../foundation/world/simulated/index.ts';
 import { Nemesis } from '../faults/nemesis.ts';
 import { ringContactsMax, ringJoinMs, settleMs, watchedViolationsMax } from '../limits.ts';
 import { networkOf, type RingLinks } from '../rings/ringLinks.ts';

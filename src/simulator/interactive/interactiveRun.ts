@@ -1,4 +1,4 @@
-import type { TraceLine } from '../../world/simulated/index.ts';
+import type { TraceLine } from '../../foundation/world/simulated/index.ts';
 
 /** A run that a user watches and changes while it happens. */
 export interface InteractiveRun<Scene extends { readonly atMs: number }, Intervention> {

@@ -1,6 +1,6 @@
-import { bytesOfKey, type Key } from '../../base/index.ts';
-import { type PeerInfo, peersFrom, type View } from '../../membership/index.ts';
-import { parseTraceLine, type TraceLine } from '../../world/simulated/index.ts';
+import { bytesOfKey, type Key } from '../../foundation/base/index.ts';
+import { type PeerInfo, peersFrom, type View } from '../../foundation/membership/index.ts';
+import { parseTraceLine, type TraceLine } from '../../foundation/world/simulated/index.ts';
 import { History } from '../checks/history.ts';
 import { checkLinearizable } from '../checks/linearizability.ts';
 import { settleMs, watchedOperationsMax } from '../limits.ts';

@@ -1,5 +1,5 @@
-import { unreachable } from '../../base/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+import { unreachable } from '../../foundation/base/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
 import type { FaultTarget } from '../faults/nemesis.ts';
 
 /** A user's action on the peers and links of any interactive run. Peers are given by their names. */

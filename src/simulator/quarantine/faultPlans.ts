@@ -1,5 +1,5 @@
-import type { Random } from '../../base/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
 import type { Fault } from '../faults/fault.ts';
 import type { Defect, WebMachines } from './webMachines.ts';
 

@@ -1,8 +1,8 @@
-import { activeIn, type Quarantine } from '../../autopilot/index.ts';
-import { newApp, withRelease } from '../../hosting/index.ts';
-import { nameOfPeer } from '../../membership/index.ts';
-import { putOf, systemRecords } from '../../records/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+import { newApp, withRelease } from '../../apps/hosting/index.ts';
+import { nameOfPeer } from '../../foundation/membership/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
+import { activeIn, type Quarantine } from '../../management/autopilot/index.ts';
+import { putOf, systemRecords } from '../../store/records/index.ts';
 import { program } from '../apps/appOperators.ts';
 import { type Fault, faultText } from '../faults/fault.ts';
 import { injectFault } from '../faults/faultInjector.ts';

@@ -1,5 +1,5 @@
-import type { Runner } from '../../hosting/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+import type { Runner } from '../../apps/hosting/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
 import { SimulatedRunner } from '../apps/simulatedRunner.ts';
 import { Stage } from '../apps/stage.ts';
 import type { AppMachines } from '../simulatedSystem.ts';

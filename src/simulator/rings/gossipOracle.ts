@@ -1,4 +1,4 @@
-import type { AverageView } from '../../overlay/gossip/index.ts';
+import type { AverageView } from '../../foundation/overlay/gossip/index.ts';
 import { estimateErrorMax } from '../limits.ts';
 import type { Gossiper, RingPeers } from './ringPeers.ts';
 

@@ -1,6 +1,6 @@
-import { type Bytes, bytesOfText, contains, fullRange, type Random, textOfBytes } from '../../base/index.ts';
-import type { Delivered, Gathered } from '../../overlay/multicast/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+import { type Bytes, bytesOfText, contains, fullRange, type Random, textOfBytes } from '../../foundation/base/index.ts';
+import type { Delivered, Gathered } from '../../foundation/overlay/multicast/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
 import { ringTalkEveryMs, ringTalkMs } from '../limits.ts';
 import type { RingPeers, RunningPeer } from './ringPeers.ts';
 

@@ -1,4 +1,4 @@
-import { type Access, type NetworkConditions, natTypes } from '../../world/simulated/index.ts';
+import { type Access, type NetworkConditions, natTypes } from '../../foundation/world/simulated/index.ts';
 import { seededDraw } from '../seededDraw.ts';
 
 /** Which peers can never communicate: none; some behind address translators; one pair in ten; two pairs in ten. */

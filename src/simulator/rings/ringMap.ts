@@ -1,4 +1,4 @@
-import type { Key } from '../../base/index.ts';
+import type { Key } from '../../foundation/base/index.ts';
 
 /** A peer as the map of the rings needs it: its position and the peers after it. */
 export interface Follower {

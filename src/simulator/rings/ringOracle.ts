@@ -1,4 +1,4 @@
-import { type Contact, isBetween, lastHopsMax, successorsMax } from '../../overlay/ring/index.ts';
+import { type Contact, isBetween, lastHopsMax, successorsMax } from '../../foundation/overlay/ring/index.ts';
 import { goodbyeHeardMsMax, solidMsMax, strandedMsMax } from '../limits.ts';
 import type { RingPeers, RunningPeer } from './ringPeers.ts';
 

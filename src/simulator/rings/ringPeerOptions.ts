@@ -1,4 +1,4 @@
-import type { NetworkConditions } from '../../world/simulated/index.ts';
+import type { NetworkConditions } from '../../foundation/world/simulated/index.ts';
 import type { RingsOptions } from '../scenario.ts';
 import { seededDraw } from '../seededDraw.ts';
 import { networkOf, type RingLinks } from './ringLinks.ts';

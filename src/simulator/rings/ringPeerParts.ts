@@ -1,5 +1,5 @@
-import type { Bytes, Key } from '../../base/index.ts';
-import { component, type Ref } from '../../component/index.ts';
+import type { Bytes, Key } from '../../foundation/base/index.ts';
+import { component, type Ref } from '../../foundation/component/index.ts';
 import {
   Aggregator,
   type AverageView,
@@ -8,14 +8,14 @@ import {
   type LoadSample,
   Sampler,
   samplingProtocol,
-} from '../../overlay/gossip/index.ts';
+} from '../../foundation/overlay/gossip/index.ts';
 import {
   type Delivered,
   type Gathered,
   groupProtocol,
   type Message,
   MulticastPeer,
-} from '../../overlay/multicast/index.ts';
+} from '../../foundation/overlay/multicast/index.ts';
 import {
   type Contact,
   type Found,
@@ -24,8 +24,8 @@ import {
   type RingView,
   ringProtocol,
   seatProtocol,
-} from '../../overlay/ring/index.ts';
-import { Links, type Protocol, type World } from '../../world/index.ts';
+} from '../../foundation/overlay/ring/index.ts';
+import { Links, type Protocol, type World } from '../../foundation/world/index.ts';
 import { ringAverageEveryMs, ringShuffleEveryMs } from '../limits.ts';
 
 /** References to one generation of a peer. Those to parts that it does not run are missing. */

@@ -1,7 +1,13 @@
-import type { Key } from '../../base/index.ts';
-import { component, type Definition } from '../../component/index.ts';
-import { type Contact, type Found, RingPeer, type RingView, VirtualNodePeer } from '../../overlay/ring/index.ts';
-import type { Platform } from '../../world/index.ts';
+import type { Key } from '../../foundation/base/index.ts';
+import { component, type Definition } from '../../foundation/component/index.ts';
+import {
+  type Contact,
+  type Found,
+  RingPeer,
+  type RingView,
+  VirtualNodePeer,
+} from '../../foundation/overlay/ring/index.ts';
+import type { Platform } from '../../foundation/world/index.ts';
 import type { RingPeerOptions } from './ringPeerOptions.ts';
 import { GossipComponent, MulticastComponent, type PeerRefs, protocolsOf, type Witness } from './ringPeerParts.ts';
 

@@ -1,14 +1,14 @@
-import { type Bytes, bytesOfKey, bytesOfText, type Key, keyOfBytes, type Random } from '../../base/index.ts';
-import { type AverageView, type Estimate, gapBetween } from '../../overlay/gossip/index.ts';
-import type { Delivered } from '../../overlay/multicast/index.ts';
-import type { Contact, Found, RingMessage, RingView } from '../../overlay/ring/index.ts';
+import { type Bytes, bytesOfKey, bytesOfText, type Key, keyOfBytes, type Random } from '../../foundation/base/index.ts';
+import { type AverageView, type Estimate, gapBetween } from '../../foundation/overlay/gossip/index.ts';
+import type { Delivered } from '../../foundation/overlay/multicast/index.ts';
+import type { Contact, Found, RingMessage, RingView } from '../../foundation/overlay/ring/index.ts';
 import {
   type Moment,
   type PeerRun,
   type SimulatedHost,
   type TraceFilter,
   Universe,
-} from '../../world/simulated/index.ts';
+} from '../../foundation/world/simulated/index.ts';
 import { DiskDamageLimit } from '../faults/diskDamageLimit.ts';
 import type { FaultTarget } from '../faults/nemesis.ts';
 import { ringContactsMax, ringPeersMost } from '../limits.ts';

@@ -1,5 +1,5 @@
-import { keyOfBytes, type Random } from '../../base/index.ts';
-import { isWithin } from '../../overlay/ring/index.ts';
+import { keyOfBytes, type Random } from '../../foundation/base/index.ts';
+import { isWithin } from '../../foundation/overlay/ring/index.ts';
 import type { Seen } from '../coverage.ts';
 import { Nemesis } from '../faults/nemesis.ts';
 import { ringChaosMs, ringJoinMs, ringLookupEveryMs, ringLookupMs, ringQuietMsMax, settleMs } from '../limits.ts';

@@ -1,6 +1,6 @@
-import { bytesOfKey, type Key } from '../../base/index.ts';
-import type { Contact, Phase } from '../../overlay/ring/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+import { bytesOfKey, type Key } from '../../foundation/base/index.ts';
+import type { Contact, Phase } from '../../foundation/overlay/ring/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
 import { coverageOf, type KeyShare, shareOf } from './keyShare.ts';
 import { type Follower, type MappedRing, mapRings } from './ringMap.ts';
 import type { RingPeers, RunningPeer } from './ringPeers.ts';

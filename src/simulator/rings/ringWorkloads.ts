@@ -1,4 +1,4 @@
-import { Random } from '../../base/index.ts';
+import { Random } from '../../foundation/base/index.ts';
 import { quietMsMax } from '../limits.ts';
 import { GossipOracle } from './gossipOracle.ts';
 import { MulticastClients } from './multicastClients.ts';

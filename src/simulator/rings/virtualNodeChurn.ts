@@ -1,4 +1,4 @@
-import type { Random } from '../../base/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
 import { ringSeatsEveryMs, ringSeatsMax } from '../limits.ts';
 import type { RingPeers } from './ringPeers.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { Random } from '../../base/index.ts';
-import { component } from '../../component/index.ts';
-import { type ProgramInit, service } from '../../world/index.ts';
+import { Random } from '../../foundation/base/index.ts';
+import { component } from '../../foundation/component/index.ts';
+import { type ProgramInit, service } from '../../foundation/world/index.ts';
 import { drawFaults } from '../faults/swarm.ts';
 import { type Action, anyFault, asks, crash, fault, heal, join, leave, partition, pause, restart } from './action.ts';
 import { invariant } from './check.ts';

@@ -1,4 +1,4 @@
-import type { Random } from '../../base/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
 import type { Fault, FaultKind } from '../faults/fault.ts';
 import { faultGenerators } from '../faults/faultGenerators.ts';
 import type { FaultTarget } from '../faults/nemesis.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Random } from '../../base/index.ts';
+import { Random } from '../../foundation/base/index.ts';
 import { constant, type Distribution, exponential, logNormal, normal, uniform, zipf } from './distribution.ts';
 
 function draws(distribution: Distribution, count = 20_000): number[] {

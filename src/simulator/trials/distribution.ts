@@ -1,4 +1,4 @@
-import { assert, type Random } from '../../base/index.ts';
+import { assert, type Random } from '../../foundation/base/index.ts';
 
 /** Draws random numbers, such as intervals in milliseconds. */
 export type Distribution = (random: Random) => number;

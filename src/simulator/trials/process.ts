@@ -1,4 +1,4 @@
-import { assert } from '../../base/index.ts';
+import { assert } from '../../foundation/base/index.ts';
 import type { Action } from './action.ts';
 import type { Distribution } from './distribution.ts';
 

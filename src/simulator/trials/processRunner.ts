@@ -1,4 +1,4 @@
-import type { Universe } from '../../world/simulated/index.ts';
+import type { Universe } from '../../foundation/world/simulated/index.ts';
 import type { FaultTarget } from '../faults/nemesis.ts';
 import { trialMsMax } from '../limits.ts';
 import type { PlannedStep } from './action.ts';

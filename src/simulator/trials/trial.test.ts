@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { assert, record, text, varint } from '../../base/index.ts';
-import { component, type Ref } from '../../component/index.ts';
-import { type ProgramInit, protocol, service } from '../../world/index.ts';
+import { assert, record, text, varint } from '../../foundation/base/index.ts';
+import { component, type Ref } from '../../foundation/component/index.ts';
+import { type ProgramInit, protocol, service } from '../../foundation/world/index.ts';
 import { linearizable } from '../checks/sequential.ts';
 import { anyFault, asks, crash } from './action.ts';
 import { type Check, eventually, invariant } from './check.ts';

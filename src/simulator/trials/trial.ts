@@ -1,6 +1,6 @@
-import type { System } from '../../component/index.ts';
-import type { Program } from '../../world/index.ts';
-import type { NetworkConditions } from '../../world/simulated/index.ts';
+import type { System } from '../../foundation/component/index.ts';
+import type { Program } from '../../foundation/world/index.ts';
+import type { NetworkConditions } from '../../foundation/world/simulated/index.ts';
 import { repeatEverySeeds, trialShrinkRunsMax, triesPerTrialCandidate } from '../limits.ts';
 import type { RunOptions } from '../run.ts';
 import { type MinimiseOptions, minimise } from '../shrinking/deltaDebugging.ts';

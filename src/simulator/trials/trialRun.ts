@@ -1,4 +1,4 @@
-import { assert } from '../../base/index.ts';
+import { assert } from '../../foundation/base/index.ts';
 import { shortened } from '../checks/history.ts';
 import { Nemesis } from '../faults/nemesis.ts';
 import { clientPatienceMs, quietMsMax, trialMsMax } from '../limits.ts';

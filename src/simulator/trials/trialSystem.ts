@@ -1,4 +1,4 @@
-import { type AskProgram, type Program, programRoot } from '../../world/index.ts';
+import { type AskProgram, type Program, programRoot } from '../../foundation/world/index.ts';
 import {
   type Moment,
   type NetworkConditions,
@@ -6,7 +6,7 @@ import {
   type SimulatedHost,
   type TraceFilter,
   Universe,
-} from '../../world/simulated/index.ts';
+} from '../../foundation/world/simulated/index.ts';
 import { DiskDamageLimit } from '../faults/diskDamageLimit.ts';
 import type { FaultTarget } from '../faults/nemesis.ts';
 import { trialPeersMax } from '../limits.ts';

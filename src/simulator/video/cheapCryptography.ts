@@ -1,4 +1,4 @@
-import { type Bytes, bytesEqual, checksum } from '../../base/index.ts';
+import { type Bytes, bytesEqual, checksum } from '../../foundation/base/index.ts';
 import { type Cryptography, hashBytes, signatureBytes } from '../../video/stream/index.ts';
 
 /** A hash covers the length and this many bytes. Simulated pieces differ there, and so do corrupted ones. */

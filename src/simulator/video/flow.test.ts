@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Universe } from '../../world/simulated/index.ts';
+import { Universe } from '../../foundation/world/simulated/index.ts';
 import { Flow } from './flow.ts';
 import { packetBytes } from './limits.ts';
 import { Line } from './lines.ts';

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/index.ts';
-import type { Universe } from '../../world/simulated/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { Universe } from '../../foundation/world/simulated/index.ts';
 import { packetBytes, retransmitTimeoutMs, windowPackets } from './limits.ts';
 import type { Line } from './lines.ts';
 

@@ -1,4 +1,4 @@
-import type { Access, Universe } from '../../world/simulated/index.ts';
+import type { Access, Universe } from '../../foundation/world/simulated/index.ts';
 import { accessDelayMs, localDelayMs, localRate, negligibleMs } from './limits.ts';
 
 /** The rates of an access line, in bytes per second. */

@@ -1,8 +1,9 @@
-import { type Bytes, bytesEqual } from '../../base/index.ts';
+import { type Bytes, bytesEqual } from '../../foundation/base/index.ts';
+import type { Universe } from '../../foundation/world/simulated/index.ts';
+import type { ShareScope } from '../../management/httpApi/index.ts';
 import { Playback, type PlaybackOptions } from '../../video/playback/index.ts';
-import { pieceBytes, type ShareScope, segmentMs } from '../../video/stream/index.ts';
+import { pieceBytes, segmentMs } from '../../video/stream/index.ts';
 import type { LinkMessage, Mechanisms, Segment } from '../../video/swarm/index.ts';
-import type { Universe } from '../../world/simulated/index.ts';
 import { type LineRates, Site } from './lines.ts';
 import { Switchboard } from './simulatedConnection.ts';
 import { SimulatedPeers } from './simulatedPeers.ts';

@@ -1,5 +1,5 @@
+import { reachBetween, type Universe } from '../../foundation/world/simulated/index.ts';
 import type { ChannelListener, Connection, LinkMessage } from '../../video/swarm/index.ts';
-import { reachBetween, type Universe } from '../../world/simulated/index.ts';
 import { Flow } from './flow.ts';
 import { handshakeRoundTrips, overheadBytes } from './limits.ts';
 import type { Line, Site } from './lines.ts';

@@ -1,4 +1,6 @@
-import { type Bytes, encode, type Random } from '../../base/index.ts';
+import { type Bytes, encode, type Random } from '../../foundation/base/index.ts';
+import type { Universe } from '../../foundation/world/simulated/index.ts';
+import type { ShareScope } from '../../management/httpApi/index.ts';
 import { Coordinator, Hub, type HubListener, roundMs } from '../../video/coordinator/index.ts';
 import {
   type Announcement,
@@ -10,14 +12,12 @@ import {
   latencyFor,
   pieceBytes,
   playlistSegments,
-  type ShareScope,
   type StreamInfo,
   segmentMs,
   streamPaths,
   Timeline,
 } from '../../video/stream/index.ts';
 import type { HttpRequest } from '../../video/swarm/index.ts';
-import type { Universe } from '../../world/simulated/index.ts';
 import { cheapCryptography } from './cheapCryptography.ts';
 import { peerRate, takeoverMs } from './limits.ts';
 import { Line } from './lines.ts';

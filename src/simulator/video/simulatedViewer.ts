@@ -1,4 +1,6 @@
-import { type Bytes, encode, type Random } from '../../base/index.ts';
+import { type Bytes, encode, type Random } from '../../foundation/base/index.ts';
+import type { Timeout } from '../../foundation/world/index.ts';
+import type { Universe } from '../../foundation/world/simulated/index.ts';
 import type { SocketListener } from '../../video/coordinator/index.ts';
 import { pieceBytes } from '../../video/stream/index.ts';
 import {
@@ -13,8 +15,6 @@ import {
   type ViewerHost,
   type ViewerMessage,
 } from '../../video/swarm/index.ts';
-import type { Timeout } from '../../world/index.ts';
-import type { Universe } from '../../world/simulated/index.ts';
 import { cheapCryptography } from './cheapCryptography.ts';
 import { Flow } from './flow.ts';
 import { deadPeerMs, httpHeaderBytes, overheadBytes, silentViewerMs, socketRoundTrips } from './limits.ts';

@@ -1,7 +1,7 @@
-import type { Random } from '../../base/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import { natTypes, Universe } from '../../foundation/world/simulated/index.ts';
 import { segmentMs } from '../../video/stream/index.ts';
 import { copiesMax, uploadBurstSeconds } from '../../video/swarm/index.ts';
-import { natTypes, Universe } from '../../world/simulated/index.ts';
 import type { RunOptions, RunReport } from '../run.ts';
 import type { Step } from '../step.ts';
 import { quietMs, takeoverMs, videoChaosMs, videoFaultMs } from './limits.ts';

@@ -1,5 +1,5 @@
-import { assert } from '../../base/index.ts';
-import type { Volume } from '../../hosting/index.ts';
+import type { Volume } from '../../apps/hosting/index.ts';
+import { assert } from '../../foundation/base/index.ts';
 import { failsChecksum, isDamaged, undamaged } from './damage.ts';
 import type { DiskModel } from './diskModel.ts';
 import type { Image } from './medium.ts';

@@ -1,4 +1,3 @@
-import type { Random } from '../../base/index.ts';
 import {
   type Change,
   type DamagedSector,
@@ -8,7 +7,8 @@ import {
   type Range,
   rangeOf,
   unitsOf,
-} from '../../volume/index.ts';
+} from '../../apps/volume/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
 import { damaged, failsChecksum, undamaged, withoutChecksum } from './damage.ts';
 import { geometry, Medium, sectorBytes, sectorsOf } from './medium.ts';
 

@@ -1,5 +1,5 @@
-import type { Link, LinkListener } from '../../volume/index.ts';
-import type { Universe } from '../../world/simulated/index.ts';
+import type { Link, LinkListener } from '../../apps/volume/index.ts';
+import type { Universe } from '../../foundation/world/simulated/index.ts';
 
 /** The way of one direction. `blocked` keeps the messages, and `lost` means that the receiving process has ended. */
 export type Route = () => 'open' | 'blocked' | 'lost';

@@ -1,4 +1,4 @@
-import { type Geometry, type Header, newHeader, type Stamp, type StoredCopy } from '../../volume/index.ts';
+import { type Geometry, type Header, newHeader, type Stamp, type StoredCopy } from '../../apps/volume/index.ts';
 
 /** The sectors of a volume. Each has the number of its last write, or zero. */
 export type Image = Uint32Array;

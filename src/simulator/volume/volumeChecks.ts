@@ -1,6 +1,6 @@
-import { assert } from '../../base/index.ts';
-import type { Volume } from '../../hosting/index.ts';
-import { blankStamp, dirtyStamp } from '../../volume/index.ts';
+import type { Volume } from '../../apps/hosting/index.ts';
+import { blankStamp, dirtyStamp } from '../../apps/volume/index.ts';
+import { assert } from '../../foundation/base/index.ts';
 import { undamaged } from './damage.ts';
 import { GoodDisk } from './goodDisk.ts';
 import { geometry, type Image, type Medium, sectorBytes, sectorCount, sectorsOf } from './medium.ts';

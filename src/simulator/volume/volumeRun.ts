@@ -1,6 +1,6 @@
-import { assert } from '../../base/index.ts';
-import { noPeer, type Volume, withPrimary } from '../../hosting/index.ts';
-import { type DiskOperation, noLineage, unitsOf } from '../../volume/index.ts';
+import { noPeer, type Volume, withPrimary } from '../../apps/hosting/index.ts';
+import { type DiskOperation, noLineage, unitsOf } from '../../apps/volume/index.ts';
+import { assert } from '../../foundation/base/index.ts';
 import type { DataMachine } from '../data/dataMachine.ts';
 import { DataRun, type Fault } from '../data/dataRun.ts';
 import { DamageChecks } from './damageChecks.ts';

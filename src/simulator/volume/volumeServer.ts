@@ -1,6 +1,6 @@
-import type { DataOrder, Volume, VolumeOrder } from '../../hosting/index.ts';
-import { type CopyReply, type CopyRequest, type Link, VolumeCopy, volumeTickMs } from '../../volume/index.ts';
-import type { Universe } from '../../world/simulated/index.ts';
+import type { DataOrder, Volume, VolumeOrder } from '../../apps/hosting/index.ts';
+import { type CopyReply, type CopyRequest, type Link, VolumeCopy, volumeTickMs } from '../../apps/volume/index.ts';
+import type { Universe } from '../../foundation/world/simulated/index.ts';
 import { type DataMachine, type DataServer, dataName } from '../data/dataMachine.ts';
 import type { After, DiskModel } from './diskModel.ts';
 import { LinkEnd, type Route } from './linkModel.ts';

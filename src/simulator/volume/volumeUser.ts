@@ -1,6 +1,6 @@
-import { assert, type Random } from '../../base/index.ts';
-import type { Volume } from '../../hosting/index.ts';
-import { type Device, rangeOf, type VolumeCopy } from '../../volume/index.ts';
+import type { Volume } from '../../apps/hosting/index.ts';
+import { type Device, rangeOf, type VolumeCopy } from '../../apps/volume/index.ts';
+import { assert, type Random } from '../../foundation/base/index.ts';
 import { isDamaged, isMetadata, undamaged } from './damage.ts';
 import { type Image, sectorBytes, sectorCount } from './medium.ts';
 import type { Mount } from './volumeChecks.ts';

@@ -1,6 +1,6 @@
-import type { Random } from '../../base/index.ts';
-import type { Answer, Command, OperationId } from '../../command/index.ts';
-import type { Reply } from '../../router/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { Answer, Command, OperationId } from '../../store/command/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import { resolveAttemptsMax, resolveEveryMs } from '../limits.ts';
 import { exponential } from '../trials/distribution.ts';
 import type { AskWay } from './embeddedClient.ts';

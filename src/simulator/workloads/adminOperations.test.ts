@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../../test/rigs/servingSystem.ts';
-import { bytesOfText } from '../../base/index.ts';
-import type { AdminRequest } from '../../command/index.ts';
-import type { Reply } from '../../router/index.ts';
+import { bytesOfText } from '../../foundation/base/index.ts';
+import type { AdminRequest } from '../../store/command/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import type { SimulatedSystem } from '../simulatedSystem.ts';
 
 function arrange(subject: SimulatedSystem, request: AdminRequest): unknown {

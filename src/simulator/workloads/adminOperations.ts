@@ -1,6 +1,6 @@
-import type { CellReport } from '../../cell/index.ts';
-import type { AdminRequest } from '../../command/index.ts';
-import type { Reply } from '../../router/index.ts';
+import type { CellReport } from '../../store/cell/index.ts';
+import type { AdminRequest } from '../../store/command/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import { arrangementsMost, arrangePatienceMs } from '../limits.ts';
 import { seededRandom } from '../seededDraw.ts';
 import type { ArrangeStep, Step } from '../step.ts';

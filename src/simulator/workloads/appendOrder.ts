@@ -1,5 +1,5 @@
-import type { Random } from '../../base/index.ts';
-import type { RedisReply } from '../../resp/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { RedisReply } from '../../redis/resp/index.ts';
 
 /** A command to send, and the callback for its reply. */
 export interface LedgerCommand {

@@ -1,5 +1,5 @@
-import { prefixRange, type Random, textOfBytes } from '../../base/index.ts';
-import type { Answer, Command } from '../../command/index.ts';
+import { prefixRange, type Random, textOfBytes } from '../../foundation/base/index.ts';
+import type { Answer, Command } from '../../store/command/index.ts';
 import type { TransferStep } from '../step.ts';
 import { Actor } from './actor.ts';
 import type { Home } from './workload.ts';

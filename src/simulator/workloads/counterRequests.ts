@@ -1,4 +1,4 @@
-import type { Random } from '../../base/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
 import type { CounterUse } from '../checks/connectionOrder.ts';
 
 type Words = readonly string[];

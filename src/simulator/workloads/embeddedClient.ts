@@ -1,6 +1,6 @@
-import type { Command } from '../../command/index.ts';
-import { component, type Ref } from '../../component/index.ts';
-import { type Call, type Reply, StorePort } from '../../router/index.ts';
+import { component, type Ref } from '../../foundation/component/index.ts';
+import type { Command } from '../../store/command/index.ts';
+import { type Call, type Reply, StorePort } from '../../store/router/index.ts';
 
 /** Options of a command that is not executed in the usual way. */
 export type AskWay = Pick<Call, 'maxStalenessMs' | 'isEventual' | 'commit'>;

@@ -1,6 +1,6 @@
-import type { Random } from '../../base/index.ts';
-import { beginFailpoints } from '../../membership/index.ts';
-import type { SimulatedHost } from '../../world/simulated/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import { beginFailpoints } from '../../foundation/membership/index.ts';
+import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
 import type { FaultTarget } from '../faults/nemesis.ts';
 import { beginCutMsMax, beginPollMs, lateStartMsMax } from '../limits.ts';
 import { seededRandom } from '../seededDraw.ts';

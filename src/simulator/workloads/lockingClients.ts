@@ -1,5 +1,5 @@
-import { textOfBytes } from '../../base/index.ts';
-import type { Answer, Command, SimpleCommand } from '../../command/index.ts';
+import { textOfBytes } from '../../foundation/base/index.ts';
+import type { Answer, Command, SimpleCommand } from '../../store/command/index.ts';
 import { seededRandom } from '../seededDraw.ts';
 import { Actor, type Subject } from './actor.ts';
 import { increment, put } from './workloadCommands.ts';

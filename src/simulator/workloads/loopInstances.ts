@@ -1,3 +1,4 @@
+import { failure, success } from '../../foundation/base/index.ts';
 import {
   type AppHost,
   AppInstance,
@@ -7,8 +8,7 @@ import {
   jsonIn,
   type LoopProgram,
   putJson,
-} from '../../appSdk/core/index.ts';
-import { failure, success } from '../../base/index.ts';
+} from '../../sdk/appSdk/core/index.ts';
 import { seededRandom } from '../seededDraw.ts';
 import { Actor, answerIn, type Subject } from './actor.ts';
 import type { ChangeRecord } from './watchClients.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../../test/rigs/servingSystem.ts';
-import { bytesOfText } from '../../base/index.ts';
-import type { Reply } from '../../router/index.ts';
+import { bytesOfText } from '../../foundation/base/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import { SimulatedSystem } from '../simulatedSystem.ts';
 
 /** A running system without faults, split at the given keys. */

@@ -1,6 +1,6 @@
-import { bytesOfText, textOfBytes } from '../../base/index.ts';
-import type { Answer, Command, SimpleCommand } from '../../command/index.ts';
-import type { Reply } from '../../router/index.ts';
+import { bytesOfText, textOfBytes } from '../../foundation/base/index.ts';
+import type { Answer, Command, SimpleCommand } from '../../store/command/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import { shortened } from '../checks/history.ts';
 import { strictlySerializable } from '../checks/serializability.ts';
 import type { Scenario } from '../scenario.ts';

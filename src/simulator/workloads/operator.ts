@@ -1,6 +1,6 @@
-import type { Random } from '../../base/index.ts';
-import type { CellReport } from '../../cell/index.ts';
-import type { Command } from '../../command/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { CellReport } from '../../store/cell/index.ts';
+import type { Command } from '../../store/command/index.ts';
 import type { Step } from '../step.ts';
 import { Actor, kindOf, type Subject } from './actor.ts';
 

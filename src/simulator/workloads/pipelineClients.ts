@@ -1,6 +1,6 @@
-import { type Key, Random } from '../../base/index.ts';
-import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../../resp/index.ts';
-import type { SimulatedClient } from '../../world/simulated/index.ts';
+import { type Key, Random } from '../../foundation/base/index.ts';
+import type { SimulatedClient } from '../../foundation/world/simulated/index.ts';
+import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../../redis/resp/index.ts';
 import { type CountingCommand, connectionOrderViolations } from '../checks/connectionOrder.ts';
 import { shortened } from '../checks/history.ts';
 import type { SimulatedSystem } from '../simulatedSystem.ts';

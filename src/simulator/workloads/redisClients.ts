@@ -1,6 +1,6 @@
-import type { Random } from '../../base/index.ts';
-import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../../resp/index.ts';
-import type { SimulatedClient, SimulatedHost, Universe } from '../../world/simulated/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { SimulatedClient, SimulatedHost, Universe } from '../../foundation/world/simulated/index.ts';
+import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../../redis/resp/index.ts';
 import type { Act, History, Operation, Seen } from '../checks/history.ts';
 import { AppendOrder, type Ledger, type LedgerCommand } from './appendOrder.ts';
 

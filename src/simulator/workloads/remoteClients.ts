@@ -1,14 +1,14 @@
-import type { Random } from '../../base/index.ts';
-import { type ClientHost, RemoteCalls } from '../../client/remote/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { SimulatedHost, Universe } from '../../foundation/world/simulated/index.ts';
+import { type ClientHost, RemoteCalls } from '../../sdk/client/remote/index.ts';
 import {
   type Command,
   type PlainAnswer,
   type SimpleAnswer,
   type SimpleCommand,
   unnamedOperation,
-} from '../../command/index.ts';
-import type { Reply } from '../../router/index.ts';
-import type { SimulatedHost, Universe } from '../../world/simulated/index.ts';
+} from '../../store/command/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import { seededRandom } from '../seededDraw.ts';
 import type { Subject } from './actor.ts';
 import type { AskWay } from './embeddedClient.ts';

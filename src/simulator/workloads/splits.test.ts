@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../../test/rigs/servingSystem.ts';
-import { bytesOfText, textOfBytes } from '../../base/index.ts';
-import type { Reply } from '../../router/index.ts';
+import { bytesOfText, textOfBytes } from '../../foundation/base/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import type { SimulatedSystem } from '../simulatedSystem.ts';
 
 function rangeOf(subject: SimulatedSystem, isDown: boolean, rowsMax = 100): unknown {

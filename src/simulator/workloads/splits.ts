@@ -1,4 +1,4 @@
-import type { Key, Random } from '../../base/index.ts';
+import type { Key, Random } from '../../foundation/base/index.ts';
 import { dividingMost, splitPatienceMs, splitsMost } from '../limits.ts';
 import { seededRandom } from '../seededDraw.ts';
 import type { SplitStep, Step } from '../step.ts';

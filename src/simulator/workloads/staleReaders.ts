@@ -1,6 +1,6 @@
-import { textOfBytes } from '../../base/index.ts';
-import type { Command, SimpleCommand } from '../../command/index.ts';
-import type { Reply } from '../../router/index.ts';
+import { textOfBytes } from '../../foundation/base/index.ts';
+import type { Command, SimpleCommand } from '../../store/command/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import { seededRandom } from '../seededDraw.ts';
 import { Actor, type Subject } from './actor.ts';
 

@@ -1,6 +1,6 @@
-import { Random } from '../../base/index.ts';
-import { encodeCommands, ReplyReader } from '../../resp/index.ts';
-import type { SimulatedClient } from '../../world/simulated/index.ts';
+import { Random } from '../../foundation/base/index.ts';
+import type { SimulatedClient } from '../../foundation/world/simulated/index.ts';
+import { encodeCommands, ReplyReader } from '../../redis/resp/index.ts';
 import type { SimulatedSystem } from '../simulatedSystem.ts';
 
 const pauseMs = 100;

@@ -7,8 +7,8 @@ import {
   type Random,
   type Range,
   reservedFrom,
-} from '../../base/index.ts';
-import { type ChangePosition, type ChangeRow, operationResult } from '../../command/index.ts';
+} from '../../foundation/base/index.ts';
+import { type ChangePosition, type ChangeRow, operationResult } from '../../store/command/index.ts';
 import {
   type ChangeEvent,
   ChangeFeed,
@@ -17,7 +17,7 @@ import {
   type Piece,
   type Reply,
   rangeBehind,
-} from '../../router/index.ts';
+} from '../../store/router/index.ts';
 import { seededRandom } from '../seededDraw.ts';
 import { answerIn, type Subject } from './actor.ts';
 

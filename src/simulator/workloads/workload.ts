@@ -1,5 +1,5 @@
-import type { Random } from '../../base/index.ts';
-import type { Reply } from '../../router/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { Reply } from '../../store/router/index.ts';
 import { type Act, actText, type History, type Operation } from '../checks/history.ts';
 import { expiresMsMax, expiresMsMin } from '../limits.ts';
 import type { CallStep, Step } from '../step.ts';

@@ -1,5 +1,5 @@
-import { bytesOfText, textOfBytes } from '../../base/index.ts';
-import type { Answer, Command, CommandOf, SimpleCommand } from '../../command/index.ts';
+import { bytesOfText, textOfBytes } from '../../foundation/base/index.ts';
+import type { Answer, Command, CommandOf, SimpleCommand } from '../../store/command/index.ts';
 import type { Act, Seen } from '../checks/history.ts';
 
 /** An unconditional write of a value that never expires. */

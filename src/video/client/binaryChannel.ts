@@ -1,4 +1,4 @@
-import { encode, parse, type Schema } from '../../base/index.ts';
+import { encode, parse, type Schema } from '../../foundation/base/index.ts';
 import type { Channel, ChannelListener } from '../swarm/index.ts';
 
 /** Carries typed messages over a WebSocket or a data channel. */

@@ -1,4 +1,4 @@
-import type { Bytes } from '../../base/index.ts';
+import type { Bytes } from '../../foundation/base/index.ts';
 import type { HttpRequest } from '../swarm/index.ts';
 import { bodyMs, bodyPauseMs, responseMs } from './limits.ts';
 

@@ -1,4 +1,4 @@
-import { failure, type Result, success } from '../../base/index.ts';
+import { failure, type Result, success } from '../../foundation/base/index.ts';
 import { type StreamStatus, streamPaths } from '../stream/index.ts';
 import { statusMsMax } from './limits.ts';
 import { fetchInfo, type InfoError } from './webHost.ts';

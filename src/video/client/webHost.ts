@@ -1,5 +1,5 @@
-import { type Bytes, failure, type Result, success } from '../../base/index.ts';
-import type { Timeout } from '../../world/index.ts';
+import { type Bytes, failure, type Result, success } from '../../foundation/base/index.ts';
+import type { Timeout } from '../../foundation/world/index.ts';
 import { type StreamInfo, streamPaths } from '../stream/index.ts';
 import {
   type Channel,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Random } from '../../base/index.ts';
+import { Random } from '../../foundation/base/index.ts';
 import { Coordinator } from './index.ts';
 import { failuresMax, reviewEveryRounds } from './limits.ts';
 

@@ -1,7 +1,7 @@
-import type { Random } from '../../base/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
+import type { AudienceSummary, SiteReport } from '../../management/httpApi/index.ts';
 import { latencyFor, renditionsMax, type StreamInfo, stripeCount } from '../stream/index.ts';
 import {
-  type Audience,
   budgetFor,
   type CoordinatorRequest,
   copiesMax,
@@ -25,12 +25,7 @@ import { Member, Row } from './member.ts';
 import type { HubEvent, HubOrder } from './messages.ts';
 import { Reachability } from './reachability.ts';
 import { Site } from './site.ts';
-import { type SiteSummary, summariseSites } from './siteSummary.ts';
-
-/** The viewers of a stream, as their reports show them. The pieces are those of the last five seconds. */
-export interface AudienceSummary extends Audience {
-  readonly sites: number;
-}
+import { summariseSites } from './siteSummary.ts';
 
 /** The events of one hub. */
 export interface HubListener {
@@ -70,7 +65,7 @@ export class Coordinator {
   }
 
   /** `names`: by the site in a ticket. */
-  summarise(names: ReadonlyMap<string, string>): readonly SiteSummary[] {
+  summarise(names: ReadonlyMap<string, string>): readonly SiteReport[] {
     return summariseSites(this.#members.values(), names);
   }
 

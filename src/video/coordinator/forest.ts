@@ -1,4 +1,4 @@
-import type { Random } from '../../base/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
 import { stripes } from '../stream/index.ts';
 import { origin } from '../swarm/index.ts';
 import { budgetSlack } from './limits.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Random } from '../../base/index.ts';
+import { Random } from '../../foundation/base/index.ts';
 import { cheapCryptography as cryptography } from '../../simulator/video/cheapCryptography.ts';
 import { announce, hexOf, pieceBytes } from '../stream/index.ts';
 import { ticketFormat } from '../swarm/index.ts';

@@ -1,4 +1,4 @@
-import { type Bytes, bytesEqual } from '../../base/index.ts';
+import { type Bytes, bytesEqual } from '../../foundation/base/index.ts';
 import {
   type Announcement,
   bytesOfHex,

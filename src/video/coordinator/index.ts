@@ -1,6 +1,5 @@
 /** The peers' side of the viewer protocol: a hub on each peer, and one coordinator for each stream. */
-export { type AudienceSummary, Coordinator, type HubListener } from './coordinator.ts';
+export { Coordinator, type HubListener } from './coordinator.ts';
 export { Hub, type HubHost, type SocketListener } from './hub.ts';
 export { roundMs, viewerMessageBytesMax } from './limits.ts';
 export { type HubEvent, type HubOrder, hubEvent, hubOrder } from './messages.ts';
-export type { SiteSummary } from './siteSummary.ts';

@@ -1,4 +1,4 @@
-import { type Infer, record, text, union, variant } from '../../base/index.ts';
+import { type Infer, record, text, union, variant } from '../../foundation/base/index.ts';
 import { coordinatorOrder, coordinatorRequest } from '../swarm/index.ts';
 
 /** The messages of a hub to the coordinator. */

@@ -1,4 +1,4 @@
-import type { Random } from '../../base/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
 import { joinersMin, joinRoundsMax, meetingPauseMax, meetingsMax, namedMax, ringsTriedMax } from './limits.ts';
 import type { Member } from './member.ts';
 

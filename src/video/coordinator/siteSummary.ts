@@ -1,17 +1,9 @@
+import type { SiteReport } from '../../management/httpApi/index.ts';
 import { unnamedSitesMax } from './limits.ts';
 import type { Member } from './member.ts';
 
-/** The present viewers of a site, over all renditions. */
-export interface SiteSummary {
-  readonly name: string;
-  readonly viewers: number;
-  readonly rings: number;
-  readonly copies: number;
-  readonly stalledSeconds: number;
-}
-
 /** Returns all named sites, then the largest others. `names`: by the site in a ticket. */
-export function summariseSites(members: Iterable<Member>, names: ReadonlyMap<string, string>): readonly SiteSummary[] {
+export function summariseSites(members: Iterable<Member>, names: ReadonlyMap<string, string>): readonly SiteReport[] {
   const bySite = new Map<string, Member[]>();
   for (const member of members) {
     const known = bySite.get(member.site) ?? [];
@@ -26,7 +18,7 @@ export function summariseSites(members: Iterable<Member>, names: ReadonlyMap<str
   return [...named, ...others.sort((a, b) => b.viewers - a.viewers).slice(0, unnamedSitesMax)];
 }
 
-function summaryOf(name: string, members: readonly Member[]): SiteSummary {
+function summaryOf(name: string, members: readonly Member[]): SiteReport {
   const sum = (read: (report: Member['report']) => number): number =>
     members.reduce((total, { report }) => total + read(report), 0);
   return {

@@ -1,4 +1,4 @@
-import { assert, type Random } from '../../base/index.ts';
+import { assert, type Random } from '../../foundation/base/index.ts';
 import { auction, type Lot, type Offer } from './auction.ts';
 import {
   budgetSlack,

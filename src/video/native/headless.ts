@@ -1,5 +1,5 @@
 import { WebSocket } from 'ws';
-import { failure, type Result, success } from '../../base/index.ts';
+import { failure, type Result, success } from '../../foundation/base/index.ts';
 import { fetchInfo, streamUrlOf, WebHost, type WebPlatform } from '../client/index.ts';
 import { Playback, type PlaybackOptions } from '../playback/index.ts';
 import type { StreamInfo } from '../stream/index.ts';

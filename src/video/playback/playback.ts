@@ -1,4 +1,4 @@
-import type { Timeout } from '../../world/index.ts';
+import type { Timeout } from '../../foundation/world/index.ts';
 import { playbackRateFor, segmentMs } from '../stream/index.ts';
 import { type Segment, Viewer, type ViewerHost, type ViewerOptions } from '../swarm/index.ts';
 import { bufferMs, waitMs } from './limits.ts';

@@ -1,4 +1,4 @@
-import { closeInheritedFiles } from '../../runner/index.ts';
+import { closeInheritedFiles } from '../../apps/runner/index.ts';
 import { reportMs } from './limits.ts';
 import type { VideoCommand, VideoMessage, VideoSettings } from './messages.ts';
 import { VideoServer } from './videoServer.ts';

@@ -1,4 +1,4 @@
-import type { StreamSnapshot, VideoPeer } from '../../hosting/index.ts';
+import type { StreamSnapshot, VideoPeer } from '../../apps/hosting/index.ts';
 import type { Converted } from './encoding/conversion.ts';
 
 /** The settings of a video process. They do not change while it runs. */

@@ -1,5 +1,5 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
-import type { Bytes } from '../../base/index.ts';
+import type { Bytes } from '../../foundation/base/index.ts';
 import type { Cryptography } from '../stream/index.ts';
 
 /** The DER encodings of Ed25519 keys up to their raw bytes (RFC 8410). */

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import type { WebSocket } from 'ws';
-import type { Bytes } from '../../base/index.ts';
 import {
   audienceOf,
   holdersOf,
@@ -8,8 +7,9 @@ import {
   type PlacedStream,
   type StreamState,
   type VideoPeer,
-} from '../../hosting/index.ts';
-import { viewerPathPrefix } from '../../runner/index.ts';
+} from '../../apps/hosting/index.ts';
+import { viewerPathPrefix } from '../../apps/runner/index.ts';
+import type { Bytes } from '../../foundation/base/index.ts';
 import { bytesOfHex, latencyFor, type StreamInfo, type StreamStatus, streamPaths } from '../stream/index.ts';
 import type { Grant } from '../swarm/index.ts';
 import type { Ffmpeg } from './encoding/ffmpeg.ts';

@@ -1,7 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { type Bytes, parse, type Schema } from '../../base/index.ts';
+import { type Bytes, parse, type Schema } from '../../foundation/base/index.ts';
 import { missedPingsMax, pingMs } from './limits.ts';
 
 /** Rejects an upgrade request. */

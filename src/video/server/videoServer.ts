@@ -5,8 +5,8 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import type { PlacedStream } from '../../hosting/index.ts';
-import { hasToken, peerPathPrefix, remove, removedName } from '../../runner/index.ts';
+import type { PlacedStream } from '../../apps/hosting/index.ts';
+import { hasToken, peerPathPrefix, remove, removedName } from '../../apps/runner/index.ts';
 import { type Converted, convertFile } from './encoding/conversion.ts';
 import { Ffmpeg } from './encoding/ffmpeg.ts';
 import { acceptBacklog } from './limits.ts';

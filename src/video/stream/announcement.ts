@@ -1,4 +1,15 @@
-import { assert, type Bytes, bytes, bytesEqual, f64, type Infer, list, record, u8, varint } from '../../base/index.ts';
+import {
+  assert,
+  type Bytes,
+  bytes,
+  bytesEqual,
+  f64,
+  type Infer,
+  list,
+  record,
+  u8,
+  varint,
+} from '../../foundation/base/index.ts';
 import { type Cryptography, hashBytes } from './cryptography.ts';
 import { pieceBytes, segmentBytesMax, stripeCount } from './limits.ts';
 import { SignedFormat } from './signedFormat.ts';

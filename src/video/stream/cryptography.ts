@@ -1,4 +1,4 @@
-import type { Bytes } from '../../base/index.ts';
+import type { Bytes } from '../../foundation/base/index.ts';
 
 export const hashBytes = 32;
 export const keyBytes = 32;

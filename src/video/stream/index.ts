@@ -30,11 +30,9 @@ export {
   latencyFor,
   playbackRateFor,
   type Rendition,
-  type ShareScope,
   type StreamInfo,
   type StreamPhase,
   type StreamStatus,
-  shareScopes,
   streamPaths,
 } from './streamInfo.ts';
 export { Timeline } from './timeline.ts';

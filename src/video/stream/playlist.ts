@@ -1,4 +1,4 @@
-import { bytesEqual } from '../../base/index.ts';
+import { bytesEqual } from '../../foundation/base/index.ts';
 import type { Announcement } from './announcement.ts';
 import { segmentMs } from './limits.ts';
 import { type Rendition, streamPaths } from './streamInfo.ts';

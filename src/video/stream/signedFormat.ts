@@ -1,4 +1,4 @@
-import { type Bytes, concatBytes, encode, parse, type Schema } from '../../base/index.ts';
+import { type Bytes, concatBytes, encode, parse, type Schema } from '../../foundation/base/index.ts';
 import { type Cryptography, signatureBytes } from './cryptography.ts';
 
 /** The byte that says what is signed, so that a signature for one purpose is invalid for the others. */

@@ -1,4 +1,5 @@
-import type { Bytes } from '../../base/index.ts';
+import type { Bytes } from '../../foundation/base/index.ts';
+import type { ShareScope } from '../../management/httpApi/index.ts';
 import { hexOf } from './cryptography.ts';
 import {
   fastRate,
@@ -8,10 +9,6 @@ import {
   latencyToleranceMs,
   slowRate,
 } from './limits.ts';
-
-/** The viewers that exchange pieces: all, those behind one public address, or none. */
-export const shareScopes = ['all', 'site', 'off'] as const;
-export type ShareScope = (typeof shareScopes)[number];
 
 export interface Rendition {
   /** The peak rate, in bits per second. */

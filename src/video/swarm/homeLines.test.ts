@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { Universe } from '../../foundation/world/simulated/index.ts';
 import { SimulatedAudience } from '../../simulator/video/simulatedAudience.ts';
-import { Universe } from '../../world/simulated/index.ts';
 
 const bandwidths = [864_000, 2_638_000];
 const fibre = { up: 4_000_000, down: 8_000_000, delayMs: 8, loss: 0.01 };

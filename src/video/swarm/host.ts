@@ -1,5 +1,5 @@
-import type { Bytes } from '../../base/index.ts';
-import type { Timeout } from '../../world/index.ts';
+import type { Bytes } from '../../foundation/base/index.ts';
+import type { Timeout } from '../../foundation/world/index.ts';
 import type { Cryptography } from '../stream/index.ts';
 import type { HubMessage, LinkMessage, NatClass, ViewerMessage } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import type { Bytes } from '../../base/index.ts';
+import type { Bytes } from '../../foundation/base/index.ts';
 import type { Channel, ViewerHost } from './host.ts';
 import { reconnectMs, reconnectMsMax } from './limits.ts';
 import type { HubMessage, ViewerMessage } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { Bytes } from '../../base/index.ts';
+import type { Bytes } from '../../foundation/base/index.ts';
 import { TokenBucket } from '../stream/index.ts';
 import type { Connection, ViewerHost } from './host.ts';
 import {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { encode, parse } from '../../base/index.ts';
+import { encode, parse } from '../../foundation/base/index.ts';
 import { hubMessage, linkMessage, viewerMessage } from './index.ts';
 
 test.each([linkMessage, viewerMessage, hubMessage])('any bytes are refused, or are a message (%#)', (schema) => {

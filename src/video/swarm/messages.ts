@@ -13,9 +13,9 @@ import {
   union,
   variant,
   varint,
-} from '../../base/index.ts';
-import { groupProtocol } from '../../overlay/multicast/index.ts';
-import { ringProtocol } from '../../overlay/ring/index.ts';
+} from '../../foundation/base/index.ts';
+import { groupProtocol } from '../../foundation/overlay/multicast/index.ts';
+import { ringProtocol } from '../../foundation/overlay/ring/index.ts';
 import { segmentMs } from '../stream/index.ts';
 import { reserveFor } from './latency.ts';
 import { fallbackSpreadMs } from './limits.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { Universe } from '../../foundation/world/simulated/index.ts';
 import { SimulatedAudience } from '../../simulator/video/simulatedAudience.ts';
-import { Universe } from '../../world/simulated/index.ts';
 import type { Grant } from './index.ts';
 
 function office(seed = 1) {

@@ -1,4 +1,4 @@
-import type { Bytes } from '../../base/index.ts';
+import type { Bytes } from '../../foundation/base/index.ts';
 import { bytesOfHex, keyBytes, type StreamInfo, stripes } from '../stream/index.ts';
 import type { Counters, Source } from './counters.ts';
 import { FileSession } from './fileSession.ts';

@@ -1,4 +1,4 @@
-import type { Bytes } from '../../base/index.ts';
+import type { Bytes } from '../../foundation/base/index.ts';
 import type { HubSocket } from './hubSocket.ts';
 import { signalHopsMax } from './limits.ts';
 import type { Link, Links } from './links.ts';

@@ -1,4 +1,4 @@
-import { type Bytes, bool, bytes, f64, type Infer, record, text, u32 } from '../../base/index.ts';
+import { type Bytes, bool, bytes, f64, type Infer, record, text, u32 } from '../../foundation/base/index.ts';
 import { type Cryptography, SignedFormat } from '../stream/index.ts';
 import { trailing } from './trailing.ts';
 

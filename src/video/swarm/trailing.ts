@@ -1,4 +1,4 @@
-import type { Schema } from '../../base/index.ts';
+import type { Schema } from '../../foundation/base/index.ts';
 
 /** An optional field at the very end of a message. Without a value it takes no bytes, so older versions can read the rest. */
 export function trailing<T>(schema: Schema<T>): Schema<T | undefined> {

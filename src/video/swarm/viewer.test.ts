@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { encode, parse } from '../../base/index.ts';
+import { encode, parse } from '../../foundation/base/index.ts';
+import { Universe } from '../../foundation/world/simulated/index.ts';
 import { SimulatedAudience } from '../../simulator/video/simulatedAudience.ts';
-import { Universe } from '../../world/simulated/index.ts';
 import { linkMessage } from './index.ts';
 
 /** `count` viewers that have played for some time, in one site or each in its own. */

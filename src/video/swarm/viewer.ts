@@ -1,5 +1,5 @@
-import { type Bytes, must } from '../../base/index.ts';
-import type { Timeout } from '../../world/index.ts';
+import { type Bytes, must } from '../../foundation/base/index.ts';
+import type { Timeout } from '../../foundation/world/index.ts';
 import {
   type Announcement,
   playlistSegments,

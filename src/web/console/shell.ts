@@ -1,6 +1,6 @@
 import { type FunctionComponent, h, type JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { LoginReport, OverviewReport } from '../../httpApi/index.ts';
+import type { LoginReport, OverviewReport } from '../../management/httpApi/index.ts';
 import { AppsView } from './apps/appsView.ts';
 import { StreamsView } from './apps/streamsView.ts';
 import { KeysView } from './data/keysView.ts';

@@ -1,4 +1,4 @@
-import type { Result } from '../../base/index.ts';
+import type { Result } from '../../foundation/base/index.ts';
 import { fetchInfo, fetchStatus, type InfoError } from '../../video/client/index.ts';
 import type { StreamInfo, StreamStatus } from '../../video/stream/index.ts';
 

@@ -1,6 +1,6 @@
 import type Hls from 'hls.js';
 import type { FragmentLoaderContext, HlsConfig, PlaylistLoaderContext } from 'hls.js';
-import { type Bytes, concatBytes, textOfBytes } from '../../base/index.ts';
+import { type Bytes, concatBytes, textOfBytes } from '../../foundation/base/index.ts';
 import { streamUrlOf, WebHost, type WebPlatform } from '../../video/client/index.ts';
 import { masterPlaylist, playbackRateFor, type StreamInfo, streamPaths } from '../../video/stream/index.ts';
 import { Counters, type Segment, type SwarmStats, Viewer } from '../../video/swarm/index.ts';

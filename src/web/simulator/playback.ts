@@ -1,4 +1,4 @@
-import { partitionPoint } from '../../base/index.ts';
+import { partitionPoint } from '../../foundation/base/index.ts';
 import type { InteractiveRun, TraceLine } from '../../simulator/index.ts';
 import { aheadMs, linesMax, messagesShownMax, scenesMax, stepEventsMax } from './limits.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { transformSync } from 'rolldown/utils';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { leaseKey } from '../../../src/appSdk/core/index.ts';
+import { leaseKey } from '../../../src/sdk/appSdk/core/index.ts';
 import { ask, HostedApps } from '../hostedApps.ts';
 import { pause } from '../processes.ts';
 

@@ -1,8 +1,8 @@
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { rowsIn } from '../../../src/backup/lines/index.ts';
-import { drain, openSource } from '../../../src/backup/writer/index.ts';
-import { Random } from '../../../src/base/index.ts';
+import { Random } from '../../../src/foundation/base/index.ts';
+import { rowsIn } from '../../../src/management/backup/lines/index.ts';
+import { drain, openSource } from '../../../src/management/backup/writer/index.ts';
 import { program } from '../hostedApps.ts';
 import { Processes, pause, run } from '../processes.ts';
 

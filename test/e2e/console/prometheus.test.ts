@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { kindOf, rows } from '../../../src/health/index.ts';
-import type { DataReport } from '../../../src/httpApi/index.ts';
+import type { DataReport } from '../../../src/management/httpApi/index.ts';
+import { kindOf, rows } from '../../../src/peer/health/index.ts';
 import { metricsOf } from '../../../src/peer/process/status/metrics.ts';
 import { outcomeOf, Processes, portOf, run } from '../processes.ts';
 

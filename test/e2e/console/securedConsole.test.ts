@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Peer } from '../../../dist/peer/process/index.js';
-import { localPassword, localUser } from '../../../src/security/index.ts';
+import { localPassword, localUser } from '../../../src/foundation/security/index.ts';
 import { ConsolePage, launchBrowser } from './consolePage.ts';
 
 const data = mkdtempSync(join(tmpdir(), 'selfman-console-'));

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { processWith } from '../../../src/runner/machine/processTable.ts';
+import { processWith } from '../../../src/apps/runner/machine/processTable.ts';
 import { runnerOf, startWithImages } from '../../containers/containerBed.ts';
 import { deployFiles, reportOf, shellOf, writeFiles } from '../../containers/projects.ts';
 import type { Registry } from '../../containers/registry.ts';
@@ -138,7 +138,7 @@ test('a link in the place of a volume is not mounted', async () => {
 });
 
 test('a private network leaves the shared mounts of the machine alone', async () => {
-  const program = `import { PrivateNetwork } from '${root}/dist/runner/drivers/container/network/privateNetwork.js';
+  const program = `import { PrivateNetwork } from '${root}/dist/apps/runner/drivers/container/network/privateNetwork.js';
     const network = new PrivateNetwork();
     await network.open();
     network.close();`;

@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Condition, HealthReport } from '../../../src/httpApi/index.ts';
+import type { Condition, HealthReport } from '../../../src/management/httpApi/index.ts';
 import { HostedApps } from '../hostedApps.ts';
 import { until } from '../processes.ts';
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type ClientOptions, WebSocket } from 'ws';
-import { encode, parse } from '../../../src/base/index.ts';
+import { encode, parse } from '../../../src/foundation/base/index.ts';
 import { streamPaths } from '../../../src/video/stream/index.ts';
 import {
   type Audience,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { parse } from '../../../src/base/index.ts';
-import type { StreamReport } from '../../../src/httpApi/index.ts';
+import { parse } from '../../../src/foundation/base/index.ts';
+import type { StreamReport } from '../../../src/management/httpApi/index.ts';
 import {
   type Announcement,
   announcementPage,

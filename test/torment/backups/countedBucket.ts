@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { vi } from 'vitest';
-import { freePort } from '../../../src/runner/machine/ports.ts';
+import { freePort } from '../../../src/apps/runner/machine/ports.ts';
 import { condaPrograms } from '../../testBed/condaPrograms.ts';
 
 const host = '127.0.0.1';

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { storePart, systemPart } from '../../../src/backup/index.ts';
-import { Repository } from '../../../src/backup/repository/index.ts';
+import { storePart, systemPart } from '../../../src/management/backup/index.ts';
+import { Repository } from '../../../src/management/backup/repository/index.ts';
 import { LonePeer } from '../../e2e/backups/lonePeer.ts';
 import { snapshot } from '../../rigs/snapshots.ts';
 import { eventually } from '../../testBed/dataChecks.ts';

@@ -5,11 +5,11 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { expiredSnapshots, snapshotAt, tagsOf } from '../../../src/backup/index.ts';
-import { Repository } from '../../../src/backup/repository/index.ts';
-import { deadLockMs } from '../../../src/backup/repository/limits.ts';
-import { cachedSnapshots } from '../../../src/backup/repository/snapshotCache.ts';
-import { UnfinishedRuns } from '../../../src/backup/repository/unfinishedRuns.ts';
+import { expiredSnapshots, snapshotAt, tagsOf } from '../../../src/management/backup/index.ts';
+import { Repository } from '../../../src/management/backup/repository/index.ts';
+import { deadLockMs } from '../../../src/management/backup/repository/limits.ts';
+import { cachedSnapshots } from '../../../src/management/backup/repository/snapshotCache.ts';
+import { UnfinishedRuns } from '../../../src/management/backup/repository/unfinishedRuns.ts';
 import { database, snapshot } from '../../rigs/snapshots.ts';
 
 const patience = { timeout: 120_000, interval: 20 };

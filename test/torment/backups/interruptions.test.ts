@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Repository } from '../../../src/backup/repository/index.ts';
+import { Repository } from '../../../src/management/backup/repository/index.ts';
 import { prune } from '../../../src/peer/process/repository/pruning.ts';
 import { snapshot } from '../../rigs/snapshots.ts';
 

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Repository } from '../../../src/backup/repository/index.ts';
+import { Repository } from '../../../src/management/backup/repository/index.ts';
 import { contentsOf } from '../../rigs/copiedFolder.ts';
 import { snapshot } from '../../rigs/snapshots.ts';
 

@@ -2,13 +2,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { orThrow } from '../../../src/base/index.ts';
+import { orThrow } from '../../../src/foundation/base/index.ts';
 import { SecretSeal } from '../../../src/peer/process/hosting/secretSeal.ts';
 import { BackupRounds } from '../../../src/peer/process/repository/backupRounds.ts';
 import { PartBackups } from '../../../src/peer/process/repository/partBackups.ts';
 import { Scratch } from '../../../src/peer/process/repository/scratch.ts';
 import { SystemRepository } from '../../../src/peer/process/repository/systemRepository.ts';
-import { systemRecords } from '../../../src/records/index.ts';
+import { systemRecords } from '../../../src/store/records/index.ts';
 import { openedRecords } from '../../openedRecords.ts';
 
 /* The manager, with real records and restic. Only a video can be saved. Each test continues with what the previous one left. */

@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Random } from '../../../src/base/index.ts';
+import { Random } from '../../../src/foundation/base/index.ts';
 import { collections, filling, largeShape, smallShape } from '../../differential/collectionRequests.ts';
 import { Comparison } from '../../differential/comparison.ts';
 import { LonePeer } from '../../e2e/backups/lonePeer.ts';

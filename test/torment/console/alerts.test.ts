@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { AlertNotification } from '../../../src/httpApi/index.ts';
+import type { AlertNotification } from '../../../src/management/httpApi/index.ts';
 import { HostedApps } from '../../e2e/hostedApps.ts';
 import { until } from '../../e2e/processes.ts';
 

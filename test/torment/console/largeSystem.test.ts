@@ -1,7 +1,7 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { fillSystem } from '../../../bench/console/largeSystem.mjs';
-import type { OverviewReport } from '../../../src/httpApi/index.ts';
+import type { OverviewReport } from '../../../src/management/httpApi/index.ts';
 import { ConsolePage, launchBrowser } from '../../e2e/console/consolePage.ts';
 import { Processes } from '../../e2e/processes.ts';
 

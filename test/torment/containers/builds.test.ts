@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { containerRoot } from '../../../src/runner/machine/isolation/containerUsers.ts';
-import { processWith, readProcFile } from '../../../src/runner/machine/processTable.ts';
+import { containerRoot } from '../../../src/apps/runner/machine/isolation/containerUsers.ts';
+import { processWith, readProcFile } from '../../../src/apps/runner/machine/processTable.ts';
 import { buildahOf } from '../../containers/buildahVersions.ts';
 import { runnerOf, startWithImages } from '../../containers/containerBed.ts';
 import { deployFiles, type Files, runIn, shellOf, writeFiles } from '../../containers/projects.ts';

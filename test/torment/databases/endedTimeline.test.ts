@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { isChainBroken } from '../../../src/runner/postgres/backup/logStream.ts';
+import { isChainBroken } from '../../../src/apps/runner/postgres/backup/logStream.ts';
 import { run } from '../../e2e/processes.ts';
 
 const failoverAfterSwitch = `

@@ -1,4 +1,4 @@
-import { shellWord } from '../../../src/base/index.ts';
+import { shellWord } from '../../../src/foundation/base/index.ts';
 import { startWithImages } from '../../containers/containerBed.ts';
 import type { Files } from '../../containers/projects.ts';
 import type { Registry } from '../../containers/registry.ts';

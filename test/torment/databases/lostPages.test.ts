@@ -1,7 +1,7 @@
 import { statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { pageCheckMs } from '../../../src/runner/postgres/limits.ts';
+import { pageCheckMs } from '../../../src/apps/runner/postgres/limits.ts';
 import { addOrders, countOrders, DatabaseSystem } from './databaseSystem.ts';
 
 const churn = `drop table if exists passing; create table passing as select generate_series(1, 5000);

@@ -3,10 +3,10 @@ import { existsSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { databaseApp, processesOf, query } from '../../../bench/hosting/data/dataSystem.mjs';
-import type { RepositoryAccess, Snapshot } from '../../../src/backup/index.ts';
-import { Repository } from '../../../src/backup/repository/index.ts';
 import { deployKeyIn } from '../../../src/cli/apps/deployKey.ts';
 import { fetchText } from '../../../src/cli/httpClient.ts';
+import type { RepositoryAccess, Snapshot } from '../../../src/management/backup/index.ts';
+import { Repository } from '../../../src/management/backup/repository/index.ts';
 import { hideRepository } from '../backups/missingRepository.ts';
 import {
   addOrders,

@@ -2,10 +2,10 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, 
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { isChecked, type RepositoryState } from '../../../src/backup/index.ts';
-import { Repository } from '../../../src/backup/repository/index.ts';
-import { chooseFolderBackup, type Folder } from '../../../src/hosting/index.ts';
-import { chainsIn } from '../../../src/runner/postgres/chains/backupChains.ts';
+import { chooseFolderBackup, type Folder } from '../../../src/apps/hosting/index.ts';
+import { chainsIn } from '../../../src/apps/runner/postgres/chains/backupChains.ts';
+import { isChecked, type RepositoryState } from '../../../src/management/backup/index.ts';
+import { Repository } from '../../../src/management/backup/repository/index.ts';
 import { DataRunners, patience } from '../../rigs/dataRunners.ts';
 import { moment, newFolder } from './databaseSystem.ts';
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFailed, test } from 'vitest';
-import { shellWord } from '../../../src/base/index.ts';
+import { shellWord } from '../../../src/foundation/base/index.ts';
 import { sqlByAdminer } from '../../containers/adminer.ts';
 import { testImage } from '../../containers/testImages.ts';
 import { guestAddress, retried } from '../../guest/guest.ts';

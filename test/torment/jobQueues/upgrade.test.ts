@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
 import { builtCommit } from '../../../bench/builtCommit.mjs';
-import { featureLevel } from '../../../src/membership/index.ts';
+import { featureLevel } from '../../../src/foundation/membership/index.ts';
 import { Processes, pause, until } from '../../e2e/processes.ts';
 import { Queue, Worker } from '../../redisLibraries/bullmqClasses.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { version } from '../../../src/httpApi/index.ts';
+import { version } from '../../../src/management/httpApi/index.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';
 import { packNext } from '../../testBed/nextVersion.ts';
 import { expectVersion, upgradeMsMax } from './maintainedBed.ts';

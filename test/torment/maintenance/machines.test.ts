@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { StatusReport } from '../../../src/httpApi/index.ts';
+import type { StatusReport } from '../../../src/management/httpApi/index.ts';
 import { bedForTest } from '../../testBed/bedForTest.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
 import type { Laptop } from '../../testBed/laptop.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { builtCommit } from '../../../bench/builtCommit.mjs';
-import { version } from '../../../src/httpApi/index.ts';
+import { version } from '../../../src/management/httpApi/index.ts';
 import { writeFiles } from '../../containers/projects.ts';
 import { pause } from '../../e2e/processes.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { version } from '../../../src/httpApi/index.ts';
-import { featureLevel } from '../../../src/membership/index.ts';
+import { featureLevel } from '../../../src/foundation/membership/index.ts';
+import { version } from '../../../src/management/httpApi/index.ts';
 import { testMsMax } from '../../testBed/bedForTest.ts';
 import { eventually } from '../../testBed/dataChecks.ts';
 import { packNext } from '../../testBed/nextVersion.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { processWith } from '../../../src/runner/machine/processTable.ts';
+import { processWith } from '../../../src/apps/runner/machine/processTable.ts';
 import { deployFiles, runIn, writeFiles } from '../../containers/projects.ts';
 import { bedForTest } from '../../testBed/bedForTest.ts';
 import { eventually } from '../../testBed/dataChecks.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { shellWord } from '../../../src/base/index.ts';
+import { shellWord } from '../../../src/foundation/base/index.ts';
 import { setUpBackups } from '../../containers/containerBed.ts';
 import { deployFiles, instanceOf } from '../../containers/projects.ts';
 import { testMsMax } from '../../testBed/bedForTest.ts';

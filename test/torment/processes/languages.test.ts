@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { shellWord } from '../../../src/base/index.ts';
 import { recipes } from '../../../src/cli/apps/project/packageAdvice.ts';
+import { shellWord } from '../../../src/foundation/base/index.ts';
 import { deployFiles, type Files, writeFiles } from '../../containers/projects.ts';
 import { testMsMax } from '../../testBed/bedForTest.ts';
 import { TestBed } from '../../testBed/testBed.ts';

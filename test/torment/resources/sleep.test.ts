@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { AppReport } from '../../../src/httpApi/index.ts';
+import type { AppReport } from '../../../src/management/httpApi/index.ts';
 import { recoverFromTotalLoss, startWithImages } from '../../containers/containerBed.ts';
 import { deployFiles, instanceOf, reportOf, writeFiles } from '../../containers/projects.ts';
 import { pause } from '../../e2e/processes.ts';

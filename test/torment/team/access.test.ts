@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { attempt, shellWord } from '../../../src/base/index.ts';
+import { attempt, shellWord } from '../../../src/foundation/base/index.ts';
 import { startWithImages } from '../../containers/containerBed.ts';
 import { writeFiles } from '../../containers/projects.ts';
 import { testMsMax } from '../../testBed/bedForTest.ts';

@@ -1,6 +1,6 @@
 /** A copy of production's databases has neither its passwords nor its connections to other servers. */
 import { expect, test } from 'vitest';
-import { shellWord } from '../../../src/base/index.ts';
+import { shellWord } from '../../../src/foundation/base/index.ts';
 import { setUpBackups, startWithImages } from '../../containers/containerBed.ts';
 import { writeFiles } from '../../containers/projects.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';

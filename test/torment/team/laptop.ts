@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { shellWord } from '../../../src/base/index.ts';
+import { shellWord } from '../../../src/foundation/base/index.ts';
 import { writeFiles } from '../../containers/projects.ts';
 import { until } from '../../e2e/processes.ts';
 import { eventually } from '../../testBed/dataChecks.ts';

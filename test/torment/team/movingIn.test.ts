@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { shellWord } from '../../../src/base/index.ts';
+import { shellWord } from '../../../src/foundation/base/index.ts';
 import { startWithImages } from '../../containers/containerBed.ts';
 import { deployFiles, writeFiles } from '../../containers/projects.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';

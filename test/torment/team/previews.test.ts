@@ -1,6 +1,6 @@
 /** Previews with the data of production, deployed by CI. */
 import { expect, test, vi } from 'vitest';
-import { shellWord } from '../../../src/base/index.ts';
+import { shellWord } from '../../../src/foundation/base/index.ts';
 import { setUpBackups, startWithImages } from '../../containers/containerBed.ts';
 import { reportOf, shellOf, writeFiles } from '../../containers/projects.ts';
 import { bedForTest, testMsMax } from '../../testBed/bedForTest.ts';

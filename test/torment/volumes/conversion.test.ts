@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { processesOf } from '../../../bench/hosting/data/dataSystem.mjs';
-import { attempt } from '../../../src/base/index.ts';
+import { attempt } from '../../../src/foundation/base/index.ts';
 import { imageIn, mountIn } from '../../testBed/volumeFiles.ts';
 import { FolderSystem, patience, replacedOn, shellApp } from '../folders/shellApp.ts';
 

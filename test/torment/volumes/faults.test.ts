@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeF
 import { basename, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { processesOf } from '../../../bench/hosting/data/dataSystem.mjs';
-import { attempt } from '../../../src/base/index.ts';
+import { attempt } from '../../../src/foundation/base/index.ts';
 import { pause } from '../../e2e/processes.ts';
 import { expectCleanFileSystem, imageIn, mountIn, mountsOf } from '../../testBed/volumeFiles.ts';
 import { FolderSystem, patience, shellApp } from '../folders/shellApp.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { shellWord } from '../../../base/index.ts';
-import { wakeMsMax } from '../../../hosting/index.ts';
-import type { AppReport } from '../../../httpApi/index.ts';
+import { wakeMsMax } from '../../../apps/hosting/index.ts';
+import { shellWord } from '../../../foundation/base/index.ts';
+import type { AppReport } from '../../../management/httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import type { PeerFlags } from '../../httpClient.ts';
 import { deployPollMs } from '../../limits.ts';

@@ -1,4 +1,4 @@
-import { terminalSilenceMsMax, terminalTypePattern } from '../../../httpApi/index.ts';
+import { terminalSilenceMsMax, terminalTypePattern } from '../../../management/httpApi/index.ts';
 import { terminalPresenceMs } from '../../limits.ts';
 
 const { stdin, stdout } = process;

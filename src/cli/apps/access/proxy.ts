@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
-import { refusalIn } from '../../../httpApi/client/index.ts';
-import type { TunnelReport } from '../../../httpApi/index.ts';
+import { refusalIn } from '../../../management/httpApi/client/index.ts';
+import type { TunnelReport } from '../../../management/httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import { candidates, fetchText, lastAnswering, type PeerFlags, unreachable } from '../../httpClient.ts';
 import { portMax, proxyConnectionsMax, proxyConnectMsMax } from '../../limits.ts';

@@ -1,6 +1,6 @@
 import { PassThrough, pipeline, type Readable, type Writable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type AppReport, atParameter } from '../../../httpApi/index.ts';
+import { type AppReport, atParameter } from '../../../management/httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import { fetchJson, type PeerFlags } from '../../httpClient.ts';
 import { inputPieceBytes, loginCheckMsMax, lostInputWaitMs, unreadInputWaitMs } from '../../limits.ts';

@@ -1,5 +1,5 @@
-import { levelFor } from '../../../base/index.ts';
-import type { StatusReport } from '../../../httpApi/index.ts';
+import { levelFor } from '../../../foundation/base/index.ts';
+import type { StatusReport } from '../../../management/httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import { fetchJson, type PeerFlags } from '../../httpClient.ts';
 import { change, changeApp } from '../apps.ts';

@@ -1,5 +1,5 @@
-import { type DomainOption, parseDomainOption } from '../../../hosting/document/index.ts';
-import type { AppReport, AppSetup } from '../../../httpApi/index.ts';
+import { type DomainOption, parseDomainOption } from '../../../apps/hosting/document/index.ts';
+import type { AppReport, AppSetup } from '../../../management/httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import { candidates, fetchFirst, type PeerFlags } from '../../httpClient.ts';
 import { secretsOf } from '../initialFile.ts';

@@ -1,6 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellWord } from '../../../base/index.ts';
 import {
   composeFileNames,
   literalValueNotes,
@@ -9,7 +8,8 @@ import {
   textLengthMax,
   valuesSchema,
   withDomains,
-} from '../../../hosting/document/index.ts';
+} from '../../../apps/hosting/document/index.ts';
+import { shellWord } from '../../../foundation/base/index.ts';
 import { Exit } from '../../exit.ts';
 import { counted } from '../../format.ts';
 import {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
-import { isWithin, overlayNamesOf, readCompose } from '../../../hosting/document/index.ts';
-import type { AppSetup } from '../../../httpApi/index.ts';
+import { isWithin, overlayNamesOf, readCompose } from '../../../apps/hosting/document/index.ts';
+import type { AppSetup } from '../../../management/httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import { type DeployedApp, textIn } from '../appFolder.ts';
 import { domainOptionsIn, type SetupFlags, setupOfNewApp, withOptions } from './appSetup.ts';

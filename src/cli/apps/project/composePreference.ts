@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt } from '../../../base/index.ts';
+import { attempt } from '../../../foundation/base/index.ts';
 import { appFileIn, nameFrom, textIn } from '../appFolder.ts';
 import type { ComposeFlags, ComposeHost } from './composeApp.ts';
 

@@ -1,5 +1,5 @@
-import { keepsPasswordsInFiles } from '../../../hosting/document/index.ts';
-import type { AppReport } from '../../../httpApi/index.ts';
+import { keepsPasswordsInFiles } from '../../../apps/hosting/document/index.ts';
+import type { AppReport } from '../../../management/httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import { restoreFolder } from '../../folders/folderRestore.ts';
 import type { PeerFlags } from '../../httpClient.ts';

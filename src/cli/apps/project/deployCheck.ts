@@ -1,5 +1,5 @@
-import { kindOf } from '../../../hosting/service/index.ts';
-import type { AppSetup } from '../../../httpApi/index.ts';
+import { kindOf } from '../../../apps/hosting/service/index.ts';
+import type { AppSetup } from '../../../management/httpApi/index.ts';
 import { Exit } from '../../exit.ts';
 import type { PeerFlags } from '../../httpClient.ts';
 import type { DeployedApp } from '../appFolder.ts';

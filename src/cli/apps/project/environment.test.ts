@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { publicPortsOf } from '../../../hosting/service/index.ts';
+import { publicPortsOf } from '../../../apps/hosting/service/index.ts';
 import { chosenAppIn, withNames } from './chosenApp.ts';
 
 let folder: string;

@@ -8,7 +8,7 @@ import {
   overlayNamesOf,
   parseWithOverlay,
   withBuild,
-} from '../../../hosting/document/index.ts';
+} from '../../../apps/hosting/document/index.ts';
 import { Exit } from '../../exit.ts';
 import { appFileIn, type DeployedApp, placesIn, textIn } from '../appFolder.ts';
 import type { ComposeHost } from './composeApp.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { shellWord } from '../../../base/index.ts';
-import { variantsOf } from '../../../hosting/document/index.ts';
+import { variantsOf } from '../../../apps/hosting/document/index.ts';
+import { shellWord } from '../../../foundation/base/index.ts';
 import { Exit } from '../../exit.ts';
 import { type DeployedApp, secretFilesIn, textIn } from '../appFolder.ts';
 import { parseEnvFile } from '../envFile.ts';

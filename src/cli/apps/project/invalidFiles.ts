@@ -1,4 +1,4 @@
-import type { ComposeProblem } from '../../../hosting/document/index.ts';
+import type { ComposeProblem } from '../../../apps/hosting/document/index.ts';
 import { Exit } from '../../exit.ts';
 import { counted } from '../../format.ts';
 

@@ -1,8 +1,14 @@
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { attempt, failure, type Result, success } from '../../../base/index.ts';
-import { DockerIgnore, isBelow, isWithin, type Location, type ProjectFolder } from '../../../hosting/document/index.ts';
+import {
+  DockerIgnore,
+  isBelow,
+  isWithin,
+  type Location,
+  type ProjectFolder,
+} from '../../../apps/hosting/document/index.ts';
+import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
 import { Exit } from '../../exit.ts';
 import { projectTextBytesMax } from '../../limits.ts';
 import { textOf } from '../../transfer/utf8.ts';

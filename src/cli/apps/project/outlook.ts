@@ -1,5 +1,5 @@
-import { textOfAddress } from '../../../hosting/index.ts';
-import { kindOf, nameOfPort, publicPortsOf, routeOf, type StoredService } from '../../../hosting/service/index.ts';
+import { textOfAddress } from '../../../apps/hosting/index.ts';
+import { kindOf, nameOfPort, publicPortsOf, routeOf, type StoredService } from '../../../apps/hosting/service/index.ts';
 
 /** The effect of the loss of its machine on a service. */
 export const lossTexts = {

@@ -1,5 +1,5 @@
-import { type AppFile, commandsOf } from '../../../hosting/document/index.ts';
-import { hasInstances, kindOf } from '../../../hosting/service/index.ts';
+import { type AppFile, commandsOf } from '../../../apps/hosting/document/index.ts';
+import { hasInstances, kindOf } from '../../../apps/hosting/service/index.ts';
 
 interface Recipe {
   readonly manifest: string;

@@ -1,5 +1,3 @@
-import { sleepTime } from '../../../autopilot/document/index.ts';
-import { shellWord } from '../../../base/index.ts';
 import {
   type AppPlan,
   type Container,
@@ -9,8 +7,16 @@ import {
   type Replacement,
   releaseValuePrefix,
   type Template,
-} from '../../../hosting/index.ts';
-import { type InstanceSpec, isPublic, kindOf, type StoredService, specOf } from '../../../hosting/service/index.ts';
+} from '../../../apps/hosting/index.ts';
+import {
+  type InstanceSpec,
+  isPublic,
+  kindOf,
+  type StoredService,
+  specOf,
+} from '../../../apps/hosting/service/index.ts';
+import { shellWord } from '../../../foundation/base/index.ts';
+import { sleepTime } from '../../../management/autopilot/document/index.ts';
 import { counted } from '../../format.ts';
 import { lossTexts, outlookOf } from './outlook.ts';
 

@@ -1,6 +1,6 @@
-import type { GivenSettings } from '../../../autopilot/index.ts';
-import { AlertTracker, assess, isAboutPeer, isObserved, kindOf, type MachineState } from '../../../health/index.ts';
-import type { Log } from '../../../world/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
+import type { GivenSettings } from '../../../management/autopilot/index.ts';
+import { AlertTracker, assess, isAboutPeer, isObserved, kindOf, type MachineState } from '../../health/index.ts';
 import { reportMsMax } from '../limits.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { reasonNotReady } from '../status/readiness.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { attempt } from '../../../base/index.ts';
-import { publishFile } from '../../../disk/index.ts';
-import { type Alert, rowOf } from '../../../health/index.ts';
+import { attempt } from '../../../foundation/base/index.ts';
+import { publishFile } from '../../../foundation/disk/index.ts';
+import { type Alert, rowOf } from '../../health/index.ts';
 
 /** By the name of a receiver: its URL, because the policy needs a majority, and the alerts that it has accepted. */
 export type AlertState = ReadonlyMap<string, { readonly url: string; readonly accepted: readonly Alert[] }>;

@@ -1,5 +1,5 @@
 import { unescape as decode } from 'node:querystring';
-import { version } from '../../../httpApi/index.ts';
+import { version } from '../../../management/httpApi/index.ts';
 import { callMsMax, refusalTextMax, retryAfterMsMax } from './limits.ts';
 
 /** A POST, or without a body a GET. A login in the URL is sent by basic authentication. */

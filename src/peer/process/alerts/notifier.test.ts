@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { AlertReceivers } from '../../../../test/rigs/alertReceivers.ts';
-import type { Alert } from '../../../health/index.ts';
+import type { Alert } from '../../health/index.ts';
 import { textOfFailure } from './call.ts';
 import { Notifier } from './notifier.ts';
 import { receivers } from './receivers.ts';

@@ -1,4 +1,4 @@
-import type { Alert } from '../../../health/index.ts';
+import type { Alert } from '../../health/index.ts';
 import { type CallFailure, send } from './call.ts';
 import type { Change, Origin, Receiver } from './receivers.ts';
 

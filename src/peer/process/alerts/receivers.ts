@@ -1,6 +1,6 @@
-import type { GivenSettings } from '../../../autopilot/index.ts';
-import { type Alert, kindOf, rowOf } from '../../../health/index.ts';
-import { type AlertNotification, severityLabels } from '../../../httpApi/index.ts';
+import type { GivenSettings } from '../../../management/autopilot/index.ts';
+import { type AlertNotification, severityLabels } from '../../../management/httpApi/index.ts';
+import { type Alert, kindOf, rowOf } from '../../health/index.ts';
 import type { Call } from './call.ts';
 import { alertLifeMs, discordBytesMax, messageBytesMax, repeatMs, webhookCallsMax } from './limits.ts';
 

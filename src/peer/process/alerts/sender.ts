@@ -1,5 +1,5 @@
-import { parseMachineReport } from '../../../health/index.ts';
-import { hasStreams } from '../../../httpApi/index.ts';
+import { hasStreams } from '../../../management/httpApi/index.ts';
+import { parseMachineReport } from '../../health/index.ts';
 import type { PeerState } from '../../index.ts';
 import { sendersMax } from './limits.ts';
 

@@ -1,5 +1,5 @@
-import type { GivenSettings } from '../../../autopilot/index.ts';
-import type { AlertTestReport } from '../../../httpApi/index.ts';
+import type { GivenSettings } from '../../../management/autopilot/index.ts';
+import type { AlertTestReport } from '../../../management/httpApi/index.ts';
 import { type Call, send, textOfFailure } from './call.ts';
 import { type Change, type Origin, receivers } from './receivers.ts';
 

@@ -1,5 +1,5 @@
-import { verifyBackupFile } from '../../../backup/files/index.ts';
-import { FileSink, type SavedBackup, type SystemEntry, writeBackup } from '../../../backup/writer/index.ts';
+import { FileSink, type SavedBackup, type SystemEntry, writeBackup } from '../../../management/backup/writer/index.ts';
+import { verifyBackupFile } from '../../backupFiles/index.ts';
 import { backupPace } from './backupPace.ts';
 
 /** The file of a complete backup. */

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { orThrow } from '../../../base/index.ts';
+import { orThrow } from '../../../foundation/base/index.ts';
 import { backupPartMs } from '../limits.ts';
 import { BackupFolder } from './backupFolder.ts';
 

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { folderKeepFactorMax, keptCount, newestFirst, type Sequenced } from '../../../backup/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
-import { publishFile } from '../../../disk/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { publishFile } from '../../../foundation/disk/index.ts';
+import { folderKeepFactorMax, keptCount, newestFirst, type Sequenced } from '../../../management/backup/index.ts';
 import { backupPartMs, backupProbeMsMax } from '../limits.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 

@@ -1,6 +1,6 @@
-import { folderBackupsOf } from '../../../autopilot/index.ts';
-import { systemRecords } from '../../../records/index.ts';
-import type { Log } from '../../../world/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
+import { folderBackupsOf } from '../../../management/autopilot/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { policyMsMax } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
 import type { RecordStore } from '../records/recordStore.ts';
@@ -52,7 +52,7 @@ export function backupHost({ manager, records, policy, log, by, status, fetch }:
   };
 }
 
-declare module '../../../records/index.ts' {
+declare module '../../../store/records/index.ts' {
   interface RecordValues {
     backups: BackupsRecord;
   }

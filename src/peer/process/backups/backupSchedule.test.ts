@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import type { BackupSettings } from '../../../autopilot/index.ts';
-import { orThrow } from '../../../base/index.ts';
+import { orThrow } from '../../../foundation/base/index.ts';
+import type { BackupSettings } from '../../../management/autopilot/index.ts';
 import { Peer } from '../index.ts';
 import { BackupFolder } from './backupFolder.ts';
 import { type BackupHost, BackupSchedule } from './backupSchedule.ts';

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { BackupSettings } from '../../../autopilot/index.ts';
-import { Backoff, BackupCycle, type BackupSteps } from '../../../backup/cycle/index.ts';
-import { FolderTimer, nextSequence } from '../../../backup/index.ts';
-import type { SystemEntry } from '../../../backup/writer/index.ts';
-import type { PeerFetch } from '../../../httpApi/client/index.ts';
-import type { StatusReport } from '../../../httpApi/index.ts';
+import type { BackupSettings } from '../../../management/autopilot/index.ts';
+import { Backoff, BackupCycle, type BackupSteps } from '../../../management/backup/cycle/index.ts';
+import { FolderTimer, nextSequence } from '../../../management/backup/index.ts';
+import type { SystemEntry } from '../../../management/backup/writer/index.ts';
+import type { PeerFetch } from '../../../management/httpApi/client/index.ts';
+import type { StatusReport } from '../../../management/httpApi/index.ts';
 import { BackupDraft, type WrittenBackup } from './backupDraft.ts';
 import { asSequenced, BackupFolder, type FolderBackup } from './backupFolder.ts';
 

@@ -1,6 +1,6 @@
-import { folderBackupsOf } from '../../../autopilot/index.ts';
-import type { BackupReport } from '../../../httpApi/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { folderBackupsOf } from '../../../management/autopilot/index.ts';
+import type { BackupReport } from '../../../management/httpApi/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { backupCheckMs, policyMsMax } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import type { SystemPolicy } from '../records/systemPolicy.ts';

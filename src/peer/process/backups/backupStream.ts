@@ -1,8 +1,8 @@
-import { type BackupRecord, PieceWriter, pieceBytesGoal } from '../../../backup/index.ts';
-import { type Key, userEnd } from '../../../base/index.ts';
-import type { PinnedRow, PinnedSnapshot } from '../../../cell/index.ts';
-import { type Field, headOf } from '../../../command/index.ts';
-import { keyOfRecord, systemRecords } from '../../../records/index.ts';
+import { type Key, userEnd } from '../../../foundation/base/index.ts';
+import { type BackupRecord, PieceWriter, pieceBytesGoal } from '../../../management/backup/index.ts';
+import type { PinnedRow, PinnedSnapshot } from '../../../store/cell/index.ts';
+import { type Field, headOf } from '../../../store/command/index.ts';
+import { keyOfRecord, systemRecords } from '../../../store/records/index.ts';
 import { backupElementsMax, backupRowsMax } from '../limits.ts';
 import { collectionRecords } from './collectionPieces.ts';
 

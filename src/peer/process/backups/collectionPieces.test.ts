@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { pieceBytesGoal } from '../../../backup/index.ts';
-import type { Element } from '../../../command/index.ts';
+import { pieceBytesGoal } from '../../../management/backup/index.ts';
+import type { Element } from '../../../store/command/index.ts';
 import { backupElementsMax } from '../limits.ts';
 import { collectionRecords } from './collectionPieces.ts';
 

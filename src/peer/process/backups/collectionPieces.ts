@@ -1,6 +1,6 @@
-import { type BackupRecord, pieceBytesGoal } from '../../../backup/index.ts';
-import { copyBytes } from '../../../base/index.ts';
-import type { CollectionKind, Field } from '../../../command/index.ts';
+import { copyBytes } from '../../../foundation/base/index.ts';
+import { type BackupRecord, pieceBytesGoal } from '../../../management/backup/index.ts';
+import type { CollectionKind, Field } from '../../../store/command/index.ts';
 import { backupElementsMax } from '../limits.ts';
 
 /** A collection in a backup. */

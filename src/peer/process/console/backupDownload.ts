@@ -1,5 +1,5 @@
 import type { Context } from 'hono';
-import { writeBackup } from '../../../backup/writer/index.ts';
+import { writeBackup } from '../../../management/backup/writer/index.ts';
 import type { PeerServices } from '../operations/operation.ts';
 
 /**

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { commandsBytesMax, commandsMax } from '../../../httpApi/index.ts';
+import { commandsBytesMax, commandsMax } from '../../../management/httpApi/index.ts';
 import { Peer } from '../peer.ts';
 import { cutStringBytes } from './limits.ts';
 

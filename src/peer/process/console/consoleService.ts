@@ -1,5 +1,5 @@
 import type { Context } from 'hono';
-import { type Key, success } from '../../../base/index.ts';
+import { type Key, success } from '../../../foundation/base/index.ts';
 import { loginOf } from '../http/httpAccess.ts';
 import { polledEvents } from '../http/polledEvents.ts';
 import { jsonOr, type PeerServices, reply } from '../operations/operation.ts';

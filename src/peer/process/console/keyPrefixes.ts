@@ -1,6 +1,14 @@
-import { failure, intersection, type Key, keyAfter, prefixRange, type Result, success } from '../../../base/index.ts';
-import { prefixOfDatabase } from '../../../command/index.ts';
-import type { PrefixesReport } from '../../../httpApi/index.ts';
+import {
+  failure,
+  intersection,
+  type Key,
+  keyAfter,
+  prefixRange,
+  type Result,
+  success,
+} from '../../../foundation/base/index.ts';
+import type { PrefixesReport } from '../../../management/httpApi/index.ts';
+import { prefixOfDatabase } from '../../../store/command/index.ts';
 import { adminReplyOf } from '../operations/adminReply.ts';
 import type { Root } from '../root.ts';
 import { commandsMsMax, prefixesMax, prefixPageBytes, prefixPageRows, prefixReadsMax } from './limits.ts';

@@ -1,6 +1,6 @@
-import { success } from '../../../base/index.ts';
-import { LogFollower } from '../../../httpApi/client/index.ts';
-import type { PeerReport } from '../../../httpApi/index.ts';
+import { success } from '../../../foundation/base/index.ts';
+import { LogFollower } from '../../../management/httpApi/client/index.ts';
+import type { PeerReport } from '../../../management/httpApi/index.ts';
 import { polledEvents } from '../http/polledEvents.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import {

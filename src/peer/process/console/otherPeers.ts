@@ -1,4 +1,4 @@
-import type { PeerReport, StatusReport } from '../../../httpApi/index.ts';
+import type { PeerReport, StatusReport } from '../../../management/httpApi/index.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { forwardMsMax } from './limits.ts';
 

@@ -1,5 +1,5 @@
-import { assess, type Observation } from '../../../health/index.ts';
-import { findingOf, type OverviewReport } from '../../../httpApi/index.ts';
+import { findingOf, type OverviewReport } from '../../../management/httpApi/index.ts';
+import { assess, type Observation } from '../../health/index.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { findingsMax, overviewRestFactor, overviewRestMsMax } from './limits.ts';
 import { overviewApps } from './overviewApps.ts';

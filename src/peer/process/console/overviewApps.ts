@@ -1,6 +1,6 @@
-import { currentCopies } from '../../../health/index.ts';
-import { storeKindOf } from '../../../hosting/service/index.ts';
-import { type AppReport, type Condition, type OverviewApp, stateOfApp } from '../../../httpApi/index.ts';
+import { storeKindOf } from '../../../apps/hosting/service/index.ts';
+import { type AppReport, type Condition, type OverviewApp, stateOfApp } from '../../../management/httpApi/index.ts';
+import { currentCopies } from '../../health/index.ts';
 
 const severities = ['bad', 'warn', 'good'];
 

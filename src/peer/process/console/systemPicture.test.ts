@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { CellReport, StatusReport } from '../../../httpApi/index.ts';
+import type { CellReport, StatusReport } from '../../../management/httpApi/index.ts';
 import { cellGroupsMax } from './limits.ts';
 import { cellGroupsOf, overviewPeers } from './systemPicture.ts';
 

@@ -1,4 +1,3 @@
-import { isAboutPeer, type ObservedPeer } from '../../../health/index.ts';
 import {
   type CellGroup,
   type CellReport,
@@ -7,7 +6,8 @@ import {
   type OverviewPeer,
   type Severity,
   type StatusReport,
-} from '../../../httpApi/index.ts';
+} from '../../../management/httpApi/index.ts';
+import { isAboutPeer, type ObservedPeer } from '../../health/index.ts';
 import { cellGroupsMax } from './limits.ts';
 
 /** Returns the peers that are not hidden, sorted by name. */

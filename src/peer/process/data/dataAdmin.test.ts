@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { levelFor, success } from '../../../base/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { levelFor, success } from '../../../foundation/base/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { DataAdmin } from './dataAdmin.ts';
 
 /** `reportsAfter` returns the reports that the store has after a number of surveys. */

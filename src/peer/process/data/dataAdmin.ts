@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
   type AnySet,
   type AppPlan,
@@ -22,10 +21,11 @@ import {
   roomBytesMin,
   servedKindOf,
   surveyMs,
-} from '../../../hosting/index.ts';
-import { isImageDatabase, keeperOf, kindOf, type StoredService } from '../../../hosting/service/index.ts';
-import type { DataReport } from '../../../httpApi/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { isImageDatabase, keeperOf, kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
+import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import type { DataReport } from '../../../management/httpApi/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { surveyMsMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';

@@ -17,8 +17,8 @@ import {
   type Replicated,
   servedKindOf,
   type Volume,
-} from '../../../hosting/index.ts';
-import type { DataReport } from '../../../httpApi/index.ts';
+} from '../../../apps/hosting/index.ts';
+import type { DataReport } from '../../../management/httpApi/index.ts';
 import { findingsOf } from './volumeFindings.ts';
 
 /** The records of all data, with the reports of the peers that are alive. */

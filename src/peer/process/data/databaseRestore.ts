@@ -1,4 +1,3 @@
-import { failure, type Result, success } from '../../../base/index.ts';
 import {
   bestForBackups,
   type Database,
@@ -6,7 +5,8 @@ import {
   ownBackupsOf,
   type RestoreSource,
   restoreReserveBytes,
-} from '../../../hosting/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { type DataSnapshot, isUsed } from './dataReports.ts';
 
 export interface DatabaseRestoreRequest {

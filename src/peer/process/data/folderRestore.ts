@@ -1,5 +1,3 @@
-import type { Snapshot } from '../../../backup/index.ts';
-import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
   canHoldVolumes,
   chooseFolderBackup,
@@ -12,8 +10,10 @@ import {
   type KeptFiles,
   obstacleTo,
   wantsVolume,
-} from '../../../hosting/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import type { Snapshot } from '../../../management/backup/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { SystemRepository } from '../repository/systemRepository.ts';

@@ -1,9 +1,9 @@
 import { createHmac } from 'node:crypto';
-import type { LoopReport } from '../../../autopilot/index.ts';
-import { levelFor } from '../../../base/index.ts';
-import { CalmWatch, calmPassMs, DataPeer, dataSources } from '../../../hosting/index.ts';
-import type { DataReport } from '../../../httpApi/index.ts';
-import type { PeerNetwork } from '../../../network/index.ts';
+import { CalmWatch, calmPassMs, DataPeer, dataSources } from '../../../apps/hosting/index.ts';
+import { levelFor } from '../../../foundation/base/index.ts';
+import type { PeerNetwork } from '../../../foundation/network/index.ts';
+import type { LoopReport } from '../../../management/autopilot/index.ts';
+import type { DataReport } from '../../../management/httpApi/index.ts';
 import type { AppRuntime } from '../hosting/appRuntime.ts';
 import { handOverDataMsMax, policyMsMax, reportMsMax } from '../limits.ts';
 import { recordClientOf } from '../records/recordStore.ts';

@@ -4,8 +4,8 @@ import {
   type DataPeerReport,
   missingExtensions,
   roomBytesMin,
-} from '../../../hosting/index.ts';
-import type { StoredService } from '../../../hosting/service/index.ts';
+} from '../../../apps/hosting/index.ts';
+import type { StoredService } from '../../../apps/hosting/service/index.ts';
 
 /** Returns why the peers cannot meet the options of a service; undefined if they can. `database`: its existing one. */
 export function optionsProblem(

@@ -1,4 +1,3 @@
-import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type AnySet,
   copyOn,
@@ -7,7 +6,8 @@ import {
   type Volume,
   withFailover,
   withPrimary,
-} from '../../../hosting/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { bestCopyText, type DataSnapshot } from './dataReports.ts';
 
 export interface Promotion {

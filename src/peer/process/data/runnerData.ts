@@ -4,8 +4,8 @@ import {
   type MachineData,
   type RunnerReport,
   textWithoutFigures,
-} from '../../../hosting/index.ts';
-import type { DataMessage } from '../../../runner/index.ts';
+} from '../../../apps/hosting/index.ts';
+import type { DataMessage } from '../../../apps/runner/index.ts';
 import { runnerSilentMsMax } from '../limits.ts';
 
 /** The state that a peer and its runner have exchanged about databases and kept folders. */

@@ -1,4 +1,3 @@
-import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type AnySet,
   canHoldVolumes,
@@ -9,8 +8,9 @@ import {
   hasRoomForCopy,
   isRestoring,
   volumesMax,
-} from '../../../hosting/index.ts';
-import { keeperOf, type StoredService } from '../../../hosting/service/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { keeperOf, type StoredService } from '../../../apps/hosting/service/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { DataSnapshot } from './dataReports.ts';
 
 export const volumeLevelProblem = 'volumes need the same new version on all peers. Upgrade them first';

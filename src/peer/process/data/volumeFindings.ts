@@ -1,5 +1,5 @@
-import type { Volume, VolumeState } from '../../../hosting/index.ts';
-import { type DataReport, size } from '../../../httpApi/index.ts';
+import type { Volume, VolumeState } from '../../../apps/hosting/index.ts';
+import { type DataReport, size } from '../../../management/httpApi/index.ts';
 import type { DataSnapshot } from './dataReports.ts';
 
 type Findings = Pick<DataReport, 'fullReason' | 'usage' | 'slowPeers' | 'incident' | 'defect'>;

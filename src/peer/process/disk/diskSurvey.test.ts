@@ -3,7 +3,7 @@ import { linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { storedKinds } from '../../../httpApi/index.ts';
+import { storedKinds } from '../../../management/httpApi/index.ts';
 import { DiskSurvey } from './diskSurvey.ts';
 
 const mebibyte = 2 ** 20;

@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
-import { usableSpaceIn } from '../../../base/index.ts';
-import type { DiskReport } from '../../../httpApi/index.ts';
-import { measureBytes } from '../../../runner/index.ts';
+import { measureBytes } from '../../../apps/runner/index.ts';
+import { usableSpaceIn } from '../../../foundation/base/index.ts';
+import type { DiskReport } from '../../../management/httpApi/index.ts';
 import { type Owners, storedPathsIn } from './storedPaths.ts';
 
 /** Measures what the folder of a peer holds. */

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt } from '../../../base/index.ts';
-import type { App } from '../../../hosting/index.ts';
-import type { DataReport, StoredKind } from '../../../httpApi/index.ts';
+import type { App } from '../../../apps/hosting/index.ts';
+import { attempt } from '../../../foundation/base/index.ts';
+import type { DataReport, StoredKind } from '../../../management/httpApi/index.ts';
 
 /** A file or a tree in the folder of a peer. */
 export interface StoredPath {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { attempt, canonicalAddress } from '../../../base/index.ts';
+import { attempt, canonicalAddress } from '../../../foundation/base/index.ts';
 import { dnsRequestMsMax, dnsResponseBytesMax } from './limits.ts';
 import {
   AliasError,

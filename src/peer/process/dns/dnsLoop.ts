@@ -1,6 +1,3 @@
-import { entriesOfList, LoopControl, type LoopReport } from '../../../autopilot/index.ts';
-import { levelFor, type Result, success } from '../../../base/index.ts';
-import { type DnsState, parseMachineReport } from '../../../health/index.ts';
 import {
   type AddressPlan,
   AddressRules,
@@ -8,8 +5,11 @@ import {
   type DnsPeer,
   isAlive,
   type PeerAddress,
-} from '../../../hosting/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import { entriesOfList, LoopControl, type LoopReport } from '../../../management/autopilot/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import { type DnsState, parseMachineReport } from '../../health/index.ts';
 import type { PeerState } from '../../index.ts';
 import { problemLengthMax } from '../limits.ts';
 import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
@@ -247,7 +247,7 @@ function textOf({ serving, withdrawn }: AddressPlan): string {
   return JSON.stringify([serving, withdrawn].map((all) => all.map(({ address }) => address).sort()));
 }
 
-declare module '../../../records/index.ts' {
+declare module '../../../store/records/index.ts' {
   interface RecordValues {
     dns: DnsRecord;
   }

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { dnsAccessOf, dnsTtlMsDefault, entriesOfList, type Settings } from '../../../autopilot/index.ts';
-import { type AddressPlan, type AddressType, changeOf, type PeerAddress, typeOf } from '../../../hosting/index.ts';
+import { type AddressPlan, type AddressType, changeOf, type PeerAddress, typeOf } from '../../../apps/hosting/index.ts';
+import { dnsAccessOf, dnsTtlMsDefault, entriesOfList, type Settings } from '../../../management/autopilot/index.ts';
 import { challengeAliasesMax, cloudflareTtlMsMin, dnsNamesAtOnce, dnsSpreadMsMax } from './limits.ts';
 import { AliasError, type DnsProvider, RateLimitError, type RecordSet } from './provider.ts';
 

@@ -1,4 +1,4 @@
-import type { AddressType } from '../../../hosting/index.ts';
+import type { AddressType } from '../../../apps/hosting/index.ts';
 
 /** The records of one name and type. */
 export interface RecordSet {

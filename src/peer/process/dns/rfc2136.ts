@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { connect } from 'node:net';
 import packets, { type Answer, type Packet } from 'dns-packet';
-import type { DnsAccess } from '../../../autopilot/index.ts';
-import { attempt, canonicalAddress, splitAddress } from '../../../base/index.ts';
+import { attempt, canonicalAddress, splitAddress } from '../../../foundation/base/index.ts';
+import type { DnsAccess } from '../../../management/autopilot/index.ts';
 import { dnsRequestMsMax } from './limits.ts';
 import { AliasError, type DnsProvider, type FoundRecords, type RecordSet, type RecordUpdate } from './provider.ts';
 import { sign, signatureProblem } from './tsig.ts';

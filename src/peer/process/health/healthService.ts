@@ -1,12 +1,14 @@
 import { join } from 'node:path';
+import { narrowUnitTasks } from '../../../apps/runner/index.ts';
+import { must } from '../../../foundation/base/index.ts';
 import {
   defaultSettings,
   effectiveSettings,
   publishEveryMs,
   type Settings,
   slownessOf,
-} from '../../../autopilot/index.ts';
-import { must } from '../../../base/index.ts';
+} from '../../../management/autopilot/index.ts';
+import type { AppReport, HealthReport } from '../../../management/httpApi/index.ts';
 import {
   agreedTime,
   assess,
@@ -18,9 +20,7 @@ import {
   parseMachineReport,
   type StoredObservation,
   unknownSources,
-} from '../../../health/index.ts';
-import type { AppReport, HealthReport } from '../../../httpApi/index.ts';
-import { narrowUnitTasks } from '../../../runner/index.ts';
+} from '../../health/index.ts';
 import type { PeerState } from '../../index.ts';
 import { AlertController } from '../alerts/alertController.ts';
 import { reportMsMax } from '../limits.ts';

@@ -1,9 +1,9 @@
 import { availableParallelism, cpus } from 'node:os';
-import { splitCeilingTimes } from '../../../autopilot/index.ts';
-import { isReservedCell } from '../../../cell/index.ts';
-import { type Interval, type MachineState, slowCommandMs } from '../../../health/index.ts';
-import { bucketOf } from '../../../hosting/index.ts';
-import { expiryWarning } from '../../../security/index.ts';
+import { bucketOf } from '../../../apps/hosting/index.ts';
+import { expiryWarning } from '../../../foundation/security/index.ts';
+import { splitCeilingTimes } from '../../../management/autopilot/index.ts';
+import { isReservedCell } from '../../../store/cell/index.ts';
+import { type Interval, type MachineState, slowCommandMs } from '../../health/index.ts';
 import type { PeerState } from '../../index.ts';
 import { runnableThreads } from '../monitor/processor.ts';
 import type { PeerParts } from '../startup/assembly.ts';

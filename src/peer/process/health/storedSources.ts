@@ -1,6 +1,6 @@
-import type { Result } from '../../../base/index.ts';
-import { levelFor } from '../../../base/index.ts';
-import { emptySources, type StoredObservation, unknownSources } from '../../../health/index.ts';
+import type { Result } from '../../../foundation/base/index.ts';
+import { levelFor } from '../../../foundation/base/index.ts';
+import { emptySources, type StoredObservation, unknownSources } from '../../health/index.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 import { storedSourceMsMax } from './limits.ts';

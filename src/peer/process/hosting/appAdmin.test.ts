@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openedRecords } from '../../../../test/openedRecords.ts';
 import { web } from '../../../../test/rigs/appCluster.ts';
-import { withAddedDomain } from '../../../hosting/document/index.ts';
-import { type HostReport, noPlacements } from '../../../hosting/index.ts';
-import { orderFor } from '../../../hosting/order.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { withAddedDomain } from '../../../apps/hosting/document/index.ts';
+import { type HostReport, noPlacements } from '../../../apps/hosting/index.ts';
+import { orderFor } from '../../../apps/hosting/order.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { AppAdmin } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
 import { setupOf } from './appSetup.ts';

@@ -1,7 +1,5 @@
 import { randomBytes, webcrypto } from 'node:crypto';
-import { size } from '../../../autopilot/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
-import type { RoutedPlan } from '../../../hosting/document/index.ts';
+import type { RoutedPlan } from '../../../apps/hosting/document/index.ts';
 import {
   type App,
   type AppPlan,
@@ -35,9 +33,11 @@ import {
   withRelease,
   withRestartOf,
   withUnchanged,
-} from '../../../hosting/index.ts';
-import { authSecretsOf, hasInstances, runsCode, type StoredService } from '../../../hosting/service/index.ts';
-import type { Changed } from '../../../httpApi/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { authSecretsOf, hasInstances, runsCode, type StoredService } from '../../../apps/hosting/service/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { size } from '../../../management/autopilot/index.ts';
+import type { Changed } from '../../../management/httpApi/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import { wouldUndoDomains } from './appSetup.ts';
 import type { AppStore } from './appStore.ts';

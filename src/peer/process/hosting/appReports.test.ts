@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { web } from '../../../../test/rigs/appCluster.ts';
-import { newApp } from '../../../hosting/index.ts';
+import { newApp } from '../../../apps/hosting/index.ts';
 import { appReports } from './appReports.ts';
 
 test('a service has its image with the tag, its memory on all peers, and no value or hash', () => {

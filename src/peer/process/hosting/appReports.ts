@@ -32,10 +32,10 @@ import {
   textOfAddress,
   textOfRegression,
   wantedOf,
-} from '../../../hosting/index.ts';
-import { kindOf, publicPortsOf } from '../../../hosting/service/index.ts';
-import type { AppReport, DataReport } from '../../../httpApi/index.ts';
-import { storePrefixOf } from '../../../records/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { kindOf, publicPortsOf } from '../../../apps/hosting/service/index.ts';
+import type { AppReport, DataReport } from '../../../management/httpApi/index.ts';
+import { storePrefixOf } from '../../../store/records/index.ts';
 
 /** The records and figures from which the reports are made. */
 export interface Known {

@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { resolve } from 'node:path';
-import type { StoreUsers } from '../../../gateway/index.ts';
-import { idOfAuthority, type PeerCredential } from '../../../security/index.ts';
+import { idOfAuthority, type PeerCredential } from '../../../foundation/security/index.ts';
+import type { StoreUsers } from '../../../redis/gateway/index.ts';
 import { signatureDigits } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
 import { HostRunner } from './hostRunner.ts';

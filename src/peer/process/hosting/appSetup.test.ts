@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { web } from '../../../../test/rigs/appCluster.ts';
-import { newApp } from '../../../hosting/index.ts';
+import { newApp } from '../../../apps/hosting/index.ts';
 import { setupOf } from './appSetup.ts';
 import { SecretSeal } from './secretSeal.ts';
 

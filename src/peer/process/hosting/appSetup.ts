@@ -1,5 +1,5 @@
-import { type App, type AppPlan, isRollingOut, type Release, releaseOf } from '../../../hosting/index.ts';
-import type { AppSetup, Remembered } from '../../../httpApi/index.ts';
+import { type App, type AppPlan, isRollingOut, type Release, releaseOf } from '../../../apps/hosting/index.ts';
+import type { AppSetup, Remembered } from '../../../management/httpApi/index.ts';
 import type { SecretSeal } from './secretSeal.ts';
 import { localVariablesOf } from './secrets/releaseVariables.ts';
 

@@ -1,8 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { openedRecords } from '../../../../test/openedRecords.ts';
-import { appsMax, newApp, partBytes } from '../../../hosting/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { appsMax, newApp, partBytes } from '../../../apps/hosting/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { AppStore } from './appStore.ts';
 
 test('the files of a release are read as a whole, or not at all', async () => {

@@ -1,8 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { failure, type Result, success } from '../../../base/index.ts';
-import { type App, type AppPlacements, appsMax, type Host, hostsIn, partBytes } from '../../../hosting/index.ts';
-import type { View } from '../../../membership/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { type App, type AppPlacements, appsMax, type Host, hostsIn, partBytes } from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { View } from '../../../foundation/membership/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { filesPauseMs } from '../limits.ts';
 import type { RecordStore, RecordTransaction } from '../records/recordStore.ts';
 

@@ -1,6 +1,5 @@
 import { hash } from 'node:crypto';
-import { failure, levelFor, type Result, success } from '../../../base/index.ts';
-import { deployedServerProblem } from '../../../hosting/document/index.ts';
+import { deployedServerProblem } from '../../../apps/hosting/document/index.ts';
 import {
   type App,
   type AppPlacements,
@@ -20,9 +19,10 @@ import {
   runOf,
   serversOf,
   withConvertedDatabase,
-} from '../../../hosting/index.ts';
-import { keeperOf, kindOf, type StoredService } from '../../../hosting/service/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { keeperOf, kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
+import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { newDataId } from '../data/dataAdmin.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { conversionStopMsMax } from '../limits.ts';

@@ -1,4 +1,3 @@
-import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type Address,
   type App,
@@ -12,8 +11,9 @@ import {
   releaseOf,
   textOfAddress,
   withTransfer,
-} from '../../../hosting/index.ts';
-import type { DomainReport } from '../../../httpApi/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { DomainReport } from '../../../management/httpApi/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { AppStore } from './appStore.ts';
 

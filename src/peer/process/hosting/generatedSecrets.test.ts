@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shapeOfVariable } from '../../../hosting/index.ts';
+import { shapeOfVariable } from '../../../apps/hosting/index.ts';
 import { randomValue } from './generatedSecrets.ts';
 
 test.each([

@@ -1,5 +1,4 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type AppPlan,
   entryOf,
@@ -8,7 +7,8 @@ import {
   newApp,
   shapeOfVariable,
   type ValueShape,
-} from '../../../hosting/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { AppStore } from './appStore.ts';
 import { foreignSecret, type SecretSeal } from './secretSeal.ts';

@@ -4,9 +4,9 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type Assignment, releasesKept } from '../../../hosting/index.ts';
-import { noPaths } from '../../../network/protocol/index.ts';
-import { dialSecured, newAuthority, newKey, PeerCredential, writeKeys } from '../../../security/index.ts';
+import { type Assignment, releasesKept } from '../../../apps/hosting/index.ts';
+import { noPaths } from '../../../foundation/network/protocol/index.ts';
+import { dialSecured, newAuthority, newKey, PeerCredential, writeKeys } from '../../../foundation/security/index.ts';
 import type * as Built from './hostRunner.ts';
 import { SecretSeal } from './secretSeal.ts';
 

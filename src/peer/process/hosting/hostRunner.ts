@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { failure, formatAddress, type Result, splitAddress, success } from '../../../base/index.ts';
 import {
   type Assignment,
   type Database,
@@ -10,7 +9,7 @@ import {
   type Runner,
   type RunnerOrder,
   releasesKept,
-} from '../../../hosting/index.ts';
+} from '../../../apps/hosting/index.ts';
 import {
   blobFolderOf,
   ChildSockets,
@@ -29,8 +28,9 @@ import {
   storesName,
   type TaskOrder,
   type VideoRoute,
-} from '../../../runner/index.ts';
-import type { Log } from '../../../world/index.ts';
+} from '../../../apps/runner/index.ts';
+import { failure, formatAddress, type Result, splitAddress, success } from '../../../foundation/base/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
 import { RunnerData } from '../data/runnerData.ts';
 import { clearanceRetryMs, filesAgainMs } from '../limits.ts';
 import type { RunnerSockets } from '../network/runnerSockets.ts';

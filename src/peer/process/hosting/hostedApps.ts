@@ -1,8 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { LoopReport } from '../../../autopilot/index.ts';
-import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
   type Assignment,
   dataNameOf,
@@ -15,9 +13,11 @@ import {
   type PlacedApp,
   type RunnerReport,
   unusedText,
-} from '../../../hosting/index.ts';
-import type { AppReport, AppSetup, Changed } from '../../../httpApi/index.ts';
-import type { Log } from '../../../world/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
+import type { LoopReport } from '../../../management/autopilot/index.ts';
+import type { AppReport, AppSetup, Changed } from '../../../management/httpApi/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
 import type { HostedData } from '../data/hostedData.ts';
 import type { Owners } from '../disk/storedPaths.ts';

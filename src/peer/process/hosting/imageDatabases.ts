@@ -1,7 +1,7 @@
-import { failure, levelFor, type Result, success } from '../../../base/index.ts';
-import { dataPlaceOf, type PinnedImage, type StoreSituation, withImageDatabase } from '../../../hosting/index.ts';
-import { kindOf, type StoredService } from '../../../hosting/service/index.ts';
-import type { ImageTrial } from '../../../runner/index.ts';
+import { dataPlaceOf, type PinnedImage, type StoreSituation, withImageDatabase } from '../../../apps/hosting/index.ts';
+import { kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
+import type { ImageTrial } from '../../../apps/runner/index.ts';
+import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { pin, preparePinning } from './imagePinning.ts';
 import type { Completion } from './planCompletion.ts';

@@ -1,8 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { size } from '../../../autopilot/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
 import {
   type Container,
   copiesWanted,
@@ -14,9 +12,11 @@ import {
   obstacleTo,
   type PinnedImage,
   registrySecret,
-} from '../../../hosting/index.ts';
-import type { StoredService } from '../../../hosting/service/index.ts';
-import { containerSupport, type ImageJob } from '../../../runner/index.ts';
+} from '../../../apps/hosting/index.ts';
+import type { StoredService } from '../../../apps/hosting/service/index.ts';
+import { containerSupport, type ImageJob } from '../../../apps/runner/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { size } from '../../../management/autopilot/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import type { Completion } from './planCompletion.ts';
 import { printLine } from './runnerProcess.ts';

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { attempt, failure, type Result, success, usableSpaceIn } from '../../../base/index.ts';
-import { roomBytesMin } from '../../../hosting/index.ts';
-import { makePassage, makePrivate, privateFileMode, remove } from '../../../runner/index.ts';
+import { roomBytesMin } from '../../../apps/hosting/index.ts';
+import { makePassage, makePrivate, privateFileMode, remove } from '../../../apps/runner/index.ts';
+import { attempt, failure, type Result, success, usableSpaceIn } from '../../../foundation/base/index.ts';
 import { imageUploadKeptMs } from '../limits.ts';
 
 /** The files from which this peer makes images. An archive arrives in parts before its deployment. */

@@ -1,8 +1,8 @@
 import { constants, lstatSync, readFileSync } from 'node:fs';
 import { type FileHandle, lstat, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { appNamePattern } from '../../../hosting/document/index.ts';
-import type { LogReport } from '../../../httpApi/index.ts';
+import { appNamePattern } from '../../../apps/hosting/document/index.ts';
+import type { LogReport } from '../../../management/httpApi/index.ts';
 import { logPieceBytes } from '../limits.ts';
 
 /** Names of instances and runs, as in the names of their folders. */

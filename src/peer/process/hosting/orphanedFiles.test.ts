@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { openedRecords } from '../../../../test/openedRecords.ts';
-import { partBytes } from '../../../hosting/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { partBytes } from '../../../apps/hosting/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { recordClientOf } from '../records/recordStore.ts';
 import { AppStore } from './appStore.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';

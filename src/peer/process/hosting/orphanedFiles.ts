@@ -1,6 +1,6 @@
-import { keyAfter } from '../../../base/index.ts';
-import type { App } from '../../../hosting/index.ts';
-import { nameOfRecord, type RecordClient, systemRecords } from '../../../records/index.ts';
+import type { App } from '../../../apps/hosting/index.ts';
+import { keyAfter } from '../../../foundation/base/index.ts';
+import { nameOfRecord, type RecordClient, systemRecords } from '../../../store/records/index.ts';
 import { namePageBytesMax, orphanPageRows } from '../limits.ts';
 
 const { files } = systemRecords;

@@ -1,5 +1,4 @@
-import { failure, levelFor, type Result, success } from '../../../base/index.ts';
-import { basicAuthProblem } from '../../../hosting/document/index.ts';
+import { basicAuthProblem } from '../../../apps/hosting/document/index.ts';
 import {
   type App,
   type AppPlan,
@@ -14,8 +13,9 @@ import {
   withImageVolumes,
   withKeepHistory,
   withVolumeFolders,
-} from '../../../hosting/index.ts';
-import { isPublic, type StoredService, specOf } from '../../../hosting/service/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { isPublic, type StoredService, specOf } from '../../../apps/hosting/service/index.ts';
+import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import type { DataAdmin } from '../data/dataAdmin.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { unreachable } from '../records/recordStore.ts';

@@ -1,10 +1,16 @@
 import { createSocket } from 'node:dgram';
 import type { EventEmitter } from 'node:events';
 import { createServer, isIPv6 } from 'node:net';
-import { failure, type Result, success } from '../../../base/index.ts';
-import { type App, type PublicPort, releaseOf } from '../../../hosting/index.ts';
-import { isPublic, nameOfPort, publicPortsOf, type StoredService, specOf } from '../../../hosting/service/index.ts';
-import type { RunnerSettings } from '../../../runner/index.ts';
+import { type App, type PublicPort, releaseOf } from '../../../apps/hosting/index.ts';
+import {
+  isPublic,
+  nameOfPort,
+  publicPortsOf,
+  type StoredService,
+  specOf,
+} from '../../../apps/hosting/service/index.ts';
+import type { RunnerSettings } from '../../../apps/runner/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 
 interface PortSituation {
   readonly app: string;

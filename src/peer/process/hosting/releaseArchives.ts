@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { attempt } from '../../../base/index.ts';
-import { publishFile } from '../../../disk/index.ts';
-import { makePassage, privateFileMode, remove } from '../../../runner/index.ts';
+import { makePassage, privateFileMode, remove } from '../../../apps/runner/index.ts';
+import { attempt } from '../../../foundation/base/index.ts';
+import { publishFile } from '../../../foundation/disk/index.ts';
 
 const hashPattern = /^[0-9a-f]{64}/;
 

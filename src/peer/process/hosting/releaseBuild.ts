@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { commandsOf } from '../../../hosting/document/index.ts';
-import { releaseBytesMax } from '../../../hosting/index.ts';
-import { buildCommand, makePassage, makePrivate, pack, remove, unpack } from '../../../runner/index.ts';
+import { commandsOf } from '../../../apps/hosting/document/index.ts';
+import { releaseBytesMax } from '../../../apps/hosting/index.ts';
+import { buildCommand, makePassage, makePrivate, pack, remove, unpack } from '../../../apps/runner/index.ts';
 import type { Deployment } from './appAdmin.ts';
 import type { HostRunner } from './hostRunner.ts';
 import type { Client } from './runnerProcess.ts';

@@ -1,4 +1,4 @@
-import type { RequestCounts } from '../../../hosting/index.ts';
+import type { RequestCounts } from '../../../apps/hosting/index.ts';
 
 /** The heartbeats of a runner, over all its restarts. */
 export class RunnerHeartbeats {

@@ -1,7 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { failure } from '../../../base/index.ts';
-import type { InstanceReport, MachineData } from '../../../hosting/index.ts';
+import type { InstanceReport, MachineData } from '../../../apps/hosting/index.ts';
 import type {
   ClientTask,
   CommandRoute,
@@ -17,13 +16,14 @@ import type {
   StateReport,
   TaskOrder,
   TerminalRequest,
-} from '../../../runner/index.ts';
+} from '../../../apps/runner/index.ts';
+import { failure } from '../../../foundation/base/index.ts';
 import { runnerRestartMs } from '../limits.ts';
 import type { RunnerSockets } from '../network/runnerSockets.ts';
 import { ClientCommand } from './access/clientCommand.ts';
 import { RunnerHeartbeats } from './runnerHeartbeats.ts';
 
-const program = fileURLToPath(new URL('../../../runner/main.js', import.meta.url));
+const program = fileURLToPath(new URL('../../../apps/runner/main.js', import.meta.url));
 const nothing: StateReport = {
   ingress: '',
   relay: '',

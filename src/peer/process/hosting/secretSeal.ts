@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
-import { listOf, type PeerCredential } from '../../../security/index.ts';
+import { listOf, type PeerCredential } from '../../../foundation/security/index.ts';
 
 const cipher = 'aes-256-gcm';
 const ivBytes = 12;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { Result } from '../../../base/index.ts';
-import { type Container, expand, type LookUp, type PinnedImage } from '../../../hosting/index.ts';
-import type { ImageTrial } from '../../../runner/index.ts';
+import { type Container, expand, type LookUp, type PinnedImage } from '../../../apps/hosting/index.ts';
+import type { ImageTrial } from '../../../apps/runner/index.ts';
+import type { Result } from '../../../foundation/base/index.ts';
 import type { HostRunner } from './hostRunner.ts';
 
 export interface TrialRequest {

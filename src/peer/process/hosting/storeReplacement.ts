@@ -1,4 +1,3 @@
-import { failure, type Result, success } from '../../../base/index.ts';
 import {
   chooseStore,
   releaseOf,
@@ -6,8 +5,9 @@ import {
   roomBytesMin,
   type StoreSituation,
   withReplacements,
-} from '../../../hosting/index.ts';
-import { kindOf, type StoredService } from '../../../hosting/service/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import { withImageDatabases } from './imageDatabases.ts';
 import type { Completion } from './planCompletion.ts';

@@ -1,5 +1,5 @@
-import { type Assignment, dataNameOf } from '../../../hosting/index.ts';
-import type { CommandTask, PlacedTask } from '../../../runner/index.ts';
+import { type Assignment, dataNameOf } from '../../../apps/hosting/index.ts';
+import type { CommandTask, PlacedTask } from '../../../apps/runner/index.ts';
 
 /** The parts of a task that only its peer knows. */
 export type LocalValues = Pick<CommandTask, 'archive' | 'secrets' | 'stores'>;

@@ -1,16 +1,16 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HttpBindings } from '@hono/node-server';
 import type { Context, MiddlewareHandler } from 'hono';
-import { fullRange, type Key, keyAfter, prefixRange } from '../../../base/index.ts';
+import { fullRange, type Key, keyAfter, prefixRange } from '../../../foundation/base/index.ts';
+import { localUser } from '../../../foundation/security/index.ts';
+import { atParameter, type LoginReport } from '../../../management/httpApi/index.ts';
 import {
   type AuditEvent,
   missingPermission,
   type Permission,
   type Rights,
   type UserDirectory,
-} from '../../../gateway/index.ts';
-import { atParameter, type LoginReport } from '../../../httpApi/index.ts';
-import { localUser } from '../../../security/index.ts';
+} from '../../../redis/gateway/index.ts';
 import { auditedLengthMax, loginWindowMs } from '../limits.ts';
 import { type Operation, reply } from '../operations/operation.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';

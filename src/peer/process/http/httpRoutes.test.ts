@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { keyOfBytes } from '../../../base/index.ts';
+import { keyOfBytes } from '../../../foundation/base/index.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { routes } from './httpRoutes.ts';
 import { textOfKey } from './keyText.ts';

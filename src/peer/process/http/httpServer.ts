@@ -1,9 +1,16 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Socket, type Server as TcpServer } from 'node:net';
-import { failure, formatAddress, type HostAndPort, isLoopback, type Result, success } from '../../../base/index.ts';
-import type { AllowedHosts } from '../../../httpApi/client/index.ts';
-import { ClientPort, type PeerCredential } from '../../../security/index.ts';
-import { dialled } from '../../../world/real/index.ts';
+import {
+  failure,
+  formatAddress,
+  type HostAndPort,
+  isLoopback,
+  type Result,
+  success,
+} from '../../../foundation/base/index.ts';
+import { ClientPort, type PeerCredential } from '../../../foundation/security/index.ts';
+import { dialled } from '../../../foundation/world/real/index.ts';
+import type { AllowedHosts } from '../../../management/httpApi/client/index.ts';
 import { httpAliveMs, httpConnectionsMax, httpGraceMs, httpHeaderBytesMax, httpHeadersMs } from '../limits.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { limitBodyTime } from './bodyTimeout.ts';

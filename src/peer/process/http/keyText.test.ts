@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { bytesOfText, type Key, keyOfBytes } from '../../../base/index.ts';
+import { bytesOfText, type Key, keyOfBytes } from '../../../foundation/base/index.ts';
 import { keyOfText, textOfKey } from './keyText.ts';
 
 test.each([

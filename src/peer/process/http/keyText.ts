@@ -1,4 +1,4 @@
-import { bytesOfKey, bytesOfText, type Key, keyOfBytes, textOfBytes } from '../../../base/index.ts';
+import { bytesOfKey, bytesOfText, type Key, keyOfBytes, textOfBytes } from '../../../foundation/base/index.ts';
 
 /** Control characters, invisible characters, and white space at the ends, which gets lost when a text is copied. */
 const unseen = /[\p{C}\p{Zl}\p{Zp}]|^\s|\s$/u;

@@ -1,5 +1,5 @@
-import type { Bytes, Result } from '../../../base/index.ts';
-import type { StoreError, Watch } from '../../../client/index.ts';
+import type { Bytes, Result } from '../../../foundation/base/index.ts';
+import type { StoreError, Watch } from '../../../sdk/client/index.ts';
 import { watchAgainMs, watchQuietMs } from '../limits.ts';
 import { watchStream } from './watchStream.ts';
 

@@ -1,6 +1,6 @@
 import type { Context } from 'hono';
 import { stream } from 'hono/streaming';
-import type { DeployLine } from '../../../httpApi/index.ts';
+import type { DeployLine } from '../../../management/httpApi/index.ts';
 import { heartbeatMs } from '../limits.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { originProblem } from '../../../httpApi/client/index.ts';
+import { originProblem } from '../../../management/httpApi/client/index.ts';
 import { checkOptions } from '../options.ts';
 import { ownNames } from './ownNames.ts';
 

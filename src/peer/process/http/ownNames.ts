@@ -1,5 +1,5 @@
-import { isLoopback } from '../../../base/index.ts';
-import type { AllowedHosts } from '../../../httpApi/client/index.ts';
+import { isLoopback } from '../../../foundation/base/index.ts';
+import type { AllowedHosts } from '../../../management/httpApi/client/index.ts';
 import type { CheckedOptions } from '../options.ts';
 
 /** The host names that requests to a peer with these options may use. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { consoleSecurityPolicy } from '../../../httpApi/index.ts';
+import { consoleSecurityPolicy } from '../../../management/httpApi/index.ts';
 import { reply } from '../operations/operation.ts';
 
 const folder = new URL('../../../web/console/', import.meta.url);

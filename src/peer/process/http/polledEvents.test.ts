@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failure, success } from '../../../base/index.ts';
+import { failure, success } from '../../../foundation/base/index.ts';
 import { polledEvents } from './polledEvents.ts';
 
 test('results become events, and polling ends with the stream', async () => {

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Result } from '../../../base/index.ts';
+import type { Result } from '../../../foundation/base/index.ts';
 import { reportPollMs } from '../limits.ts';
 import { eventStream, jsonOr } from '../operations/operation.ts';
 

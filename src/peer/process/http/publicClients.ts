@@ -1,4 +1,4 @@
-import type { CommandClient } from '../../../runner/index.ts';
+import type { CommandClient } from '../../../apps/runner/index.ts';
 import {
   loginWindowMs,
   publicAddressesMax,

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { type CommandClient, type LocalAddress, LocalPort } from '../../../runner/index.ts';
-import { type PeerCredential, SecureAcceptor } from '../../../security/index.ts';
+import { type CommandClient, type LocalAddress, LocalPort } from '../../../apps/runner/index.ts';
+import { type PeerCredential, SecureAcceptor } from '../../../foundation/security/index.ts';
 import { type PublicClient, setOrigin } from './connectionOrigin.ts';
 import { PublicClients } from './publicClients.ts';
 

@@ -1,6 +1,6 @@
 import type { MiddlewareHandler } from 'hono';
-import { runningPeer } from '../../../httpApi/client/index.ts';
-import { atParameter, systemHeader } from '../../../httpApi/index.ts';
+import { runningPeer } from '../../../management/httpApi/client/index.ts';
+import { atParameter, systemHeader } from '../../../management/httpApi/index.ts';
 import { type Operation, type PeerServices, reply } from '../operations/operation.ts';
 
 /** Passes a request with `at=PEER` to that peer, whose HTTP port the client may not reach. */

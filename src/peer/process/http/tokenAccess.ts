@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HttpBindings } from '@hono/node-server';
 import type { Context } from 'hono';
-import { failure, type Result, success } from '../../../base/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { tokenRecheckMs } from '../limits.ts';
 import { type Operation, reply } from '../operations/operation.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';

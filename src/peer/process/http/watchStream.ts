@@ -1,6 +1,6 @@
-import type { Bytes, Key } from '../../../base/index.ts';
-import { bytesOfKey } from '../../../base/index.ts';
-import type { Change, Watch } from '../../../client/index.ts';
+import type { Bytes, Key } from '../../../foundation/base/index.ts';
+import { bytesOfKey } from '../../../foundation/base/index.ts';
+import type { Change, Watch } from '../../../sdk/client/index.ts';
 
 /**
  * The changes of a watch as server-sent events. The id of an event is a resume token: a client reconnects with the last

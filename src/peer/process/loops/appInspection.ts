@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { AppNodesReport } from '../../../management/httpApi/index.ts';
 import {
   type InspectionRequest,
   inspectionMs,
@@ -10,9 +12,7 @@ import {
   printable,
   requestKey,
   responseKey,
-} from '../../../appSdk/core/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
-import type { AppNodesReport } from '../../../httpApi/index.ts';
+} from '../../../sdk/appSdk/core/index.ts';
 import { inspectionMsMax, inspectionPollMs } from '../limits.ts';
 import type { AppStore, AppStores } from './appStores.ts';
 

@@ -1,3 +1,5 @@
+import { encode, failure, type Key, type Result, success } from '../../../foundation/base/index.ts';
+import type { AppLoopReport, DecisionReport } from '../../../management/httpApi/index.ts';
 import {
   adviceLeftIn,
   type ComponentRecord,
@@ -14,10 +16,8 @@ import {
   printable,
   ringKey,
   ringRecord,
-} from '../../../appSdk/core/index.ts';
-import { encode, failure, type Key, type Result, success } from '../../../base/index.ts';
-import { bytes, textKey } from '../../../client/index.ts';
-import type { AppLoopReport, DecisionReport } from '../../../httpApi/index.ts';
+} from '../../../sdk/appSdk/core/index.ts';
+import { bytes, textKey } from '../../../sdk/client/index.ts';
 import type { AppStore, AppStores } from './appStores.ts';
 import { placementReportOf, problemOf } from './ringReports.ts';
 

@@ -1,11 +1,18 @@
-import { namePattern, RecordView, RingView, readAll, recordPrefix, ringPrefix } from '../../../appSdk/core/index.ts';
-import { type Bytes, bytesOfKey, failure, type Key, type Result, success } from '../../../base/index.ts';
-import { ask, bridgeOf, bytes, bytesKey, type Store } from '../../../client/index.ts';
-import type { RowAnswer } from '../../../command/index.ts';
-import type { App } from '../../../hosting/index.ts';
-import { kindOf } from '../../../hosting/service/index.ts';
-import { localApp } from '../../../httpApi/index.ts';
-import { storePrefixOf, systemRecords } from '../../../records/index.ts';
+import type { App } from '../../../apps/hosting/index.ts';
+import { kindOf } from '../../../apps/hosting/service/index.ts';
+import { type Bytes, bytesOfKey, failure, type Key, type Result, success } from '../../../foundation/base/index.ts';
+import { localApp } from '../../../management/httpApi/index.ts';
+import {
+  namePattern,
+  RecordView,
+  RingView,
+  readAll,
+  recordPrefix,
+  ringPrefix,
+} from '../../../sdk/appSdk/core/index.ts';
+import { ask, bridgeOf, bytes, bytesKey, type Store } from '../../../sdk/client/index.ts';
+import type { RowAnswer } from '../../../store/command/index.ts';
+import { storePrefixOf, systemRecords } from '../../../store/records/index.ts';
 import { localStoreMsMax } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { withTimeLimit } from '../timeLimit.ts';

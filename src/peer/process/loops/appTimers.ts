@@ -1,7 +1,7 @@
-import { RangeKeys, rangeCount } from '../../../appSdk/core/index.ts';
-import { prefixRange } from '../../../base/index.ts';
-import { ask, bridgeOf } from '../../../client/index.ts';
-import type { App } from '../../../hosting/index.ts';
+import type { App } from '../../../apps/hosting/index.ts';
+import { prefixRange } from '../../../foundation/base/index.ts';
+import { RangeKeys, rangeCount } from '../../../sdk/appSdk/core/index.ts';
+import { ask, bridgeOf } from '../../../sdk/client/index.ts';
 import { timerReadingsMax, timerRetryMs } from '../limits.ts';
 import type { AppStores } from './appStores.ts';
 

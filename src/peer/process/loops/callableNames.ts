@@ -1,4 +1,3 @@
-import { allRanges, decoded, RangeKeys, storedComponent } from '../../../appSdk/core/index.ts';
 import {
   bytesOfKey,
   failure,
@@ -8,10 +7,11 @@ import {
   type Result,
   success,
   textOfBytes,
-} from '../../../base/index.ts';
-import { ask, bridgeOf } from '../../../client/index.ts';
-import type { RowAnswer } from '../../../command/index.ts';
-import type { CallableNamesReport } from '../../../httpApi/index.ts';
+} from '../../../foundation/base/index.ts';
+import type { CallableNamesReport } from '../../../management/httpApi/index.ts';
+import { allRanges, decoded, RangeKeys, storedComponent } from '../../../sdk/appSdk/core/index.ts';
+import { ask, bridgeOf } from '../../../sdk/client/index.ts';
+import type { RowAnswer } from '../../../store/command/index.ts';
 import { namePageBytesMax } from '../limits.ts';
 import type { AppStores, StoredType } from './appStores.ts';
 

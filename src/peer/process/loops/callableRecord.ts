@@ -1,3 +1,5 @@
+import { type Result, success, textOfBytes } from '../../../foundation/base/index.ts';
+import type { CallableReport } from '../../../management/httpApi/index.ts';
 import {
   attributeKey,
   type Content,
@@ -9,9 +11,7 @@ import {
   RangeKeys,
   rangeOf,
   storedComponent,
-} from '../../../appSdk/core/index.ts';
-import { type Result, success, textOfBytes } from '../../../base/index.ts';
-import type { CallableReport } from '../../../httpApi/index.ts';
+} from '../../../sdk/appSdk/core/index.ts';
 import { recordEntriesShownMax, shownStateLengthMax, shownValueLengthMax } from '../limits.ts';
 import type { AppStores, StoredType } from './appStores.ts';
 import { indentedJson, jsonLine } from './jsonText.ts';

@@ -1,6 +1,6 @@
-import { minutesIn } from '../../../autopilot/index.ts';
-import type { LoadReport } from '../../../httpApi/index.ts';
-import { nameOfPeer } from '../../../membership/index.ts';
+import { nameOfPeer } from '../../../foundation/membership/index.ts';
+import { minutesIn } from '../../../management/autopilot/index.ts';
+import type { LoadReport } from '../../../management/httpApi/index.ts';
 
 /** Where the cells of a minute begin in its line. In texts of JSON each quote has a backslash before it. */
 const cells = ',"cells":[';

@@ -1,3 +1,5 @@
+import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import { nameOfPeer } from '../../../foundation/membership/index.ts';
 import {
   activeIn,
   asOf,
@@ -11,12 +13,10 @@ import {
   minutesIn,
   ordersIn,
   type Quarantine,
-} from '../../../autopilot/index.ts';
-import { failure, levelFor, type Result, success } from '../../../base/index.ts';
-import type { Watch } from '../../../client/index.ts';
-import type { LoadReport } from '../../../httpApi/index.ts';
-import { nameOfPeer } from '../../../membership/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+} from '../../../management/autopilot/index.ts';
+import type { LoadReport } from '../../../management/httpApi/index.ts';
+import type { Watch } from '../../../sdk/client/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { decisionsPageMax, decisionsReadMax } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { loadsIn } from './loadLines.ts';

@@ -1,5 +1,5 @@
-import { allRanges, Balance, instanceOf, printable, type RingView } from '../../../appSdk/core/index.ts';
-import type { AppLoopReport, CallableTypeReport } from '../../../httpApi/index.ts';
+import type { AppLoopReport, CallableTypeReport } from '../../../management/httpApi/index.ts';
+import { allRanges, Balance, instanceOf, printable, type RingView } from '../../../sdk/appSdk/core/index.ts';
 
 /** Describes a type that has a ring in the view. */
 export function typeReportOf(view: RingView, type: string): CallableTypeReport {

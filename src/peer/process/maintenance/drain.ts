@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { failure, type Result } from '../../../base/index.ts';
+import { failure, type Result } from '../../../foundation/base/index.ts';
 import {
   crashedSuccessorIn,
   type Obstacle,
   obstaclesTo,
   remainingOn,
   type SystemSnapshot,
-} from '../../../maintenance/index.ts';
+} from '../../maintenance/index.ts';
 import type { DrainLock } from './drainLock.ts';
 import { busyPollMs, drainedSteadyMs, drainMsMax, obstacleMsMax } from './limits.ts';
 

@@ -1,5 +1,5 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { type RecordStore, unreachable } from '../records/recordStore.ts';
 import { drainLockMs } from './limits.ts';
 

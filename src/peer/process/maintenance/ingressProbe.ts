@@ -1,8 +1,8 @@
 import { get } from 'node:http';
-import { isWildcard, splitAddress } from '../../../base/index.ts';
-import { releaseOf } from '../../../hosting/index.ts';
-import { isPublic } from '../../../hosting/service/index.ts';
-import type { PeerProblem } from '../../../maintenance/index.ts';
+import { releaseOf } from '../../../apps/hosting/index.ts';
+import { isPublic } from '../../../apps/hosting/service/index.ts';
+import { isWildcard, splitAddress } from '../../../foundation/base/index.ts';
+import type { PeerProblem } from '../../maintenance/index.ts';
 import type { HostedApps } from '../hosting/hostedApps.ts';
 import { probedServicesMax, responseMsMax } from './limits.ts';
 

@@ -1,5 +1,5 @@
-import type { UpgradeReport } from '../../../httpApi/index.ts';
-import type { Log } from '../../../world/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
+import type { UpgradeReport } from '../../../management/httpApi/index.ts';
 import { ProgramFolder } from '../../folder/index.ts';
 import { Drain, type DrainHost } from './drain.ts';
 import { DrainLock } from './drainLock.ts';

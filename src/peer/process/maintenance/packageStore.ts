@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { failure, type Result, success } from '../../../base/index.ts';
-import { runningPeer } from '../../../httpApi/client/index.ts';
-import type { UpgradeReport } from '../../../httpApi/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { runningPeer } from '../../../management/httpApi/client/index.ts';
+import type { UpgradeReport } from '../../../management/httpApi/index.ts';
 import { type ProgramFolder, packageArchive } from '../../folder/index.ts';
 import { hashOf, install } from '../../installer/index.ts';
 import { busyPollMs, downloadMsMax, downloadRetryMsMax } from './limits.ts';

@@ -1,8 +1,8 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import { assess } from '../../../health/index.ts';
-import { unplaceableWithout } from '../../../hosting/index.ts';
-import { cellsAtLeaders } from '../../../httpApi/client/index.ts';
-import { type PeerProblem, problemsOf, type SystemSnapshot } from '../../../maintenance/index.ts';
+import { unplaceableWithout } from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { cellsAtLeaders } from '../../../management/httpApi/client/index.ts';
+import { assess } from '../../health/index.ts';
+import { type PeerProblem, problemsOf, type SystemSnapshot } from '../../maintenance/index.ts';
 import type { PeerServices } from '../operations/operation.ts';
 import { unreachable } from '../records/recordStore.ts';
 import { probeIngress } from './ingressProbe.ts';

@@ -1,8 +1,13 @@
 import { randomUUID } from 'node:crypto';
-import { failure, type Result, success } from '../../../base/index.ts';
-import { isUnderWay, type PeerReport, type UpgradeReport, type UpgradeStatus } from '../../../httpApi/index.ts';
-import { obstaclesTo, upgradedPeers } from '../../../maintenance/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import {
+  isUnderWay,
+  type PeerReport,
+  type UpgradeReport,
+  type UpgradeStatus,
+} from '../../../management/httpApi/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import { obstaclesTo, upgradedPeers } from '../../maintenance/index.ts';
 import { unreachable } from '../records/recordStore.ts';
 import { drainedText } from './drainLock.ts';
 import { responseMsMax } from './limits.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { AssertionError } from '../../../base/index.ts';
-import { isUnderWay, type UpgradeReport } from '../../../httpApi/index.ts';
-import { nextStep, type OwnState, Steadiness, upgradedPeers, withoutPeers } from '../../../maintenance/index.ts';
-import type { Log } from '../../../world/index.ts';
+import { AssertionError } from '../../../foundation/base/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
+import { isUnderWay, type UpgradeReport } from '../../../management/httpApi/index.ts';
+import { nextStep, type OwnState, Steadiness, upgradedPeers, withoutPeers } from '../../maintenance/index.ts';
 import { busyPollMs, idlePollMs } from './limits.ts';
 import { observeHealth, ownProblems } from './systemObserver.ts';
 import { type UpgradeParts, UpgradeSteps } from './upgradeSteps.ts';

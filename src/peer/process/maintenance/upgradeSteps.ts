@@ -1,5 +1,6 @@
-import { must } from '../../../base/index.ts';
-import type { UpgradeReport, UpgradeState } from '../../../httpApi/index.ts';
+import { must } from '../../../foundation/base/index.ts';
+import type { UpgradeReport, UpgradeState } from '../../../management/httpApi/index.ts';
+import type { ProgramFolder } from '../../folder/index.ts';
 import {
   entryOf,
   type Obstacle,
@@ -8,8 +9,7 @@ import {
   withFailure,
   withObstacle,
   withState,
-} from '../../../maintenance/index.ts';
-import type { ProgramFolder } from '../../folder/index.ts';
+} from '../../maintenance/index.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 import type { Drain, DrainOutcome } from './drain.ts';
 import { busyPollMs, revertPatienceMs } from './limits.ts';

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { appsMax } from '../../../hosting/index.ts';
+import { appsMax } from '../../../apps/hosting/index.ts';
 import { HistoryFolder } from './historyFolder.ts';
 import { pointsMax } from './limits.ts';
 import type { Sample } from './sample.ts';

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { appsMax } from '../../../hosting/index.ts';
-import { appMetrics, type HistoryReport, historyMinutesMax, peerMetrics } from '../../../httpApi/index.ts';
+import { appsMax } from '../../../apps/hosting/index.ts';
+import { appMetrics, type HistoryReport, historyMinutesMax, peerMetrics } from '../../../management/httpApi/index.ts';
 import { pruneEveryMs } from './limits.ts';
 import { MetricHistory, type TimeRange } from './metricHistory.ts';
 import type { Sample } from './sample.ts';

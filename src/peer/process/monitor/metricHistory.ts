@@ -1,4 +1,4 @@
-import type { HistoryReport } from '../../../httpApi/index.ts';
+import type { HistoryReport } from '../../../management/httpApi/index.ts';
 import { coarse, fine, pointsMax } from './limits.ts';
 import { RingFile, type Row } from './ringFile.ts';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import type { Figures } from '../../../gateway/index.ts';
-import { bucketOf, latencyBuckets } from '../../../hosting/index.ts';
-import type { Log, Meter } from '../../../world/index.ts';
-import { historyFolderName } from '../../../world/real/index.ts';
+import { bucketOf, latencyBuckets } from '../../../apps/hosting/index.ts';
+import type { Log, Meter } from '../../../foundation/world/index.ts';
+import { historyFolderName } from '../../../foundation/world/real/index.ts';
+import type { Figures } from '../../../redis/gateway/index.ts';
 import type { AppRuntime } from '../hosting/appRuntime.ts';
 import { residentBytes } from '../status/statusReport.ts';
 import { withTimeLimit } from '../timeLimit.ts';

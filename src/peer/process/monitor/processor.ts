@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
-import { attempt } from '../../../base/index.ts';
+import { attempt } from '../../../foundation/base/index.ts';
 
 export interface ThreadTimes {
   /** The processor time of this thread, and the time that it has waited for a core. */

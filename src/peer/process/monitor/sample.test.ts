@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bucketOf, latencyBuckets } from '../../../hosting/index.ts';
+import { bucketOf, latencyBuckets } from '../../../apps/hosting/index.ts';
 import { sampleBetween } from './sample.ts';
 import type { Totals } from './totals.ts';
 

@@ -1,5 +1,5 @@
-import { latencyBuckets, quantile } from '../../../hosting/index.ts';
-import type { AppMetric, PeerMetric } from '../../../httpApi/index.ts';
+import { latencyBuckets, quantile } from '../../../apps/hosting/index.ts';
+import type { AppMetric, PeerMetric } from '../../../management/httpApi/index.ts';
 import type { Totals } from './totals.ts';
 
 /** The metrics of one interval. NaN: not measured. */

@@ -1,4 +1,4 @@
-import type { SurgeReport } from '../../../httpApi/index.ts';
+import type { SurgeReport } from '../../../management/httpApi/index.ts';
 import { surgeCommandsMin, surgeFactor, surgeRequestsMin, surgeSamples } from './limits.ts';
 import type { Sample } from './sample.ts';
 

@@ -1,6 +1,6 @@
-import type { Figures } from '../../../gateway/index.ts';
-import type { RunnerReport } from '../../../hosting/index.ts';
-import type { Measured } from '../../../world/index.ts';
+import type { RunnerReport } from '../../../apps/hosting/index.ts';
+import type { Measured } from '../../../foundation/world/index.ts';
+import type { Figures } from '../../../redis/gateway/index.ts';
 import type { ThreadTimes } from './processor.ts';
 
 /** The counters and levels of a peer at one moment. */

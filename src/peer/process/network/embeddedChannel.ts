@@ -1,7 +1,7 @@
-import type { Bytes } from '../../../base/index.ts';
-import type { Channel } from '../../../client/remote/index.ts';
-import type { InsideRequired, Ref } from '../../../component/index.ts';
-import type { Channels } from '../../../gateway/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
+import type { InsideRequired, Ref } from '../../../foundation/component/index.ts';
+import type { Channels } from '../../../redis/gateway/index.ts';
+import type { Channel } from '../../../sdk/client/remote/index.ts';
 
 export interface ChannelAccess {
   readonly emit: InsideRequired<typeof Channels>['emit'];

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
-import { isLoopback, splitAddress } from '../../../base/index.ts';
-import type { NetworkProblem, NetworkReport, PairReport } from '../../../httpApi/index.ts';
-import type { LinkState } from '../../../network/protocol/index.ts';
+import { isLoopback, splitAddress } from '../../../foundation/base/index.ts';
+import type { LinkState } from '../../../foundation/network/protocol/index.ts';
+import type { NetworkProblem, NetworkReport, PairReport } from '../../../management/httpApi/index.ts';
 
 /** A member, with its answer to the survey. */
 export interface SurveyedPeer {

@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
-import { hasStreams, type NetworkReport } from '../../../httpApi/index.ts';
-import type { PeerInfo, View } from '../../../membership/index.ts';
-import { BusySender, type KeyPreamble, PeerNetwork, type PeerNetworkHost } from '../../../network/index.ts';
-import type { Path, Paths } from '../../../network/protocol/index.ts';
-import type { PeerCredential, PeerKey } from '../../../security/index.ts';
-import type { RealPlatform } from '../../../world/real/index.ts';
+import type { PeerInfo, View } from '../../../foundation/membership/index.ts';
+import { BusySender, type KeyPreamble, PeerNetwork, type PeerNetworkHost } from '../../../foundation/network/index.ts';
+import type { Path, Paths } from '../../../foundation/network/protocol/index.ts';
+import type { PeerCredential, PeerKey } from '../../../foundation/security/index.ts';
+import type { RealPlatform } from '../../../foundation/world/real/index.ts';
+import { hasStreams, type NetworkReport } from '../../../management/httpApi/index.ts';
 import type { PeerState } from '../../index.ts';
 import { linksMsMax } from '../limits.ts';
 import { withTimeLimit } from '../timeLimit.ts';

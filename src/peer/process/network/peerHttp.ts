@@ -1,15 +1,15 @@
 import { Agent, type ClientRequestArgs, request } from 'node:http';
 import type { Duplex } from 'node:stream';
+import type { PeerNetwork } from '../../../foundation/network/index.ts';
+import { localLogin, type PeerCredential } from '../../../foundation/security/index.ts';
 import {
   authorizationOf,
   httpAddressOf,
   type PeerFetch,
   responseTo,
   securedFetch,
-} from '../../../httpApi/client/index.ts';
-import { hasStreams } from '../../../httpApi/index.ts';
-import type { PeerNetwork } from '../../../network/index.ts';
-import { localLogin, type PeerCredential } from '../../../security/index.ts';
+} from '../../../management/httpApi/client/index.ts';
+import { hasStreams } from '../../../management/httpApi/index.ts';
 import { peerHttpIdleMs } from '../limits.ts';
 
 /** Pools streams to the HTTP interfaces of peers. The host of a request is the name of its peer. */

@@ -1,4 +1,4 @@
-import type { PeerNetwork } from '../../../network/index.ts';
-import type { ChildSockets } from '../../../runner/index.ts';
+import type { ChildSockets } from '../../../apps/runner/index.ts';
+import type { PeerNetwork } from '../../../foundation/network/index.ts';
 
 export type RunnerSockets = ChildSockets<Pick<PeerNetwork, 'connect' | 'demand'>>;

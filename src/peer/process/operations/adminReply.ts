@@ -1,6 +1,6 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import type { Answer } from '../../../command/index.ts';
-import { type Reply, timedOut } from '../../../router/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { Answer } from '../../../store/command/index.ts';
+import { type Reply, timedOut } from '../../../store/router/index.ts';
 
 /**
  * The answer of a cell to an admin request. The failure says why it was not done. `what` completes "that the cell

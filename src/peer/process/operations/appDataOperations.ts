@@ -1,7 +1,7 @@
 import type { Context } from 'hono';
-import { failure, type Result } from '../../../base/index.ts';
-import { type AnySet, dataNameOf, partsOfDataName, servedKindOf } from '../../../hosting/index.ts';
-import type { Output } from '../../../runner/index.ts';
+import { type AnySet, dataNameOf, partsOfDataName, servedKindOf } from '../../../apps/hosting/index.ts';
+import type { Output } from '../../../apps/runner/index.ts';
+import { failure, type Result } from '../../../foundation/base/index.ts';
 import { lines } from '../http/lineStream.ts';
 import { ofUsableApps, refusalOfApp } from '../http/tokenAccess.ts';
 import { jsonOr, type Operation, operation } from './operation.ts';

@@ -1,10 +1,16 @@
 import type { Context } from 'hono';
 import { z } from 'zod';
-import { attempt, failure, type Result, success } from '../../../base/index.ts';
-import { appNamePattern, countAdvice, parseCount, planSchema, valuesSchema } from '../../../hosting/document/index.ts';
-import { addressesIn, archivePartBytes, releaseBytesMax, releaseValuePrefix } from '../../../hosting/index.ts';
-import { type Changed, previewSecondsMax } from '../../../httpApi/index.ts';
-import type { Output } from '../../../runner/index.ts';
+import {
+  appNamePattern,
+  countAdvice,
+  parseCount,
+  planSchema,
+  valuesSchema,
+} from '../../../apps/hosting/document/index.ts';
+import { addressesIn, archivePartBytes, releaseBytesMax, releaseValuePrefix } from '../../../apps/hosting/index.ts';
+import type { Output } from '../../../apps/runner/index.ts';
+import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
+import { type Changed, previewSecondsMax } from '../../../management/httpApi/index.ts';
 import type { AppAdmin, SecretChanges } from '../hosting/appAdmin.ts';
 import type { DeployOptions, HostedApps } from '../hosting/hostedApps.ts';
 import { isAdmin, requesterOf } from '../http/httpAccess.ts';

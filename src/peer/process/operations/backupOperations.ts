@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { locationOf } from '../../../backup/index.ts';
-import { attempt, levelFor } from '../../../base/index.ts';
-import { streamNamePattern } from '../../../hosting/index.ts';
-import { shareScopes } from '../../../video/stream/index.ts';
+import { streamNamePattern } from '../../../apps/hosting/index.ts';
+import { attempt, levelFor } from '../../../foundation/base/index.ts';
+import { locationOf } from '../../../management/backup/index.ts';
+import { shareScopes } from '../../../management/httpApi/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { lines } from '../http/lineStream.ts';
 import { publishBytesMax } from '../limits.ts';

@@ -1,4 +1,4 @@
-import { failure, type Result, success } from '../../../base/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { namesShown, namesShownMax } from '../limits.ts';
 import type { AppStores, StoredType } from '../loops/appStores.ts';
 import { cursorIn, type NameCursor, readNames } from '../loops/callableNames.ts';

@@ -1,6 +1,6 @@
-import type { Key, Result } from '../../../base/index.ts';
-import { degreesAllowed } from '../../../cell/index.ts';
-import type { AdminRequest } from '../../../command/index.ts';
+import type { Key, Result } from '../../../foundation/base/index.ts';
+import { degreesAllowed } from '../../../store/cell/index.ts';
+import type { AdminRequest } from '../../../store/command/index.ts';
 import { usableKeys } from '../http/httpAccess.ts';
 import { keyOfText, textOfKey } from '../http/keyText.ts';
 import { arrangeMsMax, mergeMsMax, splitMsMax } from '../limits.ts';

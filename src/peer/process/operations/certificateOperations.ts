@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import type { Context } from 'hono';
-import type { Result } from '../../../base/index.ts';
+import type { Result } from '../../../foundation/base/index.ts';
 import { mayUseApp, tokenOf } from '../http/tokenAccess.ts';
 import { certificateBytesMax } from '../limits.ts';
 import { unreachable } from '../records/recordStore.ts';

@@ -1,5 +1,5 @@
-import { appNamePattern } from '../../../hosting/document/index.ts';
-import { commandsBytesMax, historyMinutesMax } from '../../../httpApi/index.ts';
+import { appNamePattern } from '../../../apps/hosting/document/index.ts';
+import { commandsBytesMax, historyMinutesMax } from '../../../management/httpApi/index.ts';
 import type { ConsoleService } from '../console/consoleService.ts';
 import { loginReportOf } from '../http/httpAccess.ts';
 import { type Operation, operation, type PeerServices, reply } from './operation.ts';

@@ -1,11 +1,11 @@
 import { Readable } from 'node:stream';
-import { parsePolicy, textOfProblem } from '../../../autopilot/document/index.ts';
-import { PieceReader, type SystemRecord } from '../../../backup/index.ts';
-import { bytesOfKey, parse, type Result } from '../../../base/index.ts';
-import type { PinReply } from '../../../cell/index.ts';
-import { bytes, bytesKey } from '../../../client/index.ts';
-import { systemRecords } from '../../../records/index.ts';
-import { logProgress } from '../../../state/index.ts';
+import { bytesOfKey, parse, type Result } from '../../../foundation/base/index.ts';
+import { parsePolicy, textOfProblem } from '../../../management/autopilot/document/index.ts';
+import { PieceReader, type SystemRecord } from '../../../management/backup/index.ts';
+import { bytes, bytesKey } from '../../../sdk/client/index.ts';
+import type { PinReply } from '../../../store/cell/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import { logProgress } from '../../../store/state/index.ts';
 import { backupStream } from '../backups/backupStream.ts';
 import { lateStream, type WatchBegin } from '../http/lateStream.ts';
 import { pinMsMax, recordsBytesMax, watchBeginMs } from '../limits.ts';

@@ -1,4 +1,3 @@
-import { failure, type Result, success } from '../../../base/index.ts';
 import {
   appNamePattern,
   parseAddress,
@@ -6,9 +5,10 @@ import {
   type RoutedPlan,
   withAddedDomain,
   withoutDomain,
-} from '../../../hosting/document/index.ts';
-import { rootPath } from '../../../hosting/index.ts';
-import { isOlder } from '../../../httpApi/index.ts';
+} from '../../../apps/hosting/document/index.ts';
+import { rootPath } from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { isOlder } from '../../../management/httpApi/index.ts';
 import { isAdmin } from '../http/httpAccess.ts';
 import { ofUsableApps, tokenOf } from '../http/tokenAccess.ts';
 import { codeChange } from './appOperations.ts';

@@ -1,6 +1,6 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import { appNamePattern } from '../../../hosting/document/index.ts';
-import { dataNameOf, partsOfDataName } from '../../../hosting/index.ts';
+import { appNamePattern } from '../../../apps/hosting/document/index.ts';
+import { dataNameOf, partsOfDataName } from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { FolderRestoreRequest } from '../data/folderRestore.ts';
 import { isAdmin } from '../http/httpAccess.ts';
 import { refusalOfApp } from '../http/tokenAccess.ts';

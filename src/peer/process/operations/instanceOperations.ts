@@ -1,9 +1,9 @@
 /** The ways into an application: commands beside and in its instances, and connections to its services. */
 import type { Context } from 'hono';
 import { z } from 'zod';
-import { attempt, failure, type Result, success } from '../../../base/index.ts';
-import { terminalTypePattern } from '../../../httpApi/index.ts';
-import { canOpenTerminal, type Output, type TerminalSize } from '../../../runner/index.ts';
+import { canOpenTerminal, type Output, type TerminalSize } from '../../../apps/runner/index.ts';
+import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
+import { terminalTypePattern } from '../../../management/httpApi/index.ts';
 import type { InputOutcome } from '../hosting/access/clientCommand.ts';
 import type { Tunnel } from '../hosting/access/serviceTunnels.ts';
 import type { Client } from '../hosting/runnerProcess.ts';

@@ -1,8 +1,8 @@
-import type { InspectionRequest } from '../../../appSdk/core/index.ts';
-import { type Decision, type Question, textOfDecision } from '../../../autopilot/index.ts';
-import { success } from '../../../base/index.ts';
-import { parsePath } from '../../../component/index.ts';
-import type { DecisionReport } from '../../../httpApi/index.ts';
+import { success } from '../../../foundation/base/index.ts';
+import { parsePath } from '../../../foundation/component/index.ts';
+import { type Decision, type Question, textOfDecision } from '../../../management/autopilot/index.ts';
+import type { DecisionReport } from '../../../management/httpApi/index.ts';
+import type { InspectionRequest } from '../../../sdk/appSdk/core/index.ts';
 import { valueEvents } from '../http/watchStream.ts';
 import { decisionsShown, decisionsShownMax, watchQuietMs } from '../limits.ts';
 import { inspectApp } from '../loops/appInspection.ts';

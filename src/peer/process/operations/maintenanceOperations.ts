@@ -1,6 +1,12 @@
-import { isOlder, isUnderWay, packageBytesMax, type UpgradeStatus, version } from '../../../httpApi/index.ts';
-import { withFailure } from '../../../maintenance/index.ts';
+import {
+  isOlder,
+  isUnderWay,
+  packageBytesMax,
+  type UpgradeStatus,
+  version,
+} from '../../../management/httpApi/index.ts';
 import { hashOf, inspectPackage } from '../../installer/index.ts';
+import { withFailure } from '../../maintenance/index.ts';
 import { requesterOf } from '../http/httpAccess.ts';
 import { drainRequestMs } from '../maintenance/limits.ts';
 import { underWayText } from '../maintenance/upgradeAdmin.ts';

@@ -1,9 +1,9 @@
 import type { Context } from 'hono';
-import type { Result } from '../../../base/index.ts';
-import type { Store } from '../../../client/index.ts';
-import type { System } from '../../../component/index.ts';
-import type { Permission } from '../../../gateway/index.ts';
-import type { PeerFetch } from '../../../httpApi/client/index.ts';
+import type { Result } from '../../../foundation/base/index.ts';
+import type { System } from '../../../foundation/component/index.ts';
+import type { PeerFetch } from '../../../management/httpApi/client/index.ts';
+import type { Permission } from '../../../redis/gateway/index.ts';
+import type { Store } from '../../../sdk/client/index.ts';
 import type { BackupStatus } from '../backups/backupStatus.ts';
 import type { HostedData } from '../data/hostedData.ts';
 import type { DiskSurvey } from '../disk/diskSurvey.ts';

@@ -1,6 +1,6 @@
-import { failure, type Key, type Result, success } from '../../../base/index.ts';
-import { atParameter } from '../../../httpApi/index.ts';
-import { keyBytesMax } from '../../../state/index.ts';
+import { failure, type Key, type Result, success } from '../../../foundation/base/index.ts';
+import { atParameter } from '../../../management/httpApi/index.ts';
+import { keyBytesMax } from '../../../store/state/index.ts';
 import { keyOfText } from '../http/keyText.ts';
 import type { Operation } from './operation.ts';
 

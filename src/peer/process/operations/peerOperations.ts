@@ -1,4 +1,4 @@
-import { findNodes, setAttributes } from '../../../appSdk/core/index.ts';
+import { findNodes, setAttributes } from '../../../sdk/appSdk/core/index.ts';
 import { usableKeys } from '../http/httpAccess.ts';
 import { pageFile, pagePaths } from '../http/pageFiles.ts';
 import { tokenOf } from '../http/tokenAccess.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { PolicyReport } from '../../../httpApi/index.ts';
+import type { PolicyReport } from '../../../management/httpApi/index.ts';
 import { Peer, type PeerOptions } from '../index.ts';
 
 let data: string;

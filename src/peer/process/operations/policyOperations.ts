@@ -1,3 +1,4 @@
+import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import {
   changesBetween,
   maskedDocument,
@@ -7,7 +8,7 @@ import {
   template,
   textOfProblem,
   withoutFences,
-} from '../../../autopilot/document/index.ts';
+} from '../../../management/autopilot/document/index.ts';
 import {
   axes,
   effectiveSettings,
@@ -16,9 +17,8 @@ import {
   type PolicyRecord,
   replay,
   textOfProposal,
-} from '../../../autopilot/index.ts';
-import { failure, levelFor, type Result, success } from '../../../base/index.ts';
-import { type PolicyReport, policyBytesMax } from '../../../httpApi/index.ts';
+} from '../../../management/autopilot/index.ts';
+import { type PolicyReport, policyBytesMax } from '../../../management/httpApi/index.ts';
 import { reachesLevel } from '../featureLevel.ts';
 import { loginReportOf } from '../http/httpAccess.ts';
 import { policyMsMax } from '../limits.ts';

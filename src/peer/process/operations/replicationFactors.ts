@@ -1,7 +1,7 @@
-import { failure, type Key, prefixRange, type Result, success } from '../../../base/index.ts';
-import type { CellHint } from '../../../cell/index.ts';
-import type { Bridge } from '../../../client/index.ts';
-import type { DegreeReport } from '../../../httpApi/index.ts';
+import { failure, type Key, prefixRange, type Result, success } from '../../../foundation/base/index.ts';
+import type { DegreeReport } from '../../../management/httpApi/index.ts';
+import type { Bridge } from '../../../sdk/client/index.ts';
+import type { CellHint } from '../../../store/cell/index.ts';
 import { textOfKey } from '../http/keyText.ts';
 import { arrangeMsMax } from '../limits.ts';
 import { adminReplyOf } from './adminReply.ts';

@@ -1,6 +1,6 @@
 import type { Context } from 'hono';
-import { auditShownMax } from '../../../httpApi/index.ts';
-import { authoritiesIn } from '../../../security/index.ts';
+import { authoritiesIn } from '../../../foundation/security/index.ts';
+import { auditShownMax } from '../../../management/httpApi/index.ts';
 import { authorityBytesMax, decisionsShown } from '../limits.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';
 import { jsonOr, type Operation, operation, type PeerServices, reply } from './operation.ts';

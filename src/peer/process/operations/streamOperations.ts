@@ -1,10 +1,10 @@
 import type { Context } from 'hono';
 import { z } from 'zod';
-import type { Result } from '../../../base/index.ts';
-import { streamNamePattern } from '../../../hosting/index.ts';
-import { uploadPartBytes } from '../../../httpApi/index.ts';
+import { streamNamePattern } from '../../../apps/hosting/index.ts';
+import type { Result } from '../../../foundation/base/index.ts';
+import { shareScopes, uploadPartBytes } from '../../../management/httpApi/index.ts';
 import { heightMax, heightMin } from '../../../video/server/index.ts';
-import { renditionsMax, shareScopes } from '../../../video/stream/index.ts';
+import { renditionsMax } from '../../../video/stream/index.ts';
 import { lines } from '../http/lineStream.ts';
 import { reportOrEvents } from '../http/polledEvents.ts';
 import { publishBytesMax, sourceUrlLengthMax } from '../limits.ts';

@@ -1,5 +1,5 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import type { NewToken } from '../../../httpApi/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { NewToken } from '../../../management/httpApi/index.ts';
 import { policyMsMax, tokenAppsMax, tokenSecondsMax } from '../limits.ts';
 import { isAppPattern, tokenNamePattern } from '../security/tokens.ts';
 import { jsonOr, type Operation, reply } from './operation.ts';

@@ -1,5 +1,5 @@
-import { ledRecordCell } from '../../../cell/index.ts';
-import { type Fence, ManagerTerm, systemRecords } from '../../../records/index.ts';
+import { ledRecordCell } from '../../../store/cell/index.ts';
+import { type Fence, ManagerTerm, systemRecords } from '../../../store/records/index.ts';
 import type { Root } from '../root.ts';
 import { type RecordStore, recordClientOf } from './recordStore.ts';
 

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type BackupRecord, PieceReader, PieceWriter, type SystemRecord } from '../../../backup/index.ts';
-import { writeBackup } from '../../../backup/writer/index.ts';
-import { bytesOfText, textOfBytes } from '../../../base/index.ts';
-import { newApp } from '../../../hosting/index.ts';
-import type { DecisionReport, PolicyReport } from '../../../httpApi/index.ts';
+import { newApp } from '../../../apps/hosting/index.ts';
+import { bytesOfText, textOfBytes } from '../../../foundation/base/index.ts';
+import { type BackupRecord, PieceReader, PieceWriter, type SystemRecord } from '../../../management/backup/index.ts';
+import { writeBackup } from '../../../management/backup/writer/index.ts';
+import type { DecisionReport, PolicyReport } from '../../../management/httpApi/index.ts';
 import { Peer } from '../index.ts';
 
 let data: string;

@@ -1,8 +1,8 @@
-import type { SystemRecord } from '../../../backup/index.ts';
-import { failure, type Result } from '../../../base/index.ts';
-import { bytes, text } from '../../../client/index.ts';
-import type { App } from '../../../hosting/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import type { App } from '../../../apps/hosting/index.ts';
+import { failure, type Result } from '../../../foundation/base/index.ts';
+import type { SystemRecord } from '../../../management/backup/index.ts';
+import { bytes, text } from '../../../sdk/client/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { Root } from '../root.ts';
 import { isOfApps, isOfFiles, isOfPeers, mergedJson } from './savedRecord.ts';

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openedRecords } from '../../../../test/openedRecords.ts';
-import { orThrow } from '../../../base/index.ts';
-import { json, Store, textKey } from '../../../client/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { orThrow } from '../../../foundation/base/index.ts';
+import { json, Store, textKey } from '../../../sdk/client/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { MaintenanceTerm } from './maintenanceTerm.ts';
 
 const { challenges, auditCount } = systemRecords;

@@ -1,4 +1,4 @@
-import { failure, type Result, reservedFrom, success } from '../../../base/index.ts';
+import { failure, type Result, reservedFrom, success } from '../../../foundation/base/index.ts';
 import {
   type Bridge,
   bytes,
@@ -7,7 +7,7 @@ import {
   Store,
   type StoreError,
   type Transaction,
-} from '../../../client/index.ts';
+} from '../../../sdk/client/index.ts';
 import {
   type Fence,
   keyOfRecord,
@@ -19,7 +19,7 @@ import {
   RecordMirror,
   type RecordRange,
   type RecordRef,
-} from '../../../records/index.ts';
+} from '../../../store/records/index.ts';
 
 type Expiry = Pick<PutOptions, 'expiresAfterMs'>;
 

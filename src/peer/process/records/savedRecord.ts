@@ -1,9 +1,9 @@
-import { type Decision, type PolicyRecord, textOfDecision } from '../../../autopilot/index.ts';
-import type { SystemRecord } from '../../../backup/index.ts';
-import { textOfBytes } from '../../../base/index.ts';
-import { areLibraries } from '../../../gateway/index.ts';
-import { type App, withRestoredClaims } from '../../../hosting/index.ts';
-import { isSavedRecord, systemRecords } from '../../../records/index.ts';
+import { type App, withRestoredClaims } from '../../../apps/hosting/index.ts';
+import { textOfBytes } from '../../../foundation/base/index.ts';
+import { type Decision, type PolicyRecord, textOfDecision } from '../../../management/autopilot/index.ts';
+import type { SystemRecord } from '../../../management/backup/index.ts';
+import { areLibraries } from '../../../redis/gateway/index.ts';
+import { isSavedRecord, systemRecords } from '../../../store/records/index.ts';
 
 const { policy, holds, decisions, decisionCount, apps, files, functions, peers, invitations } = systemRecords;
 

@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
-import type { GivenSettings, PolicyRecord } from '../../../autopilot/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
-import { isReservedCell } from '../../../cell/index.ts';
-import type { Store, StoreError } from '../../../client/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { GivenSettings, PolicyRecord } from '../../../management/autopilot/index.ts';
+import type { Store, StoreError } from '../../../sdk/client/index.ts';
+import { isReservedCell } from '../../../store/cell/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import type { Root } from '../root.ts';
 
 export interface PolicyChange {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { AppCluster, web } from '../../../../test/rigs/appCluster.ts';
-import { hasFinishedRound } from '../../../httpApi/index.ts';
+import { hasFinishedRound } from '../../../management/httpApi/index.ts';
 import { newChecks, partStates } from './inventory.ts';
 
 function inventoryWith(repository) {

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { partsOf } from '../../../backup/files/index.ts';
-import { type BackupPart, isChecked, type RepositoryState, systemPart } from '../../../backup/index.ts';
-import { type Result, success } from '../../../base/index.ts';
-import { type App, backupStateOn, type DataRecord, type Stream } from '../../../hosting/index.ts';
-import type { BackupPartReport } from '../../../httpApi/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { type App, backupStateOn, type DataRecord, type Stream } from '../../../apps/hosting/index.ts';
+import { type Result, success } from '../../../foundation/base/index.ts';
+import { type BackupPart, isChecked, type RepositoryState, systemPart } from '../../../management/backup/index.ts';
+import type { BackupPartReport } from '../../../management/httpApi/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import { partsOf } from '../../backupFiles/index.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { deferredIn, type PartState, type RepositoryRecord } from './repositoryRecord.ts';
 

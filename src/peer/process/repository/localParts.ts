@@ -1,5 +1,9 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { checkBlobFolder } from '../../../apps/runner/index.ts';
+import { storePart, systemPart } from '../../../management/backup/index.ts';
+import type { SystemEntry } from '../../../management/backup/writer/index.ts';
+import { checkVideoFolder } from '../../../video/server/index.ts';
 import {
   type BeforeWrite,
   checkStoreFiles,
@@ -8,11 +12,7 @@ import {
   type SystemSecrets,
   writeStoreFiles,
   writeSystemFiles,
-} from '../../../backup/files/index.ts';
-import { storePart, systemPart } from '../../../backup/index.ts';
-import type { SystemEntry } from '../../../backup/writer/index.ts';
-import { checkBlobFolder } from '../../../runner/index.ts';
-import { checkVideoFolder } from '../../../video/server/index.ts';
+} from '../../backupFiles/index.ts';
 import { backupPace } from '../backups/backupPace.ts';
 import type { SavedImage } from '../hosting/hostRunner.ts';
 import type { StoredVideo } from '../video/hostedStreams.ts';

@@ -1,7 +1,7 @@
-import { BackupCycle, type BackupSteps } from '../../../backup/cycle/index.ts';
-import { type BackupPart, isOfRound, singleSnapshot, startSeries } from '../../../backup/index.ts';
-import { Repository } from '../../../backup/repository/index.ts';
-import type { RepositoryOrder } from '../../../hosting/index.ts';
+import type { RepositoryOrder } from '../../../apps/hosting/index.ts';
+import { BackupCycle, type BackupSteps } from '../../../management/backup/cycle/index.ts';
+import { type BackupPart, isOfRound, singleSnapshot, startSeries } from '../../../management/backup/index.ts';
+import { Repository } from '../../../management/backup/repository/index.ts';
 import { asClause, type PartState } from './repositoryRecord.ts';
 import type { Scratch } from './scratch.ts';
 import type { SystemRepository } from './systemRepository.ts';

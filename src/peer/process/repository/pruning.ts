@@ -1,4 +1,5 @@
-import type { BackupPolicy } from '../../../autopilot/index.ts';
+import type { RepositoryOrder } from '../../../apps/hosting/index.ts';
+import type { BackupPolicy } from '../../../management/autopilot/index.ts';
 import {
   type BackupPart,
   expiredChanges,
@@ -6,9 +7,8 @@ import {
   expiredSnapshots,
   nextSequence,
   otherWriter,
-} from '../../../backup/index.ts';
-import { Repository } from '../../../backup/repository/index.ts';
-import type { RepositoryOrder } from '../../../hosting/index.ts';
+} from '../../../management/backup/index.ts';
+import { Repository } from '../../../management/backup/repository/index.ts';
 import type { PartReport } from './inventory.ts';
 import { backlogMs } from './limits.ts';
 import type { RepositoryRecord } from './repositoryRecord.ts';

@@ -1,9 +1,9 @@
-import type { RepositoryAccess } from '../../../backup/index.ts';
-import { Repository } from '../../../backup/repository/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
-import type { FileSource } from '../../../hosting/index.ts';
-import { isDataSet } from '../../../hosting/index.ts';
-import type { RecoveryPhase } from '../../../httpApi/index.ts';
+import type { FileSource } from '../../../apps/hosting/index.ts';
+import { isDataSet } from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { RepositoryAccess } from '../../../management/backup/index.ts';
+import { Repository } from '../../../management/backup/repository/index.ts';
+import type { RecoveryPhase } from '../../../management/httpApi/index.ts';
 import { checkVideoFolder, moveVideoFolder } from '../../../video/server/index.ts';
 import type { BackupRoundsInit } from './backupRounds.ts';
 import { readInventory } from './inventory.ts';

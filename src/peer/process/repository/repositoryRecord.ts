@@ -6,7 +6,7 @@ import {
   type RoundTimes,
   type Snapshot,
   type TrialAccounts,
-} from '../../../backup/index.ts';
+} from '../../../management/backup/index.ts';
 import type { ChangesRecord } from './changes/changesRecord.ts';
 import type { UnfinishedRestore } from './restore/unfinishedRestores.ts';
 
@@ -58,7 +58,7 @@ export function hashOfAddress(address: string): string {
   return createHash('sha256').update(address).digest('base64url');
 }
 
-declare module '../../../records/index.ts' {
+declare module '../../../store/records/index.ts' {
   interface RecordValues {
     repository: RepositoryRecord;
   }

@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, statfs } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { usableSpaceIn } from '../../../base/index.ts';
-import { size } from '../../../httpApi/index.ts';
+import { usableSpaceIn } from '../../../foundation/base/index.ts';
+import { size } from '../../../management/httpApi/index.ts';
 import { scratchReserveBytes } from './limits.ts';
 
 /** Returns the folder for all files of the backups to a repository. `data`: the folder of the peer. */

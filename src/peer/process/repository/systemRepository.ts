@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { nextRound } from '../../../backup/index.ts';
-import { Repository } from '../../../backup/repository/index.ts';
-import { failure, type Result, success } from '../../../base/index.ts';
-import type { RepositoryOrder } from '../../../hosting/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import type { RepositoryOrder } from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { nextRound } from '../../../management/backup/index.ts';
+import { Repository } from '../../../management/backup/repository/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { passwordBytes } from './limits.ts';

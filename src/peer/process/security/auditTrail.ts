@@ -1,8 +1,8 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import type { AuditEvent } from '../../../gateway/index.ts';
-import type { AuditReport } from '../../../httpApi/index.ts';
-import { systemRecords } from '../../../records/index.ts';
-import type { Log } from '../../../world/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
+import type { AuditReport } from '../../../management/httpApi/index.ts';
+import type { AuditEvent } from '../../../redis/gateway/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { auditEntriesMax, auditEveryMs, auditPeriodMs, auditWaitingMax } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { FrequentEvents } from './frequentEvents.ts';
@@ -98,7 +98,7 @@ export class AuditTrail {
   }
 }
 
-declare module '../../../records/index.ts' {
+declare module '../../../store/records/index.ts' {
   interface RecordValues {
     auditEvents: AuditReport;
   }

@@ -1,6 +1,4 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import type { RotationReport } from '../../../httpApi/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import {
   type Authorities,
   authoritiesOf,
@@ -10,7 +8,9 @@ import {
   type PeerCredential,
   sealFor,
   textOfAuthorities,
-} from '../../../security/index.ts';
+} from '../../../foundation/security/index.ts';
+import type { RotationReport } from '../../../management/httpApi/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { isPresent, type PeerRecord, type PeerSnapshot } from './peerRecords.ts';
 import { isBehind } from './peerRegister.ts';

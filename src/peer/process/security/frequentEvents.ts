@@ -1,4 +1,4 @@
-import type { AuditEvent } from '../../../gateway/index.ts';
+import type { AuditEvent } from '../../../redis/gateway/index.ts';
 import { auditedLoginsMax, auditWaitingMax } from '../limits.ts';
 
 export interface CountedEvent {

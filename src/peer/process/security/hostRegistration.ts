@@ -1,7 +1,6 @@
-import { levelFor } from '../../../base/index.ts';
-import type { PeerInfo, View } from '../../../membership/index.ts';
-import { dial } from '../../../network/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { levelFor } from '../../../foundation/base/index.ts';
+import type { PeerInfo, View } from '../../../foundation/membership/index.ts';
+import { dial } from '../../../foundation/network/index.ts';
 import {
   type AppHost,
   isOnAnyMachine,
@@ -9,7 +8,8 @@ import {
   newPeerKey,
   type PeerKey,
   targetsOf,
-} from '../../../security/index.ts';
+} from '../../../foundation/security/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import type { Clearance } from '../hosting/hostRunner.ts';
 import { announcementMsMax, appHostsMax, hostAddressesMax, levelMsMax } from '../limits.ts';
 import type { Root } from '../root.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Bridge } from '../../../client/index.ts';
-import type { Reply } from '../../../router/index.ts';
-import { newAuthority, newKey, parseInvitation } from '../../../security/index.ts';
+import { newAuthority, newKey, parseInvitation } from '../../../foundation/security/index.ts';
+import type { Bridge } from '../../../sdk/client/index.ts';
 import { SimulatedSystem } from '../../../simulator/simulatedSystem.ts';
+import type { Reply } from '../../../store/router/index.ts';
 import { RecordStore } from '../records/recordStore.ts';
 import { InvitationService } from './invitationService.ts';
 

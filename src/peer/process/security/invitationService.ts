@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { failure, type Result, success } from '../../../base/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import {
   authoritiesOf,
   authorityHashOf,
@@ -10,7 +9,8 @@ import {
   type PeerCredential,
   textOfInvitation,
   type Welcome,
-} from '../../../security/index.ts';
+} from '../../../foundation/security/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { invitationMs } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { invitedPeer, isPresent } from './peerRecords.ts';
@@ -77,7 +77,7 @@ function hashOf(secret: string): string {
   return createHash('sha256').update(secret).digest('hex');
 }
 
-declare module '../../../records/index.ts' {
+declare module '../../../store/records/index.ts' {
   interface RecordValues {
     invitations: InvitationRecord;
   }

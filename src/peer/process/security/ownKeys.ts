@@ -1,4 +1,4 @@
-import { failure, isLoopback, type Result, success } from '../../../base/index.ts';
+import { failure, isLoopback, type Result, success } from '../../../foundation/base/index.ts';
 import {
   type Authorities,
   authoritiesIn,
@@ -10,7 +10,7 @@ import {
   readKeys,
   repairedAuthority,
   writeKeys,
-} from '../../../security/index.ts';
+} from '../../../foundation/security/index.ts';
 import { readNote } from '../../folder/index.ts';
 import type { CheckedOptions } from '../options.ts';
 

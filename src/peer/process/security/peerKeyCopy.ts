@@ -1,6 +1,6 @@
-import { systemRecords } from '../../../records/index.ts';
-import { type PeerKey, type PeerKeyRecord, writePeerKey } from '../../../security/index.ts';
-import type { Log } from '../../../world/index.ts';
+import { type PeerKey, type PeerKeyRecord, writePeerKey } from '../../../foundation/security/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 
 export interface PeerKeyCopyInit {
@@ -68,7 +68,7 @@ export class PeerKeyCopy {
   }
 }
 
-declare module '../../../records/index.ts' {
+declare module '../../../store/records/index.ts' {
   interface RecordValues {
     peerKey: PeerKeyRecord;
   }

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { resolve } from 'node:path';
-import { dial, type KeyPreamble } from '../../../network/index.ts';
+import { dial, type KeyPreamble } from '../../../foundation/network/index.ts';
 import {
   answerKeyRequest,
   type KeyDecision,
@@ -9,7 +9,7 @@ import {
   type PeerKeyRecord,
   plainAddress,
   requestKey,
-} from '../../../security/index.ts';
+} from '../../../foundation/security/index.ts';
 import { keyRequestersMax, peerKeyPollMs, peerKeyReadMsMax } from '../limits.ts';
 import type { PeerParts } from '../startup/assembly.ts';
 import { withTimeLimit } from '../timeLimit.ts';

@@ -1,6 +1,6 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import { systemRecords } from '../../../records/index.ts';
-import type { Admission } from '../../../security/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { Admission } from '../../../foundation/security/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { type RecordStore, unreachable, valuesOf } from '../records/recordStore.ts';
 
 /** A peer of a system with TLS, by the hash of its key. */
@@ -67,7 +67,7 @@ export function admissionOf(snapshot: PeerSnapshot, isBehind: boolean): Admissio
   return { present: keysOf(true), expelled: keysOf(false), isClosed: isBehind || isExposed(snapshot) };
 }
 
-declare module '../../../records/index.ts' {
+declare module '../../../store/records/index.ts' {
   interface RecordValues {
     peers: PeerRecord;
     authority: AuthorityRecord;

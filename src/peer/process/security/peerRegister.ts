@@ -1,5 +1,4 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import {
   authoritiesIn,
   authoritiesOf,
@@ -10,7 +9,8 @@ import {
   type PeerKeys,
   publicKeyHashOf,
   publicKeyOf,
-} from '../../../security/index.ts';
+} from '../../../foundation/security/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 import { admissionOf, invitedPeer, isPresent, type PeerSnapshot, peerReader } from './peerRecords.ts';
 

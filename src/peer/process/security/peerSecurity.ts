@@ -2,9 +2,7 @@ import { createHmac } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
-import { assert, failure, levelFor, type Result, splitAddress, success } from '../../../base/index.ts';
-import { hostOf, type UserDirectory } from '../../../gateway/index.ts';
-import type { RotationReport, StatusReport } from '../../../httpApi/index.ts';
+import { assert, failure, levelFor, type Result, splitAddress, success } from '../../../foundation/base/index.ts';
 import {
   authoritiesOf,
   type Credential,
@@ -21,9 +19,11 @@ import {
   serveNewcomer,
   type Welcome,
   writeKeys,
-} from '../../../security/index.ts';
-import type { Log } from '../../../world/index.ts';
-import type { PlatformOptions } from '../../../world/real/index.ts';
+} from '../../../foundation/security/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
+import type { PlatformOptions } from '../../../foundation/world/real/index.ts';
+import type { RotationReport, StatusReport } from '../../../management/httpApi/index.ts';
+import { hostOf, type UserDirectory } from '../../../redis/gateway/index.ts';
 import { SecretSeal } from '../hosting/secretSeal.ts';
 import { peerRefreshMs, signatureDigits } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';

@@ -1,5 +1,5 @@
-import type { PeerInfo, View } from '../../../membership/index.ts';
-import { dial, isOwnAddress, type PeerNetwork } from '../../../network/index.ts';
+import type { PeerInfo, View } from '../../../foundation/membership/index.ts';
+import { dial, isOwnAddress, type PeerNetwork } from '../../../foundation/network/index.ts';
 import {
   type AppHost,
   hostsAt,
@@ -8,7 +8,7 @@ import {
   type PeerKey,
   targetsOf,
   type Verdict,
-} from '../../../security/index.ts';
+} from '../../../foundation/security/index.ts';
 import { stalledHostMs } from '../limits.ts';
 import { withTimeLimit } from '../timeLimit.ts';
 import { isRunning } from './hostRegistration.ts';

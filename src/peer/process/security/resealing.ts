@@ -1,6 +1,6 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import { text } from '../../../client/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { text } from '../../../sdk/client/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import type { SecretSeal } from '../hosting/secretSeal.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 

@@ -1,8 +1,8 @@
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
-import { failure, type Result, success } from '../../../base/index.ts';
-import { appNamePattern } from '../../../hosting/document/index.ts';
-import { passwordBytes, type TokenReport } from '../../../httpApi/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+import { appNamePattern } from '../../../apps/hosting/document/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { passwordBytes, type TokenReport } from '../../../management/httpApi/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { tokensMax } from '../limits.ts';
 import type { RecordStore } from '../records/recordStore.ts';
 
@@ -82,7 +82,7 @@ export class Tokens {
   }
 }
 
-declare module '../../../records/index.ts' {
+declare module '../../../store/records/index.ts' {
   interface RecordValues {
     tokens: Token;
   }

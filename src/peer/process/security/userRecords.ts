@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { type IdSigner, UserDirectory } from '../../../gateway/index.ts';
-import { type RecordMirror, type RecordValues, systemRecords } from '../../../records/index.ts';
-import { localPassword, localUser, type PeerKeys } from '../../../security/index.ts';
+import { localPassword, localUser, type PeerKeys } from '../../../foundation/security/index.ts';
+import { type IdSigner, UserDirectory } from '../../../redis/gateway/index.ts';
+import { type RecordMirror, type RecordValues, systemRecords } from '../../../store/records/index.ts';
 import { userRefreshMs } from '../limits.ts';
 import { type RecordStore, readMirror } from '../records/recordStore.ts';
 

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
-import { effectiveSettings } from '../../../autopilot/index.ts';
-import { assert, formatAddress, parseAddress } from '../../../base/index.ts';
-import { type CellPolicy, checkpointBytes, usualReplicas } from '../../../cell/index.ts';
-import { type Fault, System } from '../../../component/index.ts';
-import { Figures } from '../../../gateway/index.ts';
-import { EventualFigures } from '../../../router/index.ts';
-import type { FileBudget } from '../../../world/real/index.ts';
+import { assert, formatAddress, parseAddress } from '../../../foundation/base/index.ts';
+import { type Fault, System } from '../../../foundation/component/index.ts';
+import type { FileBudget } from '../../../foundation/world/real/index.ts';
+import { effectiveSettings } from '../../../management/autopilot/index.ts';
+import { Figures } from '../../../redis/gateway/index.ts';
+import { type CellPolicy, checkpointBytes, usualReplicas } from '../../../store/cell/index.ts';
+import { EventualFigures } from '../../../store/router/index.ts';
 import { ProgramFolder } from '../../folder/index.ts';
 import { AppRuntime } from '../hosting/appRuntime.ts';
 import { type HttpServer, serveHttp } from '../http/httpServer.ts';

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { formatAddress, type HostAndPort, isWildcard, splitAddress } from '../../../base/index.ts';
+import { formatAddress, type HostAndPort, isWildcard, splitAddress } from '../../../foundation/base/index.ts';
 import type { FolderNote, RememberedOptions } from '../../folder/index.ts';
 import type { CheckedOptions } from '../options.ts';
 

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
-import { formatAddress } from '../../../base/index.ts';
-import { checkpointsIn } from '../../../cell/index.ts';
-import { PeerKey, readPeerKey } from '../../../security/index.ts';
-import type { Log } from '../../../world/index.ts';
-import { type FileBudget, openPlatform, type RealPlatform } from '../../../world/real/index.ts';
+import { formatAddress } from '../../../foundation/base/index.ts';
+import { PeerKey, readPeerKey } from '../../../foundation/security/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
+import { type FileBudget, openPlatform, type RealPlatform } from '../../../foundation/world/real/index.ts';
+import { checkpointsIn } from '../../../store/cell/index.ts';
 import { readNote } from '../../folder/index.ts';
 import type { CheckedOptions } from '../options.ts';
 import { lostKeys } from '../security/ownKeys.ts';

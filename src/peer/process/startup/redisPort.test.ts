@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parseAddress } from '../../../base/index.ts';
+import { parseAddress } from '../../../foundation/base/index.ts';
 import { Peer } from '../index.ts';
 import { redisPortAmong } from './redisPort.ts';
 

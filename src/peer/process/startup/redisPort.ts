@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
-import { formatAddress, type HostAndPort } from '../../../base/index.ts';
-import { redisProbe } from '../../../world/real/index.ts';
+import { formatAddress, type HostAndPort } from '../../../foundation/base/index.ts';
+import { redisProbe } from '../../../foundation/world/real/index.ts';
 import { redisPortMs } from '../limits.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { formatAddress, type HostAndPort } from '../../../base/index.ts';
-import { findAuthority } from '../../../security/index.ts';
+import { formatAddress, type HostAndPort } from '../../../foundation/base/index.ts';
+import { findAuthority } from '../../../foundation/security/index.ts';
 
 /** Advice for a peer without TLS that cannot join because a contact has it; undefined if none has. */
 export async function securedPeerAmong(contacts: readonly HostAndPort[]): Promise<string | undefined> {

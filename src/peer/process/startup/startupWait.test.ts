@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { CellReport, PeerReport, SelfReport } from '../../../httpApi/index.ts';
+import type { CellReport, PeerReport, SelfReport } from '../../../management/httpApi/index.ts';
 import { joinWarning, missingPeers } from './startupWait.ts';
 
 test('a peer that starts without a majority says which members are missing', () => {

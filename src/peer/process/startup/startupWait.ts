@@ -1,4 +1,4 @@
-import { type StatusReport, unavailableCells } from '../../../httpApi/index.ts';
+import { type StatusReport, unavailableCells } from '../../../management/httpApi/index.ts';
 
 /** Which members a starting peer waits for, as text; undefined if no cell lacks a majority. */
 export function missingPeers({

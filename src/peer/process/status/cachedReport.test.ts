@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import type { StatusReport } from '../../../httpApi/index.ts';
+import type { StatusReport } from '../../../management/httpApi/index.ts';
 import { CachedReport } from './cachedReport.ts';
 
 /** A cache of numbered reports. Making one takes `tookMs`. */

@@ -1,4 +1,4 @@
-import type { StatusReport } from '../../../httpApi/index.ts';
+import type { StatusReport } from '../../../management/httpApi/index.ts';
 import { reportHeldMsMax, reportHeldTimes } from '../limits.ts';
 
 interface Made {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type CellHint, sharedDomains } from '../../../cell/index.ts';
-import { type PeerInfo, PeersWithoutData, PeerVersions, type View } from '../../../membership/index.ts';
+import { type PeerInfo, PeersWithoutData, PeerVersions, type View } from '../../../foundation/membership/index.ts';
+import { type CellHint, sharedDomains } from '../../../store/cell/index.ts';
 import { Absences, type PeerState } from '../../index.ts';
 import { cellReports } from './cellReports.ts';
 import { PeerLookup } from './peerLookup.ts';

@@ -1,7 +1,13 @@
-import { intersection, userEnd } from '../../../base/index.ts';
-import { type CellHint, isReservedCell, replicasFor, tolerableFailures, usualReplicas } from '../../../cell/index.ts';
-import type { CellReport, CopyReport, StatusReport } from '../../../httpApi/index.ts';
-import { nameOfPeer, type PeerId } from '../../../membership/index.ts';
+import { intersection, userEnd } from '../../../foundation/base/index.ts';
+import { nameOfPeer, type PeerId } from '../../../foundation/membership/index.ts';
+import type { CellReport, CopyReport, StatusReport } from '../../../management/httpApi/index.ts';
+import {
+  type CellHint,
+  isReservedCell,
+  replicasFor,
+  tolerableFailures,
+  usualReplicas,
+} from '../../../store/cell/index.ts';
 import type { PeerState } from '../../index.ts';
 import { textOfKey } from '../http/keyText.ts';
 import { databaseRangeText } from './databaseRange.ts';

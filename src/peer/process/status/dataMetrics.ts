@@ -1,5 +1,5 @@
 import { Gauge, type Registry } from 'prom-client';
-import type { DataReport } from '../../../httpApi/index.ts';
+import type { DataReport } from '../../../management/httpApi/index.ts';
 
 /** Adds the databases and kept folders that applications have. */
 export function addDataMetrics(registry: Registry, reports: readonly DataReport[]): void {

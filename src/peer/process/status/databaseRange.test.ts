@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { prefixOfDatabase as start } from '../../../command/index.ts';
+import { prefixOfDatabase as start } from '../../../store/command/index.ts';
 import { databaseRangeText } from './databaseRange.ts';
 
 test.each([

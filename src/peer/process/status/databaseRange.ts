@@ -1,5 +1,5 @@
-import type { Key } from '../../../base/index.ts';
-import { databaseOfKey, isDatabaseBorder, prefixOfDatabase, rangeOfDatabase } from '../../../command/index.ts';
+import type { Key } from '../../../foundation/base/index.ts';
+import { databaseOfKey, isDatabaseBorder, prefixOfDatabase, rangeOfDatabase } from '../../../store/command/index.ts';
 import { textOfKey } from '../http/keyText.ts';
 
 /** A range in words, if one of its bounds belongs to a database from 1 on. `show` gets keys without their prefix. */

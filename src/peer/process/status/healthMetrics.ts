@@ -1,5 +1,5 @@
 import { Gauge, type Registry } from 'prom-client';
-import type { HealthReport } from '../../../httpApi/index.ts';
+import type { HealthReport } from '../../../management/httpApi/index.ts';
 
 /** Adds the conditions of the whole system, as this peer sees them. */
 export function addHealthMetrics(registry: Registry, { conditions, survives }: HealthReport): void {

@@ -1,5 +1,5 @@
 import { Gauge, type Registry } from 'prom-client';
-import type { JobStatus } from '../../../hosting/index.ts';
+import type { JobStatus } from '../../../apps/hosting/index.ts';
 
 /** Adds the jobs of all applications. Prometheus uses the label `job` itself, so theirs is `name`. */
 export function addJobMetrics(registry: Registry, jobs: readonly JobStatus[]): void {

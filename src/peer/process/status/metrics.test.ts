@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { CellReport, FigureReport, StatusReport } from '../../../httpApi/index.ts';
+import type { CellReport, FigureReport, StatusReport } from '../../../management/httpApi/index.ts';
 import { metricsOf } from './metrics.ts';
 
 const streams = {

@@ -1,12 +1,18 @@
 import { Counter, Gauge, Registry } from 'prom-client';
-import { type JobStatus, noRelease, quantile, type RunnerReport, type StreamCounters } from '../../../hosting/index.ts';
+import {
+  type JobStatus,
+  noRelease,
+  quantile,
+  type RunnerReport,
+  type StreamCounters,
+} from '../../../apps/hosting/index.ts';
 import {
   type CopyReport,
   type DataReport,
   type HealthReport,
   type StatusReport,
   unavailableCells,
-} from '../../../httpApi/index.ts';
+} from '../../../management/httpApi/index.ts';
 import type { Totals } from '../monitor/totals.ts';
 import { addDataMetrics } from './dataMetrics.ts';
 import { addHealthMetrics } from './healthMetrics.ts';

@@ -1,5 +1,5 @@
-import { degreesAllowed, sharedDomains } from '../../../cell/index.ts';
-import { nameOfPeer, type PeerId, type PeerInfo, processOf, type View } from '../../../membership/index.ts';
+import { nameOfPeer, type PeerId, type PeerInfo, processOf, type View } from '../../../foundation/membership/index.ts';
+import { degreesAllowed, sharedDomains } from '../../../store/cell/index.ts';
 
 type Member = { readonly id: PeerId };
 

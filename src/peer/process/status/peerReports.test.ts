@@ -1,6 +1,4 @@
 import { expect, test } from 'vitest';
-import type { CellHint } from '../../../cell/index.ts';
-import type { StatusReport } from '../../../httpApi/index.ts';
 import {
   levelHint,
   type PeerInfo,
@@ -9,7 +7,9 @@ import {
   PeerVersions,
   type View,
   withoutDataHint,
-} from '../../../membership/index.ts';
+} from '../../../foundation/membership/index.ts';
+import type { StatusReport } from '../../../management/httpApi/index.ts';
+import type { CellHint } from '../../../store/cell/index.ts';
 import { Absences } from '../../index.ts';
 import { peerReports, withoutHidden } from './peerReports.ts';
 

@@ -1,6 +1,6 @@
-import { bytesOfKey } from '../../../base/index.ts';
-import type { PeerReport, StatusReport } from '../../../httpApi/index.ts';
-import { type PeerInfo, processOf } from '../../../membership/index.ts';
+import { bytesOfKey } from '../../../foundation/base/index.ts';
+import { type PeerInfo, processOf } from '../../../foundation/membership/index.ts';
+import type { PeerReport, StatusReport } from '../../../management/httpApi/index.ts';
 import type { PeerState } from '../../index.ts';
 import { absentShownMs } from '../limits.ts';
 

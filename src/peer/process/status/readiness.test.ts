@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { CellReport } from '../../../httpApi/index.ts';
+import type { CellReport } from '../../../management/httpApi/index.ts';
 import { reasonNotReady } from './readiness.ts';
 
 function reason(

@@ -1,4 +1,4 @@
-import type { StatusReport } from '../../../httpApi/index.ts';
+import type { StatusReport } from '../../../management/httpApi/index.ts';
 
 /**
  * Why load balancers should not send clients to this peer; undefined if they should. One reachable leader is enough: if

@@ -1,5 +1,5 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
-import { bucketEndMs } from '../../../hosting/index.ts';
+import { bucketEndMs } from '../../../apps/hosting/index.ts';
 import type { Totals } from '../monitor/totals.ts';
 
 /** Prometheus gets every fourth bound of the histogram, so each is twice the one before. */

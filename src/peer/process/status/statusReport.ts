@@ -1,6 +1,5 @@
-import { attempt, levelFor } from '../../../base/index.ts';
-import type { Figures } from '../../../gateway/index.ts';
-import { backupWarning, type MachineReport } from '../../../health/index.ts';
+import { attempt, levelFor } from '../../../foundation/base/index.ts';
+import type { RealPlatform } from '../../../foundation/world/real/index.ts';
 import {
   type BackupReport,
   type FigureReport,
@@ -9,9 +8,10 @@ import {
   textOfCondition,
   unavailableCells,
   version,
-} from '../../../httpApi/index.ts';
-import type { EventualFigures } from '../../../router/index.ts';
-import type { RealPlatform } from '../../../world/real/index.ts';
+} from '../../../management/httpApi/index.ts';
+import type { Figures } from '../../../redis/gateway/index.ts';
+import type { EventualFigures } from '../../../store/router/index.ts';
+import { backupWarning, type MachineReport } from '../../health/index.ts';
 import type { PeerState } from '../../index.ts';
 import { recordCellMsMax } from '../limits.ts';
 import type { PeerSecurity } from '../security/peerSecurity.ts';

@@ -1,5 +1,5 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
-import type { StreamCounters } from '../../../hosting/index.ts';
+import type { StreamCounters } from '../../../apps/hosting/index.ts';
 
 /** Adds the video streams that this peer serves, by name. */
 export function addStreamMetrics(registry: Registry, streams: ReadonlyMap<string, StreamCounters>): void {

@@ -1,5 +1,5 @@
-import type { Key } from '../../../base/index.ts';
-import type { StatusReport } from '../../../httpApi/index.ts';
+import type { Key } from '../../../foundation/base/index.ts';
+import type { StatusReport } from '../../../management/httpApi/index.ts';
 import { keyOfText, textOfKey } from '../http/keyText.ts';
 import { databaseRangeText } from './databaseRange.ts';
 

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import type { FileBudget } from '../../../world/real/index.ts';
+import type { FileBudget } from '../../../foundation/world/real/index.ts';
 import { seatStopMsMax } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { EndReason } from '../startup/startupStatus.ts';

@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { must } from '../../../base/index.ts';
-import { keepTickShape } from '../../../network/index.ts';
+import { must } from '../../../foundation/base/index.ts';
+import { keepTickShape } from '../../../foundation/network/index.ts';
 import { Peer } from '../peer.ts';
 import { StartError } from '../startup/startupStatus.ts';
 import type { ThreadCommand, ThreadEvent, ThreadInit } from './threadMessages.ts';

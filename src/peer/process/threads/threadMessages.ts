@@ -1,4 +1,4 @@
-import type { FileBudget } from '../../../world/real/index.ts';
+import type { FileBudget } from '../../../foundation/world/real/index.ts';
 import type { CheckedOptions } from '../options.ts';
 import type { EndReason } from '../startup/startupStatus.ts';
 

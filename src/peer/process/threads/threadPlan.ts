@@ -1,6 +1,6 @@
-import { failure, formatAddress, type HostAndPort, type Result, success } from '../../../base/index.ts';
-import { seatName } from '../../../membership/index.ts';
-import { dialled } from '../../../world/real/index.ts';
+import { failure, formatAddress, type HostAndPort, type Result, success } from '../../../foundation/base/index.ts';
+import { seatName } from '../../../foundation/membership/index.ts';
+import { dialled } from '../../../foundation/world/real/index.ts';
 import { readNote, seatFolder, seatsIn } from '../../folder/index.ts';
 import { seatPortStep, seatsMax } from '../limits.ts';
 import type { CheckedOptions } from '../options.ts';

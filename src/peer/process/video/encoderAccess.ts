@@ -1,6 +1,6 @@
-import { formatAddress, isWildcard, splitAddress } from '../../../base/index.ts';
-import type { VideoPeer } from '../../../hosting/index.ts';
-import type { EncoderAccess } from '../../../httpApi/index.ts';
+import type { VideoPeer } from '../../../apps/hosting/index.ts';
+import { formatAddress, isWildcard, splitAddress } from '../../../foundation/base/index.ts';
+import type { EncoderAccess } from '../../../management/httpApi/index.ts';
 
 /** Returns the URLs of the peers whose port for the stream with this id is open. */
 export function encoderAccessOf(

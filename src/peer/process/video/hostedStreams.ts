@@ -1,5 +1,3 @@
-import type { LoopReport } from '../../../autopilot/index.ts';
-import { ledRecordCell } from '../../../cell/index.ts';
 import {
   type FileSource,
   holdersOf,
@@ -7,7 +5,9 @@ import {
   type Stream,
   type StreamCounters,
   StreamPeer,
-} from '../../../hosting/index.ts';
+} from '../../../apps/hosting/index.ts';
+import type { LoopReport } from '../../../management/autopilot/index.ts';
+import { ledRecordCell } from '../../../store/cell/index.ts';
 import { recordClientOf } from '../records/recordStore.ts';
 import type { Root } from '../root.ts';
 import { LocalVideo, type LocalVideoInit } from './localVideo.ts';

@@ -6,10 +6,10 @@ import {
   type Stream,
   type StreamSnapshot,
   type VideoPeer,
-} from '../../../hosting/index.ts';
-import { remove } from '../../../runner/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { remove } from '../../../apps/runner/index.ts';
+import type { Log } from '../../../foundation/world/index.ts';
 import { videoFolders } from '../../../video/server/index.ts';
-import type { Log } from '../../../world/index.ts';
 import type { AppRuntime } from '../hosting/appRuntime.ts';
 import type { HostRunner } from '../hosting/hostRunner.ts';
 import { videoMbpsDefault } from '../limits.ts';

@@ -1,4 +1,4 @@
-import { formatAddress, isWildcard, splitAddress } from '../../../base/index.ts';
+import { formatAddress, isWildcard, splitAddress } from '../../../foundation/base/index.ts';
 
 /** The addresses of a peer as `host:port`. `ingress` is empty if it could not be opened. */
 interface OwnAddresses {

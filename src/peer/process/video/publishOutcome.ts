@@ -1,6 +1,6 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import { fileCopies, type StreamSnapshot } from '../../../hosting/index.ts';
-import type { StreamReport } from '../../../httpApi/index.ts';
+import { fileCopies, type StreamSnapshot } from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { StreamReport } from '../../../management/httpApi/index.ts';
 import { streamReport } from './streamReports.ts';
 
 /**

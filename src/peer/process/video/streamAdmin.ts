@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { failure, levelFor, type Result, success } from '../../../base/index.ts';
 import {
   type FileSource,
   fileCopies,
@@ -7,9 +6,16 @@ import {
   type StreamPeer,
   streamsMax,
   videoPeersKnownMs,
-} from '../../../hosting/index.ts';
-import type { EncoderAccess, PublishRequest, StreamDetails, StreamLink, StreamReport } from '../../../httpApi/index.ts';
-import { systemRecords } from '../../../records/index.ts';
+} from '../../../apps/hosting/index.ts';
+import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import type {
+  EncoderAccess,
+  PublishRequest,
+  StreamDetails,
+  StreamLink,
+  StreamReport,
+} from '../../../management/httpApi/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import { linkToken, missingFfmpegOn, nodeCryptography } from '../../../video/server/index.ts';
 import { hexOf, keyBytes } from '../../../video/stream/index.ts';
 import { reachesLevel } from '../featureLevel.ts';

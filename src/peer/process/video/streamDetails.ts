@@ -1,6 +1,6 @@
-import { failure, type Result, success } from '../../../base/index.ts';
-import type { Stream } from '../../../hosting/index.ts';
-import type { StreamDetails } from '../../../httpApi/index.ts';
+import type { Stream } from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { StreamDetails } from '../../../management/httpApi/index.ts';
 import { packCaptions } from '../../../video/server/index.ts';
 import { captionLanguagesMax, packedCaptionBytesMax } from '../limits.ts';
 

@@ -1,7 +1,7 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import { z } from 'zod';
-import { failure, success } from '../../../base/index.ts';
-import { captionBytesMax } from '../../../httpApi/index.ts';
+import { failure, success } from '../../../foundation/base/index.ts';
+import { captionBytesMax } from '../../../management/httpApi/index.ts';
 import { prefixOfRange } from '../../../video/server/index.ts';
 import { captionLanguagesMax, linkDaysMax, siteRangesMax, titleLengthMax } from '../limits.ts';
 import type { Parameter } from '../operations/parameters.ts';

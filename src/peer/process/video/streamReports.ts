@@ -1,6 +1,6 @@
-import { audienceOf, holdersOf, type PlacedStream, type VideoPeer } from '../../../hosting/index.ts';
-import type { StreamReport } from '../../../httpApi/index.ts';
-import { viewerPathPrefix } from '../../../runner/index.ts';
+import { audienceOf, holdersOf, type PlacedStream, type VideoPeer } from '../../../apps/hosting/index.ts';
+import { viewerPathPrefix } from '../../../apps/runner/index.ts';
+import type { StreamReport } from '../../../management/httpApi/index.ts';
 
 /** Describes a stream for operators. `self`: the name of this peer. */
 export function streamReport(placed: PlacedStream, peers: readonly VideoPeer[], self: string): StreamReport {

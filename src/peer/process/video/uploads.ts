@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { appendFile, chmod } from 'node:fs/promises';
 import { join } from 'node:path';
-import { failure, type Result, success } from '../../../base/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { freeBytesIn, prepareFolders, storageProblemOf, videoFolders } from '../../../video/server/index.ts';
 import { uploadBytesMax, uploadIdleMs, uploadsMax } from '../limits.ts';
 

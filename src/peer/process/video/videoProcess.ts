@@ -1,8 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
-import { failure, type Result, success } from '../../../base/index.ts';
-import { peerPathPrefix, tokenHeader, type VideoRoute } from '../../../runner/index.ts';
+import { peerPathPrefix, tokenHeader, type VideoRoute } from '../../../apps/runner/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type {
   Conversion,
   Converted,

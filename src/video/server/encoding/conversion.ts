@@ -1,6 +1,6 @@
 import { chmodSync, closeSync, openSync } from 'node:fs';
-import { type Bytes, encode, failure, type Result, success } from '../../../base/index.ts';
-import type { FileSource } from '../../../hosting/index.ts';
+import type { FileSource } from '../../../apps/hosting/index.ts';
+import { type Bytes, encode, failure, type Result, success } from '../../../foundation/base/index.ts';
 import { bytesOfHex, type Rendition, segmentMs } from '../../stream/index.ts';
 import { conversionStallMs, indexBytesMax } from '../limits.ts';
 import { FileFolder } from '../media/fileFolder.ts';

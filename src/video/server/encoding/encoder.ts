@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import type { Bytes } from '../../../base/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
 import { announce, type PlaylistEntry, type Rendition } from '../../stream/index.ts';
 import { errorBytesMax, leadSegmentsMax } from '../limits.ts';
 import type { SegmentSet } from '../media/liveWindow.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Bytes } from '../../../base/index.ts';
-import type { LiveSource } from '../../../hosting/index.ts';
+import type { LiveSource } from '../../../apps/hosting/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
 import { firstSegmentMsMax, flushMs, readerDialMs, retryMs, retryMsMax, stallMs } from '../limits.ts';
 import type { LiveWindow, SegmentSet } from '../media/liveWindow.ts';
 import { alignedFragments, signedSet } from './encoder.ts';

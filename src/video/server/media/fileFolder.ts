@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Bytes } from '../../../base/index.ts';
-import { syncPath } from '../../../disk/index.ts';
-import { remove } from '../../../runner/index.ts';
+import { remove } from '../../../apps/runner/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
+import { syncPath } from '../../../foundation/disk/index.ts';
 import { freeBytesIn } from './folders.ts';
 import { hashOf } from './media.ts';
 

@@ -1,4 +1,4 @@
-import { type Bytes, list, parse, record } from '../../../base/index.ts';
+import { type Bytes, list, parse, record } from '../../../foundation/base/index.ts';
 import { type Announcement, announcementPage, hexOf, type Rendition, readAnnouncement } from '../../stream/index.ts';
 import { bytesPerSecondOf, renditionList } from './media.ts';
 

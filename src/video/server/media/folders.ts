@@ -1,7 +1,7 @@
 import { readdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import { usableSpaceIn } from '../../../base/index.ts';
-import { makePassage, makePrivate, remove, removedName } from '../../../runner/index.ts';
+import { makePassage, makePrivate, remove, removedName } from '../../../apps/runner/index.ts';
+import { usableSpaceIn } from '../../../foundation/base/index.ts';
 import { reservedDiskBytes } from '../limits.ts';
 
 /** Returns the folders for the segments of files, for uploads, and for the home folders of ffmpeg. */

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WebSocket } from 'ws';
-import { type Bytes, encode } from '../../../base/index.ts';
+import { type Bytes, encode } from '../../../foundation/base/index.ts';
 import type { Announcement, Rendition, StreamPhase } from '../../stream/index.ts';
 import { Ingest, type IngestSettings } from '../encoding/ingest.ts';
 import { PushListener } from '../encoding/push/pushListener.ts';

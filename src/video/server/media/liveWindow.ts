@@ -1,4 +1,4 @@
-import { type Bytes, bytes, type Infer, list, record } from '../../../base/index.ts';
+import { type Bytes, bytes, type Infer, list, record } from '../../../foundation/base/index.ts';
 import {
   type Announcement,
   hexOf,

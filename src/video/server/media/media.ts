@@ -1,5 +1,5 @@
-import { type Bytes, list, record, text, varint } from '../../../base/index.ts';
-import type { StreamState } from '../../../hosting/index.ts';
+import type { StreamState } from '../../../apps/hosting/index.ts';
+import { type Bytes, list, record, text, varint } from '../../../foundation/base/index.ts';
 import { type Announcement, hexOf, type Rendition } from '../../stream/index.ts';
 import { nodeCryptography } from '../nodeCryptography.ts';
 

@@ -1,4 +1,4 @@
-import type { Bytes } from '../../../base/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
 import { cacheBytesMax, loadsMax } from '../limits.ts';
 
 /** The segments of files that were used last, by hash. Concurrent requests for one segment share one load. */

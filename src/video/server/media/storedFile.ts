@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WebSocket } from 'ws';
-import type { Bytes } from '../../../base/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
 import type { Announcement, Rendition } from '../../stream/index.ts';
 import { copyProblemMs, copyRetryMs } from '../limits.ts';
 import { FileRequests, serveFiles } from '../peers/fileRequests.ts';

@@ -1,16 +1,9 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import type { WebSocket } from 'ws';
-import { encode, Random } from '../../../base/index.ts';
-import type { Stream } from '../../../hosting/index.ts';
-import {
-  type AudienceSummary,
-  Coordinator,
-  Hub,
-  hubEvent,
-  hubOrder,
-  roundMs,
-  type SiteSummary,
-} from '../../coordinator/index.ts';
+import type { Stream } from '../../../apps/hosting/index.ts';
+import { encode, Random } from '../../../foundation/base/index.ts';
+import type { AudienceSummary, SiteReport } from '../../../management/httpApi/index.ts';
+import { Coordinator, Hub, hubEvent, hubOrder, roundMs } from '../../coordinator/index.ts';
 import { bytesOfHex, type StreamInfo } from '../../stream/index.ts';
 import { nodeCryptography } from '../nodeCryptography.ts';
 import { onMessages } from '../sockets.ts';
@@ -58,7 +51,7 @@ export class Coordination {
   }
 
   /** Returns the sites with these names and the largest others; undefined unless this peer is the coordinator. */
-  summarise(names: readonly string[]): readonly SiteSummary[] | undefined {
+  summarise(names: readonly string[]): readonly SiteReport[] | undefined {
     return this.#running?.coordinator.summarise(new Map(names.map((name) => [this.hub.siteOf(name), name])));
   }
 

@@ -1,5 +1,5 @@
 import type { WebSocket } from 'ws';
-import { type Bytes, bytes, encode, record, text } from '../../../base/index.ts';
+import { type Bytes, bytes, encode, record, text } from '../../../foundation/base/index.ts';
 import { fetchMsMax } from '../limits.ts';
 import { onMessages } from '../sockets.ts';
 import { type PeerSockets, sendToPeer } from './peerSockets.ts';

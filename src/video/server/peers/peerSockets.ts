@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocket, WebSocketServer } from 'ws';
-import type { Bytes } from '../../../base/index.ts';
-import { peerHeader, peerPathPrefix, relayHeader, tokenHeader } from '../../../runner/index.ts';
+import { peerHeader, peerPathPrefix, relayHeader, tokenHeader } from '../../../apps/runner/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
 import { dialMsMax, peerMessageBytesMax, peerQueueBytesMax } from '../limits.ts';
 import type { VideoOrder } from '../messages.ts';
 import { closeWhenDead } from '../sockets.ts';

@@ -1,4 +1,4 @@
-import { type Bytes, encode, parse, record } from '../../../base/index.ts';
+import { type Bytes, encode, parse, record } from '../../../foundation/base/index.ts';
 import {
   type Announcement,
   announcementPage,

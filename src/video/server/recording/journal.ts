@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Bytes } from '../../../base/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
 import { FileFolder } from '../media/fileFolder.ts';
 import { hashOf } from '../media/media.ts';
 import { type Entry, entryNamePattern, hashesOf, readEntry } from './entry.ts';

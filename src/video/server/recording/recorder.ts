@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WebSocket } from 'ws';
-import type { Bytes } from '../../../base/index.ts';
-import type { RecordingState } from '../../../hosting/index.ts';
+import type { RecordingState } from '../../../apps/hosting/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
 import {
   backfillMs,
   indexBytesMax,

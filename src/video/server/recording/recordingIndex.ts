@@ -1,6 +1,6 @@
 import { setImmediate as yieldTurn } from 'node:timers/promises';
-import { type Bytes, encode } from '../../../base/index.ts';
-import type { FileSource } from '../../../hosting/index.ts';
+import type { FileSource } from '../../../apps/hosting/index.ts';
+import { type Bytes, encode } from '../../../foundation/base/index.ts';
 import { type Announcement, type Rendition, reannounce } from '../../stream/index.ts';
 import { indexFormat } from '../media/fileIndex.ts';
 import { hashOf } from '../media/media.ts';

@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
-import { isLoopback } from '../../../base/index.ts';
+import { isLoopback } from '../../../foundation/base/index.ts';
 import { TokenBucket } from '../../stream/index.ts';
 import { addressesMax } from '../limits.ts';
 

@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 import { brotliCompress, brotliDecompressSync } from 'node:zlib';
-import type { StoredCaptions } from '../../../hosting/index.ts';
+import type { StoredCaptions } from '../../../apps/hosting/index.ts';
 import { unpackedCaptionBytesMax } from './limits.ts';
 
 const unpacked = new WeakMap<StoredCaptions, Buffer>();

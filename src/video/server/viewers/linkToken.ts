@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import type { Stream } from '../../../hosting/index.ts';
+import type { Stream } from '../../../apps/hosting/index.ts';
 import type { Grant } from '../../swarm/index.ts';
 
 /** The secret key is not sealed. */

@@ -1,4 +1,4 @@
-import type { SiteRange } from '../../../hosting/index.ts';
+import type { SiteRange } from '../../../apps/hosting/index.ts';
 import { bytesOfAddress, networkOf } from './addresses.ts';
 
 /** Viewers in a range with this name do not share. */

@@ -1,5 +1,5 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
-import { splitAddress } from '../../../base/index.ts';
+import { splitAddress } from '../../../foundation/base/index.ts';
 import { TokenBucket } from '../../stream/index.ts';
 import { stunPerSecond, stunTotalPerSecond } from '../limits.ts';
 import { NetworkLimit, networkOf } from './addresses.ts';

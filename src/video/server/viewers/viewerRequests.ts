@@ -1,6 +1,6 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
-import { type Bytes, encode } from '../../../base/index.ts';
-import { viewerPathPrefix } from '../../../runner/index.ts';
+import { viewerPathPrefix } from '../../../apps/runner/index.ts';
+import { type Bytes, encode } from '../../../foundation/base/index.ts';
 import {
   announcementPage,
   announcementsPerPage,

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { encode } from '../../../base/index.ts';
+import { encode } from '../../../foundation/base/index.ts';
 import { viewerMessageBytesMax } from '../../coordinator/index.ts';
 import { streamPaths } from '../../stream/index.ts';
 import { type Channel, type Grant, type HubMessage, hubMessage, viewerMessage } from '../../swarm/index.ts';

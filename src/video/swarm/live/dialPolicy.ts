@@ -1,4 +1,4 @@
-import type { Contact, RingMessage } from '../../../overlay/ring/index.ts';
+import type { Contact, RingMessage } from '../../../foundation/overlay/ring/index.ts';
 import { TokenBucket } from '../../stream/index.ts';
 import { linksMax, pointerChangesBurst, pointerChangesPerSecond } from '../limits.ts';
 

@@ -1,6 +1,6 @@
-import { type Bytes, emptyBytes, encode, fullRange, type Infer, parse } from '../../../base/index.ts';
-import { component, type Ref, System } from '../../../component/index.ts';
-import { groupProtocol, Multicast, MulticastPeer } from '../../../overlay/multicast/index.ts';
+import { type Bytes, emptyBytes, encode, fullRange, type Infer, parse } from '../../../foundation/base/index.ts';
+import { component, type Ref, System } from '../../../foundation/component/index.ts';
+import { groupProtocol, Multicast, MulticastPeer } from '../../../foundation/overlay/multicast/index.ts';
 import {
   type Contact,
   type Phase,
@@ -11,8 +11,8 @@ import {
   RingPeer,
   ringProtocol,
   type Surroundings,
-} from '../../../overlay/ring/index.ts';
-import { Links } from '../../../world/index.ts';
+} from '../../../foundation/overlay/ring/index.ts';
+import { Links } from '../../../foundation/world/index.ts';
 import type { ViewerHost } from '../host.ts';
 import { ringPeriods } from '../limits.ts';
 import { type Audience, ringCount } from '../messages.ts';

@@ -1,5 +1,5 @@
-import { type Bytes, encode, parse } from '../../../base/index.ts';
-import { isWithin, type Phase, type Place, type RingMessage } from '../../../overlay/ring/index.ts';
+import { type Bytes, encode, parse } from '../../../foundation/base/index.ts';
+import { isWithin, type Phase, type Place, type RingMessage } from '../../../foundation/overlay/ring/index.ts';
 import type { ViewerHost } from '../host.ts';
 import { connectMs, countMs, firstContactMs, joinMsMax, linkMessagesPerSecond } from '../limits.ts';
 import type { Link, Links } from '../links.ts';

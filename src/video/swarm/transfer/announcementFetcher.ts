@@ -1,4 +1,4 @@
-import { type Bytes, parse } from '../../../base/index.ts';
+import { type Bytes, parse } from '../../../foundation/base/index.ts';
 import { type Announcement, announcementPage, segmentMs, streamPaths } from '../../stream/index.ts';
 import type { ViewerHost } from '../host.ts';
 import { announcementLateMs, httpRetryMs } from '../limits.ts';

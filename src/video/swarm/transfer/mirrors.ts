@@ -1,4 +1,4 @@
-import type { Bytes } from '../../../base/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
 import type { HttpRequest, ViewerHost } from '../host.ts';
 import { HttpRate } from './httpRate.ts';
 

@@ -1,4 +1,4 @@
-import type { Bytes } from '../../../base/index.ts';
+import type { Bytes } from '../../../foundation/base/index.ts';
 import { pieceBytes, streamPaths } from '../../stream/index.ts';
 import type { ViewerHost } from '../host.ts';
 import type { Piece } from '../messages.ts';

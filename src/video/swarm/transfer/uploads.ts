@@ -1,4 +1,4 @@
-import type { Timeout } from '../../../world/index.ts';
+import type { Timeout } from '../../../foundation/world/index.ts';
 import { pieceBytes, stripeCount, stripeOf, stripes, TokenBucket } from '../../stream/index.ts';
 import type { ViewerHost } from '../host.ts';
 import {

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { AppReport, Changed, DataReport, LoginReport } from '../../../httpApi/index.ts';
+import type { AppReport, Changed, DataReport, LoginReport } from '../../../management/httpApi/index.ts';
 import { action, withDeployKey } from '../parts/actions.ts';
 import { pathWith } from '../parts/requests.ts';
 

@@ -1,6 +1,6 @@
 import { h, type JSX } from 'preact';
-import { storeKindOf } from '../../../hosting/service/index.ts';
-import { type AppReport, type LoginReport, stateOfApp } from '../../../httpApi/index.ts';
+import { storeKindOf } from '../../../apps/hosting/service/index.ts';
+import { type AppReport, type LoginReport, stateOfApp } from '../../../management/httpApi/index.ts';
 import { type ChartSpec, HistoryCard } from '../overview/historyCard.ts';
 import { chartedHosts } from '../overview/peerCharts.ts';
 import { amount, milliseconds, moment, percent, size } from '../parts/format.ts';

@@ -1,6 +1,6 @@
 import { h, type JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { LoginReport } from '../../../httpApi/index.ts';
+import type { LoginReport } from '../../../management/httpApi/index.ts';
 import { useStream } from '../parts/events.ts';
 import { card, link, note, whenLoaded } from '../parts/layout.ts';
 import { type Loaded, pathWith } from '../parts/requests.ts';

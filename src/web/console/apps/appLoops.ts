@@ -1,5 +1,5 @@
 import { Fragment, h, type JSX } from 'preact';
-import type { AppLoopReport, DecisionReport, LoginReport } from '../../../httpApi/index.ts';
+import type { AppLoopReport, DecisionReport, LoginReport } from '../../../management/httpApi/index.ts';
 import { decisionList } from '../parts/decisions.ts';
 import { card, link, table, toned } from '../parts/layout.ts';
 import { pathWith, useJson } from '../parts/requests.ts';

@@ -1,4 +1,4 @@
-import type { AppReport } from '../../../httpApi/index.ts';
+import type { AppReport } from '../../../management/httpApi/index.ts';
 
 type Service = AppReport['services'][number];
 

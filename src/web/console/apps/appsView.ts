@@ -5,7 +5,7 @@ import {
   type DataReport,
   localApp,
   stateOfApp,
-} from '../../../httpApi/index.ts';
+} from '../../../management/httpApi/index.ts';
 import { useEvents } from '../parts/events.ts';
 import { amount, moment } from '../parts/format.ts';
 import { card, link, note, stack, table, toned, whenLoaded } from '../parts/layout.ts';

@@ -1,5 +1,5 @@
 import { h, type JSX } from 'preact';
-import type { CallableInstanceReport, CallableTypeReport } from '../../../httpApi/index.ts';
+import type { CallableInstanceReport, CallableTypeReport } from '../../../management/httpApi/index.ts';
 import { card, link, table, toned, whenLoaded } from '../parts/layout.ts';
 import { useJson } from '../parts/requests.ts';
 import { linkTo } from '../parts/route.ts';

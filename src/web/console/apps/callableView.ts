@@ -1,5 +1,5 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
-import type { CallableNamesReport, CallableReport } from '../../../httpApi/index.ts';
+import type { CallableNamesReport, CallableReport } from '../../../management/httpApi/index.ts';
 import { usePager } from '../data/pager.ts';
 import { moment } from '../parts/format.ts';
 import { block, card, link, note, stack, table, toned, whenLoaded } from '../parts/layout.ts';

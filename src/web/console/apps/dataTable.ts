@@ -1,5 +1,5 @@
 import { h, type JSX } from 'preact';
-import type { DataReport, LoginReport } from '../../../httpApi/index.ts';
+import type { DataReport, LoginReport } from '../../../management/httpApi/index.ts';
 import { milliseconds, moment, size } from '../parts/format.ts';
 import { card, table, toned } from '../parts/layout.ts';
 import { primaryButton } from './appActions.ts';

@@ -1,5 +1,5 @@
 import { h, type JSX } from 'preact';
-import { localApp } from '../../../httpApi/index.ts';
+import { localApp } from '../../../management/httpApi/index.ts';
 import { card, link, note, stack } from '../parts/layout.ts';
 import { linkTo, type ViewProps } from '../parts/route.ts';
 import { AppLoops, useAppDecisions, useAppLoops } from './appLoops.ts';

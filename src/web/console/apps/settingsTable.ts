@@ -1,5 +1,5 @@
 import { h, type JSX } from 'preact';
-import type { AppReport } from '../../../httpApi/index.ts';
+import type { AppReport } from '../../../management/httpApi/index.ts';
 import { card, table } from '../parts/layout.ts';
 
 const titles = ['Service', 'Image', 'Public ports', 'Variables'];

@@ -1,5 +1,5 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
-import type { LoginReport, StreamReport } from '../../../httpApi/index.ts';
+import type { LoginReport, StreamReport } from '../../../management/httpApi/index.ts';
 import { action, withDeployKey } from '../parts/actions.ts';
 import { useEvents } from '../parts/events.ts';
 import { amount, size } from '../parts/format.ts';

@@ -1,4 +1,4 @@
-import type { CommandReply, CutString } from '../../../httpApi/index.ts';
+import type { CommandReply, CutString } from '../../../management/httpApi/index.ts';
 import { bytesOfText, shown, wholeCharacters } from './byteText.ts';
 import type { Command } from './commands.ts';
 

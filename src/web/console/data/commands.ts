@@ -1,4 +1,4 @@
-import type { CommandReply } from '../../../httpApi/index.ts';
+import type { CommandReply } from '../../../management/httpApi/index.ts';
 import { request } from '../parts/requests.ts';
 
 /** The words of a Redis command, as bytes. */

@@ -1,5 +1,5 @@
 import { h, type JSX } from 'preact';
-import type { PrefixesReport } from '../../../httpApi/index.ts';
+import type { PrefixesReport } from '../../../management/httpApi/index.ts';
 import { link } from '../parts/layout.ts';
 import { pathWith, useJson } from '../parts/requests.ts';
 import { linkWith } from '../parts/route.ts';

@@ -1,4 +1,4 @@
-import { editScript } from '../../../httpApi/index.ts';
+import { editScript } from '../../../management/httpApi/index.ts';
 import { wholeCharacters } from './byteText.ts';
 import { type CollectionType, collectionTypes, type EditedValue, type Page, textOf } from './collectionTypes.ts';
 import type { RunCommands } from './commands.ts';

@@ -1,5 +1,10 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
-import type { BackupPartReport, BackupReport, PolicyReport, RepositoryReport } from '../../../httpApi/index.ts';
+import type {
+  BackupPartReport,
+  BackupReport,
+  PolicyReport,
+  RepositoryReport,
+} from '../../../management/httpApi/index.ts';
 import { moment } from '../parts/format.ts';
 import { card, code, link, note, stack, table, toned, whenLoaded } from '../parts/layout.ts';
 import { useJson } from '../parts/requests.ts';

@@ -1,6 +1,6 @@
 import { h, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { PolicyReport } from '../../../httpApi/index.ts';
+import type { PolicyReport } from '../../../management/httpApi/index.ts';
 import { perform } from '../parts/actions.ts';
 import { ask } from '../parts/dialog.ts';
 import { moment } from '../parts/format.ts';

@@ -1,7 +1,7 @@
 import { h, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { type Role, roles, rulesOfRole } from '../../../gateway/index.ts';
-import { type AuditReport, passwordBytes, setUserCommand, userInLine } from '../../../httpApi/index.ts';
+import { type AuditReport, passwordBytes, setUserCommand, userInLine } from '../../../management/httpApi/index.ts';
+import { type Role, roles, rulesOfRole } from '../../../redis/gateway/index.ts';
 import { bytesOfText, shown } from '../data/byteText.ts';
 import { runCommands } from '../data/commands.ts';
 import { action } from '../parts/actions.ts';

@@ -1,5 +1,5 @@
 import { h, type JSX } from 'preact';
-import type { OverviewApp } from '../../../httpApi/index.ts';
+import type { OverviewApp } from '../../../management/httpApi/index.ts';
 import { amount, moment, size } from '../parts/format.ts';
 import { card, link, table, toned } from '../parts/layout.ts';
 import { linkTo } from '../parts/route.ts';

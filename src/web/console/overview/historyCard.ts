@@ -1,6 +1,6 @@
 import { h, type JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { type DecisionReport, type HistoryReport, historyMinutesMax } from '../../../httpApi/index.ts';
+import { type DecisionReport, type HistoryReport, historyMinutesMax } from '../../../management/httpApi/index.ts';
 import { Chart } from '../parts/chart.ts';
 import { decisionList, isHarmful } from '../parts/decisions.ts';
 import { count, moment } from '../parts/format.ts';

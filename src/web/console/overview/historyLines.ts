@@ -1,4 +1,4 @@
-import type { HistoryReport } from '../../../httpApi/index.ts';
+import type { HistoryReport } from '../../../management/httpApi/index.ts';
 import type { Line } from '../parts/chart.ts';
 
 export interface PeerHistory extends HistoryReport {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { AppReport, OverviewPeer } from '../../../httpApi/index.ts';
+import type { AppReport, OverviewPeer } from '../../../management/httpApi/index.ts';
 import { chartedHosts } from './peerCharts.ts';
 
 test('the charts of an application keep the peers that its instances have left, if all peers fit', () => {

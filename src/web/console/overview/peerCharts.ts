@@ -1,4 +1,4 @@
-import type { AppReport, OverviewReport, PeerMetric } from '../../../httpApi/index.ts';
+import type { AppReport, OverviewReport, PeerMetric } from '../../../management/httpApi/index.ts';
 import { amount, milliseconds, percent, size } from '../parts/format.ts';
 import type { ChartSpec } from './historyCard.ts';
 

@@ -1,5 +1,5 @@
 import { h, type JSX } from 'preact';
-import type { CellGroup, OverviewPeer, OverviewReport } from '../../../httpApi/index.ts';
+import type { CellGroup, OverviewPeer, OverviewReport } from '../../../management/httpApi/index.ts';
 import { count, milliseconds, percent } from '../parts/format.ts';
 import { card, link, note } from '../parts/layout.ts';
 import { linkTo } from '../parts/route.ts';

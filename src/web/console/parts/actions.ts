@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { LoginReport } from '../../../httpApi/index.ts';
+import type { LoginReport } from '../../../management/httpApi/index.ts';
 import { ask, type Question } from './dialog.ts';
 import { button } from './layout.ts';
 import { notice } from './notice.ts';

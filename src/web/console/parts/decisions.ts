@@ -1,6 +1,6 @@
 import { h, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { DecisionReport, LoginReport } from '../../../httpApi/index.ts';
+import type { DecisionReport, LoginReport } from '../../../management/httpApi/index.ts';
 import { useStream } from './events.ts';
 import { moment } from './format.ts';
 import { note } from './layout.ts';

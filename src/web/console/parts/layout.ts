@@ -1,6 +1,6 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Severity } from '../../../httpApi/index.ts';
+import type { Severity } from '../../../management/httpApi/index.ts';
 import type { Loaded } from './requests.ts';
 
 const pageRows = 50;

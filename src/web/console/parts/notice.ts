@@ -1,6 +1,6 @@
 import { h, type JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import type { Finding } from '../../../httpApi/index.ts';
+import type { Finding } from '../../../management/httpApi/index.ts';
 import { button } from './layout.ts';
 import { Shared, useShared } from './shared.ts';
 

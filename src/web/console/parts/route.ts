@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { LoginReport, OverviewReport } from '../../../httpApi/index.ts';
+import type { LoginReport, OverviewReport } from '../../../management/httpApi/index.ts';
 
 export interface ViewProps {
   readonly overview: OverviewReport;

@@ -1,6 +1,6 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { CellReport, PeerReport, StatusReport } from '../../../httpApi/index.ts';
+import type { CellReport, PeerReport, StatusReport } from '../../../management/httpApi/index.ts';
 import { count, size } from '../parts/format.ts';
 import { card, link, stack, table, toned, whenLoaded } from '../parts/layout.ts';
 import { useJson } from '../parts/requests.ts';

@@ -1,5 +1,5 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
-import type { DecisionReport, LoopsReport } from '../../../httpApi/index.ts';
+import type { DecisionReport, LoopsReport } from '../../../management/httpApi/index.ts';
 import { decisionList } from '../parts/decisions.ts';
 import { card, link, note, stack, table, toned, whenLoaded } from '../parts/layout.ts';
 import { pathWith, useJson } from '../parts/requests.ts';

@@ -6,7 +6,7 @@ import {
   pathTextOf,
   roundTripTextOf,
   type Severity,
-} from '../../../httpApi/index.ts';
+} from '../../../management/httpApi/index.ts';
 import { block, card, stack, table, toned, whenLoaded } from '../parts/layout.ts';
 import { useJson } from '../parts/requests.ts';
 

@@ -1,5 +1,5 @@
-import { terminalSilenceMsMax } from '../../../../httpApi/index.ts';
-import type { CommandReport, PeerMessage, TerminalSize } from '../../../../runner/index.ts';
+import type { CommandReport, PeerMessage, TerminalSize } from '../../../../apps/runner/index.ts';
+import { terminalSilenceMsMax } from '../../../../management/httpApi/index.ts';
 import { terminalInputBytesMax, unreadInputsMax } from '../../limits.ts';
 import type { Client } from '../runnerProcess.ts';
 

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
-import { failure, type Result, splitAddress, success } from '../../../../base/index.ts';
-import { asUsed, entryOf, expand, type Release, releaseOf } from '../../../../hosting/index.ts';
-import { isImageDatabase, kindOf, type StoredService } from '../../../../hosting/service/index.ts';
-import type { TunnelReport } from '../../../../httpApi/index.ts';
-import { dialLocalPort } from '../../../../runner/index.ts';
+import { asUsed, entryOf, expand, type Release, releaseOf } from '../../../../apps/hosting/index.ts';
+import { isImageDatabase, kindOf, type StoredService } from '../../../../apps/hosting/service/index.ts';
+import { dialLocalPort } from '../../../../apps/runner/index.ts';
+import { failure, type Result, splitAddress, success } from '../../../../foundation/base/index.ts';
+import type { TunnelReport } from '../../../../management/httpApi/index.ts';
 import { unreachable } from '../../records/recordStore.ts';
 import type { AppRuntime } from '../appRuntime.ts';
 import type { AppStore } from '../appStore.ts';

@@ -1,4 +1,4 @@
-import { failure, type Result, success } from '../../../../base/index.ts';
+import { failure, type Result, success } from '../../../../foundation/base/index.ts';
 import { acmeOrderMsMax, acmePollMs, acmePollMsMax, acmeRequestMsMax } from '../../limits.ts';
 import type { AcmeAccount } from './certificateRecords.ts';
 

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { failure, type Result, wildcardOf } from '../../../../base/index.ts';
-import { type App, releaseOf } from '../../../../hosting/index.ts';
-import type { HostCertificate } from '../../../../runner/index.ts';
-import type { Log } from '../../../../world/index.ts';
+import { type App, releaseOf } from '../../../../apps/hosting/index.ts';
+import type { HostCertificate } from '../../../../apps/runner/index.ts';
+import { failure, type Result, wildcardOf } from '../../../../foundation/base/index.ts';
+import type { Log } from '../../../../foundation/world/index.ts';
 import type { ManagedNames } from '../../dns/managedNames.ts';
 import { acmeOrdersMax, certificateRefreshMs, certificateRetryMs, challengeSpreadMs } from '../../limits.ts';
 import { type OrderFailure, orderCertificate } from './acmeOrder.ts';

@@ -1,9 +1,9 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { failure, type Result, success } from '../../../../base/index.ts';
-import type { CertificateReport } from '../../../../httpApi/index.ts';
-import { type RecordMirror, systemRecords } from '../../../../records/index.ts';
-import type { HostCertificate } from '../../../../runner/index.ts';
+import type { HostCertificate } from '../../../../apps/runner/index.ts';
+import { failure, type Result, success } from '../../../../foundation/base/index.ts';
+import type { CertificateReport } from '../../../../management/httpApi/index.ts';
+import { type RecordMirror, systemRecords } from '../../../../store/records/index.ts';
 import { challengeKeptMs } from '../../limits.ts';
 import { type RecordStore, readMirror, unreachable } from '../../records/recordStore.ts';
 import type { SecretSeal } from '../secretSeal.ts';
@@ -163,7 +163,7 @@ function expiryOf(domain: string, certificate: string, key: string): Result<numb
   }
 }
 
-declare module '../../../../records/index.ts' {
+declare module '../../../../store/records/index.ts' {
   interface RecordValues {
     certificates: CertificateRecord;
     acmeAccount: AcmeAccount;

@@ -1,4 +1,4 @@
-import { leftUntil } from '../../../../base/index.ts';
+import { leftUntil } from '../../../../foundation/base/index.ts';
 import { acmeRetryFirstMs, acmeRetryMsMax, backdatedMsMax, problemLengthMax } from '../../limits.ts';
 import type { OrderFailure } from './acmeOrder.ts';
 

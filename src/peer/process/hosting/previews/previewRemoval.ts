@@ -1,7 +1,7 @@
-import { type Result, success } from '../../../../base/index.ts';
-import { addressesIn, deletedKeptMs, idOfRecord, isDataSet, partsOfDataName } from '../../../../hosting/index.ts';
-import { appStoresPrefixOf, systemRecords } from '../../../../records/index.ts';
-import type { Log } from '../../../../world/index.ts';
+import { addressesIn, deletedKeptMs, idOfRecord, isDataSet, partsOfDataName } from '../../../../apps/hosting/index.ts';
+import { type Result, success } from '../../../../foundation/base/index.ts';
+import type { Log } from '../../../../foundation/world/index.ts';
+import { appStoresPrefixOf, systemRecords } from '../../../../store/records/index.ts';
 import type { RecordStore, RecordTransaction } from '../../records/recordStore.ts';
 import type { Root } from '../../root.ts';
 import type { AppStore } from '../appStore.ts';

@@ -1,4 +1,3 @@
-import { failure, levelFor, type Result, success } from '../../../../base/index.ts';
 import {
   type App,
   type AppPlan,
@@ -7,8 +6,9 @@ import {
   isDataSet,
   newApp,
   partsOfDataName,
-} from '../../../../hosting/index.ts';
-import { systemRecords } from '../../../../records/index.ts';
+} from '../../../../apps/hosting/index.ts';
+import { failure, levelFor, type Result, success } from '../../../../foundation/base/index.ts';
+import { systemRecords } from '../../../../store/records/index.ts';
 import { reachesLevel } from '../../featureLevel.ts';
 import { previewDomainsMax } from '../../limits.ts';
 import type { RecordTransaction } from '../../records/recordStore.ts';
@@ -121,7 +121,7 @@ function withCopy(app: App, { dataFrom, runsJobs }: PreviewRequest): App {
   return runsJobs ? { ...copy, areJobsHeld: undefined } : copy;
 }
 
-declare module '../../../../records/index.ts' {
+declare module '../../../../store/records/index.ts' {
   interface RecordValues {
     previews: Preview;
   }

@@ -1,7 +1,7 @@
 /** The keys of all Redis stores of an application. */
-import { failure, type Key, prefixRange, type Result, success } from '../../../../base/index.ts';
-import { ask } from '../../../../client/index.ts';
-import { appStoresPrefixOf } from '../../../../records/index.ts';
+import { failure, type Key, prefixRange, type Result, success } from '../../../../foundation/base/index.ts';
+import { ask } from '../../../../sdk/client/index.ts';
+import { appStoresPrefixOf } from '../../../../store/records/index.ts';
 import { localStoreMsMax, namePageBytesMax, orphanPageRows } from '../../limits.ts';
 import type { Root } from '../../root.ts';
 

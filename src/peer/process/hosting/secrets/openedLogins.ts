@@ -1,4 +1,4 @@
-import type { Route, RouteLogin } from '../../../../hosting/index.ts';
+import type { Route, RouteLogin } from '../../../../apps/hosting/index.ts';
 import type { SecretSeal } from '../secretSeal.ts';
 
 /** Opens the passwords of a route for the runner. A user whose secret cannot be opened is left out, and so locked out. */

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openedRecords } from '../../../../../test/openedRecords.ts';
-import { success } from '../../../../base/index.ts';
-import { readCompose, valuesSchema } from '../../../../hosting/document/index.ts';
-import { expand } from '../../../../hosting/index.ts';
+import { readCompose, valuesSchema } from '../../../../apps/hosting/document/index.ts';
+import { expand } from '../../../../apps/hosting/index.ts';
+import { success } from '../../../../foundation/base/index.ts';
 import { AppAdmin } from '../appAdmin.ts';
 import { setupOf } from '../appSetup.ts';
 import { AppStore } from '../appStore.ts';

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { attempt } from '../../../../base/index.ts';
 import {
   entryOf,
   type LocalVariables,
@@ -7,8 +6,9 @@ import {
   type Release,
   releaseValuePrefix,
   withVariables,
-} from '../../../../hosting/index.ts';
-import type { OverriddenSecret } from '../../../../httpApi/index.ts';
+} from '../../../../apps/hosting/index.ts';
+import { attempt } from '../../../../foundation/base/index.ts';
+import type { OverriddenSecret } from '../../../../management/httpApi/index.ts';
 import type { SecretSeal } from '../secretSeal.ts';
 
 const position = z.number().int().min(0);

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { chunksIn } from '../../../../backup/files/index.ts';
-import type { SystemEntry } from '../../../../backup/writer/index.ts';
-import { encode } from '../../../../base/index.ts';
-import { refusalIn } from '../../../../httpApi/client/index.ts';
-import { type PeerReport, systemHeader } from '../../../../httpApi/index.ts';
-import { type ChangeChunk, LogProgress, logProgress } from '../../../../state/index.ts';
+import { encode } from '../../../../foundation/base/index.ts';
+import type { SystemEntry } from '../../../../management/backup/writer/index.ts';
+import { refusalIn } from '../../../../management/httpApi/client/index.ts';
+import { type PeerReport, systemHeader } from '../../../../management/httpApi/index.ts';
+import { type ChangeChunk, LogProgress, logProgress } from '../../../../store/state/index.ts';
+import { chunksIn } from '../../../backupFiles/index.ts';
 import type { Root } from '../../root.ts';
 import type { ChangeSpool } from './changeSpool.ts';
 import { collectPauseMs, collectSilentMsMax, collectTries, marksBeforeGap } from './limits.ts';

@@ -1,9 +1,9 @@
 import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { frameOfChunk, pieceNameOf } from '../../../../backup/files/index.ts';
-import { changesPart, nextSequence, type SnapshotLabel } from '../../../../backup/index.ts';
-import type { Repository } from '../../../../backup/repository/index.ts';
-import { type ChangeChunk, LogProgress, lastTimeUpTo, type RangeProgress } from '../../../../state/index.ts';
+import { changesPart, nextSequence, type SnapshotLabel } from '../../../../management/backup/index.ts';
+import type { Repository } from '../../../../management/backup/repository/index.ts';
+import { type ChangeChunk, LogProgress, lastTimeUpTo, type RangeProgress } from '../../../../store/state/index.ts';
+import { frameOfChunk, pieceNameOf } from '../../../backupFiles/index.ts';
 import { seriesBytesMax, seriesPiecesMax } from './limits.ts';
 
 export interface ChangeSeriesInit {

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { appendFile, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesOfFile, chunksIn, frameOfChunk } from '../../../../backup/files/index.ts';
-import { usableSpaceIn } from '../../../../base/index.ts';
-import { type ChangeChunk, ChangeLog, type LogProgress } from '../../../../state/index.ts';
+import { usableSpaceIn } from '../../../../foundation/base/index.ts';
+import { type ChangeChunk, ChangeLog, type LogProgress } from '../../../../store/state/index.ts';
+import { bytesOfFile, chunksIn, frameOfChunk } from '../../../backupFiles/index.ts';
 import { scratchReserveBytes } from '../limits.ts';
 import { spoolBytesMax, spoolFileBytes, spoolFlushMs, spoolQueueBytesMax } from './limits.ts';
 

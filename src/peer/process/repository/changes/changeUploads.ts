@@ -1,11 +1,11 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Backoff } from '../../../../backup/cycle/index.ts';
-import type { Origin } from '../../../../backup/files/index.ts';
-import { uploadPauseMs } from '../../../../backup/index.ts';
-import { Repository } from '../../../../backup/repository/index.ts';
-import type { RepositoryOrder } from '../../../../hosting/index.ts';
-import type { Log } from '../../../../world/index.ts';
+import type { RepositoryOrder } from '../../../../apps/hosting/index.ts';
+import type { Log } from '../../../../foundation/world/index.ts';
+import { Backoff } from '../../../../management/backup/cycle/index.ts';
+import { uploadPauseMs } from '../../../../management/backup/index.ts';
+import { Repository } from '../../../../management/backup/repository/index.ts';
+import type { Origin } from '../../../backupFiles/index.ts';
 import { asClause } from '../repositoryRecord.ts';
 import type { Scratch } from '../scratch.ts';
 import type { SystemRepository } from '../systemRepository.ts';

@@ -1,4 +1,4 @@
-import { LogProgress, type RangeProgress } from '../../../../state/index.ts';
+import { LogProgress, type RangeProgress } from '../../../../store/state/index.ts';
 
 /** The change log of the store in the repository. */
 export interface ChangesRecord {

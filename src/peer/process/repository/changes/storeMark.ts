@@ -1,6 +1,6 @@
-import { contains, type Key, type Range, reservedFrom, userKeyBytesMax } from '../../../../base/index.ts';
-import { ask } from '../../../../client/index.ts';
-import type { SimpleCommand } from '../../../../command/index.ts';
+import { contains, type Key, type Range, reservedFrom, userKeyBytesMax } from '../../../../foundation/base/index.ts';
+import { ask } from '../../../../sdk/client/index.ts';
+import type { SimpleCommand } from '../../../../store/command/index.ts';
 import type { Root } from '../../root.ts';
 import { markMsMax } from './limits.ts';
 

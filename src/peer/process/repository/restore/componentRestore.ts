@@ -13,8 +13,8 @@ import {
   type StoredComponent,
   stampOfRestore,
   storedComponent,
-} from '../../../../appSdk/core/index.ts';
-import { timeOfVersion } from '../../../../state/index.ts';
+} from '../../../../sdk/appSdk/core/index.ts';
+import { timeOfVersion } from '../../../../store/state/index.ts';
 import { componentTriesMax } from './limits.ts';
 import type { StoreSpace } from './storeSpace.ts';
 

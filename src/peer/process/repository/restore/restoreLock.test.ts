@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openedRecords } from '../../../../../test/openedRecords.ts';
-import { systemRecords } from '../../../../records/index.ts';
+import { systemRecords } from '../../../../store/records/index.ts';
 import { lockMs } from './limits.ts';
 import { withRestoreLock } from './restoreLock.ts';
 

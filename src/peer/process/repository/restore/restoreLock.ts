@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { systemRecords } from '../../../../records/index.ts';
+import { systemRecords } from '../../../../store/records/index.ts';
 import type { RecordStore } from '../../records/recordStore.ts';
 import { lockMs, lockRenewalMs } from './limits.ts';
 
@@ -11,7 +11,7 @@ interface RestoreRecord {
   readonly app: string | undefined;
 }
 
-declare module '../../../../records/index.ts' {
+declare module '../../../../store/records/index.ts' {
   interface RecordValues {
     storeRestore: RestoreRecord;
   }

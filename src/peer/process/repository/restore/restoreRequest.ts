@@ -1,6 +1,6 @@
-import { type Address, nameLengthMax, namePattern } from '../../../../appSdk/core/index.ts';
-import { failure, type Result, success } from '../../../../base/index.ts';
-import { localApp } from '../../../../httpApi/index.ts';
+import { failure, type Result, success } from '../../../../foundation/base/index.ts';
+import { localApp } from '../../../../management/httpApi/index.ts';
+import { type Address, nameLengthMax, namePattern } from '../../../../sdk/appSdk/core/index.ts';
 
 /** The source and the target of a restore. Without `--as` they are equal. */
 export interface RestoreRequest {

@@ -1,3 +1,4 @@
+import type { Key } from '../../../../foundation/base/index.ts';
 import {
   bytesOfRow,
   commandsOf,
@@ -6,9 +7,8 @@ import {
   type Row,
   repeatedStreamWrite,
   storedKeyOf,
-} from '../../../../backup/lines/index.ts';
-import type { Key } from '../../../../base/index.ts';
-import { errorsOfRequests, programOfRequests } from '../../../../gateway/index.ts';
+} from '../../../../management/backup/lines/index.ts';
+import { errorsOfRequests, programOfRequests } from '../../../../redis/gateway/index.ts';
 import { writtenBytesMax, writtenKeysMax } from './limits.ts';
 import type { StoreSpace } from './storeSpace.ts';
 

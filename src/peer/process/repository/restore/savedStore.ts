@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type FetchedStore, fetchStore, type StoreQuery, StoreRefusal } from '../../../../backup/files/index.ts';
-import type { Repository } from '../../../../backup/repository/index.ts';
+import type { Repository } from '../../../../management/backup/repository/index.ts';
+import { type FetchedStore, fetchStore, type StoreQuery, StoreRefusal } from '../../../backupFiles/index.ts';
 import { fetchesMax } from './limits.ts';
 
 /**

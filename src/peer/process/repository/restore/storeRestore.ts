@@ -1,3 +1,6 @@
+import { type Key, levelFor, shellWord } from '../../../../foundation/base/index.ts';
+import type { Row } from '../../../../management/backup/lines/index.ts';
+import { Repository } from '../../../../management/backup/repository/index.ts';
 import {
   type Address,
   type Content,
@@ -12,13 +15,10 @@ import {
   restoredValue,
   stampOfRestore,
   storedComponent,
-} from '../../../../appSdk/core/index.ts';
-import { type Damage, type FetchedStore, readStoreFiles, StoreRefusal } from '../../../../backup/files/index.ts';
-import type { Row } from '../../../../backup/lines/index.ts';
-import { Repository } from '../../../../backup/repository/index.ts';
-import { type Key, levelFor, shellWord } from '../../../../base/index.ts';
-import { counted } from '../../../../health/index.ts';
-import { lastTimeUpTo, lastVersionAt } from '../../../../state/index.ts';
+} from '../../../../sdk/appSdk/core/index.ts';
+import { lastTimeUpTo, lastVersionAt } from '../../../../store/state/index.ts';
+import { type Damage, type FetchedStore, readStoreFiles, StoreRefusal } from '../../../backupFiles/index.ts';
+import { counted } from '../../../health/index.ts';
 import { reachesLevel } from '../../featureLevel.ts';
 import type { HostedApps } from '../../hosting/hostedApps.ts';
 import type { Root } from '../../root.ts';

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { contains, type Key, keyAfter, prefixRange, type Range } from '../../../../base/index.ts';
-import { ask, type Bridge } from '../../../../client/index.ts';
+import { contains, type Key, keyAfter, prefixRange, type Range } from '../../../../foundation/base/index.ts';
+import { localApp } from '../../../../management/httpApi/index.ts';
+import { ask, type Bridge } from '../../../../sdk/client/index.ts';
 import {
   type Answer,
   type Command,
@@ -9,9 +10,8 @@ import {
   prefixOfDatabase,
   type RowAnswer,
   withPrefix,
-} from '../../../../command/index.ts';
-import { localApp } from '../../../../httpApi/index.ts';
-import { appStoresRange, storePrefixOf } from '../../../../records/index.ts';
+} from '../../../../store/command/index.ts';
+import { appStoresRange, storePrefixOf } from '../../../../store/records/index.ts';
 import { commandMsMax, commandPauseMs, deletedBytesMax, deletedKeysMax } from './limits.ts';
 
 /** The keys of one store in all Redis databases: `APP.SERVICE`, or `local` for those of no application. */

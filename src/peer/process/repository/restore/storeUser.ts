@@ -1,6 +1,6 @@
-import { leaseKey, memberKey, readAll } from '../../../../appSdk/core/index.ts';
-import { partsOfDataName } from '../../../../hosting/index.ts';
-import { type AppReport, localApp } from '../../../../httpApi/index.ts';
+import { partsOfDataName } from '../../../../apps/hosting/index.ts';
+import { type AppReport, localApp } from '../../../../management/httpApi/index.ts';
+import { leaseKey, memberKey, readAll } from '../../../../sdk/appSdk/core/index.ts';
 import type { HostedApps } from '../../hosting/hostedApps.ts';
 import { poll } from '../../timeLimit.ts';
 import { leaseWaitMsMax, stopMsMax } from './limits.ts';

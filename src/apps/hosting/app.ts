@@ -1,0 +1,221 @@
+import type { Commit, Remembered } from '../../management/httpApi/index.ts';
+import type { Claim } from './domains/owners.ts';
+import { type Count, hasInstances, type StoredService } from './service/index.ts';
+import type { Sleep } from './sleep/sleepers.ts';
+
+/** A command that runs by a schedule. */
+export interface Job {
+  readonly name: string;
+  readonly command: string;
+  /** Five fields as in a crontab, in UTC. */
+  readonly schedule: string;
+  readonly uses: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  readonly secrets: readonly string[];
+  readonly references?: StoredService['references'];
+  readonly memoryBytes: number;
+}
+
+/** The parts of an application, as its file defines them. */
+export interface AppPlan {
+  readonly services: readonly StoredService[];
+  readonly jobs: readonly Job[];
+  /** Runs once before the new release gets requests, such as a migration; empty: nothing. */
+  readonly prepare: string;
+  /** The shell of its commands; missing: `sh`. */
+  readonly shell?: 'bash' | undefined;
+  /** When memory is short, an application with a higher one runs first; missing: 0. */
+  readonly priority?: number | undefined;
+  /** It sleeps after this time without clients. Missing: as the policy says. */
+  readonly sleepAfterMs?: number | undefined;
+  /** No file lists secrets, so each release gives its services all of them. */
+  readonly hasAllSecrets?: true | undefined;
+  readonly remembered?: Remembered | undefined;
+  readonly commit?: Commit | undefined;
+}
+
+/** Files, settings and secrets together. A rollback restores all three. */
+export interface Release extends AppPlan {
+  /** Counts the releases of an application. */
+  readonly number: number;
+  /** The SHA-256 of the packed files, by which they are stored. */
+  readonly files: string;
+  readonly bytes: number;
+  readonly atMs: number;
+  /** Sealed values by their names. */
+  readonly secrets: Readonly<Record<string, string>>;
+  /** All its instances were ready once. */
+  readonly wasLive: boolean;
+  /** The release that was live when it was deployed. Missing if an older peer has made it. */
+  readonly replaces?: number | undefined;
+  /** Missing if it was deployed when health checks sent no domain. It may run although it would fail them. */
+  readonly hasStrictChecks?: true;
+}
+
+/**
+ * `preparing`: its prepare command runs. `first`: one instance of each service starts. `judging`: the canary phase, in
+ * which it gets some of the requests. `replacing`: the rolling update. `back`: the old release serves all requests
+ * again. `failing`: there is no old one, and its instances are retried. These names are stored.
+ */
+export type RolloutPhase = 'preparing' | 'first' | 'judging' | 'replacing' | 'live' | 'back' | 'failing';
+
+/** The last replacement of a release. */
+export interface Rollout {
+  readonly to: number;
+  readonly phase: RolloutPhase;
+  readonly sinceMs: number;
+  readonly beganMs: number;
+  /** Why it went back, or fails. */
+  readonly reason: string;
+  /** The requester, if it is a rollback. */
+  readonly rolledBackBy?: string;
+  /** The live release that the system has taken back by this rollout. */
+  readonly undone?: { readonly release: number; readonly reason: string };
+  /** In the phase `failing`: its prepare command has not succeeded. */
+  readonly isUnprepared?: boolean;
+}
+
+/** The range that an operator set with `selfman scale`, and the range in the file at that time. */
+export interface Override {
+  readonly count: Count;
+  readonly instead: Count;
+}
+
+/** The policy's limits for each service. */
+export interface Allowance {
+  readonly instances: number;
+  readonly memoryBytes: number;
+}
+
+/** An application, as its record has it. */
+export interface App {
+  readonly name: string;
+  /** Written by the manager; missing until it has seen the application. */
+  readonly allowed?: Allowance;
+  readonly isStopped: boolean;
+  /** Counts the restarts that operators requested: instances of an earlier one are replaced. */
+  readonly restarts: number;
+  /** The same for single services. */
+  readonly serviceRestarts?: Readonly<Record<string, number>>;
+  /** The release that serves; 0 before the first one. */
+  readonly live: number;
+  readonly rollout: Rollout | null;
+  /** The last ones, the newest last. */
+  readonly releases: readonly Release[];
+  readonly overrides: Readonly<Record<string, Override>>;
+  /** The numbers of instances that autoscaling chose, by service. */
+  readonly chosen: Readonly<Record<string, number>>;
+  /** Sealed values for the next release. */
+  readonly secrets: Readonly<Record<string, string>>;
+  /** Its rights to domains and paths. Missing before version 0.6.0. */
+  readonly claims?: readonly Claim[];
+  /** The end of a preview, in milliseconds since 1970. Its data has no backups. */
+  readonly expiresMs?: number | undefined;
+  /** The application from whose backups it began. */
+  readonly dataFrom?: string | undefined;
+  /** It stays stopped until those are restored, also through a new release. */
+  readonly awaitsData?: true | undefined;
+  readonly areJobsHeld?: true | undefined;
+  /** Missing while it is awake. */
+  readonly sleep?: Sleep | undefined;
+}
+
+export function newApp(name: string): App {
+  const none = {};
+  return {
+    name,
+    isStopped: false,
+    restarts: 0,
+    live: 0,
+    rollout: null,
+    releases: [],
+    overrides: none,
+    chosen: none,
+    secrets: none,
+  };
+}
+
+/** Returns the entry with a name that a user chose. Inherited properties such as `constructor` do not count. */
+export function entryOf<T>(record: Readonly<Record<string, T>>, name: string): T | undefined {
+  return Object.hasOwn(record, name) ? record[name] : undefined;
+}
+
+export function releaseOf({ releases }: Pick<App, 'releases'>, number: number): Release | undefined {
+  return releases.find((release) => release.number === number);
+}
+
+/** Returns the release that served before this one. Those that a rollback had left by then do not count. */
+export function predecessorOf<T extends Pick<Release, 'number' | 'wasLive' | 'replaces'>>(
+  releases: readonly T[],
+  number: number,
+): T | undefined {
+  const latest = releases.find((one) => one.number === number)?.replaces ?? number - 1;
+
+  return releases.findLast((one) => one.wasLive && one.number <= latest);
+}
+
+/** Whether a rollout is in progress. */
+export function isRollingOut({ rollout }: App): boolean {
+  return rollout !== null && !['live', 'back'].includes(rollout.phase);
+}
+
+/** Whether the new release waits for the success of its prepare command. Until then nothing else of it runs. */
+export function isUnprepared({ phase, isUnprepared = false }: Rollout): boolean {
+  return phase === 'preparing' || (phase === 'failing' && isUnprepared);
+}
+
+/** The release whose number of instances counts: during the first steps of a rollout that is the old one. */
+export function baseOf({ live, rollout }: App): number {
+  if (rollout === null || rollout.phase === 'back') return live;
+  const isTried = isUnprepared(rollout) || ['first', 'judging'].includes(rollout.phase);
+  return isTried ? live : rollout.to;
+}
+
+/** Returns the requested number of instances. An operator's range holds until the range in the file changes. */
+export function requestedOf({ overrides }: App, { name, instances }: StoredService): Count {
+  const own = entryOf(overrides, name);
+  const isCurrent = own !== undefined && own.instead.min === instances.min && own.instead.max === instances.max;
+  return isCurrent ? own.count : instances;
+}
+
+/** The range in which the number of instances may lie. */
+export function countOf(app: App, service: StoredService): Count {
+  const { min, max } = requestedOf(app, service);
+  const most = app.allowed?.instances ?? max;
+  return { min: Math.min(min, most), max: Math.min(max, most) };
+}
+
+/** The memory that an instance or a run may use. */
+export function memoryOf({ allowed }: App, { memoryBytes }: Pick<StoredService, 'memoryBytes'>): number {
+  return Math.min(memoryBytes, allowed?.memoryBytes ?? memoryBytes);
+}
+
+export function isAsleep({ sleep }: Pick<App, 'sleep'>): boolean {
+  return sleep?.phase === 'asleep';
+}
+
+/** How many instances of a service should run now. */
+export function wantedOf(app: App, service: StoredService): number {
+  if (app.isStopped || isAsleep(app) || !hasInstances(service)) return 0;
+  const { min, max } = countOf(app, service);
+  return Math.min(max, Math.max(min, entryOf(app.chosen, service.name) ?? min));
+}
+
+/** Returns the secrets that a service or a job gets, as variables or through references. */
+export function secretNamesOf({ secrets, references = [] }: Pick<Job, 'secrets' | 'references'>): readonly string[] {
+  return [...secrets, ...references];
+}
+
+/** Whether one instance of a service can serve in both releases. */
+export function isSameIn(app: App, service: string, a: number, b: number): boolean {
+  const versionIn = (number: number): number =>
+    releaseOf(app, number)?.services.find(({ name }) => name === service)?.unchangedSince ?? number;
+
+  return versionIn(a) === versionIn(b);
+}
+
+declare module '../../store/records/index.ts' {
+  interface RecordValues {
+    apps: App;
+  }
+}

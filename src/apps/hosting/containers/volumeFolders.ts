@@ -1,0 +1,114 @@
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { keeperOf, kindOf, type Mount, type StoredService } from '../service/index.ts';
+
+/** Returns the name of a volume that is known only by its place in the container of one service. */
+export function anonymousVolumeOf(service: string, target: string): string {
+  return `${service}${target.replaceAll(/[^\w.-]/g, '_')}`.slice(0, 200);
+}
+
+export function volumesOf({ container }: StoredService): readonly string[] {
+  return container?.mounts.flatMap((mount) => (mount.kind === 'volume' ? mount.name : [])) ?? [];
+}
+
+/** Adds the volumes that the image declares. Several instances cannot share one, so each writes to its own layer. */
+export function withImageVolumes(service: StoredService): StoredService {
+  const { name, container, instances } = service;
+  if (container?.image === undefined || kindOf(service) !== 'container' || instances.max > 1) return service;
+
+  const isCovered = (path: string): boolean =>
+    container.mounts.some(
+      ({ kind, target }) => path === target || (kind === 'volume' && path.startsWith(`${target}/`)),
+    );
+  const added = container.image.volumes
+    .filter((path) => !isCovered(path))
+    .map((target): Mount => ({ kind: 'volume', name: anonymousVolumeOf(name, target), target, isReadOnly: false }));
+
+  return { ...service, container: { ...container, mounts: [...container.mounts, ...added] } };
+}
+
+/**
+ * Gives each group of services that share volumes one kept folder. CONT-4: a volume stays in the folder that it has in
+ * `earlier`, the services of former releases, whichever services use it now. The first of those counts. `folders`: the
+ * keepers whose folders exist.
+ */
+export function withVolumeFolders(
+  services: readonly StoredService[],
+  earlier: readonly StoredService[],
+  folders: readonly string[],
+): Result<readonly StoredService[], string> {
+  const keepers = new Map<StoredService, string>();
+
+  for (const group of groupsOf(services)) {
+    const crowded = group.find(({ instances }) => instances.max > 1);
+    if (crowded !== undefined) return failure(`${crowded.name} has a volume, so it can have only one instance`);
+
+    const users = group
+      .flatMap(volumesOf)
+      .flatMap((name) => earlier.find((one) => volumesOf(one).includes(name)) ?? []);
+    const [keeper = firstNameIn(group, folders), other] = new Set(users.map(keeperOf));
+    if (other !== undefined)
+      return failure(
+        `the volumes of ${keeper} and ${other} are kept apart, so no service can have both. Share a new volume, and fill it with selfman files`,
+      );
+
+    for (const service of group) keepers.set(service, keeper);
+  }
+
+  const result = services.map((one) => (keepers.has(one) ? { ...one, keep: '.', keeper: keepers.get(one) } : one));
+  const mixed = result.find((one) => [...earlier, ...result].some((other) => hasOtherLayout(one, other)));
+  if (mixed === undefined) return success(result);
+
+  return failure(
+    `the folder of ${keeperOf(mixed)} cannot pass between a process and a container. Rename the service, and move the files with selfman files`,
+  );
+}
+
+function hasOtherLayout(a: StoredService, b: StoredService): boolean {
+  const isSameFolder = a.keep !== undefined && b.keep !== undefined && keeperOf(a) === keeperOf(b);
+  return isSameFolder && kindOf(a) !== kindOf(b);
+}
+
+/** Independent of the order in the file, so that a removed application finds its folders again. */
+function firstNameIn(group: readonly StoredService[], folders: readonly string[]): string {
+  const names = group.map(({ name }) => name).sort();
+  return names.find((name) => folders.includes(name)) ?? names[0]!;
+}
+
+function groupsOf(services: readonly StoredService[]): readonly (readonly StoredService[])[] {
+  let groups: StoredService[][] = [];
+
+  for (const service of services.filter((one) => volumesOf(one).length > 0)) {
+    const joined = groups.filter((group) => group.flatMap(volumesOf).some((name) => volumesOf(service).includes(name)));
+    groups = [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), service]];
+  }
+
+  return groups;
+}
+
+/** Returns why a release seems to have renamed a volume: it drops one, and mounts a new one at the same path. */
+export function renamedVolumeProblem(
+  services: readonly StoredService[],
+  live: readonly StoredService[],
+): string | undefined {
+  const onlyIn = (some: readonly StoredService[], others: readonly StoredService[]) =>
+    some
+      .flatMap(({ container }) => container?.mounts.filter((mount) => mount.kind === 'volume') ?? [])
+      .filter(({ name }) => !others.flatMap(volumesOf).includes(name));
+
+  for (const { name, target } of onlyIn(live, services)) {
+    const empty = onlyIn(services, live).find((mount) => mount.target === target);
+    if (empty !== undefined)
+      return `this release would leave the files of ${target} behind in the volume ${name}, and start with a new ${empty.name}. Keep the volume, or deploy with --leave-data and move them with selfman files`;
+  }
+
+  return undefined;
+}
+
+/** Returns why an application that was removed would not find its volumes again. */
+export function lostFolderProblem(services: readonly StoredService[], folders: readonly string[]): string | undefined {
+  const left = folders.find((name) => services.every((one) => keeperOf(one) !== name));
+  const empty = services.find(({ keeper }) => keeper !== undefined && !folders.includes(keeper));
+  if (left === undefined || empty === undefined) return undefined;
+
+  return `${empty.name} would start with empty volumes, beside the unused folder of ${left}. Name the service ${left} for one deployment, or deploy with --leave-data`;
+}

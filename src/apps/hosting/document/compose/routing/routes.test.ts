@@ -1,0 +1,204 @@
+import { expect, test } from 'vitest';
+import { success } from '../../../../../foundation/base/index.ts';
+import { expand } from '../../../index.ts';
+import { publicPortsOf } from '../../../service/index.ts';
+import { parseDomainOption } from '../../givenDomains.ts';
+import { readCompose } from '../composePlan.ts';
+
+const ofNewApp = { secrets: [], remembered: { followsHints: true } };
+const withBase = { ...ofNewApp, baseDomain: 'example.org' };
+const rule = 'traefik.http.routers.a.rule: "Host(`own.example.org`)"';
+const ruleWithPath = (host) => `traefik.http.routers.b.rule: "Host(\`${host}.example.org\`) && PathPrefix(\`/hook\`)"`;
+const portLabel = (protocol, name, port) => `traefik.${protocol}.services.${name}.loadbalancer.server.port: ${port}`;
+
+const planOf = (...input) => read(...input).file;
+
+function read(services: string, options: string[] = [], setup = ofNewApp) {
+  const project = {
+    locate: (path) => (path.startsWith('/') ? undefined : { path, kind: path === 'compose.yaml' ? 'file' : 'missing' }),
+    read: () => success(`services: { ${services} }`),
+    hide() {},
+  };
+  const domains = options.map((text) => parseDomainOption(text).value);
+
+  const { plan, notes } = readCompose({
+    project,
+    files: [],
+    envFiles: [],
+    profiles: [],
+    shell: new Map(),
+    folderName: 'shop',
+    setup,
+    domains,
+  });
+  if (!plan.ok) throw new Error(plan.error[0].text);
+
+  return { ...plan.value, notes };
+}
+
+function routesOf(...input) {
+  const served = planOf(...input).services.filter(({ path }) => path !== '');
+
+  return served.map(
+    ({ name, domains, path, container }) => `${domains}${path} ${name}:${container.tlsPort ?? container.port}`,
+  );
+}
+
+test.each([
+  ['a: { image: a, ports: ["127.0.0.1:3000:3000"] }', 'example.org', 'example.org/ a:3000'],
+  ['worker: { image: a, expose: [80] }, b: { image: a, expose: [80] }', 'example.org', 'example.org/ b:80'],
+  ['a: { image: a, ports: [80] }, my_b: { image: b }', 'my_b=example.org:81', 'example.org/ my-b:81'],
+  ['a: { image: caddy, ports: ["80:80", "443:443"] }', 'example.org', 'example.org/ a:443'],
+  ['a: { image: caddy, ports: ["80:80", "443:443"] }', 'example.org:80', 'example.org/ a:80'],
+])('%s with --domain %s serves %s, also in its next release', (services, option, route) => {
+  const { remembered } = planOf(services, [option]);
+
+  expect(routesOf(services, [option])).toEqual([route]);
+  expect(routesOf(services, [], { secrets: [], remembered })).toEqual([route]);
+});
+
+test.each([
+  ['ports: ["3000:3000"]', ['shop.example.org/ a:3000']],
+  [`expose: [81], labels: { ${rule} }`, ['own.example.org/ a:81']],
+  ['ports: ["127.0.0.1:3000:3000"]', []],
+  [`labels: { ${rule}, traefik.http.routers.a.middlewares: login@file }`, []],
+  ['labels: { caddy: example.org, caddy.basicauth.me: x }', []],
+  ['labels: { caddy: example.org, caddy.tls.client_auth.mode: require }', []],
+  ['expose: [81], labels: { caddy: "localhost:8081" }', []],
+  ['expose: [81], labels: { caddy: example.org/pub* }', []],
+  [`expose: [81], labels: { ${rule.replace('own.example.org', 'db.localhost')} }`, []],
+  [`ports: [81], labels: { ${rule.replace('own.example.org', 'db.localhost')} }`, ['shop.example.org/ a:81']],
+  [`expose: [81], labels: { ${rule}, traefik.enable: "False" }`, []],
+  [`expose: [81], labels: { ${rule}, ${ruleWithPath('hooks')} }`, []],
+  [`expose: [81], labels: { ${rule}, ${ruleWithPath('own')} }`, ['own.example.org/ a:81']],
+  [`labels: { ${rule}, ${portLabel('http', 'a', 9001)}, ${portLabel('http', 'b', 9000)} }`, []],
+  [`labels: { ${rule}, ${portLabel('tcp', 'a', 22)}, ${portLabel('http', 'b', 81)} }`, ['own.example.org/ a:81']],
+  ['ports: ["127.0.0.1:81:81"], environment: { SERVICE_URL_USERS: "http://users" }', []],
+  ['expose: [81], environment: [SERVICE_URL_A, SERVICE_URL_METRICS_2112]', ['shop.example.org/ a:81']],
+])('with a domain in the policy, %s serves %j', (keys, routes) => {
+  expect(routesOf(`a: { image: a, ${keys} }`, [], withBase)).toEqual(routes);
+});
+
+test.each([
+  [
+    'SERVICE_URL_API_80=/api',
+    '$SERVICE_URL_API $SERVICE_FQDN_API',
+    'https://shop.example.org/api shop.example.org/api',
+  ],
+  ['SERVICE_URL_API', `\${SERVICE_URL_API:-http://api}`, 'https://shop.example.org'],
+  ['OTHER=', `\${SERVICE_URL_AUTH:-http://auth} \${SERVICE_USER_ID:-1000}`, 'http://auth 1000'],
+  ['OTHER=$SERVICE_USER_DB', `\${SERVICE_USER_DB:-me}`, 'generated'],
+  ['OTHER=', `\${SERVICE_PASSWORD_DB:-known}`, 'generated'],
+])('beside %s, %s becomes %s', (other, text, expected) => {
+  const { file, values } = read(
+    `a: { image: a, ports: [80], environment: ["SEEN=${text}", "${other}"] }`,
+    [],
+    withBase,
+  );
+
+  expect(expand(file.services[0].environment.SEEN, (name) => values[name] ?? 'generated').value).toBe(expected);
+});
+
+test.each([
+  ['image: a', 1],
+  ['image: a, x-selfman: { tcp: [] }', 0],
+  ['image: memcached', 0],
+])('with %s, %i UDP ports are published', (keys, count) => {
+  expect(publicPortsOf(planOf(`a: { ${keys}, ports: ["53:53/udp"] }`).services[0])).toHaveLength(count);
+});
+
+test('a dash in the variable of a site gets a warning', () => {
+  const { notes } = read(`a: { image: a, environment: ["SEEN=\${SERVICE_FQDN_MY-WEB_80}"] }`);
+
+  expect(notes).toContainEqual(expect.stringContaining('the dash begins a default value'));
+});
+
+test('an application of an earlier version follows no label', () => {
+  expect(routesOf(`a: { image: a, ports: [80], labels: { ${rule} } }`, [], { secrets: [], remembered: {} })).toEqual([
+    '/ a:80',
+  ]);
+});
+
+test('the same options give the same routes again, and a service with a login is not the main one', () => {
+  const services = `a: { image: a, expose: [81], labels: { ${rule}, traefik.http.routers.a.middlewares: login } }, b: { image: b, ports: [80] }`;
+  const options = ['a=admin.example.org', 'example.org'];
+  const { remembered } = planOf(services, options);
+
+  expect(routesOf(services, options, { secrets: [], remembered })).toEqual([
+    'admin.example.org/ a:81',
+    'example.org/ b:80',
+  ]);
+});
+
+test.each(['b', 'db'])('a domain for %s, which has no HTTP, is refused', (name) => {
+  const plan = () => planOf('a: { image: a }, db: { image: postgres }', [`${name}=example.org`]);
+
+  expect(plan).toThrow('the services for HTTP are a.');
+});
+
+test('options do without the host, but never without the network of another container', () => {
+  const setup = { secrets: [], remembered: { hasPathsAsVolumes: true, dropsPrivileges: true } };
+  const containerOf = (keys) => planOf(`a: { image: a, ${keys} }`, [], setup).services[0].container;
+
+  expect(containerOf('privileged: true, cap_drop: [ALL], cap_add: [SYS_ADMIN, CHOWN]').capabilities).toEqual(['CHOWN']);
+  expect(containerOf('volumes: ["/srv/a:/a", "/run/dbus:/b"]').mounts).toMatchObject([
+    { kind: 'volume', name: 'host.srv.a' },
+  ]);
+  expect(() => containerOf('network_mode: "service:vpn"')).toThrow('not supported');
+});
+
+test('a note names the port 443 that a plain port takes away', () => {
+  const { file, notes } = read('a: { image: a, ports: ["80:80", "81:81", "443:443"] }', ['a=example.org:81']);
+
+  expect(file.services[0].publicPorts.map(({ published }) => published)).toEqual([80, 81]);
+  expect(notes).toEqual([expect.stringContaining('port 443 of a is not published')]);
+});
+
+test('a note says how the port is chosen if the file names none', () => {
+  expect(read('a: { image: a }', ['example.org']).notes).toEqual([
+    expect.stringMatching(/only port that its image declares.*--domain a=example\.org:PORT$/),
+  ]);
+  expect(read('a: { image: a }', ['a=example.org:8123']).notes).toEqual([]);
+});
+
+test.each([
+  ['"53:53/udp"', 1],
+  ['"53:53/tcp", "53:53/udp"', 1],
+  ['"127.0.0.1:53:53/udp"', 0],
+  ['"5353:53/udp"', 0],
+])('the ports %s get %i warnings of an open resolver', (ports, count) => {
+  const { notes } = read(`a: { image: a, ports: [${ports}] }`);
+
+  expect(notes.filter((note) => note.includes('open resolver'))).toHaveLength(count);
+});
+
+test('the Docker socket is refused, or dropped with a warning', () => {
+  const services = 'a: { image: a, ports: ["80:80"], volumes: ["/var/run/docker.sock:/a"] }';
+  const { file, notes } = read(services, [], { secrets: [], remembered: { dropsPrivileges: true } });
+
+  expect(() => read(services)).toThrow(/Docker socket.*--drop-privileges/);
+  expect(file.services[0].container.mounts).toEqual([]);
+  expect(notes).toEqual([expect.stringContaining('warning: a runs without the Docker socket')]);
+});
+
+test.each([
+  ['image: a, ports: ["3000:3000"]', 'public port 3000 of a would bypass basic_auth'],
+  ['image: caddy, ports: ["80:80", "443:443"]', 'a ends TLS itself'],
+  ['image: a, expose: [80], ports: ["443:443/udp"]', 'public port 443/udp'],
+])('basic_auth is refused with %s, unless no port is published', (keys, problem) => {
+  const users = 'basic_auth: { b: "$$apr1$$Qx7.tR2a$$0cyjA5i2UrS236mXkaJo91" }';
+  const planWith = (own) => planOf(`a: { ${keys}, x-selfman: { ${own} } }`, ['example.org']);
+
+  expect(() => planWith(users)).toThrow(problem);
+  expect(planWith(`${users}, tcp: []`).services[0].basicAuth).toEqual([
+    { name: 'b', hash: '$apr1$Qx7.tR2a$0cyjA5i2UrS236mXkaJo91' },
+  ]);
+});
+
+test('the login of a proxy gets a warning that names basic_auth, until the service has that', () => {
+  const labels = `labels: { ${rule}, traefik.http.routers.a.middlewares: login }`;
+  const notesWith = (keys) => read(`a: { image: a, expose: [80], ${labels}, ${keys} }`, ['a=example.org']).notes;
+
+  expect(notesWith('')).toEqual([expect.stringMatching(/open to everyone.*basic_auth/)]);
+  expect(notesWith('x-selfman: { basic_auth: { b: { secret: B } } }')).toEqual([]);
+});

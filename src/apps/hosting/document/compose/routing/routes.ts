@@ -1,0 +1,154 @@
+import type { GivenDomain, Remembered } from '../../../../../management/httpApi/index.ts';
+import { hasRequestLimits } from '../../../service/index.ts';
+import { type DomainRequest, giveDomains, mainServiceOf } from '../../givenDomains.ts';
+import { basicAuthProblem } from '../../readers/basicAuthField.ts';
+import { requestLimitProblem } from '../../readers/requestLimitFields.ts';
+import { routesOf } from '../../readers/routeFields.ts';
+import { type Findings, refuse } from '../model/findings.ts';
+import type { Draft } from '../service/draft.ts';
+import { giveAutomaticNames } from './automaticNames.ts';
+import { httpPortOf, httpsPort, tlsPortOf } from './httpPort.ts';
+import { isMeantForVisitors, rankedServices } from './httpService.ts';
+import { proxyLabelsOf } from './proxyLabels.ts';
+import { sitesOf } from './siteVariables.ts';
+
+/** Decides which services get HTTP requests, under which names and at which ports. Returns what holds for later releases. */
+export function routeRequests(
+  drafts: readonly Draft[],
+  request: DomainRequest,
+  findings: Findings,
+): Pick<Remembered, 'domains' | 'baseDomain'> {
+  const services = drafts.map(({ service }) => service);
+  checkPaths(drafts, findings);
+
+  const main =
+    drafts.find(({ service }) => service === mainServiceOf(services)) ?? chooseService(drafts, request, findings);
+  const domains = giveDomains(services, main?.service, request);
+  if (!domains.ok) refuse(drafts[0]!.model, `${domains.error}.`);
+
+  const baseDomain = giveAutomaticNames(drafts, main, request);
+
+  for (const draft of drafts.filter(({ service }) => service.path !== '')) {
+    const given = domains.value?.filter(({ service }) => service === draft.service.name) ?? [];
+    if (given.length > 0) warnOfGuard(draft);
+    if (given.length > 0 || draft.remembered.followsHints) passTlsOn(draft, given);
+
+    draft.container.port ??= httpPortOf(draft) ?? draft.container.tlsPort;
+    noteUnknownPort(draft);
+    noteOtherPorts(draft);
+  }
+
+  return { domains: domains.value, baseDomain };
+}
+
+/** Reports limits and passwords that would have no effect. Called when the public ports are final. */
+export function checkProtection({ service, definition, findings }: Draft): void {
+  const problem = requestLimitProblem(service) ?? basicAuthProblem(service);
+  if (problem !== undefined) findings.report(definition, problem);
+}
+
+function checkPaths(drafts: readonly Draft[], findings: Findings): void {
+  const taken = new Set<string>();
+
+  for (const { service, definition } of drafts) {
+    const routes = routesOf(service);
+    if (routes.some((route) => taken.has(route)))
+      findings.report(definition, 'Another service has the same path. Add domains or path to x-selfman.');
+    for (const route of routes) taken.add(route);
+  }
+}
+
+/** An operator who names services has chosen. One who gives a domain wants a service, also if none has an open port. */
+function chooseService(
+  drafts: readonly Draft[],
+  { options, setup }: DomainRequest,
+  findings: Findings,
+): Draft | undefined {
+  const isWanted = options.some(({ service }) => service === undefined);
+  const hasChosen = setup.remembered?.domains !== undefined || (options.length > 0 && !isWanted);
+  if (hasChosen && !setup.hasDefaultRoute) return undefined;
+
+  const ranked = rankedServices(drafts);
+  const open = ranked.filter(isMeantForVisitors);
+  const chosen = isWanted && !setup.hasDefaultRoute ? ranked[0] : open[0];
+  if (chosen === undefined) {
+    findings.notes.add(
+      `No service gets HTTP requests. To choose one: --domain ${ranked[0]?.service.name ?? 'SERVICE'}=NAME`,
+    );
+    return undefined;
+  }
+
+  const others = (open.length > 0 ? open : ranked).filter((one) => one !== chosen).map(({ service }) => service.name);
+  if (others.length > 0)
+    findings.note(
+      chosen.definition,
+      `${chosen.service.name} gets the HTTP requests for the application, not ${others.join(', ')}. To choose another service: --domain SERVICE=NAME`,
+    );
+
+  chosen.service.path = '/';
+  return chosen;
+}
+
+function noteUnknownPort({ service, container, definition, findings }: Draft): void {
+  if (container.port !== undefined) return;
+
+  const { name, domains } = service;
+  findings.note(
+    definition,
+    `the file names no HTTP port of ${name}, so deploy takes the only port that its image declares, or 80 among several, and fails otherwise. To name it: --domain ${name}=${domains[0] ?? 'NAME'}:PORT`,
+  );
+}
+
+function noteOtherPorts(draft: Draft): void {
+  const { service, container, definition, findings, remembered } = draft;
+  const others = sitesOf(draft).filter(({ port }) => port !== undefined && Number(port) !== container.port);
+
+  for (const { site, port } of remembered.followsHints ? others : [])
+    findings.note(
+      definition,
+      `the site ${site} at port ${port} gets no requests, because ${service.name} can have them at only one port`,
+    );
+}
+
+function warnOfGuard(draft: Draft): void {
+  const { service, definition, findings } = draft;
+  const { guard } = proxyLabelsOf(draft) ?? {};
+
+  if (guard !== undefined && service.basicAuth === undefined)
+    findings.note(
+      definition,
+      `warning: ${service.name} is open to everyone, because Selfman does not apply ${guard}. For a password, add basic_auth to x-selfman`,
+    );
+}
+
+/** Behind the TLS of the ingress, a proxy with certificates of its own would redirect each request to itself. */
+function passTlsOn(draft: Draft, given: readonly GivenDomain[]): void {
+  const { service, container, definition, findings } = draft;
+  const tlsPort = tlsPortOf(draft);
+  if (tlsPort === undefined || service.path !== '/' || hasRequestLimits(service)) return;
+
+  // HTTP/3 cannot be shared by name.
+  container.udpPorts &&= container.udpPorts.filter(({ published }) => published !== httpsPort);
+
+  const hasPlainPort = given.some(({ port = tlsPort }) => port !== tlsPort);
+  if (hasPlainPort) {
+    if (service.publicPorts?.some(({ published }) => published === httpsPort))
+      findings.note(
+        definition,
+        `port ${httpsPort} of ${service.name} is not published, because the ingress ends TLS for its names. To pass HTTPS on unread, give --domain without a port`,
+      );
+
+    service.publicPorts = service.publicPorts?.filter(({ published }) => published !== httpsPort);
+    return;
+  }
+
+  container.tlsPort = tlsPort;
+  const advice =
+    service.domains.length === 0
+      ? `Give it the names that it serves: --domain ${service.name}=NAME`
+      : `For those of Selfman, name its plain port: --domain ${service.name}=${service.domains[0]}:PORT`;
+  findings.note(
+    definition,
+    `${service.name} gets all HTTPS for its names unread, and needs certificates of its own. ${advice}`,
+  );
+}

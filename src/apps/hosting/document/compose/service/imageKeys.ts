@@ -1,0 +1,76 @@
+import { quoted } from '../../../../../management/autopilot/document/index.ts';
+import { imageSourceSchema } from '../../containers/containerSchema.ts';
+import { imageAdvice, parseImage } from '../../containers/imageSource.ts';
+import { entriesMax, textLengthMax } from '../../limits.ts';
+import { refuse } from '../model/findings.ts';
+import { checkKeys, type Keys } from '../model/keys.ts';
+import { fileOf, locationOf } from '../model/localFiles.ts';
+import { at, membersOf, type Setting } from '../model/setting.ts';
+import { checked, entriesOf, invalid, textOf } from '../model/values.ts';
+import type { Draft } from './draft.ts';
+import { withValue } from './processKeys.ts';
+
+const buildKeys: Keys = {
+  honoured: 'context dockerfile dockerfile_inline args target',
+  ignored: 'cache_from cache_to labels no_cache no_cache_filter platforms provenance pull sbom shm_size tags ulimits',
+  refused: {
+    'a build gets only its context and its args': 'additional_contexts secrets ssh extra_hosts',
+    'a build is isolated from its host': 'entitlements isolation network privileged',
+  },
+};
+
+export function readImageSource(draft: Draft): void {
+  const { definition, container, project } = draft;
+  const build = at(definition, 'build') ?? sharedBuildOf(draft);
+  if (build !== undefined) return readBuild(build, draft);
+
+  const image = at(definition, 'image') ?? refuse(definition, `${definition.key} has no image and no build. Add one.`);
+  const source = parseImage(textOf(image)) ?? invalid(image, imageAdvice);
+  container.source = source;
+  if (source.kind !== 'archive') return;
+
+  const { path, kind } = locationOf({ ...image, text: source.path }, project);
+  if (kind !== 'file') refuse(image, `There is no file ${quoted(path)}. Create it, or fix the path.`);
+  container.source = { ...source, path };
+}
+
+/** Finds the build of another service that gives its image the name that this one uses. */
+function sharedBuildOf({ definition, model, variables }: Draft): Setting | undefined {
+  const nameOf = (service: Setting): string =>
+    at(service, 'image')?.text?.replace(/:latest$/, '') ?? `${variables.local('COMPOSE_PROJECT_NAME')}-${service.key}`;
+
+  const builder = membersOf(at(model, 'services')).find(
+    (one) => at(one, 'build') && nameOf(one) === nameOf(definition),
+  );
+  return at(builder, 'build');
+}
+
+function readBuild(build: Setting, draft: Draft): void {
+  const { project, findings, templates, container } = draft;
+  checkKeys(build, buildKeys, findings);
+
+  const folder = at(build, 'context') ?? { ...build, text: '.' };
+  const { path: context, kind } = locationOf(folder, project);
+  if (kind !== 'folder') refuse(folder, `There is no folder ${quoted(context)}. Create it, or fix the path.`);
+
+  const inline = at(build, 'dockerfile_inline');
+  const named = at(build, 'dockerfile') ?? { ...folder, text: 'Dockerfile' };
+  if (inline?.isPrivate)
+    refuse(inline, 'The Dockerfile would store a local value. Pass it in args, and write $$ here.');
+
+  const file = inline ? { path: undefined, text: textOf(inline) } : fileOf({ ...named, folder: context }, project);
+  const given = entriesOf(at(build, 'args')).flatMap((one) => withValue(one, draft) ?? []);
+  const args = Object.fromEntries(given.map((one) => [one.key, templates.of(one, `args ${one.key}`)]));
+  const target = at(build, 'target');
+
+  const source = {
+    kind: 'build',
+    context,
+    dockerfile: file.text,
+    args,
+    target: (target && textOf(target)) || undefined,
+  };
+  const advice = `Use a Dockerfile of at most ${textLengthMax} characters, at most ${entriesMax} args, and the name of a stage.`;
+  container.source = checked(build, imageSourceSchema, source, advice);
+  project.addContext(context, file.path);
+}

@@ -1,0 +1,85 @@
+import type { WriteOutcome } from '../../../store/records/index.ts';
+import type { AppRecords, Stored, StoredApp } from '../appRecords.ts';
+import type { InstanceReport, Run } from '../instance.ts';
+import { awaitsFolder } from './keeper.ts';
+
+/** One start of a peer. */
+export interface Boot {
+  readonly peer: string;
+  readonly bootId: string;
+}
+
+/** Begins the runs that were placed on this peer, each once (HOST-2), and writes how they end. */
+export class OwnRuns {
+  readonly #self: Boot;
+  readonly #records: AppRecords;
+  readonly #changed: () => void;
+  /** The runs that the peer has begun since its start. A stopped one must not begin again. */
+  readonly #begun = new Map<string, 'runs' | 'stopped'>();
+  /** The runs with a write in progress. */
+  readonly #busy = new Set<string>();
+
+  /** `changed` is called after a write has changed the records. */
+  constructor(self: Boot, records: AppRecords, changed: () => void) {
+    this.#self = self;
+    this.#records = records;
+    this.#changed = changed;
+  }
+
+  /** The runs that should be running, by application and name. */
+  get names(): ReadonlySet<string> {
+    return new Set([...this.#begun].flatMap(([name, state]) => (state === 'runs' ? [name] : [])));
+  }
+
+  /** Stops all runs after this peer was cut off, because the others consider them lost. */
+  stop(): void {
+    for (const name of this.#begun.keys()) this.#begun.set(name, 'stopped');
+  }
+
+  /** Reconciles the runs with the records and the runner's report. */
+  follow({ apps, hosts }: Stored, instances: readonly InstanceReport[]): void {
+    const { peer, bootId } = this.#self;
+    // With a report that has an earlier boot id, the manager would consider a new run lost.
+    const isKnown = hosts.some((host) => host.peer === peer && host.life === bootId);
+    const going = new Set<string>();
+
+    for (const stored of apps)
+      for (const run of stored.placed.runs) {
+        if (run.peer !== peer) continue;
+
+        const name = `${stored.name} ${run.id}`;
+        if (run.state === 'placed' && isKnown && !awaitsFolder(stored.name, run, hosts))
+          this.#write(name, (done) => this.#records.begin(stored, run, bootId, done));
+        if (run.state !== 'begun') continue;
+
+        going.add(name);
+        if (run.life === bootId && !this.#begun.has(name)) this.#begun.set(name, 'runs');
+
+        const problem = this.#endOf(name, stored, run, instances);
+        if (problem !== undefined) this.#write(name, (done) => this.#records.end(stored, run, problem, done));
+      }
+
+    for (const name of this.#begun.keys()) if (!going.has(name)) this.#begun.delete(name);
+  }
+
+  /** Returns the outcome of a run: empty after a success, undefined while it runs. */
+  #endOf(
+    name: string,
+    { name: app }: StoredApp,
+    { id }: Run,
+    instances: readonly InstanceReport[],
+  ): string | undefined {
+    if (this.#begun.get(name) === 'stopped') return 'its peer was cut off';
+    return instances.find((one) => one.app === app && one.id === id && one.state === 'ended')?.problem;
+  }
+
+  /** A refused write is retried in the next pass, not at once: a store without a majority refuses immediately. */
+  #write(name: string, write: (done: (written: WriteOutcome) => void) => void): void {
+    if (this.#busy.has(name)) return;
+    this.#busy.add(name);
+    write((written) => {
+      this.#busy.delete(name);
+      if (written === 'done') this.#changed();
+    });
+  }
+}

@@ -1,0 +1,44 @@
+import { attempt } from '../../../foundation/base/index.ts';
+import { ReplacedBlocks } from './disk/replacedBlocks.ts';
+import { damageLinesMax, incidentPollBeats } from './limits.ts';
+
+const lossSummary = 'sectors were damaged, and no copy had their content';
+
+/** Tells the operator about the damage that one copy meets. */
+export class DamageLog {
+  readonly #replaced: ReplacedBlocks;
+  readonly #log: (line: string) => void;
+  #beats = 0;
+  #lines = 0;
+  /** The last damage that no copy could undo, while its report is kept. */
+  incident: string | undefined;
+
+  constructor(base: string, log: (line: string) => void) {
+    this.#replaced = new ReplacedBlocks(base);
+    this.#log = log;
+  }
+
+  onRepair(peer: string, offset: number): void {
+    this.#print(`The copy on ${peer} was damaged at byte ${offset}, and was repaired. Check that disk.`);
+  }
+
+  onLoss(peer: string, offset: number): void {
+    const line = `The copy on ${peer} is damaged at byte ${offset}, and no other copy has that sector.`;
+    this.#print(line);
+    if (this.incident !== undefined) return;
+
+    attempt(() => this.#replaced.addIncident(lossSummary, line));
+    this.incident = this.#replaced.lastIncident;
+  }
+
+  onHeartbeat(): void {
+    if (this.#beats++ % incidentPollBeats !== 0) return;
+
+    this.#lines = 0;
+    this.incident = this.#replaced.lastIncident;
+  }
+
+  #print(line: string): void {
+    if (this.#lines++ < damageLinesMax) this.#log(line);
+  }
+}

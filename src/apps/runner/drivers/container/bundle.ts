@@ -1,0 +1,184 @@
+import { chmodSync, lchownSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { shellWord } from '../../../../foundation/base/index.ts';
+import type { DeployedPath, Mount } from '../../../hosting/index.ts';
+import type { Filling } from '../../copier/index.ts';
+import { installCopier } from '../../folders/index.ts';
+import { containerRoot, type Machine, makePrivate, type Places, privateFileMode } from '../../machine/index.ts';
+import { type ContainerUser, resolveIn } from './imageFiles.ts';
+import { withInfiniteLimits } from './processLimits.ts';
+import type { RuntimeMount } from './runtimeSpec.ts';
+
+/**
+ * Root in a container cannot pass through the folder of the peer, so `runc` finds everything here. On the host it stays
+ * empty: each container has its own mount namespace, whose mounts end with its processes (CONT-7).
+ */
+const stage = '/run/selfman-container';
+export const stagedRoot = `${stage}/rootfs`;
+
+/** The ID of the first user on most machines. Many images expect it to own mounted folders. */
+const usualUid = 1_000;
+
+export interface MountSources {
+  readonly release: string;
+  /** For the copies of deployed files. */
+  readonly home: string;
+  /** The kept folder. Without it, volumes are left out. */
+  readonly volumes: string | undefined;
+  readonly user: ContainerUser;
+  expand(template: string): string;
+}
+
+/** The files of one container in a folder of the peer, and the commands that mount them. */
+export class Bundle {
+  readonly folder: string;
+  readonly mounts: RuntimeMount[] = [];
+  /** The work that must be done before the commands run. */
+  readonly #fillings: Filling[] = [];
+  readonly #commands = [
+    `mkdir -p ${stage}`,
+    `mount -n -t tmpfs -o mode=755 stage ${stage}`,
+    `mkdir ${stagedRoot} ${stage}/sys`,
+    // Relative paths, because the options cannot hold a comma or a colon.
+    `mount -n -t overlay -o nodev,lowerdir=image,upperdir=upper,workdir=work overlay ${stagedRoot}`,
+    `mount -n -t sysfs -o nosuid,nodev,noexec sysfs ${stage}/sys`,
+  ];
+  readonly #image: string;
+
+  /** As with Docker, the writable layer outlasts a restart, but not its instance. */
+  constructor(folder: string, image: string) {
+    this.folder = folder;
+    this.#image = image;
+
+    makePrivate(folder);
+    for (const name of ['upper', 'work']) mkdirSync(join(folder, name), { recursive: true });
+    lchownSync(join(folder, 'upper'), containerRoot, containerRoot);
+    chmodSync(join(folder, 'upper'), 0o755);
+    rmSync(join(folder, 'image'), { force: true });
+    symlinkSync(image, join(folder, 'image'));
+
+    const options = ['bind', 'ro', 'nosuid', 'nodev', 'noexec'];
+    this.mounts.push({ destination: '/sys', type: 'bind', source: `${stage}/sys`, options });
+  }
+
+  /** Returns the commands that fill and make its mounts. Containers that share a folder fill it one at a time. */
+  commandsFor(machine: Machine, app: string, places: Pick<Places, 'release' | 'own' | 'kept'>): readonly string[] {
+    if (this.#fillings.length === 0) return this.#commands;
+
+    const program = [
+      process.execPath,
+      join(installCopier(machine.provided), 'volumes/main.js'),
+      JSON.stringify(this.#fillings),
+    ];
+    const command = ['flock', places.kept?.target ?? places.own, ...program].map(shellWord).join(' ');
+
+    return [`${machine.jailLine(app, command, { ...places, readOnly: [this.#image] })} < /dev/null`, ...this.#commands];
+  }
+
+  /** It holds secrets. */
+  writeSpec(spec: object): void {
+    writeFileSync(join(this.folder, 'config.json'), withInfiniteLimits(JSON.stringify(spec)), {
+      mode: privateFileMode,
+    });
+  }
+
+  /** Returns the path of the file on the host. */
+  addText(target: string, text: string, mode = 0o644, { uid, gid } = { uid: 0, gid: 0 }): string {
+    const path = join(this.folder, `text${this.mounts.length}`);
+    writeFileSync(path, text);
+    lchownSync(path, containerRoot + uid, containerRoot + gid);
+    chmodSync(path, mode & 0o777);
+
+    this.addFile(path, target, false);
+    return path;
+  }
+
+  /** No application may be able to replace the file. */
+  addFile(source: string, target: string, isReadOnly: boolean): void {
+    const staged = this.#stage(target);
+    this.#commands.push(`: > ${staged}`, `mount -n ${bindOption(isReadOnly)} ${shellWord(source)} ${staged}`);
+  }
+
+  /** No application may be able to replace the folder. Only the commands touch it, so its disk may hang. */
+  addFixedFolder(source: string, target: string, isReadOnly: boolean): void {
+    const staged = this.#stage(target);
+    this.#commands.push(`mkdir ${staged}`, `mount -n ${bindOption(isReadOnly)} ${shellWord(source)} ${staged}`);
+  }
+
+  add(mount: Mount, sources: MountSources): void {
+    const { target } = mount;
+
+    switch (mount.kind) {
+      case 'text':
+        this.addText(target, sources.expand(mount.text), mount.mode, sources.user);
+        return;
+      case 'tmpfs': {
+        const options = ['nosuid', 'noexec', ...mount.options, 'nodev'];
+        this.mounts.push({ destination: target, type: 'tmpfs', source: 'tmpfs', options });
+        return;
+      }
+      case 'deployed':
+        return this.#addDeployed(mount, sources);
+      case 'volume':
+        return this.#addVolume(mount, sources);
+    }
+  }
+
+  #addDeployed({ target, deployed, isReadOnly }: Mount & { kind: 'deployed' }, sources: MountSources): void {
+    const source = findDeployed(sources.release, deployed);
+    const name = `mount${this.mounts.length}`;
+    const copy = join(sources.home, name);
+    this.#fillings.push({ kind: 'copy', source, target: copy, owner: ownerFor(sources.user) });
+
+    if (lstatSync(source).isDirectory()) this.#addFolder(sources.home, name, target, isReadOnly);
+    else this.addFile(copy, target, isReadOnly);
+  }
+
+  #addVolume(mount: Mount & { kind: 'volume' }, { volumes, release, user }: MountSources): void {
+    if (volumes === undefined) return;
+
+    const { name, deployed, skipsImage } = mount;
+    const target = join(volumes, name);
+    if (deployed !== undefined) {
+      this.#fillings.push({ kind: 'follow', source: findDeployed(release, deployed), target, owner: ownerFor(user) });
+    } else {
+      const source = skipsImage ? undefined : resolveIn(this.#image, mount.target);
+      this.#fillings.push({ kind: 'begin', source, target, owner: skipsImage ? ownerFor(user) : [user.uid, user.gid] });
+    }
+
+    this.#addFolder(volumes, name, mount.target, mount.isReadOnly);
+  }
+
+  /** A link in the place of the folder could lead to the host. So the shell enters it, checks it, and mounts what it holds. */
+  #addFolder(parent: string, name: string, target: string, isReadOnly: boolean): void {
+    const staged = this.#stage(target);
+    const source = shellWord(join(realpathSync(parent), name));
+    const mount = `cd -P ${source} && [ "$(pwd -P)" = ${source} ] && mount -n --no-canonicalize ${bindOption(isReadOnly)} . ${staged}`;
+
+    this.#commands.push(`mkdir ${staged}`, `(${mount}) || exit 1`);
+  }
+
+  #stage(destination: string): string {
+    const source = `${stage}/${this.mounts.length}`;
+    this.mounts.push({ destination, type: 'bind', source, options: ['bind'] });
+
+    return source;
+  }
+}
+
+/** Within a user namespace the flags of a mount are locked, so they are set before `runc` starts. */
+function bindOption(isReadOnly: boolean): string {
+  return isReadOnly ? '-o bind,ro' : '--bind';
+}
+
+function findDeployed(release: string, { path }: DeployedPath): string {
+  const found = resolveIn(release, path);
+  if (found === undefined) throw new Error(`its release has no ${path}`);
+
+  return found;
+}
+
+/** An image that starts as root can read the files of any user, and often drops to the usual one. */
+function ownerFor({ uid, gid }: ContainerUser): Filling['owner'] {
+  return uid === 0 ? [usualUid, usualUid] : [uid, gid];
+}

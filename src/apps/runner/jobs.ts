@@ -1,0 +1,70 @@
+import { failure, type Result, success } from '../../foundation/base/index.ts';
+import type { PinnedImage } from '../hosting/index.ts';
+import { type ConversionHost, type ConversionJob, runConversion } from './conversionJob.ts';
+import type { ImageJob, ImageJobs, TrialJob } from './drivers/index.ts';
+import type { ImageTrial } from './postgres/index.ts';
+import type { TunnelEntry, TunnelJob, Tunnels } from './tunnels.ts';
+
+/** Work for a client that waits at this peer. It ends when that client leaves. */
+export type Job = ImageJob | TrialJob | ConversionJob | TunnelJob;
+
+export interface JobResults {
+  readonly image: PinnedImage;
+  readonly trial: ImageTrial;
+  readonly conversion: undefined;
+  readonly tunnel: TunnelEntry;
+}
+
+export type JobOutcome<Kind extends Job['kind'] = Job['kind']> = Result<JobResults[Kind], string>;
+
+export interface JobsHost extends ConversionHost {
+  readonly images: ImageJobs;
+  readonly tunnels: Tunnels;
+  /** Returns the name of this peer. */
+  self(): string;
+}
+
+type Say = (line: string) => void;
+
+/** The jobs that run on this machine. */
+export class Jobs {
+  readonly #host: JobsHost;
+  readonly #running = new Map<string, AbortController>();
+
+  constructor(host: JobsHost) {
+    this.#host = host;
+  }
+
+  /** `say` gets the progress. */
+  async run(job: Job, say: Say): Promise<JobOutcome> {
+    const abort = new AbortController();
+    this.#running.set(job.id, abort);
+
+    try {
+      return success(await this.#start(job, say, abort.signal));
+    } catch (error) {
+      return failure((error as Error).message);
+    } finally {
+      this.#running.delete(job.id);
+    }
+  }
+
+  cancel(id: string): void {
+    this.#running.get(id)?.abort(new Error('the client has left'));
+  }
+
+  #start(job: Job, say: Say, signal: AbortSignal): Promise<JobResults[Job['kind']]> {
+    const host = this.#host;
+
+    switch (job.kind) {
+      case 'image':
+        return host.images.run(job, host.self(), say, signal);
+      case 'trial':
+        return host.servers.tryImage(job, signal);
+      case 'conversion':
+        return runConversion(host, job, say, signal);
+      case 'tunnel':
+        return host.tunnels.entryTo(job.target);
+    }
+  }
+}

@@ -1,0 +1,33 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { attempt } from '../../../../foundation/base/index.ts';
+import { readProcFile } from '../processTable.ts';
+
+/** The leaf into which the processes of a peer move, if it may divide its cgroup. */
+export const peerLeafName = 'selfman-peer';
+
+const limitFiles = {
+  memory: { version1: 'memory.limit_in_bytes', version2: 'memory.max' },
+  swap: { version1: 'memory.memsw.limit_in_bytes', version2: 'memory.swap.max' },
+} as const;
+
+/** Returns the folder of the cgroup (version 2) in which the peer was started. */
+export function ownCgroup(): string | undefined {
+  const path = /^0::(.*)$/m.exec(readProcFile('self', 'cgroup'))?.[1];
+  if (path === undefined) return undefined;
+
+  return join('/sys/fs/cgroup', basename(path) === peerLeafName ? dirname(path) : path);
+}
+
+/** Returns the number in a file of the kernel; infinity if it says `max` or is missing. */
+export function limitIn(file: string): number {
+  return Number(attempt(() => readFileSync(file, 'utf8'))) || Number.POSITIVE_INFINITY;
+}
+
+/** Whether cgroups of this machine can limit memory, or swap. Otherwise `runc` fails at such a limit. */
+export function canLimit(resource: keyof typeof limitFiles): boolean {
+  const own = ownCgroup();
+  const { version1, version2 } = limitFiles[resource];
+
+  return existsSync(join('/sys/fs/cgroup/memory', version1)) || (own !== undefined && existsSync(join(own, version2)));
+}

@@ -1,0 +1,131 @@
+import { readdirSync, readlinkSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { connect, createServer, type Socket } from 'node:net';
+import { attempt } from '../../../foundation/base/index.ts';
+import { ephemeralPortFrom, openPortsMax, peerConnectMsMax, portFrom, portTo } from './limits.ts';
+import type { ProcessGroup } from './processGroup.ts';
+import { processes, readProcFile } from './processTable.ts';
+
+/** The addresses on which an instance may listen. On many machines `localhost` is the second one. */
+export const loopbackHosts: readonly string[] = ['127.0.0.1', '::1'];
+
+/** Returns an unused port on loopback. */
+export async function freePort(): Promise<number> {
+  for (;;) {
+    const port = portFrom + Math.floor(Math.random() * (portTo - portFrom));
+    if ((await Promise.all(loopbackHosts.map((host) => isFree(host, port)))).every(Boolean)) return port;
+  }
+}
+
+function isFree(host: string, port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const probe = createServer();
+    // Other errors mean that the machine has no such address.
+    probe.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code !== 'EADDRINUSE'));
+    probe.listen(port, host, () => probe.close(() => resolve(true)));
+  });
+}
+
+/** Returns undefined if the connection fails. */
+export function connectTo(host: string, port: number): Promise<Socket | undefined> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, noDelay: true, timeout: peerConnectMsMax }, () =>
+      resolve(socket.setTimeout(0)),
+    );
+    socket.once('timeout', () => socket.connecting && socket.destroy(new Error('timeout')));
+    socket.on('error', () => resolve(undefined));
+  });
+}
+
+/** The ports on which the processes of a group listen. */
+export function listeningPorts(group: ProcessGroup): readonly number[] {
+  return portsOfProcesses(group.membersIn(processes()).map(({ pid }) => pid));
+}
+
+export function portsOfProcesses(pids: readonly number[]): readonly number[] {
+  return portsOf(listenersOf(pids, 'tcp'));
+}
+
+/** Returns the ports at which a group serves other machines, such as `TCP 8080`. */
+export function portsBeyondLoopback(group: ProcessGroup): readonly string[] {
+  const pids = group.membersIn(processes()).map(({ pid }) => pid);
+  const tcp = portsOf(listenersOf(pids, 'tcp').filter(isBeyondLoopback));
+  // The UDP socket of a client differs only by its port.
+  const udp = portsOf(listenersOf(pids, 'udp').filter(isBeyondLoopback)).filter((port) => port < ephemeralPortFrom);
+
+  return [...tcp.map((port) => `TCP ${port}`), ...udp.map((port) => `UDP ${port}`)].slice(0, openPortsMax);
+}
+
+/** Returns the UDP ports beyond loopback that only these users have. Another program may have one at another address. */
+export function udpPortsOfUsers(users: ReadonlySet<number>): readonly number[] {
+  const listeners = ownListeners('udp').filter(isBeyondLoopback);
+  const ofOthers = new Set(portsOf(listeners.filter(({ uid }) => !users.has(uid))));
+
+  return portsOf(listeners).filter((port) => !ofOthers.has(port));
+}
+
+/** The ports in the network namespace of a process, except those on loopback. None until it has left that of the runner. */
+export async function portsInNetworkOf(pid: number, protocol: Protocol = 'tcp'): Promise<readonly number[]> {
+  const [theirs, own] = [pid, 'self'].map((one) => attempt(() => readlinkSync(`/proc/${one}/ns/net`)));
+  if (theirs === own) return [];
+
+  // A table is missing after the end of the process, and on a machine without that version of IP.
+  const tables = [protocol, `${protocol}6`].map((name) => readFile(`/proc/${pid}/net/${name}`, 'utf8').catch(() => ''));
+  return portsOf(listenersIn(await Promise.all(tables), protocol).filter(isBeyondLoopback));
+}
+
+/** 127.0.0.0/8 and ::1, as a little-endian kernel prints them. */
+const loopbackPattern = /^(0{16}FFFF0000)?.{6}7F$|^0{24}01000000$/;
+/** For UDP: that of a socket without a fixed partner. */
+const listeningStates = { tcp: '0A', udp: '07' } as const;
+
+type Protocol = keyof typeof listeningStates;
+
+/** A row of a table in `/proc/net`. */
+interface Listener {
+  readonly address: string;
+  readonly port: number;
+  readonly uid: number;
+  readonly inode: string;
+}
+
+function listenersOf(pids: readonly number[], protocol: Protocol): readonly Listener[] {
+  const sockets = new Set(pids.flatMap(socketsOf));
+
+  return sockets.size === 0 ? [] : ownListeners(protocol).filter(({ inode }) => sockets.has(inode));
+}
+
+/** Returns the listeners in the network namespace of this process. */
+function ownListeners(protocol: Protocol): readonly Listener[] {
+  const tables = [protocol, `${protocol}6`].map((name) => readProcFile('self', `net/${name}`));
+
+  return listenersIn(tables, protocol);
+}
+
+function listenersIn(tables: readonly string[], protocol: Protocol): readonly Listener[] {
+  const lines = tables.flatMap((table) => table.split('\n').slice(1));
+
+  return lines.flatMap((line) => {
+    const [, local = '', , state, , , , uid, , inode = ''] = line.trim().split(/\s+/);
+    if (state !== listeningStates[protocol]) return [];
+
+    const [address = '', port = ''] = local.split(':');
+    return { address, port: Number.parseInt(port, 16), uid: Number(uid), inode };
+  });
+}
+
+function isBeyondLoopback({ address }: Listener): boolean {
+  return !loopbackPattern.test(address);
+}
+
+function portsOf(listeners: readonly Listener[]): readonly number[] {
+  return [...new Set(listeners.map(({ port }) => port))];
+}
+
+/** Empty if the process has just exited. */
+function socketsOf(pid: number): readonly string[] {
+  return (attempt(() => readdirSync(`/proc/${pid}/fd`)) ?? []).flatMap((fd) => {
+    const link = attempt(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? '';
+    return /^socket:\[(\d+)\]$/.exec(link)?.[1] ?? [];
+  });
+}

@@ -1,0 +1,25 @@
+import type { Bytes } from '../../foundation/base/index.ts';
+import type { Disk } from './disk.ts';
+import type { Geometry, Range } from './geometry.ts';
+import type { CopyReply, CopyRequest, Link } from './messages.ts';
+
+/** The services that a machine provides to a copy. */
+export interface VolumeHost {
+  readonly peer: string;
+  readonly geometry: Geometry;
+  readonly disk: Disk;
+  /** Opens a link, whose other end goes to `accept` of that peer's copy. */
+  dial(peer: string, term: number): Link<CopyRequest, CopyReply>;
+  /** Applications choose the bytes, so this must resist collisions. */
+  digest(bytes: Bytes): string;
+  /** Returns the checksum that the disk keeps for a sector. */
+  checksum(sector: Bytes): number;
+  /** Returns 16 random hexadecimal digits. */
+  newId(): string;
+  /** Whether a file system is mounted on the device. */
+  isInUse(): boolean;
+  /** A damaged extent was found on a peer, and was repaired. */
+  onDamage(peer: string, extent: number): void;
+  /** No copy has the right bytes of a damaged sector, so it stays as it is. */
+  onLoss(sector: Range): void;
+}

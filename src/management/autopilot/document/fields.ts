@@ -1,0 +1,276 @@
+import { memberDeadMsMin } from '../../../store/cell/index.ts';
+import { authorities, defaultSettings, jobsOf, neverSleeps, type SettingPath } from '../index.ts';
+import { dnsAddresses, dnsNames, dnsProvider } from './dnsNotation.ts';
+import {
+  commandsLeast,
+  commandsMost,
+  copiedMost,
+  diskLeast,
+  diskMost,
+  dnsTtlLeast,
+  dnsTtlMost,
+  everyLeast,
+  everyMost,
+  instanceBytesLeast,
+  keepMost,
+  loadLeast,
+  memberDeadMost,
+  scriptBudgetLeast,
+  scriptBudgetMost,
+  sizeLeast,
+  sizeMost,
+  sleepLeast,
+  sleepMost,
+} from './limits.ts';
+import {
+  bytesPerHour,
+  choice,
+  domainName,
+  duration,
+  folder,
+  type Notation,
+  perSecond,
+  repositoryAddress,
+  share,
+  size,
+  webAddress,
+  wholeNumber,
+} from './notation.ts';
+
+/** One setting of the document. */
+export interface Field {
+  /** Its place in the document, such as `goals.cpu`. */
+  readonly name: string;
+  readonly notation: Notation;
+  /** Its description in the manual. */
+  readonly about: string;
+  /** Its names in options of `selfman start` and in other systems, for suggestions. */
+  readonly alsoCalled: readonly string[];
+}
+
+const never = Number.POSITIVE_INFINITY;
+const authority = choice(authorities);
+export const sleepTime = duration({ min: sleepLeast, max: sleepMost, never: neverSleeps }, 's');
+
+/** All settings, in the order of the manual. */
+export const fields: Readonly<Record<SettingPath, Field>> = {
+  loadMax: {
+    name: 'goals.cpu',
+    notation: share({ min: loadLeast, max: 1 }),
+    about: 'share of a core; a peer that uses more for long splits its busiest cell',
+    alsoCalled: ['load', 'core'],
+  },
+  diskMax: {
+    name: 'goals.disk',
+    notation: share({ min: diskLeast, max: diskMost }),
+    about: 'used share of a disk; a peer above it gets no more copies',
+    alsoCalled: ['storage'],
+  },
+  copies: {
+    name: 'goals.replicas',
+    notation: choice(['auto', 1, 3, 5, 7]),
+    about: 'copies of each key. `auto`: five from five peers on while the disks have room, else three',
+    alsoCalled: ['copies', 'replication-factor', 'num-replicas'],
+  },
+  cellBytesMax: {
+    name: 'guardrails.split-size',
+    notation: size({ min: sizeLeast, max: sizeMost, never }),
+    about: 'a cell with more keys and values is split',
+    alsoCalled: ['split-bytes', 'cell-size', 'range-max-bytes'],
+  },
+  cellCommandsMax: {
+    name: 'guardrails.split-commands',
+    notation: perSecond({ min: commandsLeast, max: commandsMost, never }),
+    about: 'a cell that gets more commands is split',
+    alsoCalled: ['cell-commands'],
+  },
+  mergeBytesMax: {
+    name: 'guardrails.merge-size',
+    notation: size({ min: sizeLeast, max: sizeMost, never: 0 }),
+    about: 'neighbouring cells with less together are merged; at most half of `split-size`',
+    alsoCalled: ['merge-bytes', 'merge-below', 'range-min-bytes'],
+  },
+  memberDeadMs: {
+    name: 'guardrails.member-dead',
+    notation: duration({ min: memberDeadMsMin, max: memberDeadMost }, 's'),
+    about: 'a member of a cell that is dead for longer is replaced',
+    alsoCalled: ['member-dead-ms', 'time-until-store-dead'],
+  },
+  copiedBytesPerHourMax: {
+    name: 'guardrails.rebalance',
+    notation: bytesPerHour({ min: sizeLeast, max: copiedMost }),
+    about: 'how much the loops copy between peers; repairs are not limited',
+    alsoCalled: ['copied', 'rebalance-rate'],
+  },
+  instancesMax: {
+    name: 'guardrails.instances',
+    notation: wholeNumber({ min: 1, max: defaultSettings.instancesMax }),
+    about: 'most instances of a service of an application, whatever its file says',
+    alsoCalled: ['max-instances', 'scale'],
+  },
+  instanceBytesMax: {
+    name: 'guardrails.instance-memory',
+    notation: size({ min: instanceBytesLeast, max: defaultSettings.instanceBytesMax }),
+    about: 'most memory of each instance, whatever the file says',
+    alsoCalled: ['memory', 'max-memory'],
+  },
+  scriptBudgetMs: {
+    name: 'guardrails.script-budget',
+    notation: duration({ min: scriptBudgetLeast, max: scriptBudgetMost }, 's'),
+    about: 'a Redis script is aborted after the work that Redis does in this time',
+    alsoCalled: ['lua-time-limit', 'busy-reply-threshold'],
+  },
+  'authority.configure': {
+    name: 'loops.configure',
+    notation: authority,
+    about: jobsOf('configure'),
+    alsoCalled: ['configuration'],
+  },
+  'authority.heal': {
+    name: 'loops.heal',
+    notation: authority,
+    about: jobsOf('heal'),
+    alsoCalled: ['repair'],
+  },
+  'authority.tune': {
+    name: 'loops.tune',
+    notation: authority,
+    about: jobsOf('tune'),
+    alsoCalled: ['optimize'],
+  },
+  'authority.protect': {
+    name: 'loops.protect',
+    notation: authority,
+    about: jobsOf('protect'),
+    alsoCalled: ['protection'],
+  },
+  scrubEveryMs: {
+    name: 'scrub',
+    notation: duration({ min: everyLeast, max: everyMost, never }, 'h'),
+    about: 'how often the copies of a cell or a volume are compared',
+    alsoCalled: ['scrub-hours'],
+  },
+  baseDomain: {
+    name: 'domain',
+    notation: domainName,
+    about: 'public services without a domain get a name below it at their next deployment',
+    alsoCalled: ['base-domain', 'wildcard'],
+  },
+  sleepAfterMs: {
+    name: 'sleep',
+    notation: sleepTime,
+    about:
+      'an application with a public service sleeps after this time without clients, unless its file says otherwise',
+    alsoCalled: ['idle', 'auto-stop', 'scale-to-zero'],
+  },
+  commands: {
+    name: 'commands',
+    notation: choice(['private', 'public']),
+    about: 'public: commands with a token also reach the system at port 443',
+    alsoCalled: ['api', 'admin'],
+  },
+  dnsProvider: {
+    name: 'dns.provider',
+    notation: dnsProvider,
+    about: 'the server or the API that has your zones, with its key',
+    alsoCalled: ['token', 'server', 'cloudflare'],
+  },
+  dnsNames: {
+    name: 'dns.names',
+    notation: dnsNames,
+    about: 'their addresses follow the peers that serve; a wildcard also gets a certificate',
+    alsoCalled: ['records', 'domains', 'zone'],
+  },
+  dnsAddresses: {
+    name: 'dns.addresses',
+    notation: dnsAddresses,
+    about: 'public addresses of peers, if other peers reach them at other ones',
+    alsoCalled: ['ips', 'public'],
+  },
+  dnsTtlMs: {
+    name: 'dns.ttl',
+    notation: duration({ min: dnsTtlLeast, max: dnsTtlMost }, 's'),
+    about: 'how long resolvers keep an address; 60 s if it is missing',
+    alsoCalled: [],
+  },
+  'backup.folder': {
+    name: 'backup.folder',
+    notation: folder,
+    about: 'folder for backups of the store and of databases, best one that all peers share',
+    alsoCalled: ['path', 'directory'],
+  },
+  'backup.repository': {
+    name: 'backup.repository',
+    notation: repositoryAddress,
+    about: 'S3 bucket for encrypted backups of all data',
+    alsoCalled: ['bucket', 's3', 'restic'],
+  },
+  'backup.everyMs': {
+    name: 'backup.every',
+    notation: duration({ min: everyLeast, max: everyMost }, 'h'),
+    about: 'time between two backups; 24 h if it is missing',
+    alsoCalled: ['interval', 'schedule'],
+  },
+  'backup.keep': {
+    name: 'backup.keep',
+    notation: wholeNumber({ min: 1, max: keepMost }),
+    about: 'number of backups that are kept; 7 with a repository if it is missing',
+    alsoCalled: ['retention'],
+  },
+  'backup.trialBytes': {
+    name: 'backup.downloads',
+    notation: size({ min: sizeLeast, max: copiedMost }),
+    about: 'how much trial restores download from the repository in 30 days; 100 GB if it is missing',
+    alsoCalled: ['verify', 'egress'],
+  },
+  alertWebhook: {
+    name: 'alerts.webhook',
+    notation: webAddress,
+    about: 'gets a POST when something needs a person, and when that is resolved',
+    alsoCalled: ['notify'],
+  },
+  alertSlack: {
+    name: 'alerts.slack',
+    notation: webAddress,
+    about: 'an incoming webhook of Slack or Mattermost',
+    alsoCalled: ['mattermost'],
+  },
+  alertDiscord: {
+    name: 'alerts.discord',
+    notation: webAddress,
+    about: 'a webhook of a Discord channel',
+    alsoCalled: [],
+  },
+  alertNtfy: {
+    name: 'alerts.ntfy',
+    notation: webAddress,
+    about: 'a topic of ntfy',
+    alsoCalled: [],
+  },
+  alertManager: {
+    name: 'alerts.alertmanager',
+    notation: webAddress,
+    about: "the address of Prometheus' Alertmanager",
+    alsoCalled: ['prometheus'],
+  },
+  alertHeartbeat: {
+    name: 'alerts.heartbeat',
+    notation: webAddress,
+    about: 'gets a GET every minute, so its silence tells that the system is down',
+    alsoCalled: ['watchdog', 'ping'],
+  },
+};
+
+const byName = new Map(
+  Object.entries(fields).map(([path, field]) => [field.name, [path as SettingPath, field] as const]),
+);
+
+/** The setting with this name in the document, and its place in the settings. */
+export function fieldNamed(name: string): readonly [SettingPath, Field] | undefined {
+  return byName.get(name);
+}
+
+/** The groups of the document, such as `goals`. */
+export const groups: readonly string[] = [
+  ...new Set([...byName.keys()].flatMap((name) => (name.includes('.') ? name.slice(0, name.indexOf('.')) : []))),
+];

@@ -1,0 +1,113 @@
+/** The types of the HTTP API, shared by servers and clients. */
+
+export type { AlertNotification, AlertTestReport } from './alerts.ts';
+export type { DataReport } from './appData.ts';
+export type {
+  AppReport,
+  AppSetup,
+  CertificateReport,
+  Changed,
+  Commit,
+  DeployLine,
+  DomainReport,
+  GivenDomain,
+  LogReport,
+  OverriddenSecret,
+  Remembered,
+  TunnelReport,
+} from './apps.ts';
+export { isRollingOut, previewSecondsMax, stateOfApp, terminalSilenceMsMax, terminalTypePattern } from './apps.ts';
+export { type AuditReport, auditShownMax, type RotationReport } from './audit.ts';
+export {
+  type BackupPartReport,
+  hasFinishedRound,
+  neverChanges,
+  partText,
+  type RecoveryPhase,
+  type RepositoryReport,
+} from './backups.ts';
+export {
+  type CallableInstanceReport,
+  type CallableNamesReport,
+  type CallableReport,
+  type CallableTypeReport,
+  localApp,
+} from './callables.ts';
+export { allCells, unavailableCells } from './cells.ts';
+export type { AppNodesReport, NodeReport, NodesReport } from './components.ts';
+export {
+  type CommandReply,
+  type CutString,
+  commandsBytesMax,
+  commandsMax,
+  consoleSecurityPolicy,
+  editScript,
+  type PrefixesReport,
+} from './console.ts';
+export type { AppLoopReport, DecisionReport, LoadReport, LoopsReport } from './decisions.ts';
+export { type DiskReport, type StoredKind, storedKinds } from './disk.ts';
+export {
+  type Condition,
+  type ConditionSeverity,
+  type FaultTolerance,
+  findingOf,
+  type HealthReport,
+  severityLabels,
+  textOfCondition,
+} from './health.ts';
+export {
+  type AppMetric,
+  appMetrics,
+  type HistoryReport,
+  historyMinutesMax,
+  type PeerMetric,
+  peerMetrics,
+  type SurgeReport,
+} from './history.ts';
+export {
+  atParameter,
+  hasStreams,
+  type NetworkProblem,
+  type NetworkReport,
+  type PairReport,
+  pathTextOf,
+  roundTripTextOf,
+} from './network.ts';
+export type { CellGroup, Finding, OverviewApp, OverviewPeer, OverviewReport, Severity } from './overview.ts';
+export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
+export { size } from './size.ts';
+export type {
+  BackupReport,
+  CellReport,
+  CopyReport,
+  DegreeReport,
+  FigureReport,
+  PeerReport,
+  SelfReport,
+  StatusReport,
+} from './status.ts';
+export {
+  type AudienceSummary,
+  captionBytesMax,
+  type EncoderAccess,
+  type PublishRequest,
+  type ShareScope,
+  type SiteReport,
+  type StreamDetails,
+  type StreamLink,
+  type StreamReport,
+  shareScopes,
+  uploadPartBytes,
+} from './streams.ts';
+export { otherSystemStatus, systemHeader } from './systemHeader.ts';
+export type { NewToken, TokenReport } from './tokens.ts';
+export {
+  isUnderWay,
+  packageBytesMax,
+  type UpgradePeer,
+  type UpgradeReport,
+  type UpgradeState,
+  type UpgradeStatus,
+} from './upgrade.ts';
+export { type LoginReport, passwordBytes, setUserCommand, userInLine } from './users.ts';
+export { isOlder, version } from './version.ts';

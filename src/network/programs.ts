@@ -1,7 +1,0 @@
-import { fileURLToPath } from 'node:url';
-
-// The same paths lead there from the source, the build and the bundle.
-export const forwarderProgram: string = fileURLToPath(new URL('../../dist/network/forwarderMain.js', import.meta.url));
-export const busySenderProgram: string = fileURLToPath(
-  new URL('../../dist/network/busy/senderMain.js', import.meta.url),
-);

@@ -1,0 +1,64 @@
+import type { BackupReport } from '../../../management/httpApi/index.ts';
+import { backupGraceMs, secondMs } from '../limits.ts';
+import { type Row, row } from '../row.ts';
+import { timeOf } from '../words.ts';
+import { about, dataOf } from './data.ts';
+
+export const backupRows: readonly Row[] = [
+  row({
+    id: 'backup',
+    severity: 'warning',
+    alert: { name: 'BackupFailing', afterMs: 0 },
+    when: 'the last regular backup of the store has failed, or none has completed for twice the interval',
+    nextStep: 'Check the backup folder. A failed backup is tried again within 15 minutes.',
+    source: 'backups',
+    *find(backups) {
+      const cause = backups === null ? undefined : backupWarning(backups);
+      if (cause !== undefined) yield { cause };
+    },
+  }),
+  row({
+    id: 'database-backup/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'DatabaseBackupFailing', afterMs: 30 * secondMs },
+    when: 'the backups of a database fail, or are overdue',
+    nextStep: 'Check the backup folder, and see `selfman logs APP.NAME`.',
+    source: 'apps',
+    *find(apps, { nowMs, settings }) {
+      const ageMsMax =
+        2 * (settings.backup?.folder === undefined ? Number.POSITIVE_INFINITY : settings.backup.everyMs) +
+        backupGraceMs;
+
+      for (const app of apps.filter(({ expiresMs }) => expiresMs === undefined))
+        for (const data of dataOf([app]).filter(({ kind }) => kind === 'database')) {
+          const { backupProblem, backupAtMs } = data;
+          const last = backupAtMs === undefined ? 'yet' : `since ${timeOf(backupAtMs)}`;
+
+          if (backupProblem !== undefined) yield about(data, `has a problem with its backups: ${backupProblem}`);
+          else if (Math.abs(nowMs - (backupAtMs ?? app.releases[0]!.atMs)) > ageMsMax)
+            yield about(data, `has had no backup ${last}`);
+        }
+    },
+  }),
+  row({
+    id: 'no-backups',
+    severity: 'info',
+    when: 'applications have stores, and the policy asks for no backups',
+    nextStep: 'Set `backup` in the policy.',
+    source: 'apps',
+    *find(apps, { status, settings }) {
+      const hasStores = apps.some(({ services }) => services.some(({ kind }) => kind === 'store'));
+      if (hasStores && status.backups === undefined && settings.backup === undefined)
+        yield { cause: 'The data of the applications has no regular backup' };
+    },
+  }),
+];
+
+/** A sentence if the regular backups need an operator. */
+export function backupWarning({ savedAtMs, failed, isOverdue }: BackupReport): string | undefined {
+  const last =
+    savedAtMs === undefined ? 'None has completed yet.' : `The last complete one began at ${timeOf(savedAtMs)}.`;
+  if (failed !== undefined)
+    return `The regular backup failed on peer ${failed.by} at ${timeOf(failed.atMs)}. ${failed.reason} ${last}`;
+  return isOverdue ? `The regular backup is overdue. ${last}` : undefined;
+}

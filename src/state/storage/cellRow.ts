@@ -1,7 +1,0 @@
-import type { Bytes, Key } from '../../base/index.ts';
-
-/** A row to be committed. Undefined deletes it. */
-export interface CellRow {
-  readonly key: Key;
-  readonly value: Bytes | undefined;
-}

@@ -1,0 +1,16 @@
+import { type Key, prefixRange, type Range } from '../../foundation/base/index.ts';
+
+const storesPrefix = 'selfman:store:';
+
+/** The prefix of the keys of all stores of an application. */
+export function appStoresPrefixOf(app: string): Key {
+  return `${storesPrefix}${app}.`;
+}
+
+/** The prefix of all keys of an application's store, which lie among the keys of users. `user`: `APP.SERVICE`. */
+export function storePrefixOf(user: string): Key {
+  return `${storesPrefix}${user}:`;
+}
+
+/** The keys of the stores of all applications. */
+export const appStoresRange: Range = prefixRange(storesPrefix);
