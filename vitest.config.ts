@@ -7,7 +7,7 @@ import { slowTests } from './test/slowTests.ts';
 /** Unit tests that need a process of their own. */
 const isolated = [
   // `acmeOrder.ts` configures a global of `acme-client`, and so does its copy in `dist`, which other tests load.
-  'src/peer/process/hosting/certificates/*.test.ts',
+  'src/peer/process/certificates/*.test.ts',
   // These change the process: its environment, its listeners or its clock.
   'src/management/backup/cycle/backupCycle.test.ts',
   'src/cli/switches.test.ts',

@@ -12,11 +12,13 @@ const target = join(dist, 'program');
  * Modules that stay outside the bundles. The command line looks whether an error is an `Exit`, so all must have the same
  * one. Simulations and trials load further modules, which import the simulator themselves.
  */
-const shared = ['cli/exit.js', 'cli/simulation/simulate.js', 'cli/commands/trial.js'].map((file) => join(dist, file));
+const shared = ['cli/core/exit.js', 'cli/simulation/simulate.js', 'cli/commands/trial.js'].map((file) =>
+  join(dist, file),
+);
 
 /** Modules that start another program, with its path from there and the path of its bundle. */
 const launchers = [
-  ['peerThreads.js', './threadMain.js', 'threadMain.js'],
+  ['peerThreads.js', '../threadMain.js', 'threadMain.js'],
   ['runnerProcess.js', '../../../apps/runner/main.js', 'runner/main.js'],
   ['volumeProcess.js', '../blocks/main.js', 'blocks/main.js'],
   ['videoProcess.js', '../../../video/server/main.js', 'video.js'],
@@ -84,7 +86,7 @@ rmSync(target, { recursive: true, force: true });
 
 // The engine is native, and so are the optional helpers of ws.
 const bundled = [
-  await bundle('.', { start: './cli/commands/start.js', threadMain: './peer/process/threads/threadMain.js' }, ['lmdb']),
+  await bundle('.', { start: './cli/launch/start.js', threadMain: './peer/process/threadMain.js' }, ['lmdb']),
   await bundle('.', { video: './video/server/main.js' }, ['bufferutil', 'utf-8-validate']),
   await bundle('runner', './apps/runner/main.js', isOtherPackage),
   await bundle('blocks', './apps/runner/blocks/main.js', isOtherPackage),

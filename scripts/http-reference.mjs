@@ -1,6 +1,6 @@
 // Writes docs/reference/http.md from the table of operations. `--check` writes nothing and fails if the page is not up to date.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { usageOf } from '../dist/peer/process/operations/parameters.js';
+import { usageOf } from '../dist/peer/process/http/parameters.js';
 import { operationGroups } from '../dist/peer/process/operations/table.js';
 
 const page = new URL('../docs/reference/http.md', import.meta.url);

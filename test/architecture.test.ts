@@ -20,6 +20,7 @@ test('the source follows the architecture rules', () => {
 describe('reports one planted violation of each rule', () => {
   const planted: readonly (readonly [rule: string, path: string, source: string])[] = [
     ['package', 'src/unlisted/box.ts', ''],
+    ['package', 'src/cli/apps/unlisted/box.ts', ''],
     ['file name', 'src/store/router/Store_Thing.ts', ''],
     ['file name', 'src/store/router/keyUtils.ts', ''],
     ['file length', 'src/store/router/long.ts', 'f();\n'.repeat(601)],

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { orThrow } from '../src/foundation/base/index.ts';
 import { System } from '../src/foundation/component/index.ts';
 import { openPlatform } from '../src/foundation/world/real/index.ts';
-import { machineRoot, type Root } from '../src/peer/process/root.ts';
+import { machineRoot, type Root } from '../src/peer/process/core/root.ts';
 import { Figures } from '../src/redis/gateway/index.ts';
 import { checkpointBytes, memberDeadMs, usualReplicas } from '../src/store/cell/index.ts';
 import { EventualFigures } from '../src/store/router/index.ts';

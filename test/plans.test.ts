@@ -14,7 +14,7 @@ import {
   withVolumeFolders,
 } from '../src/apps/hosting/index.ts';
 import { orderFor } from '../src/apps/hosting/order.ts';
-import { chosenAppIn } from '../src/cli/apps/project/chosenApp.ts';
+import { chosenAppIn } from '../src/cli/project/chosenApp.ts';
 
 // After an intended change, `vitest run test/plans.test.ts --update` rewrites the saved files.
 

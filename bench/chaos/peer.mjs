@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodeFlags } from '../../dist/cli/nodeFlags.js';
+import { nodeFlags } from '../../dist/cli/core/nodeFlags.js';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 const [peerPort, redisPort, httpPort] = [7401, 6401, 8401];

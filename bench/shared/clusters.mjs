@@ -74,12 +74,11 @@ export async function startSecuredPeers(folder, basePort = 7770) {
   return new Peers('selfman', addresses, processes, at(20));
 }
 
-/** The flags of Node that a build starts its peers with. Version 0.1.0 has them in another file. */
+/** The flags of Node that a build starts its peers with. Older versions have them in other files. */
 async function nodeFlagsOf(checkout) {
-  const [file, name] = existsSync(join(checkout, 'dist/cli/nodeFlags.js'))
-    ? ['nodeFlags.js', 'nodeFlags']
-    : ['nodeWords.js', 'nodeWords'];
-  return (await import(join(checkout, 'dist/cli', file)))[name];
+  const paths = ['core/nodeFlags.js', 'nodeFlags.js', 'nodeWords.js'].map((file) => join(checkout, 'dist/cli', file));
+  const { nodeFlags, nodeWords } = await import(paths.find(existsSync));
+  return nodeFlags ?? nodeWords;
 }
 
 export async function startEtcd(folder, basePort = 7650) {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { nodeFlags } from '../../dist/cli/nodeFlags.js';
+import { nodeFlags } from '../../dist/cli/core/nodeFlags.js';
 import { freePortsAt } from './freePorts.mjs';
 
 const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));

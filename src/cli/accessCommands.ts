@@ -1,6 +1,6 @@
 import type { Command, Option } from 'commander';
 import { contextOption } from './contexts/contextOption.ts';
-import { isGivenTo, named, peerOptions } from './startOptions.ts';
+import { isGivenTo, named, peerOptions } from './core/startOptions.ts';
 
 /** Adds the commands for systems with TLS and passwords. `ofPeers`: the options that select a peer. */
 export function addAccessCommands(program: Command, ofPeers: readonly [http: Option, data: Option]): void {
@@ -123,7 +123,7 @@ function addRemoteCommands(program: Command, [anyHttp, dataOfPeers]: readonly [h
     .addOption(contextOption)
     .action(async (line) => {
       process.title = 'selfman login';
-      await (await import('./access/login.ts')).login(line);
+      await (await import('./contexts/login.ts')).login(line);
     });
 
   program

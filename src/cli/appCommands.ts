@@ -1,6 +1,6 @@
 import { type Command, type CommandOptions, Option } from 'commander';
-import { Exit } from './exit.ts';
-import { wholeNumber } from './wholeNumber.ts';
+import { Exit } from './core/exit.ts';
+import { wholeNumber } from './core/wholeNumber.ts';
 
 /** The options that select a peer. */
 type OfPeers = readonly [http: Option, data: Option];
@@ -87,7 +87,7 @@ function addDeployCommand(program: Command, add: Add): void {
     .option('--expires <time>', 'make a preview, which is deleted with its data this long from now, such as 3d')
     .option('--drop-variables', 'go on although variables of a Compose file lose their values')
     .option('--leave-data', 'go on although a renamed service gets an empty database or folder')
-    .action(async (folder, options) => (await import('./apps/deploy.ts')).deploy(folder, options));
+    .action(async (folder, options) => (await import('./deploy/deploy.ts')).deploy(folder, options));
 }
 
 function addAccessCommands(program: Command, add: Add): void {
@@ -99,7 +99,7 @@ function addAccessCommands(program: Command, add: Add): void {
     .option('--service <name>', 'the service, if the name has none (default: the first one)')
     .addOption(noTerminal)
     .passThroughOptions()
-    .action(async (name, words, options) => (await import('./apps/access/exec.ts')).run(name, words, options));
+    .action(async (name, words, options) => (await import('./apps/exec.ts')).run(name, words, options));
 
   add(program, 'exec', 'Open a shell in a running instance, or run a program there.')
     .argument('<name>', 'an application, or its service or instance: shop, shop.web or shop.web.3')
@@ -107,12 +107,12 @@ function addAccessCommands(program: Command, add: Add): void {
     .option('-u, --user <user>', 'in a container: USER[:GROUP], by names or numbers (default: that of the service)')
     .addOption(noTerminal)
     .passThroughOptions()
-    .action(async (name, words, options) => (await import('./apps/access/exec.ts')).exec(name, words, options));
+    .action(async (name, words, options) => (await import('./apps/exec.ts')).exec(name, words, options));
 
   add(program, 'proxy', 'Serve a database, or any port of a service, on this machine.')
     .argument('<app.service>', 'the service, such as shop.db')
     .argument('[ports]', 'REMOTE, LOCAL:REMOTE or LOCAL: (default: a free port here, and the usual one there)')
-    .action(async (name, ports, options) => (await import('./apps/access/proxy.ts')).proxy(name, ports, options));
+    .action(async (name, ports, options) => (await import('./apps/proxy.ts')).proxy(name, ports, options));
 }
 
 function addAppsCommand(program: Command, add: Add): void {
@@ -134,9 +134,7 @@ function addAppsCommand(program: Command, add: Add): void {
   add(apps, 'restart', 'restart an application, or one service')
     .argument('<name>', 'an application or its service: shop or shop.worker')
     .argument('[service]', 'the service, if the name has none')
-    .action(async (name, service, options) =>
-      (await import('./apps/changes/restart.ts')).restart(name, service, options),
-    );
+    .action(async (name, service, options) => (await import('./apps/restart.ts')).restart(name, service, options));
   add(apps, 'data', 'show the databases and kept folders, also those of removed applications')
     .option('--json', 'print them as JSON')
     .action(async (options) => (await import('./apps/appData.ts')).listData(options));

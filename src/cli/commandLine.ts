@@ -8,18 +8,18 @@ import { partOptions } from './backups/partOptions.ts';
 import { addCellCommands } from './commands/cellCommands.ts';
 import { addContextCommands } from './contexts/contextCommands.ts';
 import { addContextOptions, chooseSystem } from './contexts/contextOption.ts';
-import { Exit } from './exit.ts';
-import { exitOfFile } from './fileError.ts';
-import { groupHelp } from './helpGroups.ts';
-import { dataIn, runCommitted } from './maintenance/committedProgram.ts';
+import { Exit } from './core/exit.ts';
+import { exitOfFile } from './core/fileError.ts';
+import { groupHelp } from './core/helpGroups.ts';
+import { isGivenTo, named, peerOptions, systemOptions } from './core/startOptions.ts';
+import { wholeNumber } from './core/wholeNumber.ts';
+import { dataIn, runCommitted } from './launch/committedProgram.ts';
+import { peerProgram } from './launch/peerProgram.ts';
 import { addMaintenanceCommands } from './maintenance/maintenanceCommands.ts';
-import { peerProgram } from './maintenance/peerProgram.ts';
 import { takeOuterOptions } from './outerOptions.ts';
-import { addSetupCommands } from './setup/setupCommands.ts';
-import { isGivenTo, named, peerOptions, systemOptions } from './startOptions.ts';
+import { addSetupCommands } from './setupCommands.ts';
 import { readSwitches } from './switches.ts';
 import { addTvCommands } from './tv/tvCommands.ts';
-import { wholeNumber } from './wholeNumber.ts';
 
 const program = new Command('selfman')
   .hook('preAction', async (_program, command) => {

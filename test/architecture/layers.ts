@@ -14,6 +14,34 @@ const runnerLayers = below('apps/runner', [
   ['drivers', 'volumes'],
 ]);
 
+const processLayers = below('peer/process', [
+  ['core', 'disk'],
+  ['loops', 'network', 'records', 'repository', 'threads'],
+  ['backups', 'changeLog', 'dns', 'runtime'],
+  ['certificates', 'data', 'previews', 'security', 'video'],
+  ['hosting', 'status'],
+  ['alerts', 'monitor', 'storeRestore'],
+  ['backupRounds', 'metrics'],
+  ['health'],
+  ['maintenance'],
+  ['http'],
+  ['console'],
+  ['operations'],
+  ['httpServer'],
+  ['startup'],
+]);
+
+const cliLayers = below('cli', [
+  ['core'],
+  ['connection', 'launch', 'simulation'],
+  ['contexts', 'maintenance', 'project', 'setup', 'transfer', 'tv'],
+  ['access', 'apps'],
+  ['folders'],
+  ['backups', 'deploy'],
+  ['commands'],
+  ['machines'],
+]);
+
 /** The layers of packages, group by group, the lowest first. A package may import only from lower layers. */
 export const layers: Layers = [
   ...below('foundation', [
@@ -54,6 +82,7 @@ export const layers: Layers = [
 
   ['peer/folder'],
   ['peer', 'peer/health', 'peer/maintenance', 'peer/installer', 'peer/backupFiles'],
+  ...processLayers,
   ['peer/process'],
 
   ['simulator'],
@@ -61,8 +90,15 @@ export const layers: Layers = [
 
   ['web/console', 'web/player', 'web/simulator'],
 
+  ...cliLayers,
   ['cli'],
 ];
+
+/** Packages without an `index.ts`. A command loads only the files that it needs, so that it starts quickly. */
+export const enteredByFile: readonly string[] = cliLayers.flat();
+
+/** Every folder below these is a package with a layer, so none can be part of a cycle. */
+export const fullyLayered: readonly string[] = ['peer/process', 'cli'];
 
 /** The allowed environment of a package: the language alone (the default), promises too, the Web APIs that both Node and browsers have, Node, or a browser. */
 export type Environment = 'pure' | 'promises' | 'web' | 'node' | 'browser';
@@ -93,7 +129,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   'simulator/explorer': 'node',
   cli: 'node',
   'apps/runner': 'node',
-  ...Object.fromEntries(runnerLayers.flat().map((pkg) => [pkg, 'node'])),
+  ...Object.fromEntries([...runnerLayers, ...processLayers, ...cliLayers].flat().map((pkg) => [pkg, 'node'])),
   'video/server': 'node',
   'video/native': 'node',
   'video/client': 'web',
@@ -116,7 +152,7 @@ export const bundled: readonly string[] = ['video/client', 'web/player', 'web/co
 
 /** The two implementations of `world`, and the only packages that may import each. */
 export const onlyFrom: Readonly<Record<string, readonly string[]>> = {
-  'foundation/world/real': ['peer/process'],
+  'foundation/world/real': ['peer/process', ...processLayers.flat()],
   'foundation/world/simulated': ['simulator'],
 };
 

@@ -2,8 +2,10 @@ import { dirname, join } from 'node:path';
 import { parseSync } from 'oxc-parser';
 import {
   bundled,
+  enteredByFile,
   environments,
   fileLinesMax,
+  fullyLayered,
   functionLinesMax,
   importableEnvironments,
   layerOf,
@@ -57,7 +59,9 @@ export function check(path: string, source: string): Violation[] {
   const violations: Violation[] = [];
   const report: Report = (rule, text) => void violations.push({ rule, path, text });
   const pkg = packageOf(path);
-  if (pkg === undefined) report('package', 'the file is in no package: add its folder to test/architecture/layers.ts');
+  const needsOwnLayer = fullyLayered.some((folder) => path.startsWith(`src/${folder}/`));
+  if (pkg === undefined || (needsOwnLayer && dirname(path) !== `src/${pkg}`))
+    report('package', 'the file is in no package: add its folder to test/architecture/layers.ts');
   checkName(path, report);
   const isTest = path.endsWith('.test.ts');
   const { program, comments, errors } = parseSync(path, source);
@@ -144,7 +148,7 @@ function checkImport(path: string, pkg: string | undefined, isTest: boolean, tre
   const otherEnvironment = environments[other] ?? 'pure';
   if (!importableEnvironments[environment].includes(otherEnvironment) && !isTest)
     report('allowed environment', `${source}: a ${environment} package may not import a ${otherEnvironment} package`);
-  if (target !== `src/${other}/index.ts` && !isTest)
+  if (target !== `src/${other}/index.ts` && !enteredByFile.includes(other) && !isTest)
     report('entry point', `${source}: import ${other} through its entry point, index.ts`);
 }
 

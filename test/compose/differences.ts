@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expand, type Mount } from '../../src/apps/hosting/index.ts';
 import type { StoredService } from '../../src/apps/hosting/service/index.ts';
-import type { DeployedApp } from '../../src/cli/apps/appFolder.ts';
+import type { DeployedApp } from '../../src/cli/project/appFolder.ts';
 
 /** A service in the output of `docker-compose config`. */
 export interface ReferenceService {

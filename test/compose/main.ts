@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { planSchema, valuesSchema } from '../../src/apps/hosting/document/index.ts';
-import { composeAppIn } from '../../src/cli/apps/project/composeApp.ts';
-import { InvalidFiles } from '../../src/cli/apps/project/invalidFiles.ts';
+import { composeAppIn } from '../../src/cli/project/composeApp.ts';
+import { InvalidFiles } from '../../src/cli/project/invalidFiles.ts';
 import { differencesOf, type ReferenceService } from './differences.ts';
 
 type Shell = Record<string, string | undefined>;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePortsAt } from '../../bench/shared/freePorts.mjs';
-import { httpPortsAbove, ingressPortsAbove, peerPortsAbove } from '../../src/cli/limits.ts';
+import { httpPortsAbove, ingressPortsAbove, peerPortsAbove } from '../../src/cli/core/limits.ts';
 import { until } from './processes.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');

@@ -4,17 +4,17 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { vi } from 'vitest';
 import type { Assignment, InstanceReport, Isolation } from '../../src/apps/hosting/index.ts';
-import { appIn } from '../../src/cli/apps/appFolder.ts';
-import { packed } from '../../src/cli/apps/packedFiles.ts';
-import type * as Built from '../../src/peer/process/hosting/hostRunner.ts';
-import { ReleaseArchives } from '../../src/peer/process/hosting/releaseArchives.ts';
+import { appIn } from '../../src/cli/project/appFolder.ts';
+import { packed } from '../../src/cli/project/packedFiles.ts';
+import { SecretSeal } from '../../src/peer/process/core/secretSeal.ts';
 import { buildRelease } from '../../src/peer/process/hosting/releaseBuild.ts';
-import type { Client } from '../../src/peer/process/hosting/runnerProcess.ts';
-import { SecretSeal } from '../../src/peer/process/hosting/secretSeal.ts';
+import type * as Built from '../../src/peer/process/runtime/hostRunner.ts';
+import { ReleaseArchives } from '../../src/peer/process/runtime/releaseArchives.ts';
+import type { Client } from '../../src/peer/process/runtime/runnerProcess.ts';
 
 /** It starts a program of the built package. */
 const { HostRunner } = (await import(
-  join(import.meta.dirname, '../../dist/peer/process/hosting/hostRunner.js')
+  join(import.meta.dirname, '../../dist/peer/process/runtime/hostRunner.js')
 )) as typeof Built;
 
 export type Files = Readonly<Record<string, string | Uint8Array>>;

@@ -4,7 +4,7 @@ import { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { authoritiesIn, type PeerKeys } from '../../src/foundation/security/index.ts';
 import type { AppReport } from '../../src/management/httpApi/index.ts';
-import { SecretSeal } from '../../src/peer/process/hosting/secretSeal.ts';
+import { SecretSeal } from '../../src/peer/process/core/secretSeal.ts';
 import { ask } from './hostedApps.ts';
 import { pause, run, until } from './processes.ts';
 import { SecuredPeers } from './securedPeers.ts';

@@ -28,7 +28,7 @@ export async function packNext(parent: string, next: NextVersion): Promise<strin
     writeFileSync(join(folder, 'dist', file), change(readFileSync(join(folder, 'dist', file), 'utf8')));
 
   // The bundler writes constants into the places that use them, so the next version starts without its bundles.
-  edit('program/start.js', () => `${next.beforeStart ?? ''};\nexport * from '../cli/commands/start.js';`);
+  edit('program/start.js', () => `${next.beforeStart ?? ''};\nexport * from '../cli/launch/start.js';`);
   edit('program/cli/commandLine.js', () => "export * from '../../cli/commandLine.js';");
   edit('cli/main.js', (code) => code.replace('\n', `\n${next.beforeCommand ?? ''};\n`));
   edit('apps/runner/main.js', (code) => `${next.inRunner ?? ''};\n${code}`);

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { deployKeyIn } from '../../src/cli/apps/deployKey.ts';
+import { deployKeyIn } from '../../src/cli/connection/deployKey.ts';
 import { streamPaths } from '../../src/video/stream/index.ts';
 import { until } from '../e2e/processes.ts';
 import { SocketViewer } from '../e2e/video/socketViewer.ts';

@@ -8,7 +8,7 @@ import { ReplacedExpiry } from '../../src/apps/runner/folders/replacedExpiry.ts'
 import { KeptLogs, logName } from '../../src/apps/runner/machine/keptLogs.ts';
 import { keptLogsMax } from '../../src/apps/runner/machine/limits.ts';
 import { PackageCaches } from '../../src/apps/runner/machine/packageCaches.ts';
-import { ReleaseArchives } from '../../src/peer/process/hosting/releaseArchives.ts';
+import { ReleaseArchives } from '../../src/peer/process/runtime/releaseArchives.ts';
 import { dayMs, SteppingClock } from './steppingClock.ts';
 
 const lengthMs = 730 * dayMs;

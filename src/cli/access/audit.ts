@@ -1,6 +1,6 @@
 import { type AuditReport, auditShownMax } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 
 interface AuditFlags extends PeerFlags {
   readonly limit?: number;

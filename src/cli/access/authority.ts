@@ -1,11 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Authorities, createAuthority, readKeys, textOfAuthorities } from '../../foundation/security/index.ts';
 import type { RotationReport } from '../../management/httpApi/index.ts';
-import { readAuthorityFile } from '../authorityFile.ts';
-import { Exit } from '../exit.ts';
-import { dataWords, fetchJson, fetchText, type PeerFlags, presentPeers } from '../httpClient.ts';
-import { statusPollMs, wholeMsMax } from '../limits.ts';
-import { makeOutputPrivate } from '../privateOutput.ts';
+import { dataWords, fetchJson, fetchText, type PeerFlags, presentPeers } from '../connection/httpClient.ts';
+import { readAuthorityFile } from '../core/authorityFile.ts';
+import { Exit } from '../core/exit.ts';
+import { statusPollMs, wholeMsMax } from '../core/limits.ts';
+import { makeOutputPrivate } from '../core/privateOutput.ts';
 
 interface AuthorityFlags {
   readonly data: string;

@@ -6,10 +6,10 @@ import { buffer } from 'node:stream/consumers';
 import type { ReadableStream } from 'node:stream/web';
 import { originProblem } from '../../management/httpApi/client/index.ts';
 import { consoleSecurityPolicy } from '../../management/httpApi/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
-import { fetchPeer } from '../peerLogin.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { fetchPeer } from '../connection/peerLogin.ts';
+import { Exit } from '../core/exit.ts';
 import { ConsolePeer } from './consolePeer.ts';
 
 interface PageFlags extends PeerFlags {

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { Exit } from '../exit.ts';
-import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
-import { consoleCheckMs } from '../limits.ts';
+import { candidates, fetchFirst, type PeerFlags, unreachable } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { consoleCheckMs } from '../core/limits.ts';
 
 /** The peer that gets the requests of the console. Another one takes its place when it stops answering. */
 export class ConsolePeer {

@@ -1,4 +1,4 @@
-import { fetchText, type PeerFlags } from '../httpClient.ts';
+import { fetchText, type PeerFlags } from '../connection/httpClient.ts';
 
 /** Removes a peer for good, for example because its disk was stolen. */
 export async function expel(name: string, flags: PeerFlags): Promise<void> {

@@ -1,6 +1,6 @@
 import { refusalIn } from '../../management/httpApi/client/index.ts';
-import { Exit } from '../exit.ts';
-import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
+import { candidates, fetchFirst, type PeerFlags, unreachable } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 
 /** Prints the line that adds one machine to the system. Standard output has that line alone. */
 export async function invite(flags: PeerFlags): Promise<void> {

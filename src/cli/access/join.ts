@@ -12,11 +12,11 @@ import {
   writeKeys,
 } from '../../foundation/security/index.ts';
 import { readNote } from '../../peer/folder/index.ts';
-import type { StartFlags } from '../commands/start.ts';
-import { Exit } from '../exit.ts';
-import { runCommitted } from '../maintenance/committedProgram.ts';
-import { peerProgram } from '../maintenance/peerProgram.ts';
-import { secretLine } from './prompt.ts';
+import { Exit } from '../core/exit.ts';
+import { secretLine } from '../core/prompt.ts';
+import { runCommitted } from '../launch/committedProgram.ts';
+import { peerProgram } from '../launch/peerProgram.ts';
+import type { StartFlags } from '../launch/start.ts';
 
 type JoinFlags = Omit<StartFlags, 'data'> & { readonly data?: string };
 

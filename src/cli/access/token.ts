@@ -1,12 +1,12 @@
 import { formatAddress, splitAddress } from '../../foundation/base/index.ts';
 import { textOfLogin } from '../../foundation/security/index.ts';
 import type { NewToken, StatusReport, TokenReport } from '../../management/httpApi/index.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { authorityHash } from '../connection/peerLogin.ts';
 import { tokenVariable } from '../contexts/contextOption.ts';
-import { durationMsOf } from '../duration.ts';
-import { Exit } from '../exit.ts';
-import { printJson, table, timeText } from '../format.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
-import { authorityHash } from '../peerLogin.ts';
+import { durationMsOf } from '../core/duration.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson, table, timeText } from '../core/format.ts';
 import { contactsIn } from './user.ts';
 
 interface CreateFlags extends PeerFlags {

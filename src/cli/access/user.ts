@@ -3,11 +3,11 @@ import { textOfLogin } from '../../foundation/security/index.ts';
 import { passwordBytes, type StatusReport, setUserCommand, userInLine } from '../../management/httpApi/index.ts';
 import { type Role, roles, rulesOfRole } from '../../redis/gateway/index.ts';
 import { type RedisReply, stringIn } from '../../redis/resp/index.ts';
-import { Exit } from '../exit.ts';
-import { printJson } from '../format.ts';
-import { dataWords, fetchJson, type PeerFlags } from '../httpClient.ts';
-import { contactsMax } from '../limits.ts';
-import { authorityHash } from '../peerLogin.ts';
+import { dataWords, fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { authorityHash } from '../connection/peerLogin.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson } from '../core/format.ts';
+import { contactsMax } from '../core/limits.ts';
 import { redisAddresses } from '../transfer/redisAddresses.ts';
 import { RedisConnection, type Words } from '../transfer/redisConnection.ts';
 

@@ -1,7 +1,7 @@
 import { textOfAddress } from '../../apps/hosting/index.ts';
 import { isLoopback, splitAddress, wildcardOf } from '../../foundation/base/index.ts';
 import type { AppReport, CertificateReport } from '../../management/httpApi/index.ts';
-import { fetchJson, type PeerFlags, presentPeers } from '../httpClient.ts';
+import { fetchJson, type PeerFlags, presentPeers } from '../connection/httpClient.ts';
 
 const usualPorts = [80, 443];
 

@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { DataReport } from '../../management/httpApi/index.ts';
 import { isDegraded, preallocatedBytesMin } from '../../peer/health/index.ts';
-import { Exit } from '../exit.ts';
-import { printJson, size, table } from '../format.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
-import { deployPollMs, leadMsMax } from '../limits.ts';
-import { deployKeyIn } from './deployKey.ts';
-import { PatientReader } from './patientReader.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { PatientReader } from '../connection/patientReader.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson, size, table } from '../core/format.ts';
+import { deployPollMs, leadMsMax } from '../core/limits.ts';
 import { parseServiceName } from './serviceName.ts';
 
 /** Returns the state of a database or a folder, and its copies. */

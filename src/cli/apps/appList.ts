@@ -7,10 +7,10 @@ import {
   textOfCondition,
 } from '../../management/httpApi/index.ts';
 import { emptySources } from '../../peer/health/index.ts';
-import { Exit } from '../exit.ts';
-import { table, timeText } from '../format.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
-import { assessHere } from '../systemHealth.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { assessHere } from '../connection/systemHealth.ts';
+import { Exit } from '../core/exit.ts';
+import { table, timeText } from '../core/format.ts';
 import { dataStateText } from './appData.ts';
 import { appNamed } from './apps.ts';
 import { previewLines } from './rollout.ts';

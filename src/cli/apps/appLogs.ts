@@ -1,10 +1,10 @@
 import { LogFollower, type LogWindow, refusalIn } from '../../management/httpApi/client/index.ts';
 import type { PeerReport } from '../../management/httpApi/index.ts';
-import { parseDuration } from '../duration.ts';
-import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
-import { logMsMax } from '../limits.ts';
-import { SystemClient } from '../systemClient.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { SystemClient } from '../connection/systemClient.ts';
+import { parseDuration } from '../core/duration.ts';
+import { Exit } from '../core/exit.ts';
+import { logMsMax } from '../core/limits.ts';
 
 /** Returns the time that `--since` names: one ago such as `10m` or `1h30m`, or one in UTC as the logs show it. */
 export function sinceMsOf(text: string, nowMs: number, option = '--since'): number {

@@ -2,12 +2,12 @@ import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LogFilter } from '../../management/httpApi/client/index.ts';
 import type { AppReport, Changed, DataReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
-import { logLinesDefault, logPollMs } from '../limits.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { logLinesDefault, logPollMs } from '../core/limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { AppLogs, sinceMsOf } from './appLogs.ts';
-import { deployKeyIn } from './deployKey.ts';
 import { followRollout } from './rollout.ts';
 import { parseAppName } from './serviceName.ts';
 

@@ -1,9 +1,9 @@
 import { minuteText } from '../../foundation/base/index.ts';
 import type { CertificateReport } from '../../management/httpApi/index.ts';
-import { table } from '../format.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
-import { textIn } from './appFolder.ts';
-import { deployKeyIn } from './deployKey.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { table } from '../core/format.ts';
+import { textIn } from '../project/appFolder.ts';
 
 const letsEncrypt = 'https://acme-v02.api.letsencrypt.org/directory';
 

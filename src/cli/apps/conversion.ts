@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type AppReport, atParameter } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
-import { deployPollMs, leadMsMax } from '../limits.ts';
-import { holderOf } from './access/remoteCommand.ts';
+import { followLines } from '../connection/deployLines.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { PatientReader } from '../connection/patientReader.ts';
+import { holderOf } from '../connection/remoteCommand.ts';
+import { Exit } from '../core/exit.ts';
+import { deployPollMs, leadMsMax } from '../core/limits.ts';
 import { change, reportOf } from './appData.ts';
-import { followLines } from './deployLines.ts';
-import { PatientReader } from './patientReader.ts';
 import { parseServiceName } from './serviceName.ts';
 
 /** Converts the folder of a service, and waits for the result. `name`: `APP.SERVICE`. */

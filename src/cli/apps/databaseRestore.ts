@@ -4,13 +4,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { partsOfDataName } from '../../apps/hosting/index.ts';
 import { attempt, shellWord } from '../../foundation/base/index.ts';
 import type { AppReport, DataReport, RepositoryReport } from '../../management/httpApi/index.ts';
-import { openRepository } from '../backups/openRepository.ts';
-import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
-import { deployPollMs, newDatabaseMsMax } from '../limits.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { openRepository } from '../connection/openRepository.ts';
+import { PatientReader } from '../connection/patientReader.ts';
+import { Exit } from '../core/exit.ts';
+import { deployPollMs, newDatabaseMsMax } from '../core/limits.ts';
 import { change, reportOf } from './appData.ts';
 import { sinceMsOf } from './appLogs.ts';
-import { PatientReader } from './patientReader.ts';
 import { parseServiceName } from './serviceName.ts';
 
 export interface DatabaseRestoreFlags extends PeerFlags {

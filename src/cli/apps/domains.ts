@@ -1,10 +1,10 @@
 import type { DomainReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { table } from '../format.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { table } from '../core/format.ts';
+import { readSetup } from '../project/appSetup.ts';
 import { change } from './apps.ts';
-import { deployKeyIn } from './deployKey.ts';
-import { readSetup } from './project/appSetup.ts';
 import { followRollout } from './rollout.ts';
 import { parseAppName } from './serviceName.ts';
 

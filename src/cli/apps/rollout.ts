@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { predecessorOf } from '../../apps/hosting/index.ts';
 import type { AppReport } from '../../management/httpApi/index.ts';
-import { Exit, interruptedCode } from '../exit.ts';
-import { timeText } from '../format.ts';
-import type { PeerFlags } from '../httpClient.ts';
-import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs } from '../limits.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { PatientReader } from '../connection/patientReader.ts';
+import { Exit, interruptedCode } from '../core/exit.ts';
+import { timeText } from '../core/format.ts';
+import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs } from '../core/limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
-import { PatientReader } from './patientReader.ts';
 import { awaitReturn, liveWarnings } from './servingState.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;

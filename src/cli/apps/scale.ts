@@ -1,5 +1,5 @@
-import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 import { change } from './apps.ts';
 import { parseServiceName } from './serviceName.ts';
 

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { unusedText } from '../../apps/hosting/index.ts';
 import type { AppReport, OverriddenSecret } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
-import { textOf } from '../transfer/utf8.ts';
-import { textIn } from './appFolder.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { textOf } from '../core/utf8.ts';
+import { textIn } from '../project/appFolder.ts';
+import { parseEnvFile } from '../project/envFile.ts';
 import { appNamed, change } from './apps.ts';
-import { parseEnvFile } from './envFile.ts';
 import { followRollout } from './rollout.ts';
 
 interface SecretFlags extends PeerFlags {

@@ -1,4 +1,4 @@
-import { Exit } from '../exit.ts';
+import { Exit } from '../core/exit.ts';
 
 /** Splits `APP` or `APP.PART` at the first dot. A part may have more dots, as the instance `web.3` has. */
 export function parseAppName(

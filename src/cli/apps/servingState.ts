@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { AppReport } from '../../management/httpApi/index.ts';
-import { deployPollMs, returnMsMax, returnRestartsMax } from '../limits.ts';
+import { deployPollMs, returnMsMax, returnRestartsMax } from '../core/limits.ts';
 
 /** Waits until the live release serves again after a failed one, or clearly does not. Returns the words for that. */
 export async function awaitReturn(read: () => Promise<AppReport>): Promise<string> {

@@ -9,9 +9,9 @@ import {
 import { Repository } from '../../management/backup/repository/index.ts';
 import { refusalIn } from '../../management/httpApi/client/index.ts';
 import type { BackupPartReport, RepositoryReport, StatusReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { printJson, size, table } from '../format.ts';
-import { candidates, fetchFirst, fetchJson, type PeerFlags, unreachable } from '../httpClient.ts';
+import { candidates, fetchFirst, fetchJson, type PeerFlags, unreachable } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson, size, table } from '../core/format.ts';
 import { snapshotListMsMax } from './limits.ts';
 import { readRecoveryFile } from './recoveryFile.ts';
 

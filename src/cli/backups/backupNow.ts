@@ -5,9 +5,9 @@ import {
   partText,
   type RepositoryReport,
 } from '../../management/httpApi/index.ts';
-import { PatientReader } from '../apps/patientReader.ts';
-import { Exit } from '../exit.ts';
-import { fetchText, type PeerFlags } from '../httpClient.ts';
+import { fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { PatientReader } from '../connection/patientReader.ts';
+import { Exit } from '../core/exit.ts';
 import { reportText } from './backupList.ts';
 import { problemMsMax, roundPollMs } from './limits.ts';
 

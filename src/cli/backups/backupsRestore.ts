@@ -1,4 +1,4 @@
-import { Exit } from '../exit.ts';
+import { Exit } from '../core/exit.ts';
 import type { PartFlags } from './partOptions.ts';
 import { isForPart, restorePart } from './partRestore.ts';
 import { type RecoveryFlags, recover } from './recovery.ts';

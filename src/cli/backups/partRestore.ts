@@ -1,5 +1,5 @@
-import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 import type { PartFlags } from './partOptions.ts';
 
 /** Whether an option selects one part, or applies only to one. */

@@ -3,11 +3,11 @@ import { buffer } from 'node:stream/consumers';
 import { attempt } from '../../foundation/base/index.ts';
 import { addressForms, locationOf, type RepositoryAccess } from '../../management/backup/index.ts';
 import type { StatusReport } from '../../management/httpApi/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { Exit } from '../exit.ts';
-import { printJson } from '../format.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
-import { makeOutputPrivate } from '../privateOutput.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson } from '../core/format.ts';
+import { makeOutputPrivate } from '../core/privateOutput.ts';
 import { recoveryFileBytesMax } from './limits.ts';
 
 export interface RecoveryFile extends RepositoryAccess {

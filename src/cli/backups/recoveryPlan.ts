@@ -20,8 +20,8 @@ import {
   type SavedSystem,
   StoreRefusal,
 } from '../../peer/backupFiles/index.ts';
-import { Exit } from '../exit.ts';
-import { size } from '../format.ts';
+import { Exit } from '../core/exit.ts';
+import { size } from '../core/format.ts';
 import { timeText } from './backupList.ts';
 import type { RecoveryFile } from './recoveryFile.ts';
 

@@ -1,7 +1,7 @@
 import { sinceMsOf } from '../apps/appLogs.ts';
-import { followLines } from '../apps/deployLines.ts';
-import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
+import { followLines } from '../connection/deployLines.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 import type { PartFlags } from './partOptions.ts';
 
 const afterBreak =

@@ -1,5 +1,5 @@
 import { adoptFolder } from '../../peer/process/index.ts';
-import { Exit } from '../exit.ts';
+import { Exit } from '../core/exit.ts';
 
 interface AdoptFlags {
   readonly originalIsGone?: boolean;

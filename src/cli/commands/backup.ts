@@ -1,6 +1,6 @@
 import { writeBackup } from '../../management/backup/writer/index.ts';
 import type { DataReport, StreamReport } from '../../management/httpApi/index.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { save } from '../transfer/output.ts';
 
 /** Writes all keys and values to a file or to standard output while the system serves clients. */

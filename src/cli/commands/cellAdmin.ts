@@ -1,6 +1,6 @@
 import type { StatusReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 
 /** Splits a cell at a key. Nothing changes if a cell already begins there, so repeating it is safe. */
 export async function split(key: string, flags: PeerFlags): Promise<void> {

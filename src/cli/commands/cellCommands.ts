@@ -1,5 +1,5 @@
 import type { Command, CommandOptions, Option } from 'commander';
-import { named } from '../startOptions.ts';
+import { named } from '../core/startOptions.ts';
 
 /** The options that select a peer. */
 type OfPeers = readonly [http: Option, data: Option];

@@ -4,9 +4,10 @@ import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { StatusReport } from '../../management/httpApi/index.ts';
 import { toleranceOfCells, toleranceText } from '../../peer/health/index.ts';
-import { Exit, ignoreBrokenPipe, ignoreHangUps } from '../exit.ts';
-import { table } from '../format.ts';
-import { fetchFirst } from '../httpClient.ts';
+import { fetchFirst } from '../connection/httpClient.ts';
+import { dataDefault, localPrograms } from '../connection/localPeers.ts';
+import { Exit, ignoreBrokenPipe, ignoreHangUps } from '../core/exit.ts';
+import { table } from '../core/format.ts';
 import {
   clusterPeersMax,
   httpPortsAbove,
@@ -19,10 +20,9 @@ import {
   settlePollMs,
   steadyMs,
   stopMsMax,
-} from '../limits.ts';
-import { dataDefault, localPrograms } from '../localPeers.ts';
-import type { StartReport } from '../maintenance/launch.ts';
-import { nodeFlags } from '../nodeFlags.ts';
+} from '../core/limits.ts';
+import { nodeFlags } from '../core/nodeFlags.ts';
+import type { StartReport } from '../launch/launch.ts';
 
 const peersDefault = 3;
 /** `npm start` runs in a clone. Anywhere else `npx` would fetch whatever package has this name. */

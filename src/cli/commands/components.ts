@@ -1,8 +1,8 @@
 import type { InventoryEntry } from '../../foundation/component/index.ts';
 import type { AppNodesReport, NodeReport, NodesReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { printableJson, printJson, table } from '../format.ts';
-import { fetchText, type PeerFlags } from '../httpClient.ts';
+import { fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { printableJson, printJson, table } from '../core/format.ts';
 import { printState } from './storedComponent.ts';
 
 export interface ComponentsFlags extends PeerFlags {

@@ -1,7 +1,7 @@
 import type { DecisionReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { candidates, fetchJson, type PeerFlags, unreachable } from '../httpClient.ts';
-import { fetchPeer } from '../peerLogin.ts';
+import { candidates, fetchJson, type PeerFlags, unreachable } from '../connection/httpClient.ts';
+import { fetchPeer } from '../connection/peerLogin.ts';
+import { Exit } from '../core/exit.ts';
 
 interface DecisionFlags extends PeerFlags {
   readonly loop?: string;

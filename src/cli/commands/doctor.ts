@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { nameOfPeer } from '../../foundation/membership/index.ts';
 import { seatFolder, seatsIn } from '../../peer/folder/index.ts';
 import type { examineFolder, FolderReport } from '../../peer/process/index.ts';
-import { Exit } from '../exit.ts';
-import { counted, keyRange, size, table } from '../format.ts';
+import { Exit } from '../core/exit.ts';
+import { counted, keyRange, size, table } from '../core/format.ts';
 
 interface DoctorFlags {
   readonly json?: boolean;

@@ -2,7 +2,7 @@ import { amountIn } from '../../management/backup/index.ts';
 import { jsonLineOf, type Row, rowsIn } from '../../management/backup/lines/index.ts';
 import { drain, openSource } from '../../management/backup/writer/index.ts';
 import { encodeCommands } from '../../redis/resp/index.ts';
-import type { PeerFlags } from '../httpClient.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
 import { save } from '../transfer/output.ts';
 import { commandsOfRow } from '../transfer/redisWriter.ts';
 

@@ -1,7 +1,7 @@
 import { shellWord } from '../../foundation/base/index.ts';
 import type { Row } from '../../management/backup/lines/index.ts';
-import { Exit } from '../exit.ts';
-import { errorsCountedMax, errorsShownMax } from '../limits.ts';
+import { Exit } from '../core/exit.ts';
+import { errorsCountedMax, errorsShownMax } from '../core/limits.ts';
 import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';
 import { csvColumnsOf, csvEntriesOf } from '../transfer/csvFile.ts';
 import { FileSource } from '../transfer/fileSource.ts';

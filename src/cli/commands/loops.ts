@@ -1,11 +1,11 @@
 import { refusalIn } from '../../management/httpApi/client/index.ts';
 import type { AppLoopReport, LoopsReport } from '../../management/httpApi/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { Exit } from '../exit.ts';
-import { printJson, table } from '../format.ts';
-import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
-import { responseMsMax } from '../limits.ts';
-import { SystemClient } from '../systemClient.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { SystemClient } from '../connection/systemClient.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson, table } from '../core/format.ts';
+import { responseMsMax } from '../core/limits.ts';
 
 /** Lists the loops of a peer: what each aims for, and whether it may act. */
 export async function loops(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {

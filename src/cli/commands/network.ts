@@ -1,6 +1,6 @@
 import { type NetworkReport, pathTextOf, roundTripTextOf } from '../../management/httpApi/index.ts';
-import { printJson, table } from '../format.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { printJson, table } from '../core/format.ts';
 
 /** Prints the path and the round trip between each two peers, and how to open what is blocked. */
 export async function network(flags: PeerFlags & { readonly json?: boolean }): Promise<void> {

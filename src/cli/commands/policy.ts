@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { type PolicyReport, policyBytesMax, type SettingReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { table } from '../format.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
-import { utf8Of } from '../transfer/utf8.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { table } from '../core/format.ts';
+import { utf8Of } from '../core/utf8.ts';
 
 interface PolicyFlags extends PeerFlags {
   readonly json?: boolean;

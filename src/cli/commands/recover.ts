@@ -1,10 +1,10 @@
 import { refusalIn } from '../../management/httpApi/client/index.ts';
 import type { CellReport, StatusReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { noResponseError } from '../httpClient.ts';
-import { type NamedFlags, namedPeer } from '../namedPeer.ts';
-import { fetchPeer } from '../peerLogin.ts';
-import { majorityAdvice } from '../silence.ts';
+import { noResponseError } from '../connection/httpClient.ts';
+import { type NamedFlags, namedPeer } from '../connection/namedPeer.ts';
+import { fetchPeer } from '../connection/peerLogin.ts';
+import { majorityAdvice } from '../connection/silence.ts';
+import { Exit } from '../core/exit.ts';
 
 interface RecoverFlags extends NamedFlags {
   readonly unsafe?: boolean;

@@ -1,12 +1,12 @@
 import { splitAddress } from '../../foundation/base/index.ts';
 import type { StatusReport } from '../../management/httpApi/index.ts';
 import { encodeCommands, type RedisReply, ReplyReader } from '../../redis/resp/index.ts';
-import { chosenLogin } from '../contexts/chosenContext.ts';
-import { Exit } from '../exit.ts';
-import { fetchJson, presentPeers } from '../httpClient.ts';
-import { portMax, redisReplyMsMax } from '../limits.ts';
-import { dataDefault } from '../localPeers.ts';
-import { useLogin } from '../peerLogin.ts';
+import { chosenLogin } from '../connection/chosenContext.ts';
+import { fetchJson, presentPeers } from '../connection/httpClient.ts';
+import { dataDefault } from '../connection/localPeers.ts';
+import { useLogin } from '../connection/peerLogin.ts';
+import { Exit } from '../core/exit.ts';
+import { portMax, redisReplyMsMax } from '../core/limits.ts';
 import { redisAddresses } from '../transfer/redisAddresses.ts';
 import { bareReply, formatReply } from '../transfer/redisReply.ts';
 import { openRedisSocket, type RedisAddress } from '../transfer/redisSocket.ts';

@@ -1,8 +1,8 @@
 import type { DegreeReport } from '../../management/httpApi/index.ts';
 import { degreesAllowed } from '../../store/cell/index.ts';
-import { Exit } from '../exit.ts';
-import { printJson, table } from '../format.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson, table } from '../core/format.ts';
 import { request } from './cellAdmin.ts';
 
 interface ReplicaFlags extends PeerFlags {

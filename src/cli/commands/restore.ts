@@ -11,8 +11,8 @@ import {
 } from '../../peer/backupFiles/index.ts';
 import type { PartFlags } from '../backups/partOptions.ts';
 import { isForPart, restorePart } from '../backups/partRestore.ts';
-import { Exit } from '../exit.ts';
-import { fetchJson } from '../httpClient.ts';
+import { fetchJson } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 import { asBackup } from '../transfer/backupFile.ts';
 import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';
 import { FileSource } from '../transfer/fileSource.ts';

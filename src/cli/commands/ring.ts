@@ -1,8 +1,8 @@
 import type { CellReport, PeerReport, StatusReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { table } from '../format.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
-import { ringEveryMs } from '../limits.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { table } from '../core/format.ts';
+import { ringEveryMs } from '../core/limits.ts';
 
 interface RingFlags extends PeerFlags {
   readonly watch?: boolean;

@@ -7,10 +7,10 @@ import {
   textOfCondition,
 } from '../../management/httpApi/index.ts';
 import { toleranceOfCells, toleranceText } from '../../peer/health/index.ts';
-import { keyRange, size, table } from '../format.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
-import { majorityAdvice } from '../silence.ts';
-import { healthOf } from '../systemHealth.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { majorityAdvice } from '../connection/silence.ts';
+import { healthOf } from '../connection/systemHealth.ts';
+import { keyRange, size, table } from '../core/format.ts';
 import { whole } from './statusWait.ts';
 
 interface StatusFlags extends PeerFlags {

@@ -2,11 +2,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { cellsAtLeaders, type PeerFetch } from '../../management/httpApi/client/index.ts';
 import type { HealthReport, StatusReport } from '../../management/httpApi/index.ts';
 import { emptySources, rowOf } from '../../peer/health/index.ts';
-import { Exit } from '../exit.ts';
-import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
-import { responseMsMax, servicesMsMax, statusPollMs, wholeMsMax, wholeSteadyMs } from '../limits.ts';
-import { fetchThrough } from '../systemClient.ts';
-import { assessHere, healthOf } from '../systemHealth.ts';
+import { candidates, fetchFirst, type PeerFlags, unreachable } from '../connection/httpClient.ts';
+import { fetchThrough } from '../connection/systemClient.ts';
+import { assessHere, healthOf } from '../connection/systemHealth.ts';
+import { Exit } from '../core/exit.ts';
+import { responseMsMax, servicesMsMax, statusPollMs, wholeMsMax, wholeSteadyMs } from '../core/limits.ts';
 
 /**
  * Resolves with the status after the system has had all its copies for two seconds: a peer that has just been stopped

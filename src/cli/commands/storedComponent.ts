@@ -1,7 +1,7 @@
 import type { CallableReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { printJson } from '../format.ts';
-import { fetchText, type PeerFlags } from '../httpClient.ts';
+import { fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson } from '../core/format.ts';
 
 /** Prints the stored state of a callable component. `address`: `TYPE/NAME`, where the name is not escaped. */
 export async function printState(

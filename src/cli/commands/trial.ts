@@ -11,8 +11,8 @@ import {
   type Verdict,
 } from '../../simulator/explorer/index.ts';
 import { type RunOptions, replay, shrinkTrial, stepText, type TrialScript } from '../../simulator/index.ts';
-import { Exit } from '../exit.ts';
-import { counted, table } from '../format.ts';
+import { Exit } from '../core/exit.ts';
+import { counted, table } from '../core/format.ts';
 import { isTraceWanted, optionsOf, type RunFlags, showTrace } from '../simulation/showRun.ts';
 import { showShrinking } from '../simulation/shrink.ts';
 import { showProgress, violationsShown } from '../simulation/tally.ts';

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { refusalIn } from '../../management/httpApi/client/index.ts';
-import { Exit } from '../exit.ts';
-import { candidates, unreachable } from '../httpClient.ts';
-import { watchRestMs } from '../limits.ts';
-import { fetchPeer } from '../peerLogin.ts';
-import { noteFailure } from '../silence.ts';
+import { candidates, unreachable } from '../connection/httpClient.ts';
+import { fetchPeer } from '../connection/peerLogin.ts';
+import { noteFailure } from '../connection/silence.ts';
+import { Exit } from '../core/exit.ts';
+import { watchRestMs } from '../core/limits.ts';
 
 interface WatchFlags {
   readonly http?: string;

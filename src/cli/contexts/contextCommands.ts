@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { projectContextFile } from './chosenContext.ts';
+import { projectContextFile } from '../connection/chosenContext.ts';
 
 export function addContextCommands(program: Command): void {
   const context = program

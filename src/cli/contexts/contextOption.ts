@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
-import { Exit } from '../exit.ts';
-import { chooseContext, chooseToken, contextOfProject } from './chosenContext.ts';
+import { chooseContext, chooseToken, contextOfProject } from '../connection/chosenContext.ts';
+import { Exit } from '../core/exit.ts';
 
 export const tokenVariable = 'SELFMAN_TOKEN';
 export const contextVariable = 'SELFMAN_CONTEXT';
@@ -41,7 +41,7 @@ export async function chooseSystem(command: Command): Promise<void> {
 
   if (isTyped('data')) return;
   if (token && !isLogin) {
-    const { loginFrom } = await import('../access/login.ts');
+    const { loginFrom } = await import('./login.ts');
     return chooseToken(await loginFrom(token, tokenVariable, http));
   }
 

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
-import { Exit } from '../exit.ts';
-import { printJson, table } from '../format.ts';
-import { contextOfProject, projectContextFile } from './chosenContext.ts';
+import { contextOfProject, projectContextFile } from '../connection/chosenContext.ts';
+import { contextNames, currentContext, readLogin, removeLogin, setCurrentContext } from '../connection/storedLogin.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson, table } from '../core/format.ts';
 import { contextVariable, tokenVariable } from './contextOption.ts';
-import { contextNames, currentContext, readLogin, removeLogin, setCurrentContext } from './storedLogin.ts';
 
 /** Prints the systems for which this machine has a login, without their passwords. */
 export function listContexts({ json }: { readonly json?: boolean }): void {

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { levelFor } from '../../foundation/base/index.ts';
 import type { StatusReport } from '../../management/httpApi/index.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 
 /** The files of an application must not get capabilities on this machine. */
 const gnuPatterns = { pack: ['*'], unpack: ['user.*', 'system.posix_acl_*'] } as const;

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs
 import { dirname, join, resolve } from 'node:path';
 import { attempt } from '../../foundation/base/index.ts';
 import { publish } from '../../foundation/disk/index.ts';
-import { Exit } from '../exit.ts';
+import { Exit } from '../core/exit.ts';
 
 /** Makes a directory appear whole or not at all. `fill` gets a scratch directory, and must create `files` in it. */
 export async function writeNewDirectory(directory: string, fill: (scratch: string) => Promise<void>): Promise<void> {

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { SshRoute } from '../contexts/sshForwarding.ts';
-import { Exit } from '../exit.ts';
+import type { SshRoute } from '../connection/sshForwarding.ts';
+import { Exit } from '../core/exit.ts';
 import { checksumsBytesMax, machinesMax, mirrorLengthMax } from './limits.ts';
 import { type NodeSource, pinnedChecksums } from './nodeRelease.ts';
 import { parseTarget } from './target.ts';

@@ -1,6 +1,6 @@
 import { version } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { contactsMax } from '../limits.ts';
+import { Exit } from '../core/exit.ts';
+import { contactsMax } from '../core/limits.ts';
 import { nodeScript, packagesScript, programScript } from './installScripts.ts';
 import { dataFolder, nodeFolder, peerPort, programFolder } from './layout.ts';
 import type { ManagedSystem } from './managedSystem.ts';

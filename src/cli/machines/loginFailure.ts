@@ -1,5 +1,5 @@
 import { shellWord } from '../../foundation/base/index.ts';
-import type { SshRoute } from '../contexts/sshForwarding.ts';
+import type { SshRoute } from '../connection/sshForwarding.ts';
 
 /** The exit codes that mean that a command has not run as root. The first two are those of `ssh` and of cloud-init. */
 export const loginCodes = { ssh: 255, otherUser: 142, noSudo: 90, sudoRefuses: 91 } as const;

@@ -1,5 +1,5 @@
 import { allCells, type PeerReport, type StatusReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
+import { Exit } from '../core/exit.ts';
 import { drain } from '../maintenance/drain.ts';
 import { leave } from '../maintenance/leave.ts';
 import { removePackagesScript } from './installScripts.ts';

@@ -1,6 +1,6 @@
 import { failure, type Result, success } from '../../foundation/base/index.ts';
-import type { SshRoute } from '../contexts/sshForwarding.ts';
-import { portMax } from '../limits.ts';
+import type { SshRoute } from '../connection/sshForwarding.ts';
+import { portMax } from '../core/limits.ts';
 import { targetLengthMax } from './limits.ts';
 
 const targetPattern = /^(\w[\w.@-]*@)?(?:(\w[\w.-]*)|\[([\da-f:.]+)\])(?::(\d{1,5}))?$/i;

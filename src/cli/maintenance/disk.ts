@@ -1,11 +1,11 @@
 import { failure, type Result, success } from '../../foundation/base/index.ts';
 import { refusalIn } from '../../management/httpApi/client/index.ts';
 import { type DiskReport, type PeerReport, size, storedKinds } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { printJson, table } from '../format.ts';
-import type { PeerFlags } from '../httpClient.ts';
-import { diskMsMax } from '../limits.ts';
-import { SystemClient } from '../systemClient.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { SystemClient } from '../connection/systemClient.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson, table } from '../core/format.ts';
+import { diskMsMax } from '../core/limits.ts';
 
 type Use = DiskReport['uses'][number];
 

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { refusalIn, runningPeer } from '../../management/httpApi/client/index.ts';
 import { atParameter, type StatusReport } from '../../management/httpApi/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { Exit } from '../exit.ts';
-import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 import { progressPollMs, unreachableMsMax } from './limits.ts';
 
 /** Drains a peer and waits until it can be switched off, or undoes that. */

@@ -1,8 +1,8 @@
 import { refusalIn } from '../../management/httpApi/client/index.ts';
 import type { StatusReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { type NamedFlags, namedPeer } from '../namedPeer.ts';
-import { fetchPeer } from '../peerLogin.ts';
+import { type NamedFlags, namedPeer } from '../connection/namedPeer.ts';
+import { fetchPeer } from '../connection/peerLogin.ts';
+import { Exit } from '../core/exit.ts';
 
 /** Makes a peer leave its system, and waits until it has left. */
 export async function leave(peer: string | undefined, flags: NamedFlags): Promise<void> {

@@ -2,12 +2,5 @@
 export const progressPollMs = 1_000;
 /** `selfman upgrade` gives up after no peer has answered for this long. The peers go on. */
 export const silenceMsMax = 10 * 60_000;
-/** A peer that is ready tells its launcher at this interval that it runs. */
-export const heartbeatMs = 5_000;
-/** A version on trial is killed if it is not ready, or then sends no heartbeat, for this long. */
-export const trialSilenceMsMax = 2 * 60_000;
-/** The launcher looks for the reason of a crash in this much of the last output, and waits this long for it. */
-export const errorTailLength = 16_384;
-export const lastOutputMs = 200;
 /** `selfman drain` gives up on a peer that it cannot reach for this time. */
 export const unreachableMsMax = 30_000;

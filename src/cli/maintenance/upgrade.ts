@@ -9,10 +9,10 @@ import {
   type UpgradeStatus,
 } from '../../management/httpApi/index.ts';
 import { hashOf, inspectPackage } from '../../peer/installer/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { firstResponse } from '../apps/deployLines.ts';
-import { Exit } from '../exit.ts';
-import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { firstResponse } from '../connection/deployLines.ts';
+import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 import { progressPollMs, silenceMsMax } from './limits.ts';
 
 interface UpgradeFlags extends PeerFlags {

@@ -1,7 +1,7 @@
 import type { AlertTestReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { table } from '../format.ts';
-import { fetchText, type PeerFlags } from '../httpClient.ts';
+import { fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { table } from '../core/format.ts';
 
 /** Has a peer call each URL below `alerts` in the policy. Exits with code 1 unless all accept. */
 export async function testAlerts(flags: PeerFlags): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { visibleCommands } from '../helpGroups.ts';
+import { visibleCommands } from '../core/helpGroups.ts';
 
 /** The completions after the words of one command, such as `selfman user`. */
 interface Choices {

@@ -7,11 +7,11 @@ import { attempt } from '../../foundation/base/index.ts';
 import { publishFileSync, syncPathSync } from '../../foundation/disk/index.ts';
 import { readKeys } from '../../foundation/security/index.ts';
 import { readNote } from '../../peer/folder/index.ts';
-import { Exit } from '../exit.ts';
-import { candidates, fetchFirst, presentPeers } from '../httpClient.ts';
-import { type LocalPeer, localPeers } from '../localPeers.ts';
-import { nodeFlags } from '../nodeFlags.ts';
-import { peerOptions, systemOptions } from '../startOptions.ts';
+import { candidates, fetchFirst, presentPeers } from '../connection/httpClient.ts';
+import { type LocalPeer, localPeers } from '../connection/localPeers.ts';
+import { Exit } from '../core/exit.ts';
+import { nodeFlags } from '../core/nodeFlags.ts';
+import { peerOptions, systemOptions } from '../core/startOptions.ts';
 import { folderOfUnit, unitFile, unitFolder, unitNameOf } from './unitFile.ts';
 
 interface ServiceFlags {

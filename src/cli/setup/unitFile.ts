@@ -1,5 +1,5 @@
 import { notePathIn } from '../../peer/folder/index.ts';
-import { interruptedCode } from '../exit.ts';
+import { interruptedCode } from '../core/exit.ts';
 
 /** The settings of a systemd unit that runs one peer. */
 export interface Unit {

@@ -9,8 +9,8 @@ import {
   shrink,
   stepText,
 } from '../../simulator/index.ts';
-import { Exit } from '../exit.ts';
-import { counted } from '../format.ts';
+import { Exit } from '../core/exit.ts';
+import { counted } from '../core/format.ts';
 
 /** Maximum number of lines of the violation that are printed. */
 const violationLines = 12;

@@ -9,7 +9,7 @@ import {
   scenarioNamed,
   scenarios,
 } from '../../simulator/index.ts';
-import { Exit } from '../exit.ts';
+import { Exit } from '../core/exit.ts';
 import { runJob, runReporting, type SeedJob } from './seedJob.ts';
 import { isTraceWanted, optionsOf, type RunFlags, type ShowFlags, showTrace } from './showRun.ts';
 import { readScript, shrinkSeed } from './shrink.ts';

@@ -1,6 +1,6 @@
 import { coverageNames, type RunReport, type Scenario } from '../../simulator/index.ts';
-import { Exit } from '../exit.ts';
-import { counted, table } from '../format.ts';
+import { Exit } from '../core/exit.ts';
+import { counted, table } from '../core/format.ts';
 
 /** Minimum percentage of the seeds of a scenario in which each of its targets must happen. */
 const coverageLeastPercent = 5;

@@ -3,8 +3,8 @@ import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createAdaptorServer } from '@hono/node-server';
 import { Hono } from 'hono';
-import { Exit } from '../exit.ts';
-import { portMax } from '../limits.ts';
+import { Exit } from '../core/exit.ts';
+import { portMax } from '../core/limits.ts';
 
 const host = '127.0.0.1';
 const dist = new URL('../../', import.meta.url);

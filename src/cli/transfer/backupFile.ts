@@ -1,5 +1,5 @@
 import type { BackupSource } from '../../peer/backupFiles/index.ts';
-import { Exit } from '../exit.ts';
+import { Exit } from '../core/exit.ts';
 import type { FileSource } from './fileSource.ts';
 
 /** A backup that cannot be restored. `problem` is the sentence that says why. */

@@ -1,8 +1,8 @@
 import { bytesOfRow, isFirst, type Row } from '../../management/backup/lines/index.ts';
 import type { StatusReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { fetchJson, type PeerFlags } from '../httpClient.ts';
-import { Progress } from '../progress.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { Progress } from '../core/progress.ts';
 import { InvalidBackup } from './backupFile.ts';
 import { redisAddresses } from './redisAddresses.ts';
 import { RedisWriter } from './redisWriter.ts';

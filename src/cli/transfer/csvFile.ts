@@ -3,8 +3,8 @@ import { pipeline, Readable } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
 import { failure, type Result, shellWord } from '../../foundation/base/index.ts';
 import { encodingAdvice, parseRow, type Row, toUtf8 } from '../../management/backup/lines/index.ts';
-import { Exit } from '../exit.ts';
-import { lineBytesMax } from '../limits.ts';
+import { Exit } from '../core/exit.ts';
+import { lineBytesMax } from '../core/limits.ts';
 import type { FileSource } from './fileSource.ts';
 import { type Entry, refusal, textOf } from './jsonFile.ts';
 

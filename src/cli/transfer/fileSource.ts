@@ -1,8 +1,8 @@
 import { createReadStream, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { shellWord } from '../../foundation/base/index.ts';
-import { Exit } from '../exit.ts';
-import { chunkBytes, headBytes } from '../limits.ts';
+import { Exit } from '../core/exit.ts';
+import { chunkBytes, headBytes } from '../core/limits.ts';
 import { PipeBuffer } from './pipeBuffer.ts';
 
 /** A file or a pipe that a command reads twice: first to check it, then to use it. */

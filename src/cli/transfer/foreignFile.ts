@@ -1,5 +1,5 @@
-import { Exit } from '../exit.ts';
-import { headBytes } from '../limits.ts';
+import { Exit } from '../core/exit.ts';
+import { headBytes } from '../core/limits.ts';
 import type { FileSource } from './fileSource.ts';
 
 type Command = 'import' | 'restore';

@@ -9,10 +9,10 @@ import {
   rowFields,
   toUtf8,
 } from '../../management/backup/lines/index.ts';
-import { Exit } from '../exit.ts';
-import { lineBytesMax } from '../limits.ts';
+import { Exit } from '../core/exit.ts';
+import { lineBytesMax } from '../core/limits.ts';
+import { utf8Of } from '../core/utf8.ts';
 import type { FileSource } from './fileSource.ts';
-import { utf8Of } from './utf8.ts';
 
 /** A place in a file, and its row or the reason why that is invalid. */
 export interface Entry {

@@ -6,11 +6,11 @@ import {
   type Source,
   type SystemEntry,
 } from '../../management/backup/writer/index.ts';
-import { Exit, ignoreBrokenPipe } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
-import { makeOutputPrivate } from '../privateOutput.ts';
-import { Progress } from '../progress.ts';
-import { SystemClient } from '../systemClient.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { SystemClient } from '../connection/systemClient.ts';
+import { Exit, ignoreBrokenPipe } from '../core/exit.ts';
+import { makeOutputPrivate } from '../core/privateOutput.ts';
+import { Progress } from '../core/progress.ts';
 
 /** File descriptor of standard output. */
 const outputNumber = 1;

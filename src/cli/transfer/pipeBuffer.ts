@@ -3,8 +3,8 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { Exit } from '../exit.ts';
-import { chunkBytes, pipeMemoryBytesMax } from '../limits.ts';
+import { Exit } from '../core/exit.ts';
+import { chunkBytes, pipeMemoryBytesMax } from '../core/limits.ts';
 
 /**
  * Makes a pipe readable more than once. It is read only as far as a reader has come, so an invalid beginning ends the

@@ -1,7 +1,7 @@
 import { reachablePeers } from '../../management/httpApi/client/index.ts';
 import type { StatusReport } from '../../management/httpApi/index.ts';
-import { Exit } from '../exit.ts';
-import { type PeerFlags, presentPeers } from '../httpClient.ts';
+import { type PeerFlags, presentPeers } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 
 /** The Redis addresses that this machine can reach, that of the peer which sent the report first. */
 export async function redisAddresses(report: StatusReport, { http, data }: PeerFlags): Promise<readonly string[]> {

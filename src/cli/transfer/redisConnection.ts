@@ -2,9 +2,9 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { splitAddress } from '../../foundation/base/index.ts';
 import { encodeCommands, type RedisReply, ReplyReader, stringIn } from '../../redis/resp/index.ts';
-import { Exit } from '../exit.ts';
-import { replyMsMax } from '../limits.ts';
-import { usedSystem } from '../peerLogin.ts';
+import { usedSystem } from '../connection/peerLogin.ts';
+import { Exit } from '../core/exit.ts';
+import { replyMsMax } from '../core/limits.ts';
 import { openRedisSocket } from './redisSocket.ts';
 
 /** A command with its arguments. */

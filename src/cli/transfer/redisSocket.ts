@@ -3,9 +3,9 @@ import { connect as connectTls } from 'node:tls';
 import { formatAddress } from '../../foundation/base/index.ts';
 import { trusting } from '../../foundation/security/index.ts';
 import type { PeerLogin } from '../../management/httpApi/client/index.ts';
-import { localAddressOf } from '../contexts/sshForwarding.ts';
-import { connectMsMax } from '../limits.ts';
-import { isHandshakeError, loginFor } from '../peerLogin.ts';
+import { isHandshakeError, loginFor } from '../connection/peerLogin.ts';
+import { localAddressOf } from '../connection/sshForwarding.ts';
+import { connectMsMax } from '../core/limits.ts';
 
 export interface RedisAddress {
   readonly host: string;

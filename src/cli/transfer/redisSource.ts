@@ -26,8 +26,8 @@ import {
   validateNamed,
   valueBytesMax,
 } from '../../store/state/index.ts';
-import { Exit } from '../exit.ts';
-import { aheadBytesMax, collectionsAheadMax, scanElementsMax, scanKeys } from '../limits.ts';
+import { Exit } from '../core/exit.ts';
+import { aheadBytesMax, collectionsAheadMax, scanElementsMax, scanKeys } from '../core/limits.ts';
 import type { Words } from './redisConnection.ts';
 import { keyCountsIn } from './redisReply.ts';
 import { opened } from './redisSocket.ts';

@@ -9,8 +9,8 @@ import {
   repeatedStreamWrite,
 } from '../../management/backup/lines/index.ts';
 import type { RedisReply } from '../../redis/resp/index.ts';
-import { Exit } from '../exit.ts';
-import { batchBytesMax, batchCommandsMax, writeAgainMs, writerPatienceMs } from '../limits.ts';
+import { Exit } from '../core/exit.ts';
+import { batchBytesMax, batchCommandsMax, writeAgainMs, writerPatienceMs } from '../core/limits.ts';
 import { RedisConnection, type Words } from './redisConnection.ts';
 import { keyCountsIn } from './redisReply.ts';
 

@@ -1,5 +1,5 @@
 import { isSequence, type Row, storedKeyOf } from '../../management/backup/lines/index.ts';
-import { keysRememberedMax } from '../limits.ts';
+import { keysRememberedMax } from '../core/limits.ts';
 
 /** The state of a key after the rows so far: its type, and for a list or a stream also its length. */
 type Known = string | { readonly of: string; readonly length: number };

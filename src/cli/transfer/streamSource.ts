@@ -1,7 +1,7 @@
 import { streamPageEntries } from '../../management/backup/lines/index.ts';
 import type { RedisReply } from '../../redis/resp/index.ts';
 import { idAfter, parseId, type StreamId, type StreamItem, textOfId } from '../../store/command/index.ts';
-import { scanElementsMax } from '../limits.ts';
+import { scanElementsMax } from '../core/limits.ts';
 import type { Words } from './redisConnection.ts';
 
 type Ask = (command: Words) => Promise<RedisReply | undefined>;

@@ -1,6 +1,6 @@
 import { PieceWriter, type SystemRecord } from '../../management/backup/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { fetchText, type PeerFlags } from '../connection/httpClient.ts';
 
 /** Sends records of the system from a backup to a peer. `check`: only asks whether they can be restored. */
 export async function sendRecords(records: readonly SystemRecord[], flags: PeerFlags, check: boolean): Promise<void> {

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
 import { captionBytesMax, type StreamDetails } from '../../management/httpApi/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { Exit } from '../exit.ts';
-import { fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 
 export interface DetailFlags {
   readonly title?: string;

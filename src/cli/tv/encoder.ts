@@ -1,7 +1,7 @@
 import type { EncoderAccess } from '../../management/httpApi/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { Exit } from '../exit.ts';
-import { fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
 
 /** Prints the SRT addresses of a stream. */
 export async function printEncoderLines(name: string, flags: PeerFlags): Promise<void> {

@@ -1,9 +1,9 @@
 import { levelFor } from '../../foundation/base/index.ts';
 import { refusalIn } from '../../management/httpApi/client/index.ts';
-import { checkLevel } from '../apps/deploy.ts';
-import { firstResponse, linesOf } from '../apps/deployLines.ts';
-import { Exit } from '../exit.ts';
-import type { PeerFlags } from '../httpClient.ts';
+import { firstResponse, linesOf } from '../connection/deployLines.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { checkLevel } from '../connection/levelCheck.ts';
+import { Exit } from '../core/exit.ts';
 import { summaryOf } from './publish.ts';
 
 /** Ends a live stream, and waits until its recording plays. */

@@ -3,10 +3,10 @@ import { appendFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { publish } from '../../foundation/disk/index.ts';
 import { refusalIn } from '../../management/httpApi/client/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { Exit } from '../exit.ts';
-import { candidates, fetchFirst, type PeerFlags, unreachable } from '../httpClient.ts';
-import { videoPartMsMax } from '../limits.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { candidates, fetchFirst, type PeerFlags, unreachable } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { videoPartMsMax } from '../core/limits.ts';
 import { joinTakes, runFfmpeg, type Take } from './joinTakes.ts';
 
 /** Saves the top rendition of a file or a recording as one MP4. */

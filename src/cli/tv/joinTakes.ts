@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Exit } from '../exit.ts';
+import { Exit } from '../core/exit.ts';
 
 /** The segments between two interruptions of a source, as a fragmented MP4. */
 export interface Take {

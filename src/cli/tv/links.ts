@@ -1,8 +1,8 @@
 import type { StreamLink } from '../../management/httpApi/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { Exit } from '../exit.ts';
-import { printJson } from '../format.ts';
-import { fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { printJson } from '../core/format.ts';
 
 interface LinkFlags extends PeerFlags {
   readonly expires?: string;

@@ -4,12 +4,12 @@ import { parse } from 'node:path';
 import { levelFor } from '../../foundation/base/index.ts';
 import { refusalIn } from '../../management/httpApi/client/index.ts';
 import { type PublishRequest, type StreamReport, uploadPartBytes } from '../../management/httpApi/index.ts';
-import { checkLevel } from '../apps/deploy.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { linesOf } from '../apps/deployLines.ts';
-import { Exit } from '../exit.ts';
-import { fetchText, lastAnswering, noResponseError, type PeerFlags, urlOf } from '../httpClient.ts';
-import { fetchPeer } from '../peerLogin.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { linesOf } from '../connection/deployLines.ts';
+import { fetchText, lastAnswering, noResponseError, type PeerFlags, urlOf } from '../connection/httpClient.ts';
+import { checkLevel } from '../connection/levelCheck.ts';
+import { fetchPeer } from '../connection/peerLogin.ts';
+import { Exit } from '../core/exit.ts';
 import { type DetailFlags, detailsOf } from './details.ts';
 import { printEncoderLines } from './encoder.ts';
 

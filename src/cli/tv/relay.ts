@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fetchStatus, streamUrlOf } from '../../video/client/index.ts';
 import { type HeadlessOptions, startHeadless } from '../../video/native/index.ts';
 import type { Playback } from '../../video/playback/index.ts';
-import { Exit } from '../exit.ts';
-import { size } from '../format.ts';
+import { Exit } from '../core/exit.ts';
+import { size } from '../core/format.ts';
 
 interface RelayFlags extends Pick<HeadlessOptions, 'rendition' | 'bind'> {
   readonly json?: boolean;

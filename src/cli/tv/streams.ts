@@ -1,7 +1,7 @@
 import type { StreamReport } from '../../management/httpApi/index.ts';
-import { deployKeyIn } from '../apps/deployKey.ts';
-import { printJson, table } from '../format.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../httpClient.ts';
+import { deployKeyIn } from '../connection/deployKey.ts';
+import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { printJson, table } from '../core/format.ts';
 
 interface ListFlags extends PeerFlags {
   readonly json?: boolean;

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { SiteRange } from '../../apps/hosting/index.ts';
-import { wholeNumber } from '../wholeNumber.ts';
+import { wholeNumber } from '../core/wholeNumber.ts';
 
 const title = new Option('--title <text>', 'the heading of its page');
 const captions = new Option(

@@ -22,10 +22,8 @@ export {
 export * from '../../sdk/client/node/index.ts';
 export type { CellRemains } from '../../store/cell/index.ts';
 export { type FolderNote, readNote, seatFolder, seatsIn } from '../folder/index.ts';
+export type { EndReason, LeaveOutcome, PeerOptions } from './core/index.ts';
+export { StartError } from './core/index.ts';
 export * from './deprecated.ts';
 export { examineFolder, type FolderReport, type JournalReport, type Symptom } from './doctor.ts';
-export type { LeaveOutcome } from './leaveOutcome.ts';
-export type { PeerOptions } from './options.ts';
 export { Peer } from './peer.ts';
-export type { EndReason } from './startup/startupStatus.ts';
-export { StartError } from './startup/startupStatus.ts';

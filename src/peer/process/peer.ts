@@ -6,53 +6,49 @@ import type { StatusReport } from '../../management/httpApi/index.ts';
 import { json, Store, textKey } from '../../sdk/client/index.ts';
 import { Cells, memberDeadMs as usualDeadMs } from '../../store/cell/index.ts';
 import { readNote, removeNote, writeNote } from '../folder/index.ts';
-import { backupHost } from './backups/backupHost.ts';
-import { BackupSchedule } from './backups/backupSchedule.ts';
-import { BackupStatus } from './backups/backupStatus.ts';
-import { HostedData } from './data/hostedData.ts';
-import { DiskSurvey } from './disk/diskSurvey.ts';
-import { HealthService } from './health/healthService.ts';
-import { HostedApps } from './hosting/hostedApps.ts';
-import { isLastPeer, type LeaveOutcome } from './leaveOutcome.ts';
+import { RepositoryService } from './backupRounds/index.ts';
+import { BackupSchedule, BackupStatus, backupHost } from './backups/index.ts';
 import {
   backupCheckMs,
   backupStopMsMax,
+  type CheckedOptions,
+  checkOptions,
   contactsMax,
+  type EndReason,
   goodbyeMsMax,
   handOnMsMax,
   handOnPollMs,
+  ignoredOptions,
+  isLastPeer,
+  type LeaveOutcome,
   leaveMsMax,
+  type PeerOptions,
   policyCheckMsMax,
   redirectMs,
   reportMsMax,
+  StartError,
+  sentence,
+  settingsIn,
   standDownMsMax,
-} from './limits.ts';
-import { AppLoops } from './loops/appLoops.ts';
-import { AppStores } from './loops/appStores.ts';
-import { AppTimers } from './loops/appTimers.ts';
-import { LoopAdmin } from './loops/loopAdmin.ts';
-import { Maintenance } from './maintenance/maintenance.ts';
-import type { ProgramHost } from './maintenance/upgradeSteps.ts';
-import { peerFetchOf } from './network/peerHttp.ts';
-import type { PeerServices } from './operations/operation.ts';
-import { ignoredOptions, settingsIn } from './optionSettings.ts';
-import { type CheckedOptions, checkOptions, type PeerOptions } from './options.ts';
-import { MaintenanceTerm } from './records/maintenanceTerm.ts';
-import { SystemPolicy } from './records/systemPolicy.ts';
-import { RepositoryService } from './repository/repositoryService.ts';
-import { repositoryFolderIn } from './repository/scratch.ts';
-import { expelledText, isOpen } from './security/ownKeys.ts';
-import { PeerKeyService } from './security/peerKeyService.ts';
-import type { SecurityHost } from './security/peerSecurity.ts';
-import { type PeerParts, startPeer } from './startup/assembly.ts';
-import { folderNote, localAddress } from './startup/folderNote.ts';
-import { reasonAgainst } from './startup/operatingSystem.ts';
-import { type EndReason, StartError, sentence } from './startup/startupStatus.ts';
-import { CachedReport } from './status/cachedReport.ts';
-import { statusReport } from './status/statusReport.ts';
-import { planThreads } from './threads/threadPlan.ts';
-import { withTimeLimit } from './timeLimit.ts';
-import { HostedStreams } from './video/hostedStreams.ts';
+  withTimeLimit,
+} from './core/index.ts';
+import { HostedData } from './data/index.ts';
+import { DiskSurvey } from './disk/index.ts';
+import { HealthService } from './health/index.ts';
+import { HostedApps } from './hosting/index.ts';
+import type { PeerServices } from './http/index.ts';
+import { AppLoops, AppStores, AppTimers, LoopAdmin } from './loops/index.ts';
+import type { ProgramHost } from './maintenance/index.ts';
+import { Maintenance } from './maintenance/index.ts';
+import { peerFetchOf } from './network/index.ts';
+import { MaintenanceTerm, SystemPolicy } from './records/index.ts';
+import { repositoryFolderIn } from './repository/index.ts';
+import type { SecurityHost } from './security/index.ts';
+import { expelledText, isOpen, PeerKeyService } from './security/index.ts';
+import { folderNote, localAddress, type PeerParts, reasonAgainst, startPeer } from './startup/index.ts';
+import { CachedReport, statusReport } from './status/index.ts';
+import { planThreads } from './threads/index.ts';
+import { HostedStreams } from './video/index.ts';
 
 /** A running peer, which is a part of the system and gives the program access to the store. */
 export class Peer {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { DataReport } from '../../../src/management/httpApi/index.ts';
 import { kindOf, rows } from '../../../src/peer/health/index.ts';
-import { metricsOf } from '../../../src/peer/process/status/metrics.ts';
+import { metricsOf } from '../../../src/peer/process/metrics/metrics.ts';
 import { outcomeOf, Processes, portOf, run } from '../processes.ts';
 
 const shipped = join(import.meta.dirname, '../../../docs/operate/prometheus');

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { Random } from '../../../src/foundation/base/index.ts';
 import { Repository } from '../../../src/management/backup/repository/index.ts';
 import { readStoreFiles, StoreRefusal } from '../../../src/peer/backupFiles/index.ts';
-import { fetchSavedStore } from '../../../src/peer/process/repository/restore/savedStore.ts';
+import { fetchSavedStore } from '../../../src/peer/process/storeRestore/savedStore.ts';
 import { LonePeer } from '../../e2e/backups/lonePeer.ts';
 import { type Processes, pause } from '../../e2e/processes.ts';
 import { backedUp, now, started } from './backedUpSystem.ts';

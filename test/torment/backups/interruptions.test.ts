@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Repository } from '../../../src/management/backup/repository/index.ts';
-import { prune } from '../../../src/peer/process/repository/pruning.ts';
+import { prune } from '../../../src/peer/process/backupRounds/pruning.ts';
 import { snapshot } from '../../rigs/snapshots.ts';
 
 /* Work of restic that has not reached its end, in a repository on the disk. */

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { recipes } from '../../../src/cli/apps/project/packageAdvice.ts';
+import { recipes } from '../../../src/cli/project/packageAdvice.ts';
 import { shellWord } from '../../../src/foundation/base/index.ts';
 import { deployFiles, type Files, writeFiles } from '../../containers/projects.ts';
 import { testMsMax } from '../../testBed/bedForTest.ts';

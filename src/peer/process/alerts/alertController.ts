@@ -1,10 +1,12 @@
 import type { Log } from '../../../foundation/world/index.ts';
 import type { GivenSettings } from '../../../management/autopilot/index.ts';
+import type { Observation, StoredObservation } from '../../health/index.ts';
 import { AlertTracker, assess, isAboutPeer, isObserved, kindOf, type MachineState } from '../../health/index.ts';
-import { reportMsMax } from '../limits.ts';
-import type { PeerServices } from '../operations/operation.ts';
-import { reasonNotReady } from '../status/readiness.ts';
-import { withTimeLimit } from '../timeLimit.ts';
+import type { Root } from '../core/index.ts';
+import { reportMsMax, withTimeLimit } from '../core/index.ts';
+import type { SystemPolicy } from '../records/index.ts';
+import type { CachedReport } from '../status/index.ts';
+import { reasonNotReady } from '../status/index.ts';
 import { AlertStateFile } from './alertState.ts';
 import type { CallFailure } from './call.ts';
 import { Heartbeat } from './heartbeat.ts';
@@ -13,9 +15,20 @@ import { Notifier } from './notifier.ts';
 import { type Origin, receivers } from './receivers.ts';
 import { isSenderFor } from './sender.ts';
 
+/** The parts of a peer that alerts are made from. */
+export interface AlertHost {
+  readonly root: Root;
+  readonly policy: SystemPolicy;
+  readonly status: CachedReport;
+  readonly health: {
+    readStored(age: 'current'): Promise<StoredObservation>;
+    observe(stored: StoredObservation): Promise<Observation>;
+  };
+}
+
 /** Sends the alerts and the heartbeat to the URLs of the policy. Without any it reads nothing. */
 export class AlertController {
-  readonly #peer: PeerServices;
+  readonly #peer: AlertHost;
   readonly #file: AlertStateFile;
   readonly #log: Log;
   readonly #stopping = new AbortController();
@@ -30,7 +43,7 @@ export class AlertController {
   #logged: readonly string[] = [];
 
   /** `path`: the file for its state. */
-  constructor(peer: PeerServices, path: string, log: Log) {
+  constructor(peer: AlertHost, path: string, log: Log) {
     this.#peer = peer;
     this.#file = new AlertStateFile(path);
     this.#log = log;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { orThrow } from '../../../foundation/base/index.ts';
-import { backupPartMs } from '../limits.ts';
+import { backupPartMs } from '../core/limits.ts';
 import { BackupFolder } from './backupFolder.ts';
 
 let path: string;

@@ -1,10 +1,9 @@
 import type { Log } from '../../../foundation/world/index.ts';
 import { folderBackupsOf } from '../../../management/autopilot/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import { policyMsMax } from '../limits.ts';
-import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
-import type { RecordStore } from '../records/recordStore.ts';
-import type { SystemPolicy } from '../records/systemPolicy.ts';
+import type { RecordStore } from '../core/index.ts';
+import { policyMsMax } from '../core/index.ts';
+import type { MaintenanceTerm, SystemPolicy } from '../records/index.ts';
 import type { BackupHost, RegularBackup } from './backupSchedule.ts';
 
 /** The last complete regular backup, and the last failure since then. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { pieceBytesGoal } from '../../../management/backup/index.ts';
 import type { Element } from '../../../store/command/index.ts';
-import { backupElementsMax } from '../limits.ts';
+import { backupElementsMax } from '../core/limits.ts';
 import { collectionRecords } from './collectionPieces.ts';
 
 const list = { key: 'steps', of: 'list', expiresAtMs: undefined } as const;

@@ -1,6 +1,6 @@
 import type { Context } from 'hono';
 import { writeBackup } from '../../../management/backup/writer/index.ts';
-import type { PeerServices } from '../operations/operation.ts';
+import type { PeerServices } from '../http/index.ts';
 
 /**
  * Returns a backup of the whole system while it is written. A failure breaks the response, so that an incomplete file

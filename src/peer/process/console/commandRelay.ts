@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { attempt, failure, type Result, splitAddress, success } from '../../../foundation/base/index.ts';
 import { type CommandReply, commandsBytesMax, commandsMax, editScript } from '../../../management/httpApi/index.ts';
 import { encodeCommands, type RedisReply, ReplyReader } from '../../../redis/resp/index.ts';
-import type { HttpLogin } from '../http/httpAccess.ts';
+import type { HttpLogin } from '../http/index.ts';
 import { commandsMsMax, cutStringBytes, relayedBytesMax } from './limits.ts';
 
 type Command = readonly string[];

@@ -1,8 +1,6 @@
 import type { Context } from 'hono';
 import { type Key, success } from '../../../foundation/base/index.ts';
-import { loginOf } from '../http/httpAccess.ts';
-import { polledEvents } from '../http/polledEvents.ts';
-import { jsonOr, type PeerServices, reply } from '../operations/operation.ts';
+import { jsonOr, loginOf, type PeerServices, polledEvents, reply } from '../http/index.ts';
 import { downloadBackup } from './backupDownload.ts';
 import { parseCommands, relayCommands } from './commandRelay.ts';
 import { prefixesBelow } from './keyPrefixes.ts';

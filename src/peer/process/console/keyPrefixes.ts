@@ -9,8 +9,8 @@ import {
 } from '../../../foundation/base/index.ts';
 import type { PrefixesReport } from '../../../management/httpApi/index.ts';
 import { prefixOfDatabase } from '../../../store/command/index.ts';
-import { adminReplyOf } from '../operations/adminReply.ts';
-import type { Root } from '../root.ts';
+import type { Root } from '../core/index.ts';
+import { adminReplyOf } from '../http/index.ts';
 import { commandsMsMax, prefixesMax, prefixPageBytes, prefixPageRows, prefixReadsMax } from './limits.ts';
 
 /** The keys of the other databases sort above all text. */

@@ -1,8 +1,8 @@
 import { success } from '../../../foundation/base/index.ts';
 import { LogFollower } from '../../../management/httpApi/client/index.ts';
 import type { PeerReport } from '../../../management/httpApi/index.ts';
-import { polledEvents } from '../http/polledEvents.ts';
-import type { PeerServices } from '../operations/operation.ts';
+import type { PeerServices } from '../http/index.ts';
+import { polledEvents } from '../http/index.ts';
 import {
   pollsPerPeerSearch,
   tailLineLengthMax,

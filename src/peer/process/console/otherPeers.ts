@@ -1,5 +1,5 @@
 import type { PeerReport, StatusReport } from '../../../management/httpApi/index.ts';
-import type { PeerServices } from '../operations/operation.ts';
+import type { PeerServices } from '../http/index.ts';
 import { forwardMsMax } from './limits.ts';
 
 /** Returns the live peers with these names. */

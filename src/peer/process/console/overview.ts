@@ -1,6 +1,6 @@
 import { findingOf, type OverviewReport } from '../../../management/httpApi/index.ts';
 import { assess, type Observation } from '../../health/index.ts';
-import type { PeerServices } from '../operations/operation.ts';
+import type { PeerServices } from '../http/index.ts';
 import { findingsMax, overviewRestFactor, overviewRestMsMax } from './limits.ts';
 import { overviewApps } from './overviewApps.ts';
 import { cellGroupsOf, overviewPeers } from './systemPicture.ts';

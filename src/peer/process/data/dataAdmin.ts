@@ -26,12 +26,9 @@ import { isImageDatabase, keeperOf, kindOf, type StoredService } from '../../../
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import type { DataReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import { reachesLevel } from '../featureLevel.ts';
-import { surveyMsMax } from '../limits.ts';
-import { unreachable } from '../records/recordStore.ts';
-import type { SystemRepository } from '../repository/systemRepository.ts';
-import type { Root } from '../root.ts';
-import { poll } from '../timeLimit.ts';
+import type { Root } from '../core/index.ts';
+import { poll, reachesLevel, surveyMsMax, unreachable } from '../core/index.ts';
+import type { SystemRepository } from '../repository/index.ts';
 import { beginRestore, type DatabaseRestoreRequest } from './databaseRestore.ts';
 import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
 import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';

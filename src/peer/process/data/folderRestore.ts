@@ -14,10 +14,9 @@ import {
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import type { Snapshot } from '../../../management/backup/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import { reachesLevel } from '../featureLevel.ts';
-import { unreachable } from '../records/recordStore.ts';
-import type { SystemRepository } from '../repository/systemRepository.ts';
-import type { Root } from '../root.ts';
+import type { Root } from '../core/index.ts';
+import { reachesLevel, unreachable } from '../core/index.ts';
+import type { SystemRepository } from '../repository/index.ts';
 import type { DataSnapshot } from './dataReports.ts';
 
 export interface FolderRestoreHost {

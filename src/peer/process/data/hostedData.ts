@@ -4,13 +4,11 @@ import { levelFor } from '../../../foundation/base/index.ts';
 import type { PeerNetwork } from '../../../foundation/network/index.ts';
 import type { LoopReport } from '../../../management/autopilot/index.ts';
 import type { DataReport } from '../../../management/httpApi/index.ts';
-import type { AppRuntime } from '../hosting/appRuntime.ts';
-import { handOverDataMsMax, policyMsMax, reportMsMax } from '../limits.ts';
-import { recordClientOf } from '../records/recordStore.ts';
-import type { SystemPolicy } from '../records/systemPolicy.ts';
-import type { SystemRepository } from '../repository/systemRepository.ts';
-import type { Root } from '../root.ts';
-import { poll, withTimeLimit } from '../timeLimit.ts';
+import type { Root } from '../core/index.ts';
+import { handOverDataMsMax, policyMsMax, poll, recordClientOf, reportMsMax, withTimeLimit } from '../core/index.ts';
+import type { SystemPolicy } from '../records/index.ts';
+import type { SystemRepository } from '../repository/index.ts';
+import type { AppRuntime } from '../runtime/index.ts';
 import { DataAdmin, newDataId } from './dataAdmin.ts';
 
 export interface HostedDataInit {

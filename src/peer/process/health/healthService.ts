@@ -9,6 +9,7 @@ import {
   slownessOf,
 } from '../../../management/autopilot/index.ts';
 import type { AppReport, HealthReport } from '../../../management/httpApi/index.ts';
+import type { MachineState } from '../../health/index.ts';
 import {
   agreedTime,
   assess,
@@ -22,31 +23,44 @@ import {
   unknownSources,
 } from '../../health/index.ts';
 import type { PeerState } from '../../index.ts';
-import { AlertController } from '../alerts/alertController.ts';
-import { reportMsMax } from '../limits.ts';
-import type { PeerServices } from '../operations/operation.ts';
-import type { PeerParts } from '../startup/assembly.ts';
-import { withTimeLimit } from '../timeLimit.ts';
+import { AlertController, type AlertHost } from '../alerts/index.ts';
+import type { CheckedOptions, Root, StartupStatus } from '../core/index.ts';
+import { reportMsMax, withTimeLimit } from '../core/index.ts';
 import { componentsMsMax, cpuChangeMin, healthCheckMs, storedAgeMsMax } from './limits.ts';
-import { MachineSensor } from './machineSensor.ts';
-import { StoredSources } from './storedSources.ts';
+import { MachineSensor, type MeasuredParts } from './machineSensor.ts';
+import { type RecordReaders, StoredSources } from './storedSources.ts';
+
+/** The parts that exist before the services of a peer. */
+interface HealthParts extends MeasuredParts {
+  readonly options: CheckedOptions;
+  readonly root: Root;
+  readonly startupStatus: StartupStatus;
+}
+
+/** The services of a peer that has started. */
+interface HealthHost extends AlertHost, RecordReaders {
+  readonly maintenance: {
+    readonly drain: { readonly isDrained: boolean };
+    readonly currentUpgrade: MachineState['upgrade'];
+  };
+}
 
 /** Observes the system for the table of conditions. It also publishes the report of this machine, and runs the alerts. */
 export class HealthService {
-  readonly #parts: PeerParts;
+  readonly #parts: HealthParts;
   readonly #sensor: MachineSensor;
-  #started: { readonly peer: PeerServices; readonly stored: StoredSources } | undefined;
+  #started: { readonly peer: HealthHost; readonly stored: StoredSources } | undefined;
   /** Missing on a peer without data, whose folder must be empty after its stop. */
   #alerts: AlertController | undefined;
   #timer: NodeJS.Timeout | undefined;
   #publishedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: PeerParts) {
+  constructor(parts: HealthParts) {
     this.#parts = parts;
     this.#sensor = new MachineSensor(parts);
   }
 
-  start(peer: PeerServices): void {
+  start(peer: HealthHost): void {
     const { options, platform, startupStatus } = this.#parts;
     this.#started = { peer, stored: new StoredSources(peer, platform.folder) };
     if (options.holds) this.#alerts = new AlertController(peer, join(options.data, 'alerts.json'), platform.world.log);

@@ -1,19 +1,36 @@
 import { availableParallelism, cpus } from 'node:os';
 import { bucketOf } from '../../../apps/hosting/index.ts';
 import { expiryWarning } from '../../../foundation/security/index.ts';
+import type { RealPlatform } from '../../../foundation/world/real/index.ts';
 import { splitCeilingTimes } from '../../../management/autopilot/index.ts';
+import type { Figures } from '../../../redis/gateway/index.ts';
 import { isReservedCell } from '../../../store/cell/index.ts';
+import type { EventualFigures } from '../../../store/router/index.ts';
 import { type Interval, type MachineState, slowCommandMs } from '../../health/index.ts';
 import type { PeerState } from '../../index.ts';
-import { runnableThreads } from '../monitor/processor.ts';
-import type { PeerParts } from '../startup/assembly.ts';
+import type { Monitor } from '../monitor/index.ts';
+import { runnableThreads } from '../monitor/index.ts';
+import type { NetworkService } from '../network/index.ts';
+import type { AppRuntime } from '../runtime/index.ts';
+import type { PeerSecurity } from '../security/index.ts';
 import { differenceKeptMs, intervalsKept } from './limits.ts';
 
 type Counters = Readonly<Record<'atMs' | 'cpuMs' | 'waitMs' | 'commands' | 'failed' | 'slow' | 'lostWrites', number>>;
 
+/** The parts of a peer that know the state of its machine. */
+export interface MeasuredParts {
+  readonly platform: RealPlatform;
+  readonly runtime: AppRuntime;
+  readonly network: NetworkService;
+  readonly monitor: Monitor;
+  readonly security: PeerSecurity | undefined;
+  readonly figures: Figures;
+  readonly eventual: EventualFigures;
+}
+
 /** Measures the facts that only this peer knows. */
 export class MachineSensor {
-  readonly #parts: PeerParts;
+  readonly #parts: MeasuredParts;
   /** The cores of the whole machine, because runnable threads are counted for all of it. */
   readonly #cores = cpus().length || availableParallelism();
   #intervals: readonly Interval[] = [];
@@ -21,7 +38,7 @@ export class MachineSensor {
   /** By cell: the scrubbing rounds that found different rows, and when that number last grew. */
   #differences = new Map<string, { readonly count: number; readonly atMs: number }>();
 
-  constructor(parts: PeerParts) {
+  constructor(parts: MeasuredParts) {
     this.#parts = parts;
     this.#counters = this.#readCounters();
   }

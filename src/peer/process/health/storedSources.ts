@@ -1,19 +1,35 @@
 import type { Result } from '../../../foundation/base/index.ts';
 import { levelFor } from '../../../foundation/base/index.ts';
 import { emptySources, type StoredObservation, unknownSources } from '../../health/index.ts';
-import type { PeerServices } from '../operations/operation.ts';
-import { withTimeLimit } from '../timeLimit.ts';
+import type { RepositoryService } from '../backupRounds/index.ts';
+import type { BackupStatus } from '../backups/index.ts';
+import { withTimeLimit } from '../core/index.ts';
+import type { HostedApps } from '../hosting/index.ts';
+import type { AppLoops, LoopAdmin } from '../loops/index.ts';
+import type { CachedReport } from '../status/index.ts';
+import type { HostedStreams } from '../video/index.ts';
 import { storedSourceMsMax } from './limits.ts';
+
+/** The services whose records conditions depend on. */
+export interface RecordReaders {
+  readonly status: CachedReport;
+  readonly apps: HostedApps;
+  readonly backups: BackupStatus;
+  readonly repository: RepositoryService;
+  readonly streams: HostedStreams;
+  readonly appLoops: AppLoops;
+  readonly loops: LoopAdmin;
+}
 
 /** Reads the sources of the health table that are in the store. Concurrent callers share one read. */
 export class StoredSources {
-  readonly #peer: PeerServices;
+  readonly #peer: RecordReaders;
   readonly #folder: { readonly format: number };
   #last: Promise<StoredObservation> | undefined;
   /** Infinity during a read. */
   #readMs = 0;
 
-  constructor(peer: PeerServices, folder: { readonly format: number }) {
+  constructor(peer: RecordReaders, folder: { readonly format: number }) {
     this.#peer = peer;
     this.#folder = folder;
   }

@@ -5,12 +5,12 @@ import { withAddedDomain } from '../../../apps/hosting/document/index.ts';
 import { type HostReport, noPlacements } from '../../../apps/hosting/index.ts';
 import { orderFor } from '../../../apps/hosting/order.ts';
 import { systemRecords } from '../../../store/records/index.ts';
+import { SecretSeal } from '../core/secretSeal.ts';
+import { AppStore } from '../runtime/appStore.ts';
+import { withOpenedLogins } from '../runtime/openedLogins.ts';
 import { AppAdmin } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
 import { setupOf } from './appSetup.ts';
-import { AppStore } from './appStore.ts';
-import { SecretSeal } from './secretSeal.ts';
-import { withOpenedLogins } from './secrets/openedLogins.ts';
 
 const host: HostReport = {
   peer: 'a',

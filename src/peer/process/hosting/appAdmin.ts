@@ -38,11 +38,11 @@ import { authSecretsOf, hasInstances, runsCode, type StoredService } from '../..
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { size } from '../../../management/autopilot/index.ts';
 import type { Changed } from '../../../management/httpApi/index.ts';
-import { unreachable } from '../records/recordStore.ts';
+import type { SecretSeal } from '../core/index.ts';
+import { unreachable } from '../core/index.ts';
+import type { AppStore } from '../runtime/index.ts';
 import { wouldUndoDomains } from './appSetup.ts';
-import type { AppStore } from './appStore.ts';
-import type { SecretSeal } from './secretSeal.ts';
-import { withSecretsAsVariables } from './secrets/releaseVariables.ts';
+import { withSecretsAsVariables } from './releaseVariables.ts';
 
 /** A command of an operator. */
 export interface CommandRequest {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { web } from '../../../../test/rigs/appCluster.ts';
 import { newApp } from '../../../apps/hosting/index.ts';
+import { SecretSeal } from '../core/secretSeal.ts';
 import { setupOf } from './appSetup.ts';
-import { SecretSeal } from './secretSeal.ts';
 
 const releases = [web, { ...web, container: { hasOnlyOwnVariables: true } }].map((service, at) => ({
   number: at + 1,

@@ -1,7 +1,7 @@
 import { type App, type AppPlan, isRollingOut, type Release, releaseOf } from '../../../apps/hosting/index.ts';
 import type { AppSetup, Remembered } from '../../../management/httpApi/index.ts';
-import type { SecretSeal } from './secretSeal.ts';
-import { localVariablesOf } from './secrets/releaseVariables.ts';
+import type { SecretSeal } from '../core/index.ts';
+import { localVariablesOf } from './releaseVariables.ts';
 
 /** `baseDomain`: that of the policy. */
 export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSeal): AppSetup {

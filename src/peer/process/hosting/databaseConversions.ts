@@ -23,16 +23,12 @@ import {
 import { keeperOf, kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import { newDataId } from '../data/dataAdmin.ts';
-import { reachesLevel } from '../featureLevel.ts';
-import { conversionStopMsMax } from '../limits.ts';
-import type { RecordTransaction } from '../records/recordStore.ts';
-import type { Root } from '../root.ts';
-import { poll } from '../timeLimit.ts';
+import type { RecordTransaction, Root } from '../core/index.ts';
+import { conversionStopMsMax, foreignSecret, poll, reachesLevel, type SecretSeal } from '../core/index.ts';
+import { newDataId } from '../data/index.ts';
+import type { HostRunner } from '../runtime/index.ts';
+import { type Client, printLine } from '../runtime/index.ts';
 import type { AppAdmin } from './appAdmin.ts';
-import type { HostRunner } from './hostRunner.ts';
-import { type Client, printLine } from './runnerProcess.ts';
-import { foreignSecret, type SecretSeal } from './secretSeal.ts';
 import { tryServer } from './serverTrial.ts';
 
 export interface DatabaseConversionHost {

@@ -9,9 +9,8 @@ import {
   type ValueShape,
 } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { unreachable } from '../records/recordStore.ts';
-import type { AppStore } from './appStore.ts';
-import { foreignSecret, type SecretSeal } from './secretSeal.ts';
+import { foreignSecret, type SecretSeal, unreachable } from '../core/index.ts';
+import type { AppStore } from '../runtime/index.ts';
 
 const letters = 'abcdefghijklmnopqrstuvwxyz';
 const digits = '0123456789';

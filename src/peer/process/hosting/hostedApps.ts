@@ -19,33 +19,35 @@ import type { Log } from '../../../foundation/world/index.ts';
 import type { LoopReport } from '../../../management/autopilot/index.ts';
 import type { AppReport, AppSetup, Changed } from '../../../management/httpApi/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
-import type { HostedData } from '../data/hostedData.ts';
-import type { Owners } from '../disk/storedPaths.ts';
-import { DnsLoop, type DnsRecord, noDnsRecord } from '../dns/dnsLoop.ts';
-import { reachesLevel } from '../featureLevel.ts';
-import { deployKeyRetryMs, orphanSweepMs, previewSweepMs, reportMsMax } from '../limits.ts';
-import type { MaintenanceTerm } from '../records/maintenanceTerm.ts';
-import { recordClientOf, unreachable } from '../records/recordStore.ts';
-import type { Root } from '../root.ts';
-import { withTimeLimit } from '../timeLimit.ts';
-import { ServiceTunnels } from './access/serviceTunnels.ts';
+import { CertificateController, CertificateRecords } from '../certificates/index.ts';
+import type { Root } from '../core/index.ts';
+import {
+  deployKeyRetryMs,
+  orphanSweepMs,
+  previewSweepMs,
+  reachesLevel,
+  recordClientOf,
+  reportMsMax,
+  unreachable,
+  withTimeLimit,
+} from '../core/index.ts';
+import type { HostedData } from '../data/index.ts';
+import type { Owners } from '../disk/index.ts';
+import { DnsLoop, type DnsRecord, noDnsRecord } from '../dns/index.ts';
+import { PreviewRemoval, type PreviewRequest, Previews } from '../previews/index.ts';
+import type { MaintenanceTerm } from '../records/index.ts';
+import type { AppRuntime, HostRunner } from '../runtime/index.ts';
+import { AppStore, type Client, printLine } from '../runtime/index.ts';
 import { AppAdmin, type CommandRequest, type Deployment, type SecretChanges } from './appAdmin.ts';
 import { appReports } from './appReports.ts';
-import type { AppRuntime } from './appRuntime.ts';
 import { setupOf } from './appSetup.ts';
-import { AppStore } from './appStore.ts';
-import { CertificateController } from './certificates/certificateController.ts';
-import { CertificateRecords } from './certificates/certificateRecords.ts';
 import { DatabaseConversions } from './databaseConversions.ts';
 import { DomainAdmin } from './domainAdmin.ts';
 import { GeneratedSecrets } from './generatedSecrets.ts';
-import type { HostRunner } from './hostRunner.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
 import { completePlan, withKeptPriority } from './planCompletion.ts';
-import { PreviewRemoval } from './previews/previewRemoval.ts';
-import { type PreviewRequest, Previews } from './previews/previews.ts';
 import { buildRelease } from './releaseBuild.ts';
-import { type Client, printLine } from './runnerProcess.ts';
+import { ServiceTunnels } from './serviceTunnels.ts';
 
 export interface DeployOptions {
   /** Secrets that the application gets first, and whether an administrator sets them. */

@@ -2,10 +2,10 @@ import { dataPlaceOf, type PinnedImage, type StoreSituation, withImageDatabase }
 import { kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
 import type { ImageTrial } from '../../../apps/runner/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
-import { reachesLevel } from '../featureLevel.ts';
+import { reachesLevel } from '../core/index.ts';
+import { printLine } from '../runtime/index.ts';
 import { pin, preparePinning } from './imagePinning.ts';
 import type { Completion } from './planCompletion.ts';
-import { printLine } from './runnerProcess.ts';
 import { tryServer } from './serverTrial.ts';
 
 type Services = Result<readonly StoredService[], string>;

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { openedRecords } from '../../../../test/openedRecords.ts';
 import { partBytes } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import { recordClientOf } from '../records/recordStore.ts';
-import { AppStore } from './appStore.ts';
+import { recordClientOf } from '../core/recordStore.ts';
+import { AppStore } from '../runtime/appStore.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
 
 test('an archive goes at the second sweep without a release, unless a deployment has stored it again', async () => {

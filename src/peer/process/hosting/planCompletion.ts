@@ -16,16 +16,14 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { isPublic, type StoredService, specOf } from '../../../apps/hosting/service/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
-import type { DataAdmin } from '../data/dataAdmin.ts';
-import { reachesLevel } from '../featureLevel.ts';
-import { unreachable } from '../records/recordStore.ts';
-import type { Root } from '../root.ts';
+import type { Root } from '../core/index.ts';
+import { reachesLevel, unreachable } from '../core/index.ts';
+import type { DataAdmin } from '../data/index.ts';
+import type { AppRuntime, AppStore } from '../runtime/index.ts';
+import { type Client, printLine } from '../runtime/index.ts';
 import type { Deployment } from './appAdmin.ts';
-import type { AppRuntime } from './appRuntime.ts';
-import type { AppStore } from './appStore.ts';
 import { withImages } from './imagePinning.ts';
 import { withFreePorts } from './publicPortCheck.ts';
-import { type Client, printLine } from './runnerProcess.ts';
 import { withManagedStores } from './storeReplacement.ts';
 
 /** A deployment, and the parts of the peer that gets it. */

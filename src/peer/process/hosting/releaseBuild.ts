@@ -3,12 +3,9 @@ import { join } from 'node:path';
 import { commandsOf } from '../../../apps/hosting/document/index.ts';
 import { releaseBytesMax } from '../../../apps/hosting/index.ts';
 import { buildCommand, makePassage, makePrivate, pack, remove, unpack } from '../../../apps/runner/index.ts';
+import type { Client, HostRunner } from '../runtime/index.ts';
+import { buildName } from '../runtime/index.ts';
 import type { Deployment } from './appAdmin.ts';
-import type { HostRunner } from './hostRunner.ts';
-import type { Client } from './runnerProcess.ts';
-
-/** The prefix of the folders of builds. They remain if the peer ends during a build. */
-export const buildName = 'build-';
 
 /** A deployment whose files are built first. */
 export interface Build extends Deployment {

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { type Container, expand, type LookUp, type PinnedImage } from '../../../apps/hosting/index.ts';
 import type { ImageTrial } from '../../../apps/runner/index.ts';
 import type { Result } from '../../../foundation/base/index.ts';
-import type { HostRunner } from './hostRunner.ts';
+import type { HostRunner } from '../runtime/index.ts';
 
 export interface TrialRequest {
   readonly app: string;

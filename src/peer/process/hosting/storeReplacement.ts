@@ -8,10 +8,10 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { unreachable } from '../records/recordStore.ts';
+import { unreachable } from '../core/index.ts';
+import { printLine } from '../runtime/index.ts';
 import { withImageDatabases } from './imageDatabases.ts';
 import type { Completion } from './planCompletion.ts';
-import { printLine } from './runnerProcess.ts';
 
 /** Replaces the containers for which a managed store can stand in, and prints each decision. */
 export async function withManagedStores(

@@ -11,11 +11,10 @@ import {
   type Rights,
   type UserDirectory,
 } from '../../../redis/gateway/index.ts';
-import { auditedLengthMax, loginWindowMs } from '../limits.ts';
-import { type Operation, reply } from '../operations/operation.ts';
-import type { PeerSecurity } from '../security/peerSecurity.ts';
+import { auditedLengthMax, keyOfText, loginWindowMs } from '../core/index.ts';
+import type { PeerSecurity } from '../security/index.ts';
 import { clientHostOf, isFromPeer, publicClientOf } from './connectionOrigin.ts';
-import { keyOfText } from './keyText.ts';
+import { type Operation, reply } from './operation.ts';
 import { takeTurn } from './requestTurns.ts';
 import { admitToken, tokenLoginIn, tokenOf } from './tokenAccess.ts';
 

@@ -1,6 +1,6 @@
 import { Hono } from 'hono';
 import { expect, test } from 'vitest';
-import { linesOf } from '../../../cli/apps/deployLines.ts';
+import { linesOf } from '../../../cli/connection/deployLines.ts';
 import { lines } from './lineStream.ts';
 
 test('a silent command has heartbeats until it ends', async () => {

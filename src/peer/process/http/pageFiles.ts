@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { consoleSecurityPolicy } from '../../../management/httpApi/index.ts';
-import { reply } from '../operations/operation.ts';
+import { reply } from './operation.ts';
 
 const folder = new URL('../../../web/console/', import.meta.url);
 

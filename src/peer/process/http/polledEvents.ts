@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Result } from '../../../foundation/base/index.ts';
-import { reportPollMs } from '../limits.ts';
-import { eventStream, jsonOr } from '../operations/operation.ts';
+import { reportPollMs } from '../core/index.ts';
+import { eventStream, jsonOr } from './operation.ts';
 
 const encoder = new TextEncoder();
 

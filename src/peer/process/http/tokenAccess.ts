@@ -3,11 +3,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { HttpBindings } from '@hono/node-server';
 import type { Context } from 'hono';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { tokenRecheckMs } from '../limits.ts';
-import { type Operation, reply } from '../operations/operation.ts';
-import type { PeerSecurity } from '../security/peerSecurity.ts';
-import { coversApp, type Token, type Tokens } from '../security/tokens.ts';
+import { tokenRecheckMs } from '../core/index.ts';
+import type { PeerSecurity } from '../security/index.ts';
+import { coversApp, type Token, type Tokens } from '../security/index.ts';
 import { clientHostOf, publicClientOf } from './connectionOrigin.ts';
+import { type Operation, reply } from './operation.ts';
 
 type WithToken = Context<{ Variables: { token: Token | undefined } }>;
 

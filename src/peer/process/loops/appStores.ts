@@ -13,9 +13,8 @@ import {
 import { ask, bridgeOf, bytes, bytesKey, type Store } from '../../../sdk/client/index.ts';
 import type { RowAnswer } from '../../../store/command/index.ts';
 import { storePrefixOf, systemRecords } from '../../../store/records/index.ts';
-import { localStoreMsMax } from '../limits.ts';
-import type { RecordStore } from '../records/recordStore.ts';
-import { withTimeLimit } from '../timeLimit.ts';
+import type { RecordStore } from '../core/index.ts';
+import { localStoreMsMax, withTimeLimit } from '../core/index.ts';
 
 /** One of an application's stores, with the records of its loops and components. */
 export interface AppStore {

@@ -3,7 +3,7 @@ import { releaseOf } from '../../../apps/hosting/index.ts';
 import { isPublic } from '../../../apps/hosting/service/index.ts';
 import { isWildcard, splitAddress } from '../../../foundation/base/index.ts';
 import type { PeerProblem } from '../../maintenance/index.ts';
-import type { HostedApps } from '../hosting/hostedApps.ts';
+import type { HostedApps } from '../hosting/index.ts';
 import { probedServicesMax, responseMsMax } from './limits.ts';
 
 /**

@@ -1,14 +1,25 @@
 import { unplaceableWithout } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { PeerFetch } from '../../../management/httpApi/client/index.ts';
 import { cellsAtLeaders } from '../../../management/httpApi/client/index.ts';
 import { assess } from '../../health/index.ts';
 import { type PeerProblem, problemsOf, type SystemSnapshot } from '../../maintenance/index.ts';
-import type { PeerServices } from '../operations/operation.ts';
-import { unreachable } from '../records/recordStore.ts';
+import type { Root } from '../core/index.ts';
+import { unreachable } from '../core/index.ts';
+import type { HealthService } from '../health/index.ts';
+import type { HostedApps } from '../hosting/index.ts';
+import type { CachedReport } from '../status/index.ts';
 import { probeIngress } from './ingressProbe.ts';
 import { responseMsMax } from './limits.ts';
 
-export type SystemAccess = Pick<PeerServices, 'root' | 'status' | 'health' | 'apps' | 'fetch'>;
+/** The parts of a peer through which maintenance sees the system. */
+export interface SystemAccess {
+  readonly root: Root;
+  readonly status: CachedReport;
+  readonly health: HealthService;
+  readonly apps: HostedApps;
+  readonly fetch: PeerFetch;
+}
 
 type Observed = Pick<SystemSnapshot, 'apps' | 'streams' | 'health'>;
 

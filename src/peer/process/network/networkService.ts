@@ -6,8 +6,7 @@ import type { PeerCredential, PeerKey } from '../../../foundation/security/index
 import type { RealPlatform } from '../../../foundation/world/real/index.ts';
 import { hasStreams, type NetworkReport } from '../../../management/httpApi/index.ts';
 import type { PeerState } from '../../index.ts';
-import { linksMsMax } from '../limits.ts';
-import { withTimeLimit } from '../timeLimit.ts';
+import { linksMsMax, withTimeLimit } from '../core/index.ts';
 import { networkReport } from './networkReport.ts';
 import type { RunnerSockets } from './runnerSockets.ts';
 

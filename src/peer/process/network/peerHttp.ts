@@ -10,7 +10,7 @@ import {
   securedFetch,
 } from '../../../management/httpApi/client/index.ts';
 import { hasStreams } from '../../../management/httpApi/index.ts';
-import { peerHttpIdleMs } from '../limits.ts';
+import { peerHttpIdleMs } from '../core/index.ts';
 
 /** Pools streams to the HTTP interfaces of peers. The host of a request is the name of its peer. */
 class StreamAgent extends Agent {

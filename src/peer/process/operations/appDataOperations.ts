@@ -2,10 +2,17 @@ import type { Context } from 'hono';
 import { type AnySet, dataNameOf, partsOfDataName, servedKindOf } from '../../../apps/hosting/index.ts';
 import type { Output } from '../../../apps/runner/index.ts';
 import { failure, type Result } from '../../../foundation/base/index.ts';
-import { lines } from '../http/lineStream.ts';
-import { ofUsableApps, refusalOfApp } from '../http/tokenAccess.ts';
-import { jsonOr, type Operation, operation } from './operation.ts';
-import { flag, optional, required } from './parameters.ts';
+import {
+  flag,
+  jsonOr,
+  lines,
+  type Operation,
+  ofUsableApps,
+  operation,
+  optional,
+  refusalOfApp,
+  required,
+} from '../http/index.ts';
 
 /** These can drop data, like a command in the application. */
 const change = { role: 'operate', needsDeployKey: true, keys: 'all' } as const;

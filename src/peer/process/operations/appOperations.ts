@@ -11,17 +11,28 @@ import { addressesIn, archivePartBytes, releaseBytesMax, releaseValuePrefix } fr
 import type { Output } from '../../../apps/runner/index.ts';
 import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
 import { type Changed, previewSecondsMax } from '../../../management/httpApi/index.ts';
-import type { AppAdmin, SecretChanges } from '../hosting/appAdmin.ts';
-import type { DeployOptions, HostedApps } from '../hosting/hostedApps.ts';
-import { isAdmin, requesterOf } from '../http/httpAccess.ts';
-import { lines } from '../http/lineStream.ts';
-import { reportOrEvents } from '../http/polledEvents.ts';
-import { ofUsableApps, refusalOfApp, tokenOf } from '../http/tokenAccess.ts';
-import { uploadFormIn } from '../http/uploadForm.ts';
-import { appSetupMsMax, secretsBytesMax } from '../limits.ts';
-import { unreachable } from '../records/recordStore.ts';
-import { jsonOr, nameOf, type Operation, operation, reply } from './operation.ts';
-import { checked, flag, optional, required, textOrEmpty } from './parameters.ts';
+import { appSetupMsMax, secretsBytesMax, unreachable } from '../core/index.ts';
+import type { AppAdmin, DeployOptions, HostedApps, SecretChanges } from '../hosting/index.ts';
+import {
+  checked,
+  flag,
+  isAdmin,
+  jsonOr,
+  lines,
+  nameOf,
+  type Operation,
+  ofUsableApps,
+  operation,
+  optional,
+  refusalOfApp,
+  reply,
+  reportOrEvents,
+  requesterOf,
+  required,
+  textOrEmpty,
+  tokenOf,
+  uploadFormIn,
+} from '../http/index.ts';
 
 /** Applications can read more than most clients of this port, so changes need the deploy key. */
 const change = { role: 'operate', needsDeployKey: true, forTokens: 'app' } as const;

@@ -3,15 +3,21 @@ import { streamNamePattern } from '../../../apps/hosting/index.ts';
 import { attempt, levelFor } from '../../../foundation/base/index.ts';
 import { locationOf } from '../../../management/backup/index.ts';
 import { shareScopes } from '../../../management/httpApi/index.ts';
-import { reachesLevel } from '../featureLevel.ts';
-import { lines } from '../http/lineStream.ts';
-import { publishBytesMax } from '../limits.ts';
-import { recoveryBytesMax } from '../repository/limits.ts';
-import { parseRestoreRequest } from '../repository/restore/restoreRequest.ts';
-import { PartialRestore } from '../repository/restore/storeRestore.ts';
-import { sitesSchema, srtAddressSchema } from '../video/streamInput.ts';
-import { jsonOr, type Operation, operation, reply } from './operation.ts';
-import { flag, optional, required, textOrEmpty } from './parameters.ts';
+import { publishBytesMax, reachesLevel } from '../core/index.ts';
+import {
+  flag,
+  jsonOr,
+  lines,
+  type Operation,
+  operation,
+  optional,
+  reply,
+  required,
+  textOrEmpty,
+} from '../http/index.ts';
+import { recoveryBytesMax } from '../repository/index.ts';
+import { PartialRestore, parseRestoreRequest } from '../storeRestore/index.ts';
+import { sitesSchema, srtAddressSchema } from './streamInput.ts';
 import { isLoopbackPort } from './streamOperations.ts';
 
 const recovering = { role: 'admin', needsDeployKey: true, bodyBytesMax: recoveryBytesMax } as const;

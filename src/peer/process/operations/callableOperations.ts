@@ -1,11 +1,8 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { namesShown, namesShownMax } from '../limits.ts';
-import type { AppStores, StoredType } from '../loops/appStores.ts';
-import { cursorIn, type NameCursor, readNames } from '../loops/callableNames.ts';
-import { readCallable } from '../loops/callableRecord.ts';
-import { typeReportOf } from '../loops/ringReports.ts';
-import { jsonOr, type Operation, operation, reply } from './operation.ts';
-import { limitParameter, type Parameter, required } from './parameters.ts';
+import { namesShown, namesShownMax } from '../core/index.ts';
+import { jsonOr, limitParameter, type Operation, operation, type Parameter, reply, required } from '../http/index.ts';
+import type { AppStores, StoredType } from '../loops/index.ts';
+import { cursorIn, type NameCursor, readCallable, readNames, typeReportOf } from '../loops/index.ts';
 
 const unreadable = 'Cannot read the callable components';
 

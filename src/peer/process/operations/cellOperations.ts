@@ -1,13 +1,20 @@
 import type { Key, Result } from '../../../foundation/base/index.ts';
 import { degreesAllowed } from '../../../store/cell/index.ts';
 import type { AdminRequest } from '../../../store/command/index.ts';
-import { usableKeys } from '../http/httpAccess.ts';
-import { keyOfText, textOfKey } from '../http/keyText.ts';
-import { arrangeMsMax, mergeMsMax, splitMsMax } from '../limits.ts';
-import type { Root } from '../root.ts';
-import { adminReplyOf } from './adminReply.ts';
-import { jsonOr, type Operation, operation, reply } from './operation.ts';
-import { keyParameter, optional, required, textOrEmpty } from './parameters.ts';
+import type { Root } from '../core/index.ts';
+import { arrangeMsMax, keyOfText, mergeMsMax, splitMsMax, textOfKey } from '../core/index.ts';
+import {
+  adminReplyOf,
+  jsonOr,
+  keyParameter,
+  type Operation,
+  operation,
+  optional,
+  reply,
+  required,
+  textOrEmpty,
+  usableKeys,
+} from '../http/index.ts';
 import { replicationFactorsIn, setDegree } from './replicationFactors.ts';
 
 export const cellOperations: readonly Operation[] = [

@@ -1,11 +1,8 @@
 import { generateKeyPairSync } from 'node:crypto';
 import type { Context } from 'hono';
 import type { Result } from '../../../foundation/base/index.ts';
-import { mayUseApp, tokenOf } from '../http/tokenAccess.ts';
-import { certificateBytesMax } from '../limits.ts';
-import { unreachable } from '../records/recordStore.ts';
-import { type Operation, operation, reply } from './operation.ts';
-import { flag } from './parameters.ts';
+import { certificateBytesMax, unreachable } from '../core/index.ts';
+import { flag, mayUseApp, type Operation, operation, reply, tokenOf } from '../http/index.ts';
 
 const change = { role: 'operate', needsDeployKey: true, bodyBytesMax: certificateBytesMax } as const;
 

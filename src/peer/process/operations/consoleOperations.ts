@@ -1,9 +1,17 @@
 import { appNamePattern } from '../../../apps/hosting/document/index.ts';
 import { commandsBytesMax, historyMinutesMax } from '../../../management/httpApi/index.ts';
-import type { ConsoleService } from '../console/consoleService.ts';
-import { loginReportOf } from '../http/httpAccess.ts';
-import { type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { flag, keyParameter, limitParameter, optional } from './parameters.ts';
+import type { ConsoleService } from '../console/index.ts';
+import {
+  flag,
+  keyParameter,
+  limitParameter,
+  loginReportOf,
+  type Operation,
+  operation,
+  optional,
+  type PeerServices,
+  reply,
+} from '../http/index.ts';
 
 const services = new WeakMap<PeerServices, Promise<ConsoleService>>();
 
@@ -88,7 +96,7 @@ export const consoleOperations: readonly Operation[] = [
 /** A peer loads this code when its console is first opened. */
 function serviceOf(peer: PeerServices): Promise<ConsoleService> {
   const service =
-    services.get(peer) ?? import('../console/consoleService.ts').then(({ ConsoleService }) => new ConsoleService(peer));
+    services.get(peer) ?? import('../console/index.ts').then(({ ConsoleService }) => new ConsoleService(peer));
   services.set(peer, service);
   return service;
 }

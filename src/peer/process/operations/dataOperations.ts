@@ -6,16 +6,24 @@ import { bytes, bytesKey } from '../../../sdk/client/index.ts';
 import type { PinReply } from '../../../store/cell/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { logProgress } from '../../../store/state/index.ts';
-import { backupStream } from '../backups/backupStream.ts';
-import { lateStream, type WatchBegin } from '../http/lateStream.ts';
-import { pinMsMax, recordsBytesMax, watchBeginMs } from '../limits.ts';
-import { restoreRecords } from '../records/recordRestore.ts';
-import { isOfApps, problemOf } from '../records/savedRecord.ts';
-import { progressBytesMax } from '../repository/changes/limits.ts';
-import type { Root } from '../root.ts';
-import { withTimeLimit } from '../timeLimit.ts';
-import { eventStream, type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { flag, keyParameter, optional, required } from './parameters.ts';
+import { backupStream } from '../backups/index.ts';
+import { progressBytesMax } from '../changeLog/index.ts';
+import type { Root } from '../core/index.ts';
+import { pinMsMax, recordsBytesMax, watchBeginMs, withTimeLimit } from '../core/index.ts';
+import {
+  eventStream,
+  flag,
+  keyParameter,
+  lateStream,
+  type Operation,
+  operation,
+  optional,
+  type PeerServices,
+  reply,
+  required,
+  type WatchBegin,
+} from '../http/index.ts';
+import { isOfApps, problemOf, restoreRecords } from '../records/index.ts';
 
 export const dataOperations: readonly Operation[] = [
   operation({

@@ -9,11 +9,19 @@ import {
 import { rootPath } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { isOlder } from '../../../management/httpApi/index.ts';
-import { isAdmin } from '../http/httpAccess.ts';
-import { ofUsableApps, tokenOf } from '../http/tokenAccess.ts';
+import {
+  isAdmin,
+  jsonOr,
+  nameOf,
+  type Operation,
+  ofUsableApps,
+  operation,
+  optional,
+  reply,
+  required,
+  tokenOf,
+} from '../http/index.ts';
 import { codeChange } from './appOperations.ts';
-import { jsonOr, nameOf, type Operation, operation, reply } from './operation.ts';
-import { optional, required } from './parameters.ts';
 
 /** The ingresses of earlier versions do not know owners. */
 const ownersVersion = '0.6.0';

@@ -1,11 +1,8 @@
 import { appNamePattern } from '../../../apps/hosting/document/index.ts';
 import { dataNameOf, partsOfDataName } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import type { FolderRestoreRequest } from '../data/folderRestore.ts';
-import { isAdmin } from '../http/httpAccess.ts';
-import { refusalOfApp } from '../http/tokenAccess.ts';
-import { jsonOr, type Operation, operation } from './operation.ts';
-import { optional } from './parameters.ts';
+import type { FolderRestoreRequest } from '../data/index.ts';
+import { isAdmin, jsonOr, type Operation, operation, optional, refusalOfApp } from '../http/index.ts';
 
 export const folderOperations: readonly Operation[] = [
   operation({

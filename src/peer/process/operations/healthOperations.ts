@@ -1,6 +1,6 @@
-import { sendTestAlerts } from '../alerts/testAlerts.ts';
-import { policyMsMax } from '../limits.ts';
-import { type Operation, operation, reply } from './operation.ts';
+import { sendTestAlerts } from '../alerts/index.ts';
+import { policyMsMax } from '../core/index.ts';
+import { type Operation, operation, reply } from '../http/index.ts';
 
 export const healthOperations: readonly Operation[] = [
   operation({

@@ -4,16 +4,26 @@ import { z } from 'zod';
 import { canOpenTerminal, type Output, type TerminalSize } from '../../../apps/runner/index.ts';
 import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
 import { terminalTypePattern } from '../../../management/httpApi/index.ts';
-import type { InputOutcome } from '../hosting/access/clientCommand.ts';
-import type { Tunnel } from '../hosting/access/serviceTunnels.ts';
-import type { Client } from '../hosting/runnerProcess.ts';
-import { isAdmin } from '../http/httpAccess.ts';
-import { lines } from '../http/lineStream.ts';
-import { tunnelResponse } from '../http/tunnelResponse.ts';
-import { inputBytesMax, terminalInputBytesMax, terminalSideMax } from '../limits.ts';
+import { inputBytesMax, terminalInputBytesMax, terminalSideMax } from '../core/index.ts';
+import type { Tunnel } from '../hosting/index.ts';
+import {
+  checked,
+  flag,
+  isAdmin,
+  lines,
+  nameOf,
+  type Operation,
+  operation,
+  optional,
+  type Parameter,
+  type PeerServices,
+  reply,
+  required,
+  textOrEmpty,
+  tunnelResponse,
+} from '../http/index.ts';
+import type { Client, InputOutcome } from '../runtime/index.ts';
 import { codeChange } from './appOperations.ts';
-import { nameOf, type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { checked, flag, optional, type Parameter, required, textOrEmpty } from './parameters.ts';
 
 interface ClientInput {
   readonly input: boolean;

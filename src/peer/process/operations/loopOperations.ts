@@ -3,11 +3,22 @@ import { parsePath } from '../../../foundation/component/index.ts';
 import { type Decision, type Question, textOfDecision } from '../../../management/autopilot/index.ts';
 import type { DecisionReport } from '../../../management/httpApi/index.ts';
 import type { InspectionRequest } from '../../../sdk/appSdk/core/index.ts';
-import { valueEvents } from '../http/watchStream.ts';
-import { decisionsShown, decisionsShownMax, watchQuietMs } from '../limits.ts';
-import { inspectApp } from '../loops/appInspection.ts';
-import { eventStream, jsonOr, type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { flag, limitParameter, optional, required, textOrEmpty } from './parameters.ts';
+import { decisionsShown, decisionsShownMax, watchQuietMs } from '../core/index.ts';
+import {
+  eventStream,
+  flag,
+  jsonOr,
+  limitParameter,
+  type Operation,
+  operation,
+  optional,
+  type PeerServices,
+  reply,
+  required,
+  textOrEmpty,
+  valueEvents,
+} from '../http/index.ts';
+import { inspectApp } from '../loops/index.ts';
 
 const actions = ['lead', 'move', 'split', 'merge'] as const satisfies readonly Question['kind'][];
 

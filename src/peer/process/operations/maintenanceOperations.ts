@@ -7,13 +7,9 @@ import {
 } from '../../../management/httpApi/index.ts';
 import { hashOf, inspectPackage } from '../../installer/index.ts';
 import { withFailure } from '../../maintenance/index.ts';
-import { requesterOf } from '../http/httpAccess.ts';
-import { drainRequestMs } from '../maintenance/limits.ts';
-import { underWayText } from '../maintenance/upgradeAdmin.ts';
-import { unreachable } from '../records/recordStore.ts';
-import { withTimeLimit } from '../timeLimit.ts';
-import { jsonOr, type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { flag } from './parameters.ts';
+import { unreachable, withTimeLimit } from '../core/index.ts';
+import { flag, jsonOr, type Operation, operation, type PeerServices, reply, requesterOf } from '../http/index.ts';
+import { drainRequestMs, underWayText } from '../maintenance/index.ts';
 
 const drainAccess = { role: 'operate', needsDeployKey: true, isForwardable: true } as const;
 /** An upgrade runs new code as the user of each peer. */

@@ -1,13 +1,18 @@
 import { findNodes, setAttributes } from '../../../sdk/appSdk/core/index.ts';
-import { usableKeys } from '../http/httpAccess.ts';
-import { pageFile, pagePaths } from '../http/pageFiles.ts';
-import { tokenOf } from '../http/tokenAccess.ts';
-import type { LeaveOutcome } from '../leaveOutcome.ts';
-import { withoutHidden } from '../status/peerReports.ts';
-import { reasonNotReady } from '../status/readiness.ts';
-import { withPeersOnly, withUsableKeys } from '../status/visibleStatus.ts';
-import { type Operation, operation, reply } from './operation.ts';
-import { flag, optional, required } from './parameters.ts';
+import type { LeaveOutcome } from '../core/index.ts';
+import {
+  flag,
+  type Operation,
+  operation,
+  optional,
+  pageFile,
+  pagePaths,
+  reply,
+  required,
+  tokenOf,
+  usableKeys,
+} from '../http/index.ts';
+import { reasonNotReady, withoutHidden, withPeersOnly, withUsableKeys } from '../status/index.ts';
 
 const leaveReplies: Readonly<Record<LeaveOutcome, [text: string, status: number]>> = {
   left: ['The peer has left. You can delete its folder.', 200],
@@ -70,7 +75,7 @@ export const peerOperations: readonly Operation[] = [
     summary: 'The same for Prometheus',
     async run({ status, apps, streams, data, monitor, health }) {
       // Most peers are never scraped, and save the memory of the library.
-      const { metricsOf } = await import('../status/metrics.ts');
+      const { metricsOf } = await import('../metrics/index.ts');
       const { type, text } = await metricsOf(
         withoutHidden(await status.get()),
         await apps.metrics(),

@@ -19,12 +19,17 @@ import {
   textOfProposal,
 } from '../../../management/autopilot/index.ts';
 import { type PolicyReport, policyBytesMax } from '../../../management/httpApi/index.ts';
-import { reachesLevel } from '../featureLevel.ts';
-import { loginReportOf } from '../http/httpAccess.ts';
-import { policyMsMax } from '../limits.ts';
-import type { PolicyChange } from '../records/systemPolicy.ts';
-import { type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { flag, wholeNumber } from './parameters.ts';
+import { policyMsMax, reachesLevel } from '../core/index.ts';
+import {
+  flag,
+  loginReportOf,
+  type Operation,
+  operation,
+  type PeerServices,
+  reply,
+  wholeNumber,
+} from '../http/index.ts';
+import type { PolicyChange } from '../records/index.ts';
 
 const tooLarge = `The document has more than ${policyBytesMax / 1024} KB. Nothing was changed.`;
 const dayMs = 86_400_000;

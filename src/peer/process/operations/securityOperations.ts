@@ -1,10 +1,18 @@
 import type { Context } from 'hono';
 import { authoritiesIn } from '../../../foundation/security/index.ts';
 import { auditShownMax } from '../../../management/httpApi/index.ts';
-import { authorityBytesMax, decisionsShown } from '../limits.ts';
-import type { PeerSecurity } from '../security/peerSecurity.ts';
-import { jsonOr, type Operation, operation, type PeerServices, reply } from './operation.ts';
-import { limitParameter, required, wholeNumber } from './parameters.ts';
+import { authorityBytesMax, decisionsShown } from '../core/index.ts';
+import {
+  jsonOr,
+  limitParameter,
+  type Operation,
+  operation,
+  type PeerServices,
+  reply,
+  required,
+  wholeNumber,
+} from '../http/index.ts';
+import type { PeerSecurity } from '../security/index.ts';
 
 export const securityOperations: readonly Operation[] = [
   secured({

@@ -5,14 +5,21 @@ import type { Result } from '../../../foundation/base/index.ts';
 import { shareScopes, uploadPartBytes } from '../../../management/httpApi/index.ts';
 import { heightMax, heightMin } from '../../../video/server/index.ts';
 import { renditionsMax } from '../../../video/stream/index.ts';
-import { lines } from '../http/lineStream.ts';
-import { reportOrEvents } from '../http/polledEvents.ts';
-import { publishBytesMax, sourceUrlLengthMax } from '../limits.ts';
-import type { StreamAdmin } from '../video/streamAdmin.ts';
-import { detailsSchema, linkLife, sitesSchema, srtAddressSchema } from '../video/streamInput.ts';
-import { uploadIdPattern } from '../video/uploads.ts';
-import { jsonOr, nameOf, type Operation, operation, reply } from './operation.ts';
-import { flag, textOrEmpty } from './parameters.ts';
+import { publishBytesMax, sourceUrlLengthMax } from '../core/index.ts';
+import {
+  flag,
+  jsonOr,
+  lines,
+  nameOf,
+  type Operation,
+  operation,
+  reply,
+  reportOrEvents,
+  textOrEmpty,
+} from '../http/index.ts';
+import type { StreamAdmin } from '../video/index.ts';
+import { uploadIdPattern } from '../video/index.ts';
+import { detailsSchema, linkLife, sitesSchema, srtAddressSchema } from './streamInput.ts';
 
 const change = { role: 'operate', needsDeployKey: true } as const;
 

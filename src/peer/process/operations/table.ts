@@ -1,3 +1,4 @@
+import type { Operation } from '../http/index.ts';
 import { appDataOperations } from './appDataOperations.ts';
 import { appOperations } from './appOperations.ts';
 import { backupOperations } from './backupOperations.ts';
@@ -12,7 +13,6 @@ import { healthOperations } from './healthOperations.ts';
 import { instanceOperations } from './instanceOperations.ts';
 import { loopOperations } from './loopOperations.ts';
 import { maintenanceOperations } from './maintenanceOperations.ts';
-import type { Operation } from './operation.ts';
 import { peerOperations } from './peerOperations.ts';
 import { policyOperations } from './policyOperations.ts';
 import { securityOperations } from './securityOperations.ts';

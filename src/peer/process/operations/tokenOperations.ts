@@ -1,9 +1,8 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { NewToken } from '../../../management/httpApi/index.ts';
-import { policyMsMax, tokenAppsMax, tokenSecondsMax } from '../limits.ts';
-import { isAppPattern, tokenNamePattern } from '../security/tokens.ts';
-import { jsonOr, type Operation, reply } from './operation.ts';
-import { limitParameter, type Parameter } from './parameters.ts';
+import { policyMsMax, tokenAppsMax, tokenSecondsMax } from '../core/index.ts';
+import { jsonOr, limitParameter, type Operation, type Parameter, reply } from '../http/index.ts';
+import { isAppPattern, tokenNamePattern } from '../security/index.ts';
 import { secured } from './securityOperations.ts';
 
 const secondsDefault = 90 * 86_400;

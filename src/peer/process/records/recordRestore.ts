@@ -3,8 +3,7 @@ import { failure, type Result } from '../../../foundation/base/index.ts';
 import type { SystemRecord } from '../../../management/backup/index.ts';
 import { bytes, text } from '../../../sdk/client/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { SecretSeal } from '../hosting/secretSeal.ts';
-import type { Root } from '../root.ts';
+import type { Root, SecretSeal } from '../core/index.ts';
 import { isOfApps, isOfFiles, isOfPeers, mergedJson } from './savedRecord.ts';
 import { hasRecordCell, noRecordCell } from './systemPolicy.ts';
 

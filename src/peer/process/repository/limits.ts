@@ -12,3 +12,5 @@ export const backlogMs = 3_600_000;
 export const scratchReserveBytes = 512 * 2 ** 20;
 /** Maximum size of a request of a recovery. */
 export const recoveryBytesMax = 64 * 1024;
+/** How long an interrupted restore is reported. */
+export const unfinishedKeptMs = 7 * 86_400_000;

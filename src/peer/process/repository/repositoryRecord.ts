@@ -7,8 +7,8 @@ import {
   type Snapshot,
   type TrialAccounts,
 } from '../../../management/backup/index.ts';
-import type { ChangesRecord } from './changes/changesRecord.ts';
-import type { UnfinishedRestore } from './restore/unfinishedRestores.ts';
+import type { ChangesRecord } from './changesRecord.ts';
+import type { UnfinishedRestore } from './unfinishedRestores.ts';
 
 /** The backups of a part that a peer saves itself: the records, the store, or a video. */
 export interface PartState extends RepositoryState {

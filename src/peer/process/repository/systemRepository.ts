@@ -5,8 +5,7 @@ import { failure, type Result, success } from '../../../foundation/base/index.ts
 import { nextRound } from '../../../management/backup/index.ts';
 import { Repository } from '../../../management/backup/repository/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { SecretSeal } from '../hosting/secretSeal.ts';
-import type { RecordStore } from '../records/recordStore.ts';
+import type { RecordStore, SecretSeal } from '../core/index.ts';
 import { passwordBytes } from './limits.ts';
 import { deferredIn, type RepositoryRecord } from './repositoryRecord.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { auditedLoginsMax } from '../limits.ts';
+import { auditedLoginsMax } from '../core/limits.ts';
 import { FrequentEvents } from './frequentEvents.ts';
 
 test('failed logins from many addresses get few entries, and all are counted', () => {

@@ -1,5 +1,5 @@
 import type { AuditEvent } from '../../../redis/gateway/index.ts';
-import { auditedLoginsMax, auditWaitingMax } from '../limits.ts';
+import { auditedLoginsMax, auditWaitingMax } from '../core/index.ts';
 
 export interface CountedEvent {
   readonly event: AuditEvent;

@@ -10,10 +10,9 @@ import {
   targetsOf,
 } from '../../../foundation/security/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { Clearance } from '../hosting/hostRunner.ts';
-import { announcementMsMax, appHostsMax, hostAddressesMax, levelMsMax } from '../limits.ts';
-import type { Root } from '../root.ts';
-import { poll } from '../timeLimit.ts';
+import type { Root } from '../core/index.ts';
+import { announcementMsMax, appHostsMax, hostAddressesMax, levelMsMax, poll } from '../core/index.ts';
+import type { Clearance } from '../runtime/index.ts';
 import type { PeerKeyCopy } from './peerKeyCopy.ts';
 
 export interface HostRegistrationInit {

@@ -3,7 +3,7 @@ import { newAuthority, newKey, parseInvitation } from '../../../foundation/secur
 import type { Bridge } from '../../../sdk/client/index.ts';
 import { SimulatedSystem } from '../../../simulator/simulatedSystem.ts';
 import type { Reply } from '../../../store/router/index.ts';
-import { RecordStore } from '../records/recordStore.ts';
+import { RecordStore } from '../core/recordStore.ts';
 import { InvitationService } from './invitationService.ts';
 
 const keys = { authority: newAuthority(0), key: newKey() };

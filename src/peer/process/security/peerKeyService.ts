@@ -10,9 +10,10 @@ import {
   plainAddress,
   requestKey,
 } from '../../../foundation/security/index.ts';
-import { keyRequestersMax, peerKeyPollMs, peerKeyReadMsMax } from '../limits.ts';
-import type { PeerParts } from '../startup/assembly.ts';
-import { withTimeLimit } from '../timeLimit.ts';
+import type { RealPlatform } from '../../../foundation/world/real/index.ts';
+import type { CheckedOptions, Root, StartupStatus } from '../core/index.ts';
+import { keyRequestersMax, peerKeyPollMs, peerKeyReadMsMax, withTimeLimit } from '../core/index.ts';
+import type { NetworkService } from '../network/index.ts';
 import { HostRegistration } from './hostRegistration.ts';
 import { PeerKeyCopy } from './peerKeyCopy.ts';
 import { type Judgement, RequesterCheck } from './requesterCheck.ts';
@@ -26,7 +27,14 @@ export interface StoredPeerKey {
 /** The judgement of a peer that does not know yet which others run. */
 const undecided: Judgement = { verdict: 'postponed', suspects: [] };
 
-type Parts = Pick<PeerParts, 'options' | 'root' | 'platform' | 'network' | 'startupStatus'>;
+/** The parts of a peer that its key concerns. */
+interface Parts {
+  readonly options: CheckedOptions;
+  readonly root: Root;
+  readonly platform: RealPlatform;
+  readonly network: NetworkService;
+  readonly startupStatus: StartupStatus;
+}
 
 /** Keeps applications out of a system without TLS: serves proofs and requests, and gets the key when it is demanded. */
 export class PeerKeyService {

@@ -9,8 +9,7 @@ import {
   targetsOf,
   type Verdict,
 } from '../../../foundation/security/index.ts';
-import { stalledHostMs } from '../limits.ts';
-import { withTimeLimit } from '../timeLimit.ts';
+import { stalledHostMs, withTimeLimit } from '../core/index.ts';
 import { isRunning } from './hostRegistration.ts';
 
 export interface Judgement {

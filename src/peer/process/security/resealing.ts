@@ -1,8 +1,7 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { text } from '../../../sdk/client/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { SecretSeal } from '../hosting/secretSeal.ts';
-import type { RecordStore } from '../records/recordStore.ts';
+import type { RecordStore, SecretSeal } from '../core/index.ts';
 
 /** Records with sealed values. */
 const prefixes = [

@@ -3,29 +3,34 @@ import { assert, formatAddress, parseAddress } from '../../../foundation/base/in
 import { type Fault, System } from '../../../foundation/component/index.ts';
 import type { FileBudget } from '../../../foundation/world/real/index.ts';
 import { effectiveSettings } from '../../../management/autopilot/index.ts';
+import type { StatusReport } from '../../../management/httpApi/index.ts';
 import { Figures } from '../../../redis/gateway/index.ts';
 import { type CellPolicy, checkpointBytes, usualReplicas } from '../../../store/cell/index.ts';
 import { EventualFigures } from '../../../store/router/index.ts';
 import { ProgramFolder } from '../../folder/index.ts';
-import { AppRuntime } from '../hosting/appRuntime.ts';
-import { type HttpServer, serveHttp } from '../http/httpServer.ts';
-import { ownNames } from '../http/ownNames.ts';
-import { expectationMs } from '../limits.ts';
-import { makeLog } from '../log.ts';
-import { Monitor } from '../monitor/monitor.ts';
-import { NetworkService } from '../network/networkService.ts';
-import type { PeerServices } from '../operations/operation.ts';
-import { settingsIn } from '../optionSettings.ts';
-import type { CheckedOptions } from '../options.ts';
-import type { Peer } from '../peer.ts';
-import { ChangeSpool } from '../repository/changes/changeSpool.ts';
-import { repositoryFolderIn } from '../repository/scratch.ts';
-import { machineRoot, type Root } from '../root.ts';
-import { PeerThreads } from '../threads/peerThreads.ts';
+import { ChangeSpool } from '../changeLog/index.ts';
+import type { CheckedOptions } from '../core/index.ts';
+import {
+  type EndReason,
+  expectationMs,
+  machineRoot,
+  makeLog,
+  type Root,
+  StartError,
+  StartupStatus,
+  sentence,
+  settingsIn,
+} from '../core/index.ts';
+import type { PeerServices } from '../http/index.ts';
+import { type HttpServer, ownNames, serveHttp } from '../httpServer/index.ts';
+import { Monitor } from '../monitor/index.ts';
+import { NetworkService } from '../network/index.ts';
+import { repositoryFolderIn } from '../repository/index.ts';
+import { AppRuntime } from '../runtime/index.ts';
+import { PeerThreads } from '../threads/index.ts';
 import { type Machine, openMachine } from './machine.ts';
 import { redisPortAmong } from './redisPort.ts';
 import { securedPeerAmong } from './securedContact.ts';
-import { type EndReason, StartError, StartupStatus, sentence } from './startupStatus.ts';
 import { joinWarning, missingPeers } from './startupWait.ts';
 
 interface Foundation extends Machine {
@@ -48,14 +53,21 @@ export interface PeerParts extends Foundation {
   readonly spool: ChangeSpool;
 }
 
-type CreatePeer = (parts: PeerParts) => { readonly peer: Peer; readonly services: PeerServices };
+/** What the start needs of a `Peer`. */
+interface StartingPeer {
+  readonly ended: Promise<EndReason>;
+  status(): Promise<StatusReport>;
+  stop(): Promise<void>;
+}
+
+type CreatePeer<Peer> = (parts: PeerParts) => { readonly peer: Peer; readonly services: PeerServices };
 
 /**
  * Opens the disk and the sockets and starts all peer threads in parallel: the first peer may wait for cells whose
  * members are on the others.
  */
-export async function startPeer(
-  create: CreatePeer,
+export async function startPeer<Peer extends StartingPeer>(
+  create: CreatePeer<Peer>,
   options: CheckedOptions,
   plan: readonly CheckedOptions[],
   budget: FileBudget,
@@ -89,7 +101,7 @@ export async function startPeer(
   }
 }
 
-async function assemble(create: CreatePeer, foundation: Foundation): Promise<Peer> {
+async function assemble<Peer extends StartingPeer>(create: CreatePeer<Peer>, foundation: Foundation): Promise<Peer> {
   const { options, platform, security, startupStatus, budget } = foundation;
   const runtime = new AppRuntime(options, security?.credential);
   const meters = metersOf(foundation, runtime);
@@ -193,7 +205,7 @@ function metersOf(
 }
 
 /** Says meanwhile which peers are missing. If the start fails, the peer is stopped. */
-async function untilReady(peer: Peer, foundation: Foundation): Promise<void> {
+async function untilReady(peer: StartingPeer, foundation: Foundation): Promise<void> {
   const { startupStatus, seats } = foundation;
   const timer = setInterval(async () => {
     startupStatus.report(obstacleOf(foundation) ?? missingPeers(await peer.status()));

@@ -5,11 +5,10 @@ import type { Log } from '../../../foundation/world/index.ts';
 import { type FileBudget, openPlatform, type RealPlatform } from '../../../foundation/world/real/index.ts';
 import { checkpointsIn } from '../../../store/cell/index.ts';
 import { readNote } from '../../folder/index.ts';
-import type { CheckedOptions } from '../options.ts';
-import { lostKeys } from '../security/ownKeys.ts';
-import type { StoredPeerKey } from '../security/peerKeyService.ts';
-import { PeerSecurity } from '../security/peerSecurity.ts';
-import { StartError, sentence } from './startupStatus.ts';
+import type { CheckedOptions } from '../core/index.ts';
+import { StartError, sentence } from '../core/index.ts';
+import type { StoredPeerKey } from '../security/index.ts';
+import { lostKeys, PeerSecurity } from '../security/index.ts';
 
 /** The keys, the folder and the sockets of a peer. */
 export interface Machine {

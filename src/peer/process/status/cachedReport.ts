@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../../management/httpApi/index.ts';
-import { reportHeldMsMax, reportHeldTimes } from '../limits.ts';
+import { reportHeldMsMax, reportHeldTimes } from '../core/index.ts';
 
 interface Made {
   readonly report: Promise<StatusReport>;

@@ -13,9 +13,8 @@ import type { Figures } from '../../../redis/gateway/index.ts';
 import type { EventualFigures } from '../../../store/router/index.ts';
 import { backupWarning, type MachineReport } from '../../health/index.ts';
 import type { PeerState } from '../../index.ts';
-import { recordCellMsMax } from '../limits.ts';
-import type { PeerSecurity } from '../security/peerSecurity.ts';
-import { sentence } from '../startup/startupStatus.ts';
+import { recordCellMsMax, sentence } from '../core/index.ts';
+import type { PeerSecurity } from '../security/index.ts';
 import { cellReports } from './cellReports.ts';
 import { peerReports } from './peerReports.ts';
 

@@ -1,8 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import type { FileBudget } from '../../../foundation/world/real/index.ts';
-import { seatStopMsMax } from '../limits.ts';
-import type { CheckedOptions } from '../options.ts';
-import type { EndReason } from '../startup/startupStatus.ts';
+import type { CheckedOptions, EndReason } from '../core/index.ts';
+import { seatStopMsMax } from '../core/index.ts';
 import type { ThreadCommand, ThreadEvent, ThreadInit } from './threadMessages.ts';
 
 /** Controls an additional peer of this process, which runs in its own thread. */
@@ -37,7 +36,7 @@ export class PeerThread {
       this.#isEnded = resolve;
     });
 
-    this.#worker = new Worker(new URL('./threadMain.js', import.meta.url), { workerData });
+    this.#worker = new Worker(new URL('../threadMain.js', import.meta.url), { workerData });
     this.#worker.on('message', (word: ThreadEvent) => this.#hear(word));
     this.#worker.on('error', (error) => this.#end({ kind: 'failed', reason: `its thread died: ${error.message}` }));
     this.#gone = new Promise((resolve) => {

@@ -1,6 +1,5 @@
 import type { FileBudget } from '../../../foundation/world/real/index.ts';
-import type { CheckedOptions } from '../options.ts';
-import type { EndReason } from '../startup/startupStatus.ts';
+import type { CheckedOptions, EndReason } from '../core/index.ts';
 
 /** Initial data of a peer thread. */
 export interface ThreadInit {

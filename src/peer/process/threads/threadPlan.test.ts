@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { seatFolder, writeNote } from '../../folder/index.ts';
-import { checkOptions, type PeerOptions } from '../options.ts';
+import { checkOptions, type PeerOptions } from '../core/options.ts';
 import { planThreads } from './threadPlan.ts';
 
 let data: string;

@@ -10,10 +10,9 @@ import {
 import { remove } from '../../../apps/runner/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
 import { videoFolders } from '../../../video/server/index.ts';
-import type { AppRuntime } from '../hosting/appRuntime.ts';
-import type { HostRunner } from '../hosting/hostRunner.ts';
-import { videoMbpsDefault } from '../limits.ts';
-import type { CheckedOptions } from '../options.ts';
+import type { CheckedOptions } from '../core/index.ts';
+import { videoMbpsDefault } from '../core/index.ts';
+import type { AppRuntime, HostRunner } from '../runtime/index.ts';
 import { publicAddressOf } from './publicAddress.ts';
 import { VideoProcess } from './videoProcess.ts';
 

@@ -18,12 +18,16 @@ import type {
 import { systemRecords } from '../../../store/records/index.ts';
 import { linkToken, missingFfmpegOn, nodeCryptography } from '../../../video/server/index.ts';
 import { hexOf, keyBytes } from '../../../video/stream/index.ts';
-import { reachesLevel } from '../featureLevel.ts';
-import type { SecretSeal } from '../hosting/secretSeal.ts';
-import { copyBytesPerSecondMin, endMsMax, lateVideoPeerMsMax, publishMsMax } from '../limits.ts';
-import { unreachable } from '../records/recordStore.ts';
-import type { Root } from '../root.ts';
-import { poll } from '../timeLimit.ts';
+import type { Root, SecretSeal } from '../core/index.ts';
+import {
+  copyBytesPerSecondMin,
+  endMsMax,
+  lateVideoPeerMsMax,
+  poll,
+  publishMsMax,
+  reachesLevel,
+  unreachable,
+} from '../core/index.ts';
 import { encoderAccessOf } from './encoderAccess.ts';
 import type { LocalVideo } from './localVideo.ts';
 import { endOutcome, publishOutcome } from './publishOutcome.ts';

@@ -12,8 +12,7 @@ import type {
   VideoReport,
   VideoSettings,
 } from '../../../video/server/index.ts';
-import { videoCountersMsMax, videoRestartMs } from '../limits.ts';
-import { withTimeLimit } from '../timeLimit.ts';
+import { videoCountersMsMax, videoRestartMs, withTimeLimit } from '../core/index.ts';
 
 const program = fileURLToPath(new URL('../../../video/server/main.js', import.meta.url));
 

@@ -1,0 +1,29 @@
+import { createInterface } from 'node:readline';
+import { Writable } from 'node:stream';
+import { Exit } from './exit.ts';
+
+/**
+ * The secret line of `selfman join` or `selfman login`: the argument, or else a line of standard input, which a terminal
+ * does not show. The line may begin with the command itself.
+ */
+export async function secretLine(given: string | undefined, printedBy: string): Promise<string> {
+  const line = given ?? (await ask(`Paste the line that ${printedBy} printed: `));
+  const word = line.trim().split(/\s+/).at(-1)!;
+  if (word === '') throw new Exit(2, `No line was given. Use the one that ${printedBy} printed.`);
+  return word;
+}
+
+async function ask(question: string): Promise<string> {
+  const terminal = process.stdin.isTTY === true;
+  const output = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const lines = createInterface({ input: process.stdin, output, terminal });
+  if (terminal) process.stderr.write(question);
+
+  try {
+    for await (const line of lines) if (line.trim() !== '') return line;
+    return '';
+  } finally {
+    lines.close();
+    if (terminal) process.stderr.write('\n');
+  }
+}

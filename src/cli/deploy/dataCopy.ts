@@ -1,0 +1,68 @@
+import { keepsPasswordsInFiles } from '../../apps/hosting/document/index.ts';
+import type { AppReport } from '../../management/httpApi/index.ts';
+import { appNamed, change } from '../apps/apps.ts';
+import { restoreDatabase } from '../apps/databaseRestore.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { restoreFolder } from '../folders/folderRestore.ts';
+
+/** Gives a stopped copy the last backups of its source, and starts it. One that has its data already keeps that. */
+export async function copyData(name: string, { http, data }: PeerFlags): Promise<void> {
+  const flags = { data, ...(http !== undefined && { http }) };
+  const copy = await appNamed(name, flags);
+  if (!copy.awaitsData) return;
+
+  const source = await appNamed(copy.dataFrom!, flags);
+  try {
+    for (const { kind, service } of partsToCopy(source, copy)) {
+      const from = `${source.name}.${service}`;
+      const as = `${name}.${service}`;
+
+      if (kind === 'database') await restoreDatabase(from, { ...flags, as, hasNewPasswords: true });
+      else await restoreFolder(from, { ...flags, as });
+    }
+  } catch (error) {
+    if (!(error instanceof Exit)) throw error;
+
+    const advice = `${name} stays stopped. Deploy it again, or start it without that data: selfman apps start ${name}`;
+    throw new Exit(error.code, `${error.message}\n${advice}`);
+  }
+
+  for (const note of notesOn(source, copy)) console.log(note);
+
+  await change(`/apps/${name}/start`, flags);
+}
+
+/** Returns the databases and folders of the source's services that the copy has too. Exits if one cannot take its data. */
+export function partsToCopy(source: AppReport, copy: AppReport): readonly { kind: string; service: string }[] {
+  const parts = source.services.flatMap(({ name, engine, data }) => {
+    const own = copy.services.find((one) => one.name === name);
+    if (own === undefined || data === undefined) return [];
+    if (own.engine === engine) return { kind: data.kind, service: data.service };
+
+    const advice =
+      engine === undefined
+        ? `Give it x-selfman: { store: false } in the overlay of a new copy, or first run selfman apps convert ${source.name}.${name} --managed`
+        : 'Give it the same settings in a new copy';
+    throw new Exit(1, `Of ${source.name}.${name} and ${copy.name}.${name}, only one is a managed database. ${advice}.`);
+  });
+
+  // Several services may share one folder.
+  return [...new Map(parts.map((part) => [`${part.kind} ${part.service}`, part])).values()];
+}
+
+/** Names the services whose data the copy does not get, or gets with the passwords of the source. */
+export function notesOn(source: AppReport, copy: AppReport): readonly string[] {
+  return source.services.flatMap(({ name, kind, engine, data, imageName = '' }) => {
+    const own = `${copy.name}.${name}`;
+    if (!copy.services.some((one) => one.name === name))
+      return data === undefined ? [] : `The data of ${source.name}.${name} is not copied: there is no ${own}.`;
+
+    if (kind === 'store' && engine === undefined)
+      return `${own} starts empty, so that no queued job or timer of ${source.name} runs twice.`;
+
+    return data?.kind === 'folder' && keepsPasswordsInFiles(imageName)
+      ? `Warning: ${own} has the passwords of ${source.name}.${name}, which are in its files. Change them with selfman exec ${own}.`
+      : [];
+  });
+}

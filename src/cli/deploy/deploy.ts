@@ -1,0 +1,112 @@
+import { dataKindOf, hasRequestLimits, needsContainerLevel, needsNetworkLevel } from '../../apps/hosting/index.ts';
+import { levelFor } from '../../foundation/base/index.ts';
+import { previewSecondsMax } from '../../management/httpApi/index.ts';
+import { followRollout } from '../apps/rollout.ts';
+import { type Form, followLines } from '../connection/deployLines.ts';
+import { checkLevel } from '../connection/levelCheck.ts';
+import { durationMsOf } from '../core/duration.ts';
+import { Exit } from '../core/exit.ts';
+import { appIn, type DeployedApp } from '../project/appFolder.ts';
+import { readSetup } from '../project/appSetup.ts';
+import { chosenAppIn, withNames } from '../project/chosenApp.ts';
+import { type CheckFlags, checkDeployment } from '../project/deployCheck.ts';
+import { archivesOf, uploadArchive } from '../project/imageArchives.ts';
+import { writeAppFile } from '../project/initialFile.ts';
+import { packedRelease, releaseLine } from '../project/packedFiles.ts';
+import { copyData } from './dataCopy.ts';
+
+interface DeployFlags extends CheckFlags {
+  /** Say what would run, and deploy nothing. */
+  readonly check?: boolean;
+  /** Write what was found as `selfman.yaml`, and deploy nothing. */
+  readonly init?: boolean;
+  /** Go on although a renamed service leaves its data behind. */
+  readonly leaveData?: boolean;
+  /** The life of a preview, such as `3d`. */
+  readonly expires?: string;
+  /** The application whose last backups a new one gets. */
+  readonly dataFrom?: string;
+  /** Ends the hold of the jobs of such a copy. */
+  readonly withJobs?: boolean;
+}
+
+/** Runs what is in a folder on the peers, and waits until it serves. */
+export async function deploy(folder: string, flags: DeployFlags): Promise<void> {
+  const query = queryOf(flags);
+  if (flags.init) return writeAppFile(folder, appIn(folder, flags.name), flags);
+  if (flags.check) return checkDeployment(folder, flags);
+  if (flags.json) throw new Exit(2, '--json needs --check. Nothing was deployed.');
+
+  const host = { shell: process.env, setupOf: (name: string) => readSetup(name, flags) };
+  const app = await chosenAppIn(folder, flags, host);
+  const { name, file } = app;
+  if (file.services.some(({ backlog }) => backlog !== undefined))
+    await checkLevel('backlog', levelFor.backlog, 'version 0.4.0', flags);
+  if (file.services.some(dataKindOf)) await checkLevel('postgres or keep', levelFor.dataTier, 'version 0.4.0', flags);
+  if (file.priority !== undefined || file.sleepAfterMs !== undefined)
+    await checkLevel('priority or sleep', levelFor.resourceLoops, 'the current version', flags);
+  if (needsContainerLevel(file))
+    await checkLevel(
+      'an image, tcp, references or a list under keep',
+      levelFor.containers,
+      'the current version',
+      flags,
+    );
+  if (needsNetworkLevel(file))
+    await checkLevel('UDP or an internal network', levelFor.containerNetworks, 'the current version', flags);
+  if (file.services.some(hasRequestLimits))
+    await checkLevel('rate_limits or max_body_size', levelFor.overload, 'the current version', flags);
+  if (file.services.some(({ basicAuth }) => basicAuth))
+    await checkLevel('basic_auth', levelFor.basicAuth, 'the current version', flags);
+  if (file.services.some(({ keepLimitBytes }) => keepLimitBytes))
+    await checkLevel('keep_limit', levelFor.volumeLimits, 'the current version', flags);
+
+  if (flags.expires !== undefined || flags.dataFrom !== undefined)
+    await checkLevel('--expires or --data-from', levelFor.previews, 'the current version', flags);
+
+  const files = await packedRelease(app);
+  for (const line of [releaseLine(app, files), ...app.notes]) console.log(line);
+  // The package manager prints nothing until it is done, which takes minutes if its registry is unreachable.
+  if (file.build !== '') console.log('installing the packages, and building');
+
+  const named = await withNames(app, flags, host);
+  for (const path of archivesOf(file)) await uploadArchive(name, app.folder, path, flags);
+
+  const form = await formOf(named, files);
+  const path = `/apps/${name}${query.size > 0 ? `?${query}` : ''}`;
+  const done = await followLines(path, 'PUT', flags, form, { afterBreak: 'run the same command again' });
+  if (done.kind !== 'release')
+    throw new Exit(1, `Nothing was deployed: ${done.kind === 'error' ? done.error : done.code}.`);
+
+  if (flags.env !== undefined || flags.dataFrom !== undefined) await copyData(name, flags);
+  await followRollout(name, done.release, flags);
+}
+
+function previewSecondsIn(text: string): number {
+  const seconds = durationMsOf(text, '--expires') / 1_000;
+  if (seconds > previewSecondsMax)
+    throw new Exit(2, `A preview lasts at most ${previewSecondsMax / 86_400} days. Nothing was deployed.`);
+
+  return seconds;
+}
+
+function queryOf({ leaveData, expires, dataFrom, withJobs }: DeployFlags): URLSearchParams {
+  return new URLSearchParams({
+    ...(leaveData && { 'leave-data': '' }),
+    ...(expires !== undefined && { expires: String(previewSecondsIn(expires)) }),
+    ...(dataFrom !== undefined && { 'data-from': dataFrom }),
+    ...(withJobs && { 'with-jobs': '' }),
+  });
+}
+
+async function formOf({ file, values, secrets }: DeployedApp, files: Buffer): Promise<Form> {
+  const { build, name: _name, ...plan } = file;
+  const form = new FormData();
+  form.set('plan', JSON.stringify(plan));
+  form.set('build', build);
+  form.set('values', JSON.stringify(values));
+  if (secrets !== undefined) form.set('secrets', JSON.stringify(secrets));
+  form.set('files', new Blob([new Uint8Array(files)]), 'files.tgz');
+  const response = new Response(form);
+  return { body: new Uint8Array(await response.arrayBuffer()), type: response.headers.get('content-type')! };
+}

@@ -1,0 +1,64 @@
+import { kindOf } from '../../apps/hosting/service/index.ts';
+import type { AppSetup } from '../../management/httpApi/index.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import type { DeployedApp } from './appFolder.ts';
+import { guessSetup } from './appSetup.ts';
+import { chosenAppIn, type FormatFlags, withNames } from './chosenApp.ts';
+import { InvalidFiles } from './invalidFiles.ts';
+import { outlookOf } from './outlook.ts';
+import { packedRelease, releaseLine } from './packedFiles.ts';
+import { planLines } from './planLines.ts';
+
+export interface CheckFlags extends FormatFlags, PeerFlags {
+  readonly json?: boolean;
+}
+
+const volumeNeeds = 'Volumes survive a machine if the peers can mount them. deploy warns if they cannot.';
+
+/** Says what a deployment would run. It changes nothing, and needs no running system. */
+export async function checkDeployment(folder: string, flags: CheckFlags): Promise<void> {
+  try {
+    const host = { shell: process.env, setupOf: (name: string) => guessSetup(name, flags) };
+    const named = await chosenAppIn(folder, flags, host).then((chosen) => withNames(chosen, flags, host));
+    const app = withLossNote(named, await host.setupOf(named.name));
+    const packed = await packedRelease(app);
+
+    console.log(flags.json ? jsonOf(app) : textOf(app, packed));
+  } catch (error) {
+    if (!flags.json || !(error instanceof Exit)) throw error;
+
+    console.log(
+      JSON.stringify({ problems: error instanceof InvalidFiles ? error.problems : [{ text: error.message }] }),
+    );
+    throw new Exit(error.code, '');
+  }
+}
+
+function withLossNote(app: DeployedApp, { liveDomains = [] }: AppSetup): DeployedApp {
+  const kept = app.file.services.flatMap(({ domains }) => domains);
+  const lost = new Set(liveDomains.map(({ domain }) => domain).filter((domain) => !kept.includes(domain)));
+  if (lost.size === 0) return app;
+
+  return { ...app, notes: [...app.notes, `Warning: ${app.name} would no longer serve ${[...lost].join(', ')}.`] };
+}
+
+function jsonOf({ name, source, file, files, notes }: DeployedApp): string {
+  const services = file.services.map((service) => ({ ...service, ...outlookOf(service) }));
+
+  return JSON.stringify({ ...file, services, name, source, files, notes, problems: [] });
+}
+
+function textOf(app: DeployedApp, packed: Buffer): string {
+  const hasContainers = app.file.services.some((one) => kindOf(one) === 'container');
+  const needs = hasContainers ? ['Containers need peers that run as root. The peers check images and free ports.'] : [];
+
+  return [
+    releaseLine(app, packed),
+    ...planLines(app.file),
+    ...app.notes,
+    ...needs,
+    ...(app.file.services.some((one) => outlookOf(one).onLoss === 'volume') ? [volumeNeeds] : []),
+    'No problems. Nothing was deployed.',
+  ].join('\n');
+}

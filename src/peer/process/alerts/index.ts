@@ -1,0 +1,4 @@
+/** The delivery of alerts. */
+
+export { AlertController, type AlertHost } from './alertController.ts';
+export { sendTestAlerts } from './testAlerts.ts';

@@ -1,0 +1,3 @@
+/** Scheduled backups into the repository, and their pruning. */
+
+export { RepositoryService } from './repositoryService.ts';

@@ -1,0 +1,97 @@
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkBlobFolder } from '../../../apps/runner/index.ts';
+import { storePart, systemPart } from '../../../management/backup/index.ts';
+import type { SystemEntry } from '../../../management/backup/writer/index.ts';
+import { checkVideoFolder } from '../../../video/server/index.ts';
+import {
+  type BeforeWrite,
+  checkStoreFiles,
+  checkSystemFiles,
+  type Origin,
+  type SystemSecrets,
+  writeStoreFiles,
+  writeSystemFiles,
+} from '../../backupFiles/index.ts';
+import { backupPace } from '../backups/index.ts';
+import type { Scratch } from '../repository/index.ts';
+import { unchangedCheckMs } from '../repository/index.ts';
+import type { SavedImage } from '../runtime/index.ts';
+import type { StoredVideo } from '../video/index.ts';
+import type { LocalPart } from './partBackups.ts';
+
+interface Writer {
+  readonly entry: SystemEntry;
+  readonly scratch: Scratch;
+  readonly signal: AbortSignal;
+}
+
+/** The change log that a backup of the store belongs to. */
+interface Chain {
+  readonly chain: number;
+  onBase(origin: Origin): Promise<void>;
+}
+
+/** A new chain needs another backup within the round. */
+export function localStore(writer: Writer, dueMs: number, log: Chain | undefined): LocalPart {
+  const provide = fromScratch(writer, async (...target) => {
+    const origin = await writeStoreFiles({ ...writer.entry, isBase: log !== undefined }, ...target);
+    if (log === undefined) return;
+
+    if (origin === undefined) throw new Error('a cell has not told its place in the change log');
+    await log.onBase(origin);
+  });
+
+  const version = log === undefined ? String(dueMs) : `${dueMs} ${log.chain}`;
+  return { ...storePart, version, chain: log?.chain, provide, check: checkStoreFiles };
+}
+
+export function localSystem(writer: Writer, secrets: SystemSecrets, version: string): LocalPart {
+  const provide = fromScratch(writer, (...target) => writeSystemFiles(writer.entry, secrets, ...target));
+  return { ...systemPart, version, provide, check: checkSystemFiles };
+}
+
+export function localVideo({ id, name, index, folder, bytes }: StoredVideo): LocalPart {
+  return {
+    kind: 'video',
+    name,
+    data: id,
+    version: index,
+    checkMs: unchangedCheckMs,
+    provide: (save) => save(folder, bytes),
+    check: (directory) => checkVideoFolder(directory, index),
+  };
+}
+
+export function localImage({ digest, name, folder }: SavedImage): LocalPart {
+  const bytes = (): number => readdirSync(folder).reduce((sum, blob) => sum + statSync(join(folder, blob)).size, 0);
+
+  return {
+    kind: 'image',
+    name,
+    data: digest,
+    version: digest,
+    checkMs: unchangedCheckMs,
+    provide: (save) => save(folder, bytes()),
+    check: (directory) => checkBlobFolder(directory, digest),
+  };
+}
+
+/** The files go to the local disk first, so a slow repository does not keep cells pinned. */
+function fromScratch(
+  { scratch, signal }: Writer,
+  write: (directory: string, beforeWrite: BeforeWrite) => Promise<void>,
+): LocalPart['provide'] {
+  return (save) =>
+    scratch.use(0, async (directory) => {
+      const pace = backupPace(signal);
+      let total = 0;
+
+      await write(directory, async (bytes) => {
+        total += bytes;
+        await scratch.requireRoom(bytes);
+        await pace();
+      });
+      return save(directory, total);
+    });
+}

@@ -1,0 +1,4 @@
+/** Certificates by ACME. */
+
+export { CertificateController } from './certificateController.ts';
+export { CertificateRecords } from './certificateRecords.ts';

@@ -1,0 +1,6 @@
+/** Uploads of the changes of the store. */
+
+export { ChangeSpool } from './changeSpool.ts';
+export { ChangeUploads, type ChangeUploadsInit } from './changeUploads.ts';
+export { progressBytesMax } from './limits.ts';
+export { saveChangesNow } from './saveNow.ts';

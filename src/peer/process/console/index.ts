@@ -1,0 +1,3 @@
+/** The data of the console. */
+
+export { ConsoleService } from './consoleService.ts';

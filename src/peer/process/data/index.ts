@@ -1,0 +1,5 @@
+/** Databases and volumes. */
+
+export { DataAdmin, newDataId } from './dataAdmin.ts';
+export type { FolderRestoreRequest } from './folderRestore.ts';
+export { HostedData } from './hostedData.ts';

@@ -1,0 +1,3 @@
+/** Observations for the table of conditions. */
+
+export { HealthService } from './healthService.ts';

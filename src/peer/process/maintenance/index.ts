@@ -1,0 +1,6 @@
+/** Drains and upgrades. */
+
+export { drainRequestMs } from './limits.ts';
+export { Maintenance } from './maintenance.ts';
+export { underWayText } from './upgradeAdmin.ts';
+export type { ProgramHost } from './upgradeSteps.ts';

@@ -1,0 +1,3 @@
+/** Metrics for Prometheus. */
+
+export { metricsOf } from './metrics.ts';

@@ -1,0 +1,5 @@
+/** Connections to other peers. */
+
+export { NetworkService } from './networkService.ts';
+export { peerFetchOf } from './peerHttp.ts';
+export type { RunnerSockets } from './runnerSockets.ts';

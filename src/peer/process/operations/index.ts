@@ -1,0 +1,3 @@
+/** The table of operations. */
+
+export { operations } from './table.ts';

@@ -1,0 +1,15 @@
+/** Access to the backup repository, and its record. */
+
+export { type ChangesRecord, closedVersionOf, hasBase, newChain } from './changesRecord.ts';
+export {
+  backlogMs,
+  recordsCheckMs,
+  recoveryBytesMax,
+  repositoryTickMs,
+  scratchReserveBytes,
+  unchangedCheckMs,
+} from './limits.ts';
+export { asClause, deferredIn, hashOfAddress, type PartState, type RepositoryRecord } from './repositoryRecord.ts';
+export { repositoryFolderIn, Scratch } from './scratch.ts';
+export { noRepository, SystemRepository, type SystemRepositoryInit } from './systemRepository.ts';
+export { type UnfinishedRestore, unfinishedIn, withUnfinished } from './unfinishedRestores.ts';

@@ -1,0 +1,8 @@
+/** The runner of this machine, and the files that it gets. */
+
+export { AppRuntime } from './appRuntime.ts';
+export { AppStore } from './appStore.ts';
+export { buildName } from './buildFolders.ts';
+export type { InputOutcome } from './clientCommand.ts';
+export { type Clearance, HostRunner, type SavedImage } from './hostRunner.ts';
+export { type Client, printLine } from './runnerProcess.ts';

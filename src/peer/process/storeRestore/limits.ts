@@ -1,0 +1,19 @@
+/** The record of a running restore expires after this time, unless it is renewed. */
+export const lockMs = 20_000;
+export const lockRenewalMs = lockMs / 8;
+/** How long the instances of an application get to stop, and their leases to end. */
+export const stopMsMax = 5 * 60_000;
+export const leaseWaitMsMax = 15_000;
+/** The keys and the bytes that are written at once. */
+export const writtenKeysMax = 512;
+export const writtenBytesMax = 4 * 2 ** 20;
+/** One read of the keys to delete. */
+export const deletedKeysMax = 1_000;
+export const deletedBytesMax = 2 ** 20;
+/** How long a command is repeated while cells do not answer, and the pause. */
+export const commandMsMax = 60_000;
+export const commandPauseMs = 200;
+/** How often the owner of a component may take its range back before the restore has written it. */
+export const componentTriesMax = 100;
+/** How often a restore reads the backups if it meets damage. */
+export const fetchesMax = 3;
