@@ -1,8 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { defaultExclude, defineConfig } from 'vitest/config';
-import { otherShares } from './test/e2e/share.ts';
-import { hangMs } from './test/hangLimit.ts';
-import { slowTests } from './test/slowTests.ts';
+import { hangMs } from './test/fixtures/hangLimit.ts';
+import { slowTests } from './test/verify/slowTests.ts';
 
 /** Unit tests that need a process of their own. */
 const isolated = [
@@ -34,8 +33,8 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
-          include: ['src/**/*.test.ts', 'test/*.test.ts', 'test/years/*.test.ts'],
-          exclude: [...defaultExclude, ...isolated, ...slowTests],
+          include: ['src/**/*.test.ts', 'test/**/*.test.ts'],
+          exclude: [...defaultExclude, ...isolated, ...slowTests, '**/*.*.test.ts'],
           // Loading the modules anew for each file would take a quarter of the time.
           isolate: false,
           server,
@@ -47,7 +46,7 @@ export default defineConfig({
       {
         test: {
           name: 'mutants',
-          include: ['test/mutants/**/*.test.ts'],
+          include: ['test/**/*.mutants.test.ts'],
           testTimeout: 900_000,
           hookTimeout: 120_000,
           maxConcurrency: 2,
@@ -56,8 +55,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
-          include: ['test/e2e/**/*.test.ts'],
-          exclude: [...defaultExclude, ...otherShares()],
+          include: ['test/**/*.e2e.test.ts'],
           server,
           testTimeout: 120_000,
           hookTimeout: 120_000,
@@ -66,7 +64,7 @@ export default defineConfig({
       {
         test: {
           name: 'webrtc',
-          include: ['test/webrtc/**/*.test.ts'],
+          include: ['test/**/*.webrtc.test.ts'],
           testTimeout: 240_000,
           hookTimeout: 120_000,
           fileParallelism: false,
@@ -75,7 +73,7 @@ export default defineConfig({
       {
         test: {
           name: 'torment',
-          include: ['test/torment/**/*.test.ts'],
+          include: ['test/**/*.torment.test.ts'],
           server,
           testTimeout: 120_000,
           hookTimeout: 120_000,

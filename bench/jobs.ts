@@ -37,7 +37,7 @@ interface Comparison {
 
 requirePackages(['redis', 'sidekiq', 'valkey']);
 execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--no-save'], {
-  cwd: join(import.meta.dirname, '../test/redisLibraries'),
+  cwd: join(import.meta.dirname, '../test/redis/libraries'),
 });
 const { addJobs, addToReplicated, runBullmq } = await import('./jobs/bullmq.ts');
 const { runPgBoss } = await import('./jobs/pgBoss.ts');

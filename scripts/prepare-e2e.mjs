@@ -99,7 +99,7 @@ if (missing.length > 0) {
 }
 
 // These libraries have a package of their own, so that `npm test` does not install them.
-const libraries = join(import.meta.dirname, '../test/redisLibraries');
+const libraries = join(import.meta.dirname, '../test/redis/libraries');
 const lock = readFileSync(join(libraries, 'package-lock.json'), 'utf8');
 const installedLock = join(libraries, 'node_modules/.installed-lock');
 if (!existsSync(installedLock) || readFileSync(installedLock, 'utf8') !== lock) {

@@ -13,12 +13,12 @@ const startMsMax = Math.min(5 * 60_000, sliceMsMax / 2);
 const cleanUpMs = 30_000;
 
 function commandsInOrder() {
-  const names = readdirSync(join(root, 'test/torment'), { recursive: true });
-  const files = names.filter((name) => name.endsWith('.test.ts') && !name.includes('node_modules')).sort();
+  const names = readdirSync(join(root, 'test'), { recursive: true });
+  const files = names.filter((name) => name.endsWith('.torment.test.ts') && !name.includes('node_modules')).sort();
 
   return [
-    ...files.map((name) => ['npx', 'vitest', 'run', '--project', 'torment', `test/torment/${name}`]),
-    ['node', 'scripts/offline.mjs', 'npx', 'vitest', 'run', '--project', 'webrtc', 'test/webrtc/nat.test.ts'],
+    ...files.map((name) => ['npx', 'vitest', 'run', '--project', 'torment', `test/${name}`]),
+    ['node', 'scripts/offline.mjs', 'npx', 'vitest', 'run', '--project', 'webrtc', 'test/video/nat.webrtc.test.ts'],
   ];
 }
 

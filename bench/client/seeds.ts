@@ -1,5 +1,5 @@
-import { fixedCharge } from '../../test/fixedCharge.ts';
-import { runClient } from '../../test/guideBlock.ts';
+import { fixedCharge } from '../../test/fixtures/store/fixedCharge.ts';
+import { runClient } from '../../test/manual/guideBlock.ts';
 import { machineOf } from '../store/lab.mjs';
 
 const secondsMax = 60;

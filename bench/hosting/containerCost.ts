@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { deployFiles, reportOf, writeFiles } from '../../test/containers/projects.ts';
-import { Registry } from '../../test/containers/registry.ts';
-import { buildImage } from '../../test/containers/testImages.ts';
-import { until } from '../../test/e2e/processes.ts';
-import type { Machine } from '../../test/testBed/machine.ts';
-import type { TestBed } from '../../test/testBed/testBed.ts';
+import { deployFiles, reportOf, writeFiles } from '../../test/fixtures/containers/projects.ts';
+import { Registry } from '../../test/fixtures/containers/registry.ts';
+import { buildImage } from '../../test/fixtures/containers/testImages.ts';
+import { until } from '../../test/fixtures/peers/processes.ts';
+import type { Machine } from '../../test/fixtures/testBed/machine.ts';
+import type { TestBed } from '../../test/fixtures/testBed/testBed.ts';
 import { requirePackages } from '../shared/packages.mjs';
 import { median } from '../store/lab.mjs';
 import { goal } from './deployedApps.mjs';

@@ -1,8 +1,8 @@
-import { startWithImages } from '../../test/containers/containerBed.ts';
-import { deployFiles, instanceOf, runIn } from '../../test/containers/projects.ts';
-import type { Machine } from '../../test/testBed/machine.ts';
-import { commandMsMax } from '../../test/testBed/terminal.ts';
-import type { TestBed } from '../../test/testBed/testBed.ts';
+import { startWithImages } from '../../test/fixtures/containers/containerBed.ts';
+import { deployFiles, instanceOf, runIn } from '../../test/fixtures/containers/projects.ts';
+import type { Machine } from '../../test/fixtures/testBed/machine.ts';
+import { commandMsMax } from '../../test/fixtures/testBed/terminal.ts';
+import type { TestBed } from '../../test/fixtures/testBed/testBed.ts';
 import { median } from '../store/lab.mjs';
 import { goal } from './deployedApps.mjs';
 import { withTestBed } from './testBedApp.mjs';

@@ -1,10 +1,10 @@
 import { readProcFile } from '../../src/apps/runner/machine/processTable.ts';
-import { startWithImages } from '../../test/containers/containerBed.ts';
-import { deployFiles } from '../../test/containers/projects.ts';
-import { testImage } from '../../test/containers/testImages.ts';
-import type { Machine } from '../../test/testBed/machine.ts';
-import { processesIn } from '../../test/testBed/namespaceProcesses.ts';
-import type { TestBed } from '../../test/testBed/testBed.ts';
+import { startWithImages } from '../../test/fixtures/containers/containerBed.ts';
+import { deployFiles } from '../../test/fixtures/containers/projects.ts';
+import { testImage } from '../../test/fixtures/containers/testImages.ts';
+import type { Machine } from '../../test/fixtures/testBed/machine.ts';
+import { processesIn } from '../../test/fixtures/testBed/namespaceProcesses.ts';
+import type { TestBed } from '../../test/fixtures/testBed/testBed.ts';
 import { goal } from './deployedApps.mjs';
 import { withTestBed } from './testBedApp.mjs';
 

@@ -1,4 +1,4 @@
-import { type GrowthOutcome, runGrowingApps } from '../../test/rigs/growingApps.ts';
+import { type GrowthOutcome, runGrowingApps } from '../../test/fixtures/rigs/growingApps.ts';
 import { goal } from './deployedApps.mjs';
 
 const seedCount = 200;

@@ -8,7 +8,7 @@ require('http').createServer((request, response) => response.end(address)).liste
 
 /** Runs an experiment on a test bed, and removes the test bed whatever happens. */
 export async function withTestBed(layout, experiment) {
-  const { TestBed } = await importTestModule('testBed/testBed.ts');
+  const { TestBed } = await importTestModule('fixtures/testBed/testBed.ts');
   const bed = new TestBed(layout);
 
   try {

@@ -1,4 +1,4 @@
-import { Queue, Redis, Worker } from '../../test/redisLibraries/bullmqClasses.ts';
+import { Queue, Redis, Worker } from '../../test/redis/libraries/bullmqClasses.ts';
 import { measure, type Phases, type Server } from './phase.ts';
 
 export const concurrency = 50;

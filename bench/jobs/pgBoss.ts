@@ -1,4 +1,4 @@
-import { PgBoss } from '../../test/redisLibraries/pgBossClass.ts';
+import { PgBoss } from '../../test/redis/libraries/pgBossClass.ts';
 import { bulkJobs, concurrency, jobData } from './bullmq.ts';
 import { measure, type Phases, type Server } from './phase.ts';
 

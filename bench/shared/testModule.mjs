@@ -1,15 +1,7 @@
 import { join } from 'node:path';
-import { build } from 'rolldown';
+import '../../scripts/strip-types.mjs';
 
-const root = join(import.meta.dirname, '../..');
-
-/**
- * Imports a TypeScript file below `test`, which Node 20 cannot run. The bundle is as deep in the checkout as its
- * source, so it finds the same root.
- */
-export async function importTestModule(path) {
-  const file = join(root, '.cache', `${path}.mjs`);
-  await build({ input: join(root, 'test', path), platform: 'node', output: { file } });
-
-  return import(file);
+/** Imports a TypeScript file below `test`, which Node 20 cannot run by itself. */
+export function importTestModule(path) {
+  return import(join(import.meta.dirname, '../../test', path));
 }

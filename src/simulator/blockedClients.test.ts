@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ask, problems, servingSystem } from '../../test/rigs/servingSystem.ts';
+import { ask, problems, servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 import { bytesOfText, textOfBytes } from '../foundation/base/index.ts';
 import { claimMs } from '../store/state/limits.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';

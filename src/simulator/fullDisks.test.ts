@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
+import { answerOf, ask, problems, put, servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 import type { Command } from '../store/command/index.ts';
 import type { Reply } from '../store/router/index.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { problems, servingSystem } from '../../test/rigs/servingSystem.ts';
+import { problems, servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 import { nameOfPeer } from '../foundation/membership/index.ts';
 import { isReservedCell } from '../store/cell/index.ts';
 import type { Command } from '../store/command/index.ts';

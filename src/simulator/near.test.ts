@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, put, servingSystem } from '../../test/rigs/servingSystem.ts';
+import { answerOf, ask, put, servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 import { bytesOfText } from '../foundation/base/index.ts';
 import type { Reply } from '../store/router/index.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, put, servingSystem } from '../../test/rigs/servingSystem.ts';
+import { answerOf, ask, put, servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 import { bytesOfText } from '../foundation/base/index.ts';
 
 test.each([1, 2])('CELL-8: a new leader reads a write that only the old one knew to be chosen (seed %i)', (seed) => {

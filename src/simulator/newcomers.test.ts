@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { servingSystem } from '../../test/rigs/servingSystem.ts';
+import { servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';
 
 function membersOf(subject: SimulatedSystem): string[] {

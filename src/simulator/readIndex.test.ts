@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
+import { answerOf, ask, problems, put, servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 import { Random, textOfBytes } from '../foundation/base/index.ts';
 import { readIndexGetsMin } from '../store/router/limits.ts';
 import type { SimulatedSystem } from './simulatedSystem.ts';

@@ -4,7 +4,7 @@ import { type Scenario, scenarios } from './scenario.ts';
 
 /**
  * Seeds of rings that once showed a bug, and what the bug was. After a change of the simulator a seed gives a different
- * run. Seeds of the store take longer: they are in `test/torment/storeRegressions.test.ts`.
+ * run. Seeds of the store take longer: they are in `test/store/regressions.torment.test.ts`.
  */
 const regressions = [
   [

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
+import { answerOf, ask, problems, put, servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 import { bytesOfText } from '../foundation/base/index.ts';
 import { type RedisReply, ReplyReader } from '../redis/resp/index.ts';
 import type { Answer, Command, SimpleCommand } from '../store/command/index.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
+import { answerOf, ask, problems, put, servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 
 test.each([31, 32, 33, 34])('a member with a full disk does not prevent another one from leading, seed %i', (seed) => {
   const subject = servingSystem(seed);

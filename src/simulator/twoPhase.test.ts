@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem } from '../../test/rigs/servingSystem.ts';
+import { answerOf, ask, problems, put, servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 import { bytesOfText, textOfBytes } from '../foundation/base/index.ts';
 import type { SimulatedHost } from '../foundation/world/simulated/index.ts';
 import type { Command } from '../store/command/index.ts';

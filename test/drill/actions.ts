@@ -1,7 +1,7 @@
 import type { Random } from '../../src/foundation/base/index.ts';
-import type { Machine } from '../testBed/machine.ts';
-import { killProcessesIn } from '../testBed/namespaceProcesses.ts';
-import { packNext } from '../testBed/nextVersion.ts';
+import type { Machine } from '../fixtures/testBed/machine.ts';
+import { killProcessesIn } from '../fixtures/testBed/namespaceProcesses.ts';
+import { packNext } from '../fixtures/testBed/nextVersion.ts';
 import { commandMsMax, upgradeMsMax } from './limits.ts';
 import type { Defect } from './outside.ts';
 import { restoreBeside } from './restores.ts';

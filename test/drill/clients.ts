@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Machine } from '../testBed/machine.ts';
+import type { Machine } from '../fixtures/testBed/machine.ts';
 import { attemptEveryMs } from './limits.ts';
 import type { System } from './system.ts';
 import { tell } from './timeline.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../src/foundation/base/index.ts';
-import type { Machine } from '../testBed/machine.ts';
+import type { Machine } from '../fixtures/testBed/machine.ts';
 import type { Action } from './actions.ts';
 import { falseAlerts } from './checks/falseAlerts.ts';
 import { failingClients, openConditions } from './checks/recovery.ts';

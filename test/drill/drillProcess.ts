@@ -1,6 +1,6 @@
-import { type Outcome, outcomeOf } from '../e2e/processes.ts';
-import { testMsMax } from '../testBed/bedForTest.ts';
-import { root } from '../testBed/checkout.ts';
+import { root } from '../fixtures/checkout.ts';
+import { type Outcome, outcomeOf } from '../fixtures/peers/processes.ts';
+import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
 
 const cleanupMsMax = 60_000;
 

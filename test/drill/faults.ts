@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../src/foundation/base/index.ts';
-import type { Machine } from '../testBed/machine.ts';
-import { signalProcessesIn } from '../testBed/namespaceProcesses.ts';
+import type { Machine } from '../fixtures/testBed/machine.ts';
+import { signalProcessesIn } from '../fixtures/testBed/namespaceProcesses.ts';
 import type { FolderLoss, Span } from './history.ts';
 import { cutOffServesMs, folderLagMs } from './limits.ts';
 import type { Defect } from './outside.ts';

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { until } from '../e2e/processes.ts';
-import type { Machine } from '../testBed/machine.ts';
-import { processesIn } from '../testBed/namespaceProcesses.ts';
+import { until } from '../fixtures/peers/processes.ts';
+import type { Machine } from '../fixtures/testBed/machine.ts';
+import { processesIn } from '../fixtures/testBed/namespaceProcesses.ts';
 import { FreezableDisk } from './freezableDisk.ts';
 
 const isCgroupV2 = existsSync('/sys/fs/cgroup/cgroup.controllers');

@@ -4,8 +4,8 @@ import { type ClientRequest, request as httpRequest, type IncomingMessage } from
 import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { Machine } from '../testBed/machine.ts';
-import type { TestBed } from '../testBed/testBed.ts';
+import type { Machine } from '../fixtures/testBed/machine.ts';
+import type { TestBed } from '../fixtures/testBed/testBed.ts';
 import { requestMsMax } from './limits.ts';
 import type { Outside } from './outside.ts';
 

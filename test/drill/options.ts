@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import { root } from '../testBed/checkout.ts';
+import { root } from '../fixtures/checkout.ts';
 import { stepNames } from './plan.ts';
 
 export interface Options {

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Machine } from '../testBed/machine.ts';
+import type { Machine } from '../fixtures/testBed/machine.ts';
 import { commandMsMax } from './limits.ts';
 import type { System } from './system.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HealthReport } from '../../src/management/httpApi/index.ts';
-import type { Machine } from '../testBed/machine.ts';
+import type { Machine } from '../fixtures/testBed/machine.ts';
 import { statusEveryMs } from './limits.ts';
 import type { System } from './system.ts';
 import { tell } from './timeline.ts';

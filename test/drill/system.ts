@@ -1,10 +1,10 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bundledProgram } from '../testBed/bundledProgram.ts';
-import type { Machine } from '../testBed/machine.ts';
-import { killProcessesIn } from '../testBed/namespaceProcesses.ts';
-import { TestBed } from '../testBed/testBed.ts';
-import { WallClock } from '../testBed/wallClock.ts';
+import { bundledProgram } from '../fixtures/testBed/bundledProgram.ts';
+import type { Machine } from '../fixtures/testBed/machine.ts';
+import { killProcessesIn } from '../fixtures/testBed/namespaceProcesses.ts';
+import { TestBed } from '../fixtures/testBed/testBed.ts';
+import { WallClock } from '../fixtures/testBed/wallClock.ts';
 import { FreezableDisk } from './freezableDisk.ts';
 import { Hardware } from './hardware.ts';
 import { History } from './history.ts';

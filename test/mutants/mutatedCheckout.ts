@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'rolldown/utils';
 import { onTestFinished } from 'vitest';
-import { root } from '../testBed/checkout.ts';
+import { root } from '../fixtures/checkout.ts';
 import { type Mutation, mutate } from './workshop.ts';
 
 /** Returns a copy of the built package with one mutation. It is removed after the current test. */

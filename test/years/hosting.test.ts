@@ -5,7 +5,7 @@ import { placeRuns } from '../../src/apps/hosting/jobs/runs.ts';
 import { releasesKept, runsKept } from '../../src/apps/hosting/limits.ts';
 import { minuteText, Random } from '../../src/foundation/base/index.ts';
 import { isOrderDue, withFailure } from '../../src/peer/process/certificates/renewal.ts';
-import { web } from '../rigs/appCluster.ts';
+import { web } from '../fixtures/rigs/appCluster.ts';
 import { dayMs, hourMs, minuteMs, SteppingClock } from './steppingClock.ts';
 
 const peers = ['a', 'b', 'c'];

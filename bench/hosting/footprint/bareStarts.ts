@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { chownSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestBed } from '../../../test/testBed/testBed.ts';
+import type { TestBed } from '../../../test/fixtures/testBed/testBed.ts';
 
 const nobody = 65_534;
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../src/foundation/base/index.ts';
-import { processesIn } from '../../../test/testBed/namespaceProcesses.ts';
-import type { TestBed } from '../../../test/testBed/testBed.ts';
+import { processesIn } from '../../../test/fixtures/testBed/namespaceProcesses.ts';
+import type { TestBed } from '../../../test/fixtures/testBed/testBed.ts';
 import { pause } from '../deployedApps.mjs';
 
 /** The first pattern that matches the command line of a process gives its kind. */

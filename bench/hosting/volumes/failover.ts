@@ -1,4 +1,4 @@
-import type { TestBed } from '../../../test/testBed/testBed.ts';
+import type { TestBed } from '../../../test/fixtures/testBed/testBed.ts';
 import { median } from '../../store/lab.mjs';
 import { goal, pause } from '../deployedApps.mjs';
 import { holderOf, type PartResult, startWithVolume } from './volumeApp.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../src/foundation/base/index.ts';
-import { deployFiles } from '../../../test/containers/projects.ts';
-import { processesIn } from '../../../test/testBed/namespaceProcesses.ts';
-import type { TestBed } from '../../../test/testBed/testBed.ts';
+import { deployFiles } from '../../../test/fixtures/containers/projects.ts';
+import { processesIn } from '../../../test/fixtures/testBed/namespaceProcesses.ts';
+import type { TestBed } from '../../../test/fixtures/testBed/testBed.ts';
 import { goal, pause } from '../deployedApps.mjs';
 import { holderOf, type PartResult } from './volumeApp.ts';
 

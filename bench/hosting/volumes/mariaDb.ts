@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { pause, until } from '../../../test/e2e/processes.ts';
-import { admitPort } from '../../../test/testBed/firewall.ts';
-import type { Machine } from '../../../test/testBed/machine.ts';
-import type { TestBed } from '../../../test/testBed/testBed.ts';
+import { pause, until } from '../../../test/fixtures/peers/processes.ts';
+import { admitPort } from '../../../test/fixtures/testBed/firewall.ts';
+import type { Machine } from '../../../test/fixtures/testBed/machine.ts';
+import type { TestBed } from '../../../test/fixtures/testBed/testBed.ts';
 import { median } from '../../store/lab.mjs';
 import { goal } from '../deployedApps.mjs';
 import { holderOf, type PartResult, startWithVolume } from './volumeApp.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { runnerOf } from '../../../test/containers/containerBed.ts';
-import { deployFiles } from '../../../test/containers/projects.ts';
-import { pause, until } from '../../../test/e2e/processes.ts';
-import type { Machine } from '../../../test/testBed/machine.ts';
-import type { TestBed } from '../../../test/testBed/testBed.ts';
-import { mountIn } from '../../../test/testBed/volumeFiles.ts';
+import { runnerOf } from '../../../test/fixtures/containers/containerBed.ts';
+import { deployFiles } from '../../../test/fixtures/containers/projects.ts';
+import { pause, until } from '../../../test/fixtures/peers/processes.ts';
+import type { Machine } from '../../../test/fixtures/testBed/machine.ts';
+import type { TestBed } from '../../../test/fixtures/testBed/testBed.ts';
+import { mountIn } from '../../../test/fixtures/testBed/volumeFiles.ts';
 
 export interface PartResult {
   readonly method: string;

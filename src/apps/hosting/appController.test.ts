@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AppCluster, web } from '../../../test/rigs/appCluster.ts';
+import { AppCluster, web } from '../../../test/fixtures/rigs/appCluster.ts';
 import { MemoryLedger } from './memory/ledger.ts';
 import { orderFor } from './order.ts';
 import { place } from './placement.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AppCluster, web } from '../../../test/rigs/appCluster.ts';
+import { AppCluster, web } from '../../../test/fixtures/rigs/appCluster.ts';
 import { orderFor } from './order.ts';
 
 function deployed(peers: string, instances = 2, seconds = 5): AppCluster {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { AppCluster, web } from '../../../test/rigs/appCluster.ts';
+import { AppCluster, web } from '../../../test/fixtures/rigs/appCluster.ts';
 import { minuteText } from '../../foundation/base/index.ts';
 
 const dayMs = 86_400_000;

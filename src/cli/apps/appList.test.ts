@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Fault, nowMs, observed, requests } from '../../../test/rigs/observedSystem.ts';
+import { type Fault, nowMs, observed, requests } from '../../../test/fixtures/rigs/observedSystem.ts';
 import { assess } from '../../peer/health/index.ts';
 import { appsText } from './appList.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ComponentRig } from '../../../test/rigs/componentRig.ts';
+import { ComponentRig } from '../../../test/fixtures/rigs/componentRig.ts';
 import { ask, type Correlated, component, event, port, type RequestError, state } from './index.ts';
 import { check } from './testing/index.ts';
 

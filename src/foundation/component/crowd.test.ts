@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ComponentRig } from '../../../test/rigs/componentRig.ts';
+import { ComponentRig } from '../../../test/fixtures/rigs/componentRig.ts';
 import { attribute, component, event, port, truth } from './index.ts';
 
 const Balls = port('balls', { requests: { ping: event<number>() }, indications: { pong: event<number>() } });

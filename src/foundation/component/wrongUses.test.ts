@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ComponentRig } from '../../../test/rigs/componentRig.ts';
+import { ComponentRig } from '../../../test/fixtures/rigs/componentRig.ts';
 import { record, text, varint } from '../base/index.ts';
 import { ask, type Correlated, component, event, openEvent, port, reference, subtype } from './index.ts';
 

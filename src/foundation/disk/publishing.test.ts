@@ -15,7 +15,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { singlySyncedEntriesMax } from './limits.ts';
 import { publish, publishFile, publishFileSync } from './publishing.ts';
 
-// Only a power loss shows what was synced: see test/torment/guest.
+// Only a power loss shows what was synced: see test/servers.
 
 function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'selfman-disk-'));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { OverlayCluster } from '../../../test/rigs/overlayCluster.ts';
+import { OverlayCluster } from '../../../test/fixtures/rigs/overlayCluster.ts';
 import { Reader } from '../base/index.ts';
 import { MessageCursor } from '../world/index.ts';
 import { overlayProtocol } from './messages.ts';

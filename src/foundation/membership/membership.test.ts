@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { OverlayCluster } from '../../../test/rigs/overlayCluster.ts';
+import { OverlayCluster } from '../../../test/fixtures/rigs/overlayCluster.ts';
 
 function cluster(seed: number, peers: number): OverlayCluster {
   const made = new OverlayCluster(seed);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { OverlayCluster as Cluster } from '../../../test/rigs/overlayCluster.ts';
+import { OverlayCluster as Cluster } from '../../../test/fixtures/rigs/overlayCluster.ts';
 import { hintsMax } from './limits.ts';
 
 const allAlive = ['a:alive', 'b:alive', 'c:alive'];

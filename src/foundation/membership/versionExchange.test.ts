@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { OverlayCluster } from '../../../test/rigs/overlayCluster.ts';
+import { OverlayCluster } from '../../../test/fixtures/rigs/overlayCluster.ts';
 import { levelHint } from './index.ts';
 
 /** The version that `of` runs, as `by` knows it. */

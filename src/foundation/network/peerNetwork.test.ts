@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { hangMs } from '../../../test/hangLimit.ts';
+import { hangMs } from '../../../test/fixtures/hangLimit.ts';
 import { newAuthority, newKey, newPeerKey, PeerCredential, PeerKey, publicKeyHashOf } from '../security/index.ts';
 import { authenticate } from './authentication.ts';
 import { Channel } from './channel.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoggedState } from '../../../test/loggedState.ts';
+import { LoggedState } from '../../../test/fixtures/store/loggedState.ts';
 import { reservedFrom } from '../../foundation/base/index.ts';
 import { RecordClient, systemRecords } from '../../store/records/index.ts';
 import type { Call } from '../../store/router/index.ts';

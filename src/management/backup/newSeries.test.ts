@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { snapshot } from '../../../test/rigs/snapshots.ts';
+import { snapshot } from '../../../test/fixtures/rigs/snapshots.ts';
 import { extendSeries, startSeries } from './newSeries.ts';
 import { beginningOf, currentSnapshots } from './snapshot.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { database, snapshot } from '../../../test/rigs/snapshots.ts';
+import { database, snapshot } from '../../../test/fixtures/rigs/snapshots.ts';
 import { inheritedSnapshot, lastWriters, otherWriter, roundTimes, snapshotAt } from './recoveryChoice.ts';
 
 const of = (system: string, ...times: number[]) => times.map((ms) => snapshot(ms, { system, kind: 'system' }));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { database, snapshot } from '../../../test/rigs/snapshots.ts';
+import { database, snapshot } from '../../../test/fixtures/rigs/snapshots.ts';
 import { expiredImages, expiredSnapshots, removalBatches } from './retention.ts';
 import type { Snapshot } from './snapshot.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { database, snapshot } from '../../../test/rigs/snapshots.ts';
+import { database, snapshot } from '../../../test/fixtures/rigs/snapshots.ts';
 import { snapshotAt } from './recoveryChoice.ts';
 import { Sequencer } from './sequencer.ts';
 

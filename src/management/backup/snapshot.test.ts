@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { snapshot } from '../../../test/rigs/snapshots.ts';
+import { snapshot } from '../../../test/fixtures/rigs/snapshots.ts';
 import { labelIn, tagsOf } from './snapshot.ts';
 
 test('a label is read from its tags, and only from all of them', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { database } from '../../../test/rigs/snapshots.ts';
+import { database } from '../../../test/fixtures/rigs/snapshots.ts';
 import { countTrials, deferredTrials } from './trials.ts';
 
 const hourMs = 3_600_000;

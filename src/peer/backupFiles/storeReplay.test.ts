@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { LoggedState, startMs } from '../../../test/loggedState.ts';
+import { LoggedState, startMs } from '../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, fullRange, levelFor } from '../../foundation/base/index.ts';
 import { middle } from '../../store/state/collections/listEdits.ts';
 import { ChangeLog, makeState, stagingKeyOf } from '../../store/state/index.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { observed } from '../../../test/rigs/observedSystem.ts';
+import { observed } from '../../../test/fixtures/rigs/observedSystem.ts';
 import { toleranceOf, toleranceOfCells, toleranceText } from './faultTolerance.ts';
 
 test.each([

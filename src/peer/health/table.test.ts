@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { dayMs, type Fault, interval, nowMs, observed, requests } from '../../../test/rigs/observedSystem.ts';
+import { dayMs, type Fault, interval, nowMs, observed, requests } from '../../../test/fixtures/rigs/observedSystem.ts';
 import { AlertTracker } from './alertTracker.ts';
 import { assess, isObserved } from './assessment.ts';
 import { kindOf } from './row.ts';

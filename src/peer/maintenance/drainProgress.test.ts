@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { snapshot } from '../../../test/rigs/observedSystem.ts';
+import { snapshot } from '../../../test/fixtures/rigs/observedSystem.ts';
 import { crashedSuccessorIn, remainingOn } from './drainProgress.ts';
 
 const instance = { id: 'web.2', peer: 'b' };

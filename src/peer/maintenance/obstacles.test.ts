@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { snapshot } from '../../../test/rigs/observedSystem.ts';
+import { snapshot } from '../../../test/fixtures/rigs/observedSystem.ts';
 import { obstaclesTo } from './obstacles.ts';
 
 const copies = (b, c) => ({

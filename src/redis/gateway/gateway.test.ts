@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { TestGateway } from '../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../test/fixtures/rigs/testGateway.ts';
 import { bytesOfText, textOfBytes } from '../../foundation/base/index.ts';
 
 function ask(...lines: string[]): string {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestGateway } from '../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../test/fixtures/rigs/testGateway.ts';
 import { admissionPolicy } from './limits.ts';
 
 const busy = '-BUSY server overloaded, command not executed, try again later\r\n';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestGateway } from '../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../test/fixtures/rigs/testGateway.ts';
 import { outputBytesMax, replyBytesTotalMax, sparingBytes } from './limits.ts';
 
 test('the unread replies of all clients together are limited: those with most are disconnected', () => {

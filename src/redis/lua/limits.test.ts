@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { endless, greedy, recursive } from '../../../test/lua/bombs.ts';
-import { evaluate } from '../../../test/lua/evaluate.ts';
+import { endless, greedy, recursive } from '../../../test/redis/lua/bombs.ts';
+import { evaluate } from '../../../test/redis/lua/evaluate.ts';
 import { sourceBytesMax } from './index.ts';
 
 const aborted = 'ERR Script aborted, its writes were discarded: ';

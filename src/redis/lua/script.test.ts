@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { recordedChecksums } from '../../../test/lua/checksums.ts';
-import { evaluate, replyOf } from '../../../test/lua/evaluate.ts';
-import { batchOf } from '../../../test/lua/programs.ts';
+import { recordedChecksums } from '../../../test/redis/lua/checksums.ts';
+import { evaluate, replyOf } from '../../../test/redis/lua/evaluate.ts';
+import { batchOf } from '../../../test/redis/lua/programs.ts';
 import { orThrow, Random } from '../../foundation/base/index.ts';
 import { compileScript, type Resp, sha1Hex } from './index.ts';
 

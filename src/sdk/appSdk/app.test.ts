@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { callableRig } from '../../../test/rigs/callableRig.ts';
+import { callableRig } from '../../../test/fixtures/rigs/callableRig.ts';
 import { component, state } from '../../foundation/component/index.ts';
 import { callable, loop, openApp } from './index.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { StateBridge } from '../../../test/stateBridge.ts';
+import { StateBridge } from '../../../test/fixtures/store/stateBridge.ts';
 import { valueBytesMax } from '../../store/state/index.ts';
 import { bytes, bytesKey, json, Store, type Transaction, text, textKey, tupleKey } from './index.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { StateBridge } from '../../../test/stateBridge.ts';
+import { StateBridge } from '../../../test/fixtures/store/stateBridge.ts';
 import type { Bytes } from '../../foundation/base/index.ts';
 import { bytes, json, Store, type Tuple, textKey, tupleKey, type ValueCodec } from './index.ts';
 

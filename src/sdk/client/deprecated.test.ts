@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { StateBridge } from '../../../test/stateBridge.ts';
+import { StateBridge } from '../../../test/fixtures/store/stateBridge.ts';
 import type { Command } from '../../store/command/index.ts';
 import type { Reply } from '../../store/router/index.ts';
 import type { CallWay } from './bridge.ts';

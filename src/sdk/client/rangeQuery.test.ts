@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { StateBridge } from '../../../test/stateBridge.ts';
+import { StateBridge } from '../../../test/fixtures/store/stateBridge.ts';
 import { contains } from '../../foundation/base/index.ts';
 import { json, Store } from './index.ts';
 import { type Tuple, textKey, tupleKey } from './keyCodec.ts';

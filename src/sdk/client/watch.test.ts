@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { TimedBridge } from '../../../test/timedBridge.ts';
+import { TimedBridge } from '../../../test/fixtures/store/timedBridge.ts';
 import type { Answer, Command } from '../../store/command/index.ts';
 import type { Reply } from '../../store/router/index.ts';
 import { json, Store, textKey } from './index.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../../test/rigs/servingSystem.ts';
+import { answerOf, ask, problems, put, servingSystem, timeoutMs } from '../../../test/fixtures/rigs/servingSystem.ts';
 import { bytesOfText } from '../../foundation/base/index.ts';
 import type { AdminRequest } from '../../store/command/index.ts';
 import type { Reply } from '../../store/router/index.ts';

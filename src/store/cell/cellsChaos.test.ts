@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CellsRig, RigClient, type RigPeer } from '../../../test/rigs/cellsRig.ts';
+import { CellsRig, RigClient, type RigPeer } from '../../../test/fixtures/rigs/cellsRig.ts';
 import type { Random } from '../../foundation/base/index.ts';
 
 /** Causes one random fault. It heals by itself or at the next `heal`. */

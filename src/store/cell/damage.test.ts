@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CellsRig, RigClient, type RigPeer } from '../../../test/rigs/cellsRig.ts';
+import { CellsRig, RigClient, type RigPeer } from '../../../test/fixtures/rigs/cellsRig.ts';
 
 /** Damages the state's metadata row, in either slot. */
 function damageState({ host: { disk } }: RigPeer): void {

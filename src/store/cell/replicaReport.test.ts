@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CellsRig, RigClient, type RigPeer } from '../../../test/rigs/cellsRig.ts';
+import { CellsRig, RigClient, type RigPeer } from '../../../test/fixtures/rigs/cellsRig.ts';
 import { tolerableFailures } from './placement/failureDomains.ts';
 
 /** How many failures the cell tolerates according to this peer; undefined while it cannot tell. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { CellsRig, RigClient } from '../../../test/rigs/cellsRig.ts';
-import { ask, servingSystem } from '../../../test/rigs/servingSystem.ts';
+import { CellsRig, RigClient } from '../../../test/fixtures/rigs/cellsRig.ts';
+import { ask, servingSystem } from '../../../test/fixtures/rigs/servingSystem.ts';
 import { bytesOfText } from '../../foundation/base/index.ts';
 import { observeEveryMs } from '../../simulator/limits.ts';
 import { idleAfterMs, idleTickMs, tickMs } from './limits.ts';

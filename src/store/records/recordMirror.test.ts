@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoggedState } from '../../../test/loggedState.ts';
+import { LoggedState } from '../../../test/fixtures/store/loggedState.ts';
 import { Random, reservedFrom } from '../../foundation/base/index.ts';
 import { type Answer, isRead } from '../command/index.ts';
 import { pageRowsMax } from './limits.ts';

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyCollectionCommand } from '../../../test/anyCollectionCommand.ts';
-import { anyCommand } from '../../../test/anyCommand.ts';
-import { mayMove, momentOf } from '../../../test/expiryModel.ts';
-import { LoggedState, startMs } from '../../../test/loggedState.ts';
+import { anyCollectionCommand } from '../../../test/fixtures/store/anyCollectionCommand.ts';
+import { anyCommand } from '../../../test/fixtures/store/anyCommand.ts';
+import { mayMove, momentOf } from '../../../test/fixtures/store/expiryModel.ts';
+import { LoggedState, startMs } from '../../../test/fixtures/store/loggedState.ts';
 import { emptyBytes, textOfBytes } from '../../foundation/base/index.ts';
 import type { Answer, Command, Expiry, SimpleCommand } from '../command/index.ts';
 

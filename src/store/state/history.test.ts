@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { LoggedState } from '../../../test/loggedState.ts';
+import { LoggedState } from '../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, fullRange, type Range, textOfBytes } from '../../foundation/base/index.ts';
 import type { Answer, Command, SimpleCommand } from '../command/index.ts';
 import { ChangeFeed, type ChangesAnswer, rangeBehind } from '../router/index.ts';

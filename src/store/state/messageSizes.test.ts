@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoggedState, startMs } from '../../../test/loggedState.ts';
+import { LoggedState, startMs } from '../../../test/fixtures/store/loggedState.ts';
 import type { Key, Range } from '../../foundation/base/index.ts';
 import type { Command, SimpleCommand } from '../command/index.ts';
 import { valueBytesMax } from './limits.ts';

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { anyCollectionCommand } from '../../../test/anyCollectionCommand.ts';
-import { anyCommand } from '../../../test/anyCommand.ts';
-import { anyListCommand } from '../../../test/anyListCommand.ts';
-import { anySortedCommand } from '../../../test/anySortedCommand.ts';
-import { LoggedState, session, startMs } from '../../../test/loggedState.ts';
+import { anyCollectionCommand } from '../../../test/fixtures/store/anyCollectionCommand.ts';
+import { anyCommand } from '../../../test/fixtures/store/anyCommand.ts';
+import { anyListCommand } from '../../../test/fixtures/store/anyListCommand.ts';
+import { anySortedCommand } from '../../../test/fixtures/store/anySortedCommand.ts';
+import { LoggedState, session, startMs } from '../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, fullRange, textOfBytes } from '../../foundation/base/index.ts';
 import type { Answer, Command } from '../command/index.ts';
 import { sessionResultBytesMax, valueBytesMax } from './limits.ts';

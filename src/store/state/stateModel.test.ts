@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyCommand } from '../../../test/anyCommand.ts';
-import { mayMove, momentOf } from '../../../test/expiryModel.ts';
-import { LoggedState, startMs } from '../../../test/loggedState.ts';
+import { anyCommand } from '../../../test/fixtures/store/anyCommand.ts';
+import { mayMove, momentOf } from '../../../test/fixtures/store/expiryModel.ts';
+import { LoggedState, startMs } from '../../../test/fixtures/store/loggedState.ts';
 import { textOfBytes, unreachable } from '../../foundation/base/index.ts';
 import type { Answer, Command, Expiry, SimpleCommand } from '../command/index.ts';
 

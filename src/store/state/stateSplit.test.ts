@@ -1,11 +1,15 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyCollectionCommand, collectionKeys, collectionsIn } from '../../../test/anyCollectionCommand.ts';
-import { anyCommand } from '../../../test/anyCommand.ts';
-import { anyListCommand } from '../../../test/anyListCommand.ts';
-import { anySortedCommand } from '../../../test/anySortedCommand.ts';
-import { LoggedState, startMs } from '../../../test/loggedState.ts';
-import { MemoryStorage } from '../../../test/memoryStorage.ts';
+import {
+  anyCollectionCommand,
+  collectionKeys,
+  collectionsIn,
+} from '../../../test/fixtures/store/anyCollectionCommand.ts';
+import { anyCommand } from '../../../test/fixtures/store/anyCommand.ts';
+import { anyListCommand } from '../../../test/fixtures/store/anyListCommand.ts';
+import { anySortedCommand } from '../../../test/fixtures/store/anySortedCommand.ts';
+import { LoggedState, startMs } from '../../../test/fixtures/store/loggedState.ts';
+import { MemoryStorage } from '../../../test/fixtures/store/memoryStorage.ts';
 import { bytesOfText, type Key, type Range } from '../../foundation/base/index.ts';
 import type { Command, RowAnswer } from '../command/index.ts';
 

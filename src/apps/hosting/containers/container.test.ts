@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { AppCluster } from '../../../../test/rigs/appCluster.ts';
-import { containerService } from '../../../../test/rigs/containerService.ts';
+import { AppCluster } from '../../../../test/fixtures/rigs/appCluster.ts';
+import { containerService } from '../../../../test/fixtures/rigs/containerService.ts';
 import { releaseOf } from '../app.ts';
 import { orderFor } from '../order.ts';
 import { withUnchanged } from './unchangedServices.ts';

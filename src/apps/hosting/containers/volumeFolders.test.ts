@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { web } from '../../../../test/rigs/appCluster.ts';
-import { containerService as service } from '../../../../test/rigs/containerService.ts';
+import { web } from '../../../../test/fixtures/rigs/appCluster.ts';
+import { containerService as service } from '../../../../test/fixtures/rigs/containerService.ts';
 import {
   lostFolderProblem,
   renamedVolumeProblem,

@@ -5,7 +5,7 @@ import type { Situation } from './situation.ts';
 /**
  * Checks a decision of this peer against the invariants of docs/internals/data-tier.md, before it is written.
  * `version`: that of `before`. That the copies really have the commits, no single peer can see: the scenario `postgres`
- * (simulator/data/postgresRun.ts) and test/e2e/dataTier.test.ts check it.
+ * (simulator/data/postgresRun.ts) and test/databases/dataTier.e2e.test.ts check it.
  */
 export function assertReplicatedStep(
   before: Replicated,

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { web } from '../../../../test/rigs/appCluster.ts';
+import { web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import { type App, newApp } from '../app.ts';
 import { parseAddress } from '../document/index.ts';
 import { withRelease } from '../rollout/newRelease.ts';

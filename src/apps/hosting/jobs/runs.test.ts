@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AppCluster, web } from '../../../../test/rigs/appCluster.ts';
+import { AppCluster, web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import { minuteText } from '../../../foundation/base/index.ts';
 import type { Job } from '../app.ts';
 import { jobStatusesOf } from './jobStatus.ts';

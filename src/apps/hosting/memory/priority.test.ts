@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MemoryWorld, megabyte } from '../../../../test/rigs/memoryWorld.ts';
+import { MemoryWorld, megabyte } from '../../../../test/fixtures/rigs/memoryWorld.ts';
 import { shortagesIn } from './survival.ts';
 
 /** Each machine has room for one of the applications. */

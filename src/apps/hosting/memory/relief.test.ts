@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MemoryWorld, megabyte } from '../../../../test/rigs/memoryWorld.ts';
+import { MemoryWorld, megabyte } from '../../../../test/fixtures/rigs/memoryWorld.ts';
 
 /** One instance begins on a, and then b joins. */
 function worldWith(megabytesAt, otherMegabytes = 4_096) {

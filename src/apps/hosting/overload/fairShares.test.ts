@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoadModel, type Work } from '../../../../test/rigs/loadModel.ts';
+import { LoadModel, type Work } from '../../../../test/fixtures/rigs/loadModel.ts';
 import { FairShares } from './fairShares.ts';
 import { firstShare, waitingRequestsMax } from './limits.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AppCluster, web } from '../../../../test/rigs/appCluster.ts';
+import { AppCluster, web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import type { Traffic } from '../instance.ts';
 import { bucketOf } from '../scaling/latency.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { AppCluster, web } from '../../../../test/rigs/appCluster.ts';
-import { containerService } from '../../../../test/rigs/containerService.ts';
+import { AppCluster, web } from '../../../../test/fixtures/rigs/appCluster.ts';
+import { containerService } from '../../../../test/fixtures/rigs/containerService.ts';
 import { shortDigest } from '../containers/imageOrder.ts';
 import { orderFor } from '../order.ts';
 

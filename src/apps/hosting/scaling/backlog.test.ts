@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { LoggedState } from '../../../../test/loggedState.ts';
-import { put } from '../../../../test/rigs/servingSystem.ts';
+import { put } from '../../../../test/fixtures/rigs/servingSystem.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, orThrow } from '../../../foundation/base/index.ts';
 import { newApp } from '../app.ts';
 import { parseAppFile } from '../document/index.ts';

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { SleepWorld } from '../../../../test/rigs/sleepWorld.ts';
+import { SleepWorld } from '../../../../test/fixtures/rigs/sleepWorld.ts';
 
 test.each([1, 2, 3])('SLEEP-1: no client meets an instance that stops, with seed %i', (seed) => {
   const world = new SleepWorld(seed);

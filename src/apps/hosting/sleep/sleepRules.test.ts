@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { web } from '../../../../test/rigs/appCluster.ts';
+import { web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import { Durations } from '../durations.ts';
 import { newApp, noPlacements, withRelease } from '../index.ts';
 import { wakeLeadMs } from './limits.ts';

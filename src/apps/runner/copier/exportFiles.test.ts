@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { CopiedFolder } from '../../../../test/rigs/copiedFolder.ts';
+import { CopiedFolder } from '../../../../test/fixtures/rigs/copiedFolder.ts';
 import { exportFiles } from './exportFiles.ts';
 
 test('an open database is exported as one file with the commits of its log', () => {

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { ask, echo, hello, http2To, Place, say, serve, toShop } from '../../../../test/rigs/ingressRig.ts';
+import { ask, echo, hello, http2To, Place, say, serve, toShop } from '../../../../test/fixtures/rigs/ingressRig.ts';
 import { pipelinedMax } from './limits.ts';
 
 const host = 'Host: shop.test';

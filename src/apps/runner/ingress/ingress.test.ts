@@ -20,7 +20,7 @@ import {
   say,
   serve,
   toShop,
-} from '../../../../test/rigs/ingressRig.ts';
+} from '../../../../test/fixtures/rigs/ingressRig.ts';
 import {
   newAuthority,
   newKey,

@@ -18,7 +18,7 @@ import {
   say,
   serve,
   toShop,
-} from '../../../../test/rigs/ingressRig.ts';
+} from '../../../../test/fixtures/rigs/ingressRig.ts';
 import { connectionWindowBytes, streamWindowBytes } from './limits.ts';
 
 /** Starts an ingress in front of another one, whose instance responds with these bytes. */

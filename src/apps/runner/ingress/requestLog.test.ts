@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { RequestListener } from 'node:http';
 import { expect, test } from 'vitest';
-import { ask, crash, http2To, Place, serve, toShop } from '../../../../test/rigs/ingressRig.ts';
+import { ask, crash, http2To, Place, serve, toShop } from '../../../../test/fixtures/rigs/ingressRig.ts';
 
 const showId: RequestListener = ({ headers }, response) => {
   response.setHeader('x-selfman-instance', 'forged').write(headers['x-request-id']);

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { get, type RequestListener } from 'node:http';
 import { afterEach, expect, test, vi } from 'vitest';
-import { ask, hello, type Place, say, serve } from '../../../../test/rigs/ingressRig.ts';
+import { ask, hello, type Place, say, serve } from '../../../../test/fixtures/rigs/ingressRig.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

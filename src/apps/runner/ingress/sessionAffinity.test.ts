@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { OutgoingHttpHeaders } from 'node:http';
 import { expect, test } from 'vitest';
-import { ask, Instance, Place, route, say } from '../../../../test/rigs/ingressRig.ts';
+import { ask, Instance, Place, route, say } from '../../../../test/fixtures/rigs/ingressRig.ts';
 import type { Route } from '../../hosting/index.ts';
 import { affinityKeyOf, SessionTable } from './sessionAffinity.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { route } from '../../../../test/rigs/ingressRig.ts';
+import { route } from '../../../../test/fixtures/rigs/ingressRig.ts';
 import { Affinity } from './sessionAffinity.ts';
 import { choose } from './targetChoice.ts';
 

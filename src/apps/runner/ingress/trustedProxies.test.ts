@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ask, certificate, Instance, Place, route } from '../../../../test/rigs/ingressRig.ts';
+import { ask, certificate, Instance, Place, route } from '../../../../test/fixtures/rigs/ingressRig.ts';
 import { isNetwork } from '../links/networks.ts';
 import { TrustedProxies } from './trustedProxies.ts';
 

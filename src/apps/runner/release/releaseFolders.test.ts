@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { type Files, writeFiles } from '../../../../test/containers/projects.ts';
+import { type Files, writeFiles } from '../../../../test/fixtures/containers/projects.ts';
 import type { PackedRelease } from '../workload/task.ts';
 import { pack } from './archive.ts';
 import { ReleaseFolders } from './releaseFolders.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
-import { checkHost, lastLiveInstance } from '../../../../test/rigs/checkHost.ts';
+import { checkHost, lastLiveInstance } from '../../../../test/fixtures/rigs/checkHost.ts';
 import { Guard } from '../machine/guard.ts';
 import { freePort } from '../machine/ports.ts';
 import { ProcessGroup } from '../machine/processGroup.ts';

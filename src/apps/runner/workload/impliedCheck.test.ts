@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { checkHost } from '../../../../test/rigs/checkHost.ts';
+import { checkHost } from '../../../../test/fixtures/rigs/checkHost.ts';
 import { ImpliedWatch } from './impliedCheck.ts';
 
 /** An instance under its implied check, in virtual time. */

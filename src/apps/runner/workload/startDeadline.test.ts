@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkHost, lastLiveInstance } from '../../../../test/rigs/checkHost.ts';
+import { checkHost, lastLiveInstance } from '../../../../test/fixtures/rigs/checkHost.ts';
 import { StartDeadline } from './startDeadline.ts';
 
 const idle = () => ({});

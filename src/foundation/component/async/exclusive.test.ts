@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ComponentRig } from '../../../../test/rigs/componentRig.ts';
+import { ComponentRig } from '../../../../test/fixtures/rigs/componentRig.ts';
 import { type Context, component, event, port, type Supervision } from '../index.ts';
 import { parkedEventsMax } from '../limits.ts';
 import { exclusive, interleaved, type Undertaking } from './index.ts';

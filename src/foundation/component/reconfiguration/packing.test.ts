@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ComponentRig } from '../../../../test/rigs/componentRig.ts';
+import { ComponentRig } from '../../../../test/fixtures/rigs/componentRig.ts';
 import type { Result } from '../../base/index.ts';
 import { attribute, type Change, component, event, type Packed, port, state, upgrade, wholeNumber } from '../index.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ComponentRig } from '../../../../test/rigs/componentRig.ts';
+import { ComponentRig } from '../../../../test/fixtures/rigs/componentRig.ts';
 import { assert, type Bytes, encode, Random, type Result, record, varint } from '../../base/index.ts';
 import {
   awakened,

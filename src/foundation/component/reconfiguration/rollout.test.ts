@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ComponentRig } from '../../../../test/rigs/componentRig.ts';
+import { ComponentRig } from '../../../../test/fixtures/rigs/componentRig.ts';
 import { oneOf, record, type Schema, text, union, variant, varint } from '../../base/index.ts';
 import { protocol } from '../../world/index.ts';
 import { type PeerRun, Universe } from '../../world/simulated/index.ts';

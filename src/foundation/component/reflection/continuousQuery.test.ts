@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { ComponentRig } from '../../../../test/rigs/componentRig.ts';
+import { ComponentRig } from '../../../../test/fixtures/rigs/componentRig.ts';
 import {
   type AnyHandle,
   attribute,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ComponentRig } from '../../../../test/rigs/componentRig.ts';
+import { ComponentRig } from '../../../../test/fixtures/rigs/componentRig.ts';
 import { attribute, component, event, parsePath, port, truth, wholeNumber } from '../index.ts';
 
 const Log = port('log', { requests: { append: event<string>() }, indications: { applied: event<string>() } });

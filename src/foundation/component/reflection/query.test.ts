@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ComponentRig } from '../../../../test/rigs/componentRig.ts';
+import { ComponentRig } from '../../../../test/fixtures/rigs/componentRig.ts';
 import { attribute, component, event, type Found, type GraphNode, port, truth, wholeNumber } from '../index.ts';
 
 const Work = port('work', { requests: { add: event<number>() }, indications: { sum: event<number>() } });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Archipelago } from '../../../../test/rigs/archipelago.ts';
+import { Archipelago } from '../../../../test/fixtures/rigs/archipelago.ts';
 import { empty, record, text, varint } from '../../base/index.ts';
 import {
   ask,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Archipelago, type RootContext } from '../../../../test/rigs/archipelago.ts';
+import { Archipelago, type RootContext } from '../../../../test/fixtures/rigs/archipelago.ts';
 import { bytes, empty, record, text, varint } from '../../base/index.ts';
 import {
   awakened,

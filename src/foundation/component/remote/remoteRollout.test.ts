@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Archipelago, type Part } from '../../../../test/rigs/archipelago.ts';
+import { Archipelago, type Part } from '../../../../test/fixtures/rigs/archipelago.ts';
 import {
   component,
   event,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { OverlayCluster } from '../../../../test/rigs/overlayCluster.ts';
+import { OverlayCluster } from '../../../../test/fixtures/rigs/overlayCluster.ts';
 
 test('a dead peer does not make all peers of a large system compare their views with all their contacts', () => {
   const cluster = new OverlayCluster(1);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { GossipCluster, type Gossiper } from '../../../../test/rigs/gossipCluster.ts';
+import { GossipCluster, type Gossiper } from '../../../../test/fixtures/rigs/gossipCluster.ts';
 import { gapBetween } from './loadEstimate.ts';
 import { roundTripMs } from './vivaldi.ts';
 

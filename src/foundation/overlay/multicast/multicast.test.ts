@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { GroupCluster, type Inhabitant } from '../../../../test/rigs/groupCluster.ts';
+import { GroupCluster, type Inhabitant } from '../../../../test/fixtures/rigs/groupCluster.ts';
 import { bytesOfText, fullRange, type Key, keyAfter, textOfBytes } from '../../base/index.ts';
 import { arc, type Gathered, type KeySet, keySetOf } from './index.ts';
 

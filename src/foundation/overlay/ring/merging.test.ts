@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RingCluster } from '../../../../test/rigs/ringCluster.ts';
+import { RingCluster } from '../../../../test/fixtures/rigs/ringCluster.ts';
 import type { Contact } from './contact.ts';
 import { Merging } from './merging.ts';
 import type { RingMessage } from './messages.ts';

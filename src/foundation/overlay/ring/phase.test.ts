@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RingCluster } from '../../../../test/rigs/ringCluster.ts';
+import { RingCluster } from '../../../../test/fixtures/rigs/ringCluster.ts';
 import { type Phase, phaseOf, SmoothedPhase } from './phase.ts';
 
 const well = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RingCluster } from '../../../../test/rigs/ringCluster.ts';
+import { RingCluster } from '../../../../test/fixtures/rigs/ringCluster.ts';
 import { keyOfBytes } from '../../base/index.ts';
 import type { Found } from './index.ts';
 

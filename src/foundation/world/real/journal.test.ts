@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { UnsyncedFiles } from '../../../../test/unsyncedFiles.ts';
+import { UnsyncedFiles } from '../../../../test/fixtures/unsyncedFiles.ts';
 import type { DiskReport } from '../index.ts';
 import type { DiskFile } from './diskFiles.ts';
 import { Journal } from './journal.ts';

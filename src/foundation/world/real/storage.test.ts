@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readlinkSync, rmSync, symlinkSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { UnsyncedFiles } from '../../../../test/unsyncedFiles.ts';
+import { UnsyncedFiles } from '../../../../test/fixtures/unsyncedFiles.ts';
 import { type Bytes, bytesOfText, textOfBytes } from '../../base/index.ts';
 import type { Ref } from '../../component/index.ts';
 import type { DiskReport } from '../index.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { seen, seenCell, seenPeer } from '../../../../test/rigs/seenSystem.ts';
+import { seen, seenCell, seenPeer } from '../../../../test/fixtures/rigs/seenSystem.ts';
 import { whyNot } from '../explanation.ts';
 import { decide, type Loop } from '../loop.ts';
 import type { PeerSnapshot, Snapshot } from '../snapshot.ts';

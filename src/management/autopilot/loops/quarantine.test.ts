@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seen, seenPeer } from '../../../../test/rigs/seenSystem.ts';
+import { seen, seenPeer } from '../../../../test/fixtures/rigs/seenSystem.ts';
 import { quarantineKeptMs } from '../limits.ts';
 import { decide } from '../loop.ts';
 import { activeIn, type Quarantine, quarantinesAfter } from '../quarantine/quarantines.ts';

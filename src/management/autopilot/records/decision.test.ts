@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seen, seenCell, seenPeer } from '../../../../test/rigs/seenSystem.ts';
+import { seen, seenCell, seenPeer } from '../../../../test/fixtures/rigs/seenSystem.ts';
 import { effectOf } from '../effect.ts';
 import { whyNot } from '../explanation.ts';
 import { outcomeMsMax } from '../limits.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { AlertReceivers } from '../../../../test/rigs/alertReceivers.ts';
+import { AlertReceivers } from '../../../../test/fixtures/rigs/alertReceivers.ts';
 import type { Alert } from '../../health/index.ts';
 import { textOfFailure } from './call.ts';
 import { Notifier } from './notifier.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AppCluster, web } from '../../../../test/rigs/appCluster.ts';
+import { AppCluster, web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import { hasFinishedRound } from '../../../management/httpApi/index.ts';
 import { newChecks, partStates } from './inventory.ts';
 

@@ -1,8 +1,8 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
-import { openedRecords } from '../../../../test/openedRecords.ts';
-import { web } from '../../../../test/rigs/appCluster.ts';
+import { web } from '../../../../test/fixtures/rigs/appCluster.ts';
+import { openedRecords } from '../../../../test/fixtures/store/openedRecords.ts';
 import { newApp, withRelease } from '../../../apps/hosting/index.ts';
 import { listen } from '../../../apps/runner/links/listening.ts';
 import { SecretSeal } from '../core/secretSeal.ts';

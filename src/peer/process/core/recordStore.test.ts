@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { openedRecords } from '../../../../test/openedRecords.ts';
+import { openedRecords } from '../../../../test/fixtures/store/openedRecords.ts';
 import { orThrow } from '../../../foundation/base/index.ts';
 import { json, Store, textKey } from '../../../sdk/client/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { CloudflareServer, cloudflareToken } from '../../../../test/rigs/cloudflareServer.ts';
+import { CloudflareServer, cloudflareToken } from '../../../../test/fixtures/rigs/cloudflareServer.ts';
 import { ManagedNames } from './managedNames.ts';
 
 const name = 'shop.example.org';

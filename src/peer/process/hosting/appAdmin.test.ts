@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openedRecords } from '../../../../test/openedRecords.ts';
-import { web } from '../../../../test/rigs/appCluster.ts';
+import { web } from '../../../../test/fixtures/rigs/appCluster.ts';
+import { openedRecords } from '../../../../test/fixtures/store/openedRecords.ts';
 import { withAddedDomain } from '../../../apps/hosting/document/index.ts';
 import { type HostReport, noPlacements } from '../../../apps/hosting/index.ts';
 import { orderFor } from '../../../apps/hosting/order.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { web } from '../../../../test/rigs/appCluster.ts';
+import { web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import { newApp } from '../../../apps/hosting/index.ts';
 import { SecretSeal } from '../core/secretSeal.ts';
 import { setupOf } from './appSetup.ts';

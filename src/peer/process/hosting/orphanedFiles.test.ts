@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { openedRecords } from '../../../../test/openedRecords.ts';
+import { openedRecords } from '../../../../test/fixtures/store/openedRecords.ts';
 import { partBytes } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { recordClientOf } from '../core/recordStore.ts';

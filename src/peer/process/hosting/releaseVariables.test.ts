@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openedRecords } from '../../../../test/openedRecords.ts';
+import { openedRecords } from '../../../../test/fixtures/store/openedRecords.ts';
 import { readCompose, valuesSchema } from '../../../apps/hosting/document/index.ts';
 import { expand } from '../../../apps/hosting/index.ts';
 import { success } from '../../../foundation/base/index.ts';

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { openedRecords } from '../../../../test/openedRecords.ts';
+import { openedRecords } from '../../../../test/fixtures/store/openedRecords.ts';
 import { appsMax, newApp, partBytes } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { AppStore } from './appStore.ts';

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { openedRecords } from '../../../../test/openedRecords.ts';
+import { openedRecords } from '../../../../test/fixtures/store/openedRecords.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { lockMs } from './limits.ts';
 import { withRestoreLock } from './restoreLock.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { beforeEach, expect, test } from 'vitest';
-import { type TestClient, TestGateway } from '../../../../test/rigs/testGateway.ts';
+import { type TestClient, TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
 import { loginBytesMax } from '../limits.ts';
 import { newUser } from './user.ts';
 import { UserDirectory } from './userDirectory.ts';

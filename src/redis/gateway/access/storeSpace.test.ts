@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type TestClient, TestGateway } from '../../../../test/rigs/testGateway.ts';
+import { type TestClient, TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
 import { Random } from '../../../foundation/base/index.ts';
 import { commandTable } from '../commands/commandTable.ts';
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyCollectionCommand } from '../../../../test/anyCollectionCommand.ts';
-import { anyCommand } from '../../../../test/anyCommand.ts';
-import { put } from '../../../../test/rigs/servingSystem.ts';
-import { type TestClient, TestGateway } from '../../../../test/rigs/testGateway.ts';
+import { put } from '../../../../test/fixtures/rigs/servingSystem.ts';
+import { type TestClient, TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
+import { anyCollectionCommand } from '../../../../test/fixtures/store/anyCollectionCommand.ts';
+import { anyCommand } from '../../../../test/fixtures/store/anyCommand.ts';
 import { encode, fullRange, keyOfBytes, orThrow, parse, prefixRange, Writer } from '../../../foundation/base/index.ts';
 import { RespFrames, writeCall } from '../../../sdk/client/remote/resp.ts';
 import { type Command, clientReply, clientRequest, command } from '../../../store/command/index.ts';

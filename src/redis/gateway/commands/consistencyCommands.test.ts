@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { TestGateway } from '../../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
 
 /** The call to the store for the last line, and the replies to all lines. */
 function told(...lines: string[]) {

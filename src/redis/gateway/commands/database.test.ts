@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, problems, put, servingSystem } from '../../../../test/rigs/servingSystem.ts';
-import { TestGateway } from '../../../../test/rigs/testGateway.ts';
-import { simulatedRedis } from '../../../../test/simulatedRedis.ts';
+import { answerOf, ask, problems, put, servingSystem } from '../../../../test/fixtures/rigs/servingSystem.ts';
+import { TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
+import { simulatedRedis } from '../../../../test/fixtures/store/simulatedRedis.ts';
 import { prefixOfDatabase } from '../../../store/command/index.ts';
 
 const refused = (database) =>

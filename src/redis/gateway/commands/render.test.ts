@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestGateway } from '../../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
 import { encode, parse, textOfBytes } from '../../../foundation/base/index.ts';
 import { type Answer, answer } from '../../../store/command/index.ts';
 import { ReplyWriter } from '../protocol/replyWriter.ts';

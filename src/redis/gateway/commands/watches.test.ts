@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { LoggedState } from '../../../../test/loggedState.ts';
-import { TestGateway } from '../../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, contains, must } from '../../../foundation/base/index.ts';
 import { type Answer, type ChangePosition, type Command, isRead, rangeOf } from '../../../store/command/index.ts';
 import { unlessTouched } from './watches.ts';

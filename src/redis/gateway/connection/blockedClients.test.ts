@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestGateway } from '../../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
 import { recheckMs, waitersMax } from '../limits.ts';
 
 /** Long enough to serve every client that can be served. */

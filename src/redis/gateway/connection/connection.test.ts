@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type TestClient, TestGateway } from '../../../../test/rigs/testGateway.ts';
+import { type TestClient, TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
 import { deafMsMax, outputBytesMax, pauseBytes, requestsMax } from '../limits.ts';
 
 function open(): { gateway: TestGateway; client: TestClient } {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { requestOf } from '../../../../test/requestOf.ts';
-import { TestGateway } from '../../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
+import { requestOf } from '../../../../test/fixtures/store/requestOf.ts';
 
 function ask(...words: string[]): string {
   const client = new TestGateway().connect();

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { ask, problems, servingSystem } from '../../../../test/rigs/servingSystem.ts';
-import { TestGateway } from '../../../../test/rigs/testGateway.ts';
-import { simulatedRedis } from '../../../../test/simulatedRedis.ts';
+import { ask, problems, servingSystem } from '../../../../test/fixtures/rigs/servingSystem.ts';
+import { TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
+import { simulatedRedis } from '../../../../test/fixtures/store/simulatedRedis.ts';
 import { newUser } from '../access/user.ts';
 import { UserDirectory } from '../access/userDirectory.ts';
 import { transactionScriptsMax } from '../limits.ts';

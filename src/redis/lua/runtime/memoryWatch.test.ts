@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { evaluate } from '../../../../test/lua/evaluate.ts';
+import { evaluate } from '../../../../test/redis/lua/evaluate.ts';
 import { realHeap } from '../../../foundation/world/real/thread/heap.ts';
 
 const host = { heap: realHeap, memoryBytesMax: 16 * 1024 * 1024 };

@@ -1,8 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { hangMs } from '../../../../test/hangLimit.ts';
-import { callableRig, namesUpTo } from '../../../../test/rigs/callableRig.ts';
+import { hangMs } from '../../../../test/fixtures/hangLimit.ts';
+import { callableRig, namesUpTo } from '../../../../test/fixtures/rigs/callableRig.ts';
 import { component, event, upgrade } from '../../../foundation/component/index.ts';
 import { must } from '../../client/node/index.ts';
 import { callable } from '../index.ts';

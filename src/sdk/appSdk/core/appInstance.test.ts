@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, servingSystem } from '../../../../test/rigs/servingSystem.ts';
+import { answerOf, ask, servingSystem } from '../../../../test/fixtures/rigs/servingSystem.ts';
 import { failure, success } from '../../../foundation/base/index.ts';
 import { attribute, component, state, upgrade, wholeNumber } from '../../../foundation/component/index.ts';
 import { AppInstance } from './appInstance.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { StateBridge } from '../../../../test/stateBridge.ts';
-import { TimedBridge } from '../../../../test/timedBridge.ts';
+import { StateBridge } from '../../../../test/fixtures/store/stateBridge.ts';
+import { TimedBridge } from '../../../../test/fixtures/store/timedBridge.ts';
 import { bytesEqual } from '../../../foundation/base/index.ts';
 import { bytes, bytesKey, json, Store, type Tuple, textKey, tupleKey } from '../index.ts';
 import { Blobs, deleteRange, IndexedTable, Pages, Queue } from './index.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { put, servingSystem } from '../../../../test/rigs/servingSystem.ts';
-import { simulatedClient } from '../../../../test/simulatedClient.ts';
+import { put, servingSystem } from '../../../../test/fixtures/rigs/servingSystem.ts';
+import { simulatedClient } from '../../../../test/fixtures/store/simulatedClient.ts';
 import { Random } from '../../../foundation/base/index.ts';
 import { PhaseTracker } from './phaseTracker.ts';
 

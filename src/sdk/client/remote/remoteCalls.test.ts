@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { answerOf, put, servingSystem } from '../../../../test/rigs/servingSystem.ts';
-import { simulatedClient } from '../../../../test/simulatedClient.ts';
+import { answerOf, put, servingSystem } from '../../../../test/fixtures/rigs/servingSystem.ts';
+import { simulatedClient } from '../../../../test/fixtures/store/simulatedClient.ts';
 import { fullRange } from '../../../foundation/base/index.ts';
 import type { SimulatedSystem } from '../../../simulator/simulatedSystem.ts';
 import type { Command } from '../../../store/command/index.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { StateBridge } from '../../../../test/stateBridge.ts';
+import { StateBridge } from '../../../../test/fixtures/store/stateBridge.ts';
 import { json, Store, type Transaction, textKey } from '../index.ts';
 
 /** The value that a transaction leaves at a key that held 10, and the result of the transaction. */

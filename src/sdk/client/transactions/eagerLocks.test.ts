@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TimedBridge } from '../../../../test/timedBridge.ts';
+import { TimedBridge } from '../../../../test/fixtures/store/timedBridge.ts';
 import { type Change, json, type LockNews, Store, textKey } from '../index.ts';
 
 function open(): { store: Store<string, number>; bridge: TimedBridge } {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { StateBridge } from '../../../../test/stateBridge.ts';
+import { StateBridge } from '../../../../test/fixtures/store/stateBridge.ts';
 import { json, Store, textKey } from '../index.ts';
 import { checksOf, contradicts } from './rangeChecks.ts';
 

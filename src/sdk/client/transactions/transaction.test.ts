@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { StateBridge } from '../../../../test/stateBridge.ts';
-import { TimedBridge } from '../../../../test/timedBridge.ts';
+import { StateBridge } from '../../../../test/fixtures/store/stateBridge.ts';
+import { TimedBridge } from '../../../../test/fixtures/store/timedBridge.ts';
 import { bytes, json, Store, type Transaction, textKey } from '../index.ts';
 
 type Numbers = Store<string, number>;

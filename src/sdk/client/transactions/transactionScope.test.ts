@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { StateBridge } from '../../../../test/stateBridge.ts';
+import { StateBridge } from '../../../../test/fixtures/store/stateBridge.ts';
 import { json, Store, type Transaction, textKey } from '../index.ts';
 
 const sentence =

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestClock } from '../../../../test/testClock.ts';
+import { TestClock } from '../../../../test/fixtures/testClock.ts';
 import { leaseDriftMs, leaseMs } from '../limits.ts';
 import { noBallot } from './ballot.ts';
 import { LeaseGranter, LeaseHolder, momentOf } from './lease.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestClock } from '../../../../test/testClock.ts';
+import { TestClock } from '../../../../test/fixtures/testClock.ts';
 import { momentOf } from './lease.ts';
 import { StalenessBound } from './staleness.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answerOf, ask, servingSystem } from '../../../../test/rigs/servingSystem.ts';
+import { answerOf, ask, servingSystem } from '../../../../test/fixtures/rigs/servingSystem.ts';
 import { bytesOfText } from '../../../foundation/base/index.ts';
 import type { SimpleCommand } from '../../command/index.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { ask, problems, servingSystem } from '../../../../test/rigs/servingSystem.ts';
-import { simulatedRedis } from '../../../../test/simulatedRedis.ts';
+import { ask, problems, servingSystem } from '../../../../test/fixtures/rigs/servingSystem.ts';
+import { simulatedRedis } from '../../../../test/fixtures/store/simulatedRedis.ts';
 
 const valueBytes = 4_000_000;
 const mget = (count) => `MGET${' large'.repeat(count)}`;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ask, problems, put, servingSystem } from '../../../../test/rigs/servingSystem.ts';
+import { ask, problems, put, servingSystem } from '../../../../test/fixtures/rigs/servingSystem.ts';
 import { bytesOfText, textOfBytes } from '../../../foundation/base/index.ts';
 
 const runMs = 600;

@@ -1,10 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyCollectionCommand, collectionKeys, collectionsIn } from '../../../../test/anyCollectionCommand.ts';
-import { anyCommand } from '../../../../test/anyCommand.ts';
-import { anyListCommand } from '../../../../test/anyListCommand.ts';
-import { anySortedCommand } from '../../../../test/anySortedCommand.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import {
+  anyCollectionCommand,
+  collectionKeys,
+  collectionsIn,
+} from '../../../../test/fixtures/store/anyCollectionCommand.ts';
+import { anyCommand } from '../../../../test/fixtures/store/anyCommand.ts';
+import { anyListCommand } from '../../../../test/fixtures/store/anyListCommand.ts';
+import { anySortedCommand } from '../../../../test/fixtures/store/anySortedCommand.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import type { Key, Range } from '../../../foundation/base/index.ts';
 import type { Answer, SimpleCommand, Work } from '../../command/index.ts';
 import { divide, join, type PlacedAnswer, planByCell, wholePart } from './splitByCell.ts';

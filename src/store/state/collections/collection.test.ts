@@ -8,8 +8,8 @@ import {
   sadd,
   scoring,
   zadd,
-} from '../../../../test/collectionCommands.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+} from '../../../../test/fixtures/store/collectionCommands.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, emptyBytes, levelFor } from '../../../foundation/base/index.ts';
 import { type Edit, elementPrefix, type SimpleCommand, type Span } from '../../command/index.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { emptyBytes, type Key, keyOfBytes } from '../../../foundation/base/index.ts';
 import type { Answer, Combination } from '../../command/index.ts';
 import { placeOfRow, rowOfName } from './namedRows.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { levelFor, textOfBytes } from '../../../foundation/base/index.ts';
 import type { Command } from '../../command/index.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { elementRows, membersOf, namesFrom, sadd } from '../../../../test/collectionCommands.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { elementRows, membersOf, namesFrom, sadd } from '../../../../test/fixtures/store/collectionCommands.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, emptyBytes, type Key, levelFor } from '../../../foundation/base/index.ts';
 import { type Command, type Edit, elementPrefix, type SimpleCommand } from '../../command/index.ts';
 import { bulkRemovalRowsMin } from '../limits.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { edit, elementRows, membersOf, rename } from '../../../../test/collectionCommands.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { edit, elementRows, membersOf, rename } from '../../../../test/fixtures/store/collectionCommands.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { type Key, levelFor, Random } from '../../../foundation/base/index.ts';
 import type { SimpleCommand } from '../../command/index.ts';
 import { displacedKeysMax, rehomedBytesMin } from '../limits.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyListEdit } from '../../../../test/anyListCommand.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { anyListEdit } from '../../../../test/fixtures/store/anyListCommand.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { levelFor, textOfBytes } from '../../../foundation/base/index.ts';
 import type { Answer, Edit } from '../../command/index.ts';
 

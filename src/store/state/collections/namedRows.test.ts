@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest';
-import { edit, elementRows, membersOf, rename, sadd, zadd } from '../../../../test/collectionCommands.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import {
+  edit,
+  elementRows,
+  membersOf,
+  rename,
+  sadd,
+  zadd,
+} from '../../../../test/fixtures/store/collectionCommands.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { levelFor } from '../../../foundation/base/index.ts';
 import { valueBytesMax } from '../limits.ts';
 import { digestRowOf, nameOfRow } from './namedRows.ts';

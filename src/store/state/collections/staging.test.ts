@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, levelFor } from '../../../foundation/base/index.ts';
 import { elementPrefix } from '../../command/index.ts';
 import { hiddenKey, stagingKeyOf } from './stagingKey.ts';

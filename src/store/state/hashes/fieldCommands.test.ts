@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyFieldCommand, forgedName } from '../../../../test/anyFieldCommand.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { anyFieldCommand, forgedName } from '../../../../test/fixtures/store/anyFieldCommand.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, levelFor, textOfBytes } from '../../../foundation/base/index.ts';
 import { elementPrefix, fieldsOfRows } from '../../command/index.ts';
 import { nameOfRow } from '../collections/namedRows.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { namesFrom, sadd, zadd } from '../../../../test/collectionCommands.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { namesFrom, sadd, zadd } from '../../../../test/fixtures/store/collectionCommands.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { levelFor } from '../../../foundation/base/index.ts';
 import type { Answer, Command } from '../../command/index.ts';
 import type { MultiCellCommand } from './multiCellCommand.ts';

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyCollectionCommand, collectionKeys } from '../../../../test/anyCollectionCommand.ts';
-import { anyCommand } from '../../../../test/anyCommand.ts';
-import { anyFieldCommand } from '../../../../test/anyFieldCommand.ts';
-import { anyListCommand } from '../../../../test/anyListCommand.ts';
-import { anySortedCommand } from '../../../../test/anySortedCommand.ts';
-import { ScriptedCell } from '../../../../test/rigs/scriptedCell.ts';
+import { ScriptedCell } from '../../../../test/fixtures/rigs/scriptedCell.ts';
+import { anyCollectionCommand, collectionKeys } from '../../../../test/fixtures/store/anyCollectionCommand.ts';
+import { anyCommand } from '../../../../test/fixtures/store/anyCommand.ts';
+import { anyFieldCommand } from '../../../../test/fixtures/store/anyFieldCommand.ts';
+import { anyListCommand } from '../../../../test/fixtures/store/anyListCommand.ts';
+import { anySortedCommand } from '../../../../test/fixtures/store/anySortedCommand.ts';
 import { bytesOfText, levelFor } from '../../../foundation/base/index.ts';
 import { isRead } from '../../command/index.ts';
 

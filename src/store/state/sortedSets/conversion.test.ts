@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { elementRows, membersOf, namesFrom, query, zadd } from '../../../../test/collectionCommands.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { elementRows, membersOf, namesFrom, query, zadd } from '../../../../test/fixtures/store/collectionCommands.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { levelFor } from '../../../foundation/base/index.ts';
 import { conversionWorkMax } from '../limits.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import type { Key } from '../../../foundation/base/index.ts';
 import type { Aggregate, Combination } from '../../command/index.ts';
 import { scoreIn } from './member.ts';

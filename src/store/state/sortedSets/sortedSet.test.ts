@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anySortedEdit, anySortedQuery } from '../../../../test/anySortedCommand.ts';
-import { scoring } from '../../../../test/collectionCommands.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { anySortedEdit, anySortedQuery } from '../../../../test/fixtures/store/anySortedCommand.ts';
+import { scoring } from '../../../../test/fixtures/store/collectionCommands.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { levelFor, Random } from '../../../foundation/base/index.ts';
 import {
   type Answer,

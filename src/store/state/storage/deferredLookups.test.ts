@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyCommand } from '../../../../test/anyCommand.ts';
-import { LoggedState } from '../../../../test/loggedState.ts';
+import { anyCommand } from '../../../../test/fixtures/store/anyCommand.ts';
+import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, type Key } from '../../../foundation/base/index.ts';
 import type { Answer, Command, SimpleCommand } from '../../command/index.ts';
 import { purgedPerBatchMin } from '../limits.ts';

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { MemoryStorage } from '../../../../test/memoryStorage.ts';
+import { MemoryStorage } from '../../../../test/fixtures/store/memoryStorage.ts';
 import { fullRange, Random } from '../../../foundation/base/index.ts';
 import { ElementTable } from './elementTable.ts';
 

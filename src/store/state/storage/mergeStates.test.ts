@@ -1,9 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyCollectionCommand, collectionKeys, collectionsIn } from '../../../../test/anyCollectionCommand.ts';
-import { anyCommand } from '../../../../test/anyCommand.ts';
-import { anySortedCommand } from '../../../../test/anySortedCommand.ts';
-import { LoggedState, startMs } from '../../../../test/loggedState.ts';
+import {
+  anyCollectionCommand,
+  collectionKeys,
+  collectionsIn,
+} from '../../../../test/fixtures/store/anyCollectionCommand.ts';
+import { anyCommand } from '../../../../test/fixtures/store/anyCommand.ts';
+import { anySortedCommand } from '../../../../test/fixtures/store/anySortedCommand.ts';
+import { LoggedState, startMs } from '../../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, type Key, type Range } from '../../../foundation/base/index.ts';
 import type { Answer, Command, RowAnswer, SimpleCommand } from '../../command/index.ts';
 import { historyChangesMax } from '../limits.ts';

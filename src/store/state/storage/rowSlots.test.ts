@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CellsRig, RigClient, type RigPeer } from '../../../../test/rigs/cellsRig.ts';
+import { CellsRig, RigClient, type RigPeer } from '../../../../test/fixtures/rigs/cellsRig.ts';
 import { slotKey } from './slotLayout.ts';
 
 const slotB = { from: '~', to: '\x7f' };

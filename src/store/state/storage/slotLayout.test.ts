@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MemoryStorage } from '../../../../test/memoryStorage.ts';
+import { MemoryStorage } from '../../../../test/fixtures/store/memoryStorage.ts';
 import { contains, type Key } from '../../../foundation/base/index.ts';
 import { elementPrefix, elementsOf, rowOf } from '../../command/index.ts';
 import { RowSlots } from './rowSlots.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MemoryStorage } from '../../../../test/memoryStorage.ts';
+import { MemoryStorage } from '../../../../test/fixtures/store/memoryStorage.ts';
 import { fullRange } from '../../../foundation/base/index.ts';
 import { Table } from './table.ts';
 

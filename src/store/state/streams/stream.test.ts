@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LoggedState, startMs } from '../../../../test/loggedState.ts';
+import { LoggedState, startMs } from '../../../../test/fixtures/store/loggedState.ts';
 import { encode, levelFor } from '../../../foundation/base/index.ts';
 import {
   type Command,

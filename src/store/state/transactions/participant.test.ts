@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoggedState, startMs } from '../../../../test/loggedState.ts';
+import { LoggedState, startMs } from '../../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, type Key, keyAfter, type Range } from '../../../foundation/base/index.ts';
 import type { Answer, Command, SimpleCommand, TransactionName } from '../../command/index.ts';
 import { overdueMax, overdueMs, purgedPerBatchMin, transactionKeepMs, valueBytesMax } from '../limits.ts';

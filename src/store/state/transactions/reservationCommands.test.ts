@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoggedState, startMs } from '../../../../test/loggedState.ts';
+import { LoggedState, startMs } from '../../../../test/fixtures/store/loggedState.ts';
 import { bytesOfText, fullRange, textOfBytes } from '../../../foundation/base/index.ts';
 import type { Answer, Command, OperationResult, SimpleCommand } from '../../command/index.ts';
 

@@ -2,7 +2,7 @@ import { mkdirSync, renameSync, statSync, utimesSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { CopiedFolder } from '../../../../../test/rigs/copiedFolder.ts';
+import { CopiedFolder } from '../../../../../test/fixtures/rigs/copiedFolder.ts';
 import { FileTree } from '../fileTree.ts';
 import { fileClockMs, writeBackMs } from '../limits.ts';
 import { PlainFiles } from './plainFiles.ts';

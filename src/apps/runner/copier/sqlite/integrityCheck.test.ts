@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { CopiedFolder } from '../../../../../test/rigs/copiedFolder.ts';
+import { CopiedFolder } from '../../../../../test/fixtures/rigs/copiedFolder.ts';
 import { FileTree } from '../fileTree.ts';
 import { checkDatabases } from './integrityCheck.ts';
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { writeFiles } from '../../../../../test/containers/projects.ts';
+import { writeFiles } from '../../../../../test/fixtures/containers/projects.ts';
 import { FileTree } from '../fileTree.ts';
 import { followRelease } from './deployedFiles.ts';
 

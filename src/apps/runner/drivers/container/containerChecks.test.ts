@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkHost, lastLiveInstance } from '../../../../../test/rigs/checkHost.ts';
+import { checkHost, lastLiveInstance } from '../../../../../test/fixtures/rigs/checkHost.ts';
 import { runContainerChecks } from './containerChecks.ts';
 
 /** Returns `ready`, or why a container that listens does not start. Its check fails with `problem`. */

@@ -1,7 +1,16 @@
 import { once } from 'node:events';
 import type { RequestListener } from 'node:http';
 import { expect, test } from 'vitest';
-import { ask, ends, http2To, Instance, Place, portOf, say, toShop } from '../../../../../test/rigs/ingressRig.ts';
+import {
+  ask,
+  ends,
+  http2To,
+  Instance,
+  Place,
+  portOf,
+  say,
+  toShop,
+} from '../../../../../test/fixtures/rigs/ingressRig.ts';
 import { guessesMax } from './limits.ts';
 
 const logins = [

@@ -13,7 +13,7 @@ import {
   portOf,
   say,
   toShop,
-} from '../../../../../test/rigs/ingressRig.ts';
+} from '../../../../../test/fixtures/rigs/ingressRig.ts';
 import type { Route } from '../../../hosting/index.ts';
 import { listen } from '../../links/listening.ts';
 

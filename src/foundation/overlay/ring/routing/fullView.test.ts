@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RingCluster } from '../../../../../test/rigs/ringCluster.ts';
+import { RingCluster } from '../../../../../test/fixtures/rigs/ringCluster.ts';
 import type { Found } from '../index.ts';
 
 /** Looks up positions of living peers. Returns how many were found at their holders, and the maximum number of hops. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RingCluster } from '../../../../../test/rigs/ringCluster.ts';
+import { RingCluster } from '../../../../../test/fixtures/rigs/ringCluster.ts';
 import type { Arity, Found, Manner, RingMessage, Surroundings } from '../index.ts';
 
 test('peers of different arity have pointers with the right distances, and can change their arity at any time', () => {

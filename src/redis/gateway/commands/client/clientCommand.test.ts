@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type TestClient, TestGateway } from '../../../../../test/rigs/testGateway.ts';
+import { type TestClient, TestGateway } from '../../../../../test/fixtures/rigs/testGateway.ts';
 
 function open(): { gateway: TestGateway; client: TestClient } {
   const gateway = new TestGateway();

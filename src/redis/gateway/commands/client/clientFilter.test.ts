@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type TestClient, TestGateway } from '../../../../../test/rigs/testGateway.ts';
+import { type TestClient, TestGateway } from '../../../../../test/fixtures/rigs/testGateway.ts';
 
 /** The reply to each line. The client is the first one, and ids in lines and lists count from 1. */
 function each(client: TestClient, ...lines: string[]): string[] {

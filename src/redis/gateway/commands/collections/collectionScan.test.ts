@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestGateway } from '../../../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../../../test/fixtures/rigs/testGateway.ts';
 import { bytesOfText, concatBytes, textOfBytes } from '../../../../foundation/base/index.ts';
 
 test('HSCAN returns a shorter page if the values are large, and the next page continues there', () => {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { requestOf } from '../../../../../test/requestOf.ts';
+import { requestOf } from '../../../../../test/fixtures/store/requestOf.ts';
 import { boundAt, scoreAt, textOfScore } from './scores.ts';
 
 test.each([

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { talkTo } from '../../../../../test/redisTalk.ts';
-import { TestGateway } from '../../../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../../../test/fixtures/rigs/testGateway.ts';
+import { talkTo } from '../../../../../test/fixtures/store/redisTalk.ts';
 import { newUser } from '../../access/user.ts';
 import { UserDirectory } from '../../access/userDirectory.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { talkTo } from '../../../../../test/redisTalk.ts';
-import { TestGateway } from '../../../../../test/rigs/testGateway.ts';
+import { TestGateway } from '../../../../../test/fixtures/rigs/testGateway.ts';
+import { talkTo } from '../../../../../test/fixtures/store/redisTalk.ts';
 import { Random } from '../../../../foundation/base/index.ts';
 import { emptyValue, encodeRegisters, hasValidHeader, isDense, mergeInto } from './encoding.ts';
 import { registerCount } from './registers.ts';

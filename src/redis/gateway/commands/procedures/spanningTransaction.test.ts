@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { ask, put, servingSystem } from '../../../../../test/rigs/servingSystem.ts';
-import { simulatedRedis } from '../../../../../test/simulatedRedis.ts';
+import { ask, put, servingSystem } from '../../../../../test/fixtures/rigs/servingSystem.ts';
+import { simulatedRedis } from '../../../../../test/fixtures/store/simulatedRedis.ts';
 
 const exec = (redis, ...commands) => redis.pipeline('MULTI', ...commands, 'EXEC').at(-1);
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type TestClient, TestGateway } from '../../../../../test/rigs/testGateway.ts';
+import { type TestClient, TestGateway } from '../../../../../test/fixtures/rigs/testGateway.ts';
 import { recheckMs } from '../../limits.ts';
 
 /** A gateway whose `run` returns the replies of a client without their framing, once all blocked clients are served. */

@@ -1,0 +1,56 @@
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ask, HostedApps } from '../fixtures/peers/hostedApps.ts';
+import { ConsolePage, launchBrowser } from './consolePage.ts';
+
+const patience = { timeout: 120_000, interval: 1_000 };
+let apps: HostedApps;
+let browser: Browser;
+
+/** Deploys a program that checks host names. */
+function deploy(release: string, status: number): Promise<string> {
+  return apps.deploy('shop', {
+    'selfman.yaml': `services:
+  web: { command: node web.cjs, instances: 1, check: /healthz, domains: [shop.localhost], depends_on: [cache] }
+  cache: { store: redis }
+jobs:
+  report: { command: exit 7, schedule: "* * * * *" }
+release: ${release}`,
+    'web.cjs': `require('node:http').createServer(({ url, headers }, response) => {
+  response.writeHead(headers.host === 'shop.localhost' ? ${status} : 400).end(() => url === '/crash' && process.exit(5));
+}).listen(process.env.PORT, '127.0.0.1');`,
+  });
+}
+
+beforeAll(async () => {
+  apps = await HostedApps.start();
+  browser = await launchBrowser();
+});
+afterAll(() => Promise.all([browser.close(), apps.stop()]));
+
+test('a first release whose command fails does not start, also not by a rollback to it', async () => {
+  await expect(deploy('exit 1', 200)).rejects.toThrow('Nothing starts before the release command');
+  await expect(apps.selfman('rollback', 'shop', '--to', 'v1')).rejects.toThrow('Nothing starts before');
+
+  expect(await apps.selfman('run', 'shop', '--', 'printenv', 'APP_NAME')).toContain('shop');
+  expect(await apps.app('shop')).toMatchObject({ release: 0, instances: [] });
+});
+
+test('a release that is broken under its domain does not replace a good one', async () => {
+  await deploy('exit 0', 200);
+  await expect(deploy('exit 0', 500)).rejects.toThrow('it answers /healthz with status 500');
+});
+
+test('the page of an application shows its crashes and its failed job, and links to its keys', async () => {
+  await ask(await apps.ingress('shop'), 'shop', '/crash');
+  await expect.poll(() => apps.selfman('why', 'shop'), patience).toMatch(/is restarted, because .*exit code 5/);
+  await expect.poll(async () => JSON.stringify((await apps.app('shop'))?.runs), patience).toContain('exit code 7');
+
+  const ui = await ConsolePage.open(browser, `http://${apps.processes.peers[0]!.http}/#/apps?app=shop`);
+  await ui.sees('exit code 5', ui.card('Last actions'));
+  await ui.sees('failed: exit code 7', ui.card('Jobs').getByRole('table').first());
+  await ui.picture('failing-application');
+
+  await ui.page.getByRole('link', { name: 'Keys of cache' }).click();
+  await ui.sees('No key begins with selfman:store:shop.cache:');
+});
