@@ -1,7 +1,10 @@
 import { availableParallelism } from 'node:os';
-import { defaultExclude, defineConfig } from 'vitest/config';
+import { defaultExclude, defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { hangMs } from './test/fixtures/hangLimit.ts';
+import { caseReporter } from './test/verify/caseReporter.ts';
+import { sandboxPool } from './test/verify/sandboxPool.ts';
 import { slowTests } from './test/verify/slowTests.ts';
+import { longTiers, type Tier } from './test/verify/tiers.ts';
 
 /** Unit tests that need a process of their own. */
 const isolated = [
@@ -25,16 +28,39 @@ const isolated = [
 const server = { deps: { external: [/\/dist\//, /bench\/autopilot\//] } };
 const patience = { testTimeout: 3 * hangMs, hookTimeout: 3 * hangMs, expect: { poll: { timeout: hangMs } } };
 
+/** One file runs at a time, because its system needs the whole machine. Only root can make a sandbox. */
+function longTier(name: Tier, testTimeout: number): TestProjectInlineConfiguration {
+  return {
+    test: {
+      name,
+      include: [filesOf(name)],
+      pool: process.getuid?.() === 0 ? sandboxPool : 'forks',
+      fileParallelism: false,
+      ...(name === 'mutants' && { maxConcurrency: 2 }),
+      server,
+      testTimeout,
+      hookTimeout: 120_000,
+    },
+  };
+}
+
+function filesOf(tier: Tier): string {
+  return `test/**/*.${tier}.test.ts`;
+}
+
 export default defineConfig({
   test: {
     // By default one core stays free, which is half of two.
     maxWorkers: Math.max(2, availableParallelism() - 1),
+    reporters: ['default', caseReporter],
+    // A sandbox removes its files before it ends.
+    teardownTimeout: 120_000,
     projects: [
       {
         test: {
           name: 'unit',
           include: ['src/**/*.test.ts', 'test/**/*.test.ts'],
-          exclude: [...defaultExclude, ...isolated, ...slowTests, '**/*.*.test.ts'],
+          exclude: [...defaultExclude, ...isolated, ...slowTests, ...longTiers.map(filesOf)],
           // Loading the modules anew for each file would take a quarter of the time.
           isolate: false,
           server,
@@ -43,43 +69,10 @@ export default defineConfig({
       },
       { test: { name: 'isolated', include: isolated, server, ...patience } },
       { test: { name: 'slow', include: slowTests, isolate: false, server, ...patience } },
-      {
-        test: {
-          name: 'mutants',
-          include: ['test/**/*.mutants.test.ts'],
-          testTimeout: 900_000,
-          hookTimeout: 120_000,
-          maxConcurrency: 2,
-        },
-      },
-      {
-        test: {
-          name: 'e2e',
-          include: ['test/**/*.e2e.test.ts'],
-          server,
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
-        },
-      },
-      {
-        test: {
-          name: 'webrtc',
-          include: ['test/**/*.webrtc.test.ts'],
-          testTimeout: 240_000,
-          hookTimeout: 120_000,
-          fileParallelism: false,
-        },
-      },
-      {
-        test: {
-          name: 'torment',
-          include: ['test/**/*.torment.test.ts'],
-          server,
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
-          fileParallelism: false,
-        },
-      },
+      longTier('e2e', 120_000),
+      longTier('webrtc', 240_000),
+      longTier('mutants', 900_000),
+      longTier('torment', 120_000),
     ],
   },
 });

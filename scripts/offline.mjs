@@ -13,7 +13,7 @@ const setUp = [
 
 const asRoot = process.getuid?.() === 0 ? [] : ['--map-root-user'];
 const words = ['--net', ...asRoot, 'sh', '-c', `${setUp} && exec "$@"`, 'sh', ...process.argv.slice(2)];
-const { status, error } = spawnSync('unshare', words, {
+const { status, error } = spawnSync('setpriv', ['--pdeathsig', 'KILL', 'unshare', ...words], {
   stdio: 'inherit',
   env: { ...process.env, SELFMAN_OFFLINE: '1' },
 });

@@ -29,26 +29,35 @@ export class Namespaces {
   #count;
   #prefix;
   #nets;
-  #isApart;
 
   /**
-   * Two runs on one machine take different prefixes and nets. With `isApart` this machine has no route to the nets:
-   * their bridges are in one more namespace, host 0.
+   * Two runs on one machine take different prefixes and nets. The bridges are in one more namespace, host 0. With
+   * `isApart` this machine has no route to the nets.
    */
   constructor(count, { prefix, nets, isApart = false } = usual) {
-    this.#isApart = isApart;
     this.#count = count;
     this.#prefix = prefix;
     this.#nets = nets;
     this.remove();
-    if (isApart) ip('netns', 'add', `${prefix}0`);
+    ip('netns', 'add', `${prefix}0`);
     for (const [k, net] of nets.entries()) {
       const bridge = `${prefix}${k}`;
       this.#atBridges('link', 'add', bridge, 'type', 'bridge');
-      this.#atBridges('addr', 'add', `${net}.254/24`, 'dev', bridge);
+      if (isApart) this.#atBridges('addr', 'add', `${net}.254/24`, 'dev', bridge);
+      else this.#connectThisMachine(bridge, `${net}.254/24`);
       this.#atBridges('link', 'set', bridge, 'up');
     }
     for (let i = 1; i <= count; i++) this.#add(i);
+  }
+
+  /** The link disappears with the namespace of the bridge. */
+  #connectThisMachine(bridge, address) {
+    const port = `${bridge}-up`;
+    ip('link', 'add', bridge, 'type', 'veth', 'peer', 'name', port, 'netns', `${this.#prefix}0`);
+    this.#atBridges('link', 'set', port, 'master', bridge, 'up');
+
+    ip('addr', 'add', address, 'dev', bridge);
+    ip('link', 'set', bridge, 'up');
   }
 
   #add(i) {
@@ -65,7 +74,7 @@ export class Namespaces {
   }
 
   #atBridges(...words) {
-    ip(...(this.#isApart ? ['-n', `${this.#prefix}0`] : []), ...words);
+    ip('-n', `${this.#prefix}0`, ...words);
   }
 
   #within(i, ...words) {
@@ -112,9 +121,6 @@ export class Namespaces {
   remove() {
     const prefix = this.#prefix;
     for (let i = 0; i <= this.#count; i++) spawnSync('ip', ['netns', 'del', `${prefix}${i}`]);
-    for (let i = 1; i <= this.#count; i++) {
-      for (const k of [0, 1]) spawnSync('ip', ['link', 'del', `${prefix}${i}-${k}`]);
-    }
     for (const k of [0, 1]) spawnSync('ip', ['link', 'del', `${prefix}${k}`]);
   }
 }

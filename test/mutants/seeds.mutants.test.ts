@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { mutants } from './mutants.ts';
 import { seedMutants } from './seedMutants.ts';
-import { shareOf } from './share.ts';
 import { mutate, Workshop } from './workshop.ts';
 
 const workshop = new Workshop();
@@ -9,7 +8,7 @@ beforeAll(() => workshop.open());
 afterAll(() => workshop.close());
 
 describe.concurrent('a protocol that is wrong is caught, and the right one is not:', () => {
-  for (const mutant of shareOf(seedMutants)) {
+  for (const mutant of seedMutants) {
     const { name, scenario, firstSeed, seeds } = mutant;
     test(`${name} (${scenario}, at most ${seeds} seeds)`, async () => {
       await workshop.make(mutant);

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { mutants } from './mutants.ts';
-import { shareOf } from './share.ts';
 import { Workshop } from './workshop.ts';
 
 const workshop = new Workshop();
@@ -13,7 +12,7 @@ const stepsMax = 30;
 const planted = ['stay buried', 'accept an older ballot', 'transaction without checks'];
 
 describe.concurrent('a planted bug is found, shrunk and replayed:', () => {
-  test.each(shareOf(planted))('%s', async (name) => {
+  test.each(planted)('%s', async (name) => {
     const mutant = mutants.find((one) => one.name === name)!;
     await workshop.make(mutant);
     const shrinking = await workshop.shrink(name, mutant.scenario, mutant.firstSeed, mutant.seeds);

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Sandbox } from './sandbox.ts';
-import { shareOf } from './share.ts';
 import { storyMutants } from './storyMutants.ts';
 
 const sandbox = new Sandbox();
@@ -8,7 +7,7 @@ beforeAll(() => sandbox.open());
 afterAll(() => sandbox.close());
 
 describe('a state that is wrong is caught by its tests, and the right one is not:', () => {
-  for (const mutant of shareOf(storyMutants)) {
+  for (const mutant of storyMutants) {
     test(`${mutant.name} (${mutant.story})`, async () => {
       expect(await sandbox.holds(mutant.story)).toBe(true);
       expect(await sandbox.holds(mutant.story, mutant), 'no test caught it').toBe(false);

@@ -1,0 +1,28 @@
+import { appendFileSync } from 'node:fs';
+import type { Reporter } from 'vitest/node';
+
+/** The variable with the path of the file that gets one line of JSON for each case. */
+export const casesVariable = 'SELFMAN_CASES';
+
+export interface CaseResult {
+  readonly name: string;
+  readonly state: 'passed' | 'failed' | 'skipped' | 'pending';
+  readonly ms: number;
+}
+
+// Tests of mutants start Vitest again, and its failures are not theirs.
+const path = process.env[casesVariable];
+delete process.env[casesVariable];
+
+/** Writes each result at once, so that a failure is known even if the run is interrupted. */
+export const caseReporter: Reporter = {
+  onTestCaseResult(test) {
+    const result: CaseResult = {
+      name: test.fullName,
+      state: test.result().state,
+      ms: test.diagnostic()?.duration ?? 0,
+    };
+
+    if (path !== undefined) appendFileSync(path, `${JSON.stringify(result)}\n`);
+  },
+};

@@ -1,0 +1,56 @@
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { z } from 'zod';
+
+export const verdictsPath = 'test/verdicts.json';
+
+const rowSchema = z.strictObject({
+  verdict: z.enum(['passed', 'flaky', 'failed', 'interrupted']),
+  commit: z.string().regex(/^[0-9a-f]+$/),
+  /** The times are those of the last pass. `setUp` is the part outside the cases. */
+  seconds: z.number().optional(),
+  cpu: z.number().optional(),
+  setUp: z.number().optional(),
+});
+
+export type Row = z.infer<typeof rowSchema>;
+export type Verdicts = Readonly<Record<string, Row>>;
+
+/** One run of a test. */
+export type Run =
+  | { readonly outcome: 'passed'; readonly times: Pick<Row, 'seconds' | 'cpu' | 'setUp'> }
+  | { readonly outcome: 'failed'; readonly reason: string }
+  | { readonly outcome: 'interrupted' };
+
+export function hasFailed(row: Row | undefined): row is Row & { verdict: 'failed' | 'flaky' } {
+  return row?.verdict === 'failed' || row?.verdict === 'flaky';
+}
+
+/** `isFixed`: a commit since the last run names the test in its message. Nothing else makes a failure forgotten. */
+export function rowAfter(last: Row | undefined, run: Run, commit: string, isFixed: boolean): Row {
+  if (run.outcome === 'passed')
+    return { verdict: hasFailed(last) && !isFixed ? 'flaky' : 'passed', commit, ...run.times };
+  if (run.outcome === 'interrupted' && hasFailed(last)) return last;
+
+  return { ...last, verdict: run.outcome, commit };
+}
+
+export function readVerdicts(): Verdicts {
+  if (!existsSync(verdictsPath)) return {};
+
+  try {
+    return z.record(z.string(), rowSchema).parse(JSON.parse(readFileSync(verdictsPath, 'utf8')));
+  } catch (error) {
+    const reason = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
+    throw new Error(`${verdictsPath} is invalid. Correct it, or restore it from git.\n${reason}`);
+  }
+}
+
+/** Replaces one row, and drops those of removed tests. Each has one line, so that git can merge the runs of two machines. */
+export function saveVerdict(test: string, row: Row, all: readonly string[]): void {
+  const rows = { ...readVerdicts(), [test]: row };
+  const lines = all.filter((name) => name in rows).map((name) => `"${name}": ${JSON.stringify(rows[name])}`);
+
+  const draft = `${verdictsPath}.${process.pid}`;
+  writeFileSync(draft, `{\n${lines.join(',\n')}\n}\n`);
+  renameSync(draft, verdictsPath);
+}
