@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { builtCommit } from './builtCommit.mjs';
+import { builtCommit } from '../test/fixtures/builtCommit.ts';
 import { cpuSecondsOf, type Phase, type Phases, type Server } from './jobs/phase.ts';
 import { runSidekiq } from './jobs/sidekiq.ts';
 import { startOneRedis, startPeers, startReplicatedValkey } from './shared/clusters.mjs';

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
+import { builtCommit } from '../../test/fixtures/builtCommit.ts';
 import { root } from '../../test/fixtures/checkout.ts';
 import { reportOf } from '../../test/fixtures/containers/projects.ts';
 import { until } from '../../test/fixtures/peers/processes.ts';
 import { deployJournal } from '../../test/fixtures/testBed/journalApp.ts';
 import { commandMsMax } from '../../test/fixtures/testBed/terminal.ts';
 import type { TestBed } from '../../test/fixtures/testBed/testBed.ts';
-import { builtCommit } from '../builtCommit.mjs';
 import { median } from '../store/lab.mjs';
 import { goal, pause } from './deployedApps.mjs';
 import { bareStartsMs } from './footprint/bareStarts.ts';

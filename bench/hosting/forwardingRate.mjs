@@ -1,4 +1,4 @@
-import { builtCommit } from '../builtCommit.mjs';
+import { builtCommit } from '../../test/fixtures/builtCommit.ts';
 import { requirePackages } from '../shared/packages.mjs';
 import { median } from '../store/lab.mjs';
 import { goal } from './deployedApps.mjs';

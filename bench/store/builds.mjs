@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { builtCommit } from '../builtCommit.mjs';
+import { builtCommit } from '../../test/fixtures/builtCommit.ts';
 import { printed, writeResult } from '../shared/report.mjs';
 import { Lab, machineOf, noteOf, summaries } from './lab.mjs';
 

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { builtCommit } from '../../bench/builtCommit.mjs';
 import { Random } from '../../src/foundation/base/index.ts';
 import { featureLevel } from '../../src/foundation/membership/index.ts';
+import { builtCommit } from '../fixtures/builtCommit.ts';
 import { Processes, pause } from '../fixtures/peers/processes.ts';
 import { backedUp, now } from './backedUpSystem.ts';
 import { LonePeer } from './lonePeer.ts';

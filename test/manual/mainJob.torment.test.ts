@@ -1,8 +1,8 @@
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { builtCommit } from '../../bench/builtCommit.mjs';
 import { featureLevel } from '../../src/foundation/membership/index.ts';
+import { builtCommit } from '../fixtures/builtCommit.ts';
 import { readme, root } from '../fixtures/checkout.ts';
 import { run, until } from '../fixtures/peers/processes.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';

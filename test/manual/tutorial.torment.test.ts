@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { builtCommit } from '../../bench/builtCommit.mjs';
 import { version } from '../../src/management/httpApi/index.ts';
+import { builtCommit } from '../fixtures/builtCommit.ts';
 import { readme, root } from '../fixtures/checkout.ts';
 import { writeFiles } from '../fixtures/containers/projects.ts';
 import { pause } from '../fixtures/peers/processes.ts';

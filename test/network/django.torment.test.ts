@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { builtCommit } from '../../bench/builtCommit.mjs';
+import { builtCommit } from '../fixtures/builtCommit.ts';
 import { readme } from '../fixtures/checkout.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { expectNotes, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';

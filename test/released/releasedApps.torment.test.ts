@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { builtCommit } from '../../bench/builtCommit.mjs';
 import { query } from '../../bench/hosting/data/dataSystem.mjs';
 import { notesApp } from '../../bench/hosting/data/notesApp.mjs';
 import { type AppReport, type DataReport, version } from '../../src/management/httpApi/index.ts';
 import { streamPaths } from '../../src/video/stream/index.ts';
+import { builtCommit } from '../fixtures/builtCommit.ts';
 import { ask } from '../fixtures/peers/hostedApps.ts';
 import type { PeerProcess } from '../fixtures/peers/peerProcess.ts';
 import { outcomeOf, Processes, portOf, run, until } from '../fixtures/peers/processes.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { builtCommit } from '../../bench/builtCommit.mjs';
+import { builtCommit } from '../fixtures/builtCommit.ts';
 import { run } from '../fixtures/peers/processes.ts';
 
 const root = join(import.meta.dirname, '../..');

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { builtCommit } from '../../bench/builtCommit.mjs';
 import { type Bytes, bytesOfKey, fullRange, type Key, levelFor, type Range } from '../../src/foundation/base/index.ts';
 import type { AppliedEntry } from '../../src/simulator/observedState.ts';
 import { runSeed } from '../../src/simulator/run.ts';
@@ -10,6 +9,7 @@ import { type Command, type SimpleCommand, sessionNameOf } from '../../src/store
 import { type CellState, makeState, stateRanges } from '../../src/store/state/index.ts';
 import { bulkRemovalRowsMin, sessionsKept } from '../../src/store/state/limits.ts';
 import { isLaidOutByKey } from '../../src/store/state/storage/slotLayout.ts';
+import { builtCommit } from '../fixtures/builtCommit.ts';
 import { anyCollectionCommand } from '../fixtures/store/anyCollectionCommand.ts';
 import { anyCommand } from '../fixtures/store/anyCommand.ts';
 import { anyListCommand } from '../fixtures/store/anyListCommand.ts';

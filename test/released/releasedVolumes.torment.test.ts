@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { builtCommit } from '../../bench/builtCommit.mjs';
 import { featureLevel } from '../../src/foundation/membership/index.ts';
 import { version } from '../../src/management/httpApi/index.ts';
+import { builtCommit } from '../fixtures/builtCommit.ts';
 import { setUpBackups } from '../fixtures/containers/containerBed.ts';
 import { deployFiles, reportOf, runIn } from '../fixtures/containers/projects.ts';
 import { Registry } from '../fixtures/containers/registry.ts';

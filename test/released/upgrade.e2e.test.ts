@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { builtCommit } from '../../bench/builtCommit.mjs';
 import { featureLevel } from '../../src/foundation/membership/index.ts';
 import { folderFormat } from '../../src/foundation/world/real/dataFolder/folder.ts';
 import { version } from '../../src/management/httpApi/index.ts';
 import { connect } from '../../src/sdk/client/node/index.ts';
+import { builtCommit } from '../fixtures/builtCommit.ts';
 import type { PeerProcess } from '../fixtures/peers/peerProcess.ts';
 import { Processes, pause, portOf, run, until } from '../fixtures/peers/processes.ts';
 

@@ -13,9 +13,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { builtCommit } from '../../bench/builtCommit.mjs';
 import type { StreamReport } from '../../src/management/httpApi/index.ts';
 import { hexOf, streamPaths } from '../../src/video/stream/index.ts';
+import { builtCommit } from '../fixtures/builtCommit.ts';
 import { PeerProcess } from '../fixtures/peers/peerProcess.ts';
 import { freePort, Processes, run, until } from '../fixtures/peers/processes.ts';
 import { SecuredPeers } from '../fixtures/peers/securedPeers.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { builtCommit } from '../../../bench/builtCommit.mjs';
 import { featureLevel } from '../../../src/foundation/membership/index.ts';
+import { builtCommit } from '../../fixtures/builtCommit.ts';
 import { Processes, pause, until } from '../../fixtures/peers/processes.ts';
 import { Queue, Worker } from '../libraries/bullmqClasses.ts';
 

@@ -1,1 +1,0 @@
-export function builtCommit(commit: string): string;
