@@ -1,6 +1,5 @@
 // Runs one benchmark by its name: npm run bench -- store
 import { existsSync } from 'node:fs';
-import '../scripts/strip-types.mjs';
 
 const names = [
   'autopilot',
@@ -34,4 +33,5 @@ if (!names.includes(name)) {
 process.argv.splice(2, process.argv.length, ...rest);
 
 const isTypeScript = existsSync(new URL(`${name}.ts`, import.meta.url));
+if (isTypeScript) await import('../scripts/strip-types.mjs');
 await import(`./${name}.${isTypeScript ? 'ts' : 'mjs'}`);

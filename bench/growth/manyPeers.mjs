@@ -1,4 +1,6 @@
-const { LargeSystem } = await import('../../test/fixtures/rigs/largeSystem.ts');
+import { importTestModule } from '../shared/testModule.mjs';
+
+const { LargeSystem } = await importTestModule('fixtures/rigs/largeSystem.ts');
 
 const sizes = [
   { peers: 30, cellsPerPeer: 10, apps: 10 },
