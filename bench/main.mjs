@@ -7,6 +7,7 @@ const names = [
   'component',
   'console',
   'contention',
+  'delays',
   'simulator',
   'overlay',
   'hosting',

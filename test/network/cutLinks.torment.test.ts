@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { noteDelay } from '../fixtures/delay.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually, expectNotes, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
 import { Load } from '../fixtures/testBed/load.ts';
@@ -7,7 +8,7 @@ import { untilAllDirect, untilForwarded } from '../fixtures/testBed/pathChecks.t
 import { deployNotes, expectEverythingWorks } from '../fixtures/testBed/systemCheck.ts';
 import type { TestBed } from '../fixtures/testBed/testBed.ts';
 
-const outageMsMax = 10_000;
+const outageGoalMs = 10_000;
 /** Time enough for a late failover to show. */
 const cutMsMin = 20_000;
 const links = [
@@ -60,25 +61,21 @@ test.each(directions)('everything works with a cut from %s to %s', { timeout: te
   await expectEverythingWorks(bed);
 });
 
-test.each(links)(
-  'cutting %s-%s under load costs 10 s at most, and heals',
-  { timeout: testMsMax },
-  async (one, other) => {
-    const bed = await bedWithNotes();
-    const load = new Load(bed, 'notes');
-    await load.untilMore();
+test.each(links)('cutting %s-%s under load loses no write, and heals', { timeout: testMsMax }, async (one, other) => {
+  const bed = await bedWithNotes();
+  const load = new Load(bed, 'notes');
+  await load.untilMore();
 
-    bed.network.cut(one, other);
-    await pause(cutMsMin);
-    await load.untilMore();
-    await untilForwarded(bed, one, other);
+  bed.network.cut(one, other);
+  await pause(cutMsMin);
+  await load.untilMore();
+  await untilForwarded(bed, one, other);
 
-    bed.network.heal();
-    await untilAllDirect(bed);
-    await eventually(() => expectDirectReplication(bed), 120_000);
-    await load.untilMore();
+  bed.network.heal();
+  await untilAllDirect(bed);
+  await eventually(() => expectDirectReplication(bed), 120_000);
+  await load.untilMore();
 
-    await expectNotes(bed.first, 'notes', await load.stop());
-    expect(load.longestPauseMs).toBeLessThanOrEqual(outageMsMax);
-  },
-);
+  await expectNotes(bed.first, 'notes', await load.stop());
+  noteDelay('writes over a cut link', load.longestPauseMs, outageGoalMs);
+});

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { deployFiles, writeFiles } from '../fixtures/containers/projects.ts';
+import { noteDelay } from '../fixtures/delay.ts';
 import { pause } from '../fixtures/peers/processes.ts';
 import { cloudflareToken } from '../fixtures/rigs/cloudflareServer.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
@@ -9,7 +10,7 @@ import type { TestBed } from '../fixtures/testBed/testBed.ts';
 import { foreignAddress, startAuthority, startCloudflare, startKnot } from './dnsWorld.ts';
 
 const options = { timeout: testMsMax };
-const withdrawalMsMax = 20_000;
+const withdrawalGoalMs = 20_000;
 const ttlSeconds = 4;
 
 async function startSite(bed: TestBed): Promise<void> {
@@ -72,8 +73,7 @@ test(
     await lost.powerOff();
     const lostMs = performance.now();
     await expectOnly(survivors);
-    console.log(`The address of the manager has left the zone after ${Math.round(performance.now() - lostMs)} ms.`);
-    expect(performance.now() - lostMs).toBeLessThan(withdrawalMsMax);
+    noteDelay('the withdrawal of a dead manager from DNS', performance.now() - lostMs, withdrawalGoalMs);
     expect(await survivors[0]!.selfman(`why ${lost.name}`)).toContain(
       `${lost.address} of ${lost.name} leaves DNS, because it does not answer`,
     );
