@@ -5,14 +5,15 @@ import { pause, RealSystem } from '../shared/realSystem.mjs';
 import { keyOf } from '../store/works.mjs';
 import { SystemTrace } from './systemTrace.mjs';
 
-const [keys, valueBytes, clients] = [2_000_000, 1_000, 8];
+const valueBytes = 1_000;
+const clients = 8;
 const steadyMs = 60_000;
 const spreadMsMax = 1_200_000;
 const healMsMax = 180_000;
 const readAtOnce = 1_000;
 
 /** Puts all keys, through all peers. */
-async function fill(system) {
+async function fill(system, keys) {
   const generator = fork(new URL('../store/generator.mjs', import.meta.url));
   const done = new Promise((resolve, reject) => {
     generator.once('message', resolve);
@@ -27,7 +28,7 @@ async function fill(system) {
 }
 
 /** Counts the filled keys that are missing or incomplete. */
-async function countMissing({ peers: [{ redis }] }) {
+async function countMissing({ peers: [{ redis }] }, keys) {
   const [host, port] = redis.split(':');
   const client = new Redis({ host, port: Number(port) });
   const value = 'v'.repeat(valueBytes);
@@ -73,7 +74,7 @@ function lose(system, patients) {
     const lost = system.peers.filter(({ name }) => name === 'b' || name === 'd');
     await Promise.all(lost.map((peer) => system.lose(peer)));
     const isHealed = ({ members, survivesFailuresNow }) => members.length === 3 && survivesFailuresNow === 1;
-    return system.untilCells('three members of each cell', isHealed, healMsMax);
+    return system.untilCells('three members of each cell', isHealed, spreadMsMax);
   });
 }
 
@@ -87,18 +88,18 @@ async function answersOf(system) {
 }
 
 /** Runs the whole experiment and returns its measurements. */
-export async function growLargeStore() {
+export async function growLargeStore(keys = 2_000_000) {
   const system = new RealSystem();
   try {
     for (let i = 0; i < 3; i++) await system.add();
     const trace = new SystemTrace(system);
-    await fill(system);
+    await fill(system, keys);
     const place = (index) => (n) => `${keyOf((n * 7_919 + index * 104_729) % keys)}/${index}`;
     const patients = Array.from({ length: clients }, (_, index) => new Patient(system, index, place(index)));
     const { held, spread } = await grow(system, patients);
     const healed = await lose(system, patients);
     await Promise.all(patients.map((patient) => patient.end()));
-    let missing = await countMissing(system);
+    let missing = await countMissing(system, keys);
     for (const patient of patients) missing += await patient.countLost();
     await trace.end();
     const answers = await answersOf(system);

@@ -5,6 +5,7 @@ import { attempt } from '../../src/foundation/base/index.ts';
 import type { DiskReport } from '../../src/management/httpApi/index.ts';
 import { writeFiles } from '../fixtures/containers/projects.ts';
 import { pause } from '../fixtures/peers/processes.ts';
+import { sized } from '../fixtures/size.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
@@ -14,7 +15,7 @@ import type { TestBed } from '../fixtures/testBed/testBed.ts';
 
 /* Nothing grows with the number of deployments. A round has ten, and removes one application. */
 
-const rounds = 20;
+const rounds = sized({ small: 10, large: 20 });
 const firstRounds = 4;
 const growthMax = 1.2;
 /** The clean-up of images and ports runs more often. */
@@ -130,7 +131,7 @@ async function measure({ machines, first, folder }: TestBed): Promise<Record<str
   };
 }
 
-test('200 deployments and 20 removed applications leave no more than the first 40', {
+test(`${10 * rounds} deployments and ${rounds} removed applications leave no more than the first 40`, {
   timeout: 2 * testMsMax,
 }, async () => {
   const bed = bedForTest();

@@ -1,13 +1,12 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { shellWord } from '../../src/foundation/base/index.ts';
 import { setUpBackups } from '../fixtures/containers/containerBed.ts';
 import { deployFiles, instanceOf } from '../fixtures/containers/projects.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 
 const options = { timeout: testMsMax };
-let bed: TestBed;
+const bed = bedForFile();
 
 const run = (app: string, line: string) => bed.first.selfman(`run ${app} -- ${shellWord(line)} < /dev/null`);
 const deploy = (app: string, keep: string, more = '') =>
@@ -18,10 +17,8 @@ const deploy = (app: string, keep: string, more = '') =>
   });
 
 beforeAll(async () => {
-  bed = new TestBed();
   await bed.startSystem();
 }, testMsMax);
-afterAll(() => bed.remove());
 
 test('a folder that becomes one of a list keeps its files, also after a rollback', options, async () => {
   await deploy('grown', 'data');

@@ -1,15 +1,14 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { recipes } from '../../src/cli/project/packageAdvice.ts';
 import { shellWord } from '../../src/foundation/base/index.ts';
 import { deployFiles, type Files, writeFiles } from '../fixtures/containers/projects.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 
 const options = { timeout: testMsMax };
 const server = 'exec busybox httpd -f -p 127.0.0.1:$PORT';
 /** Other installations of the languages may come first in the path. */
 const debianPath = 'export PATH=/usr/bin:/bin';
-let bed: TestBed;
+const bed = bedForFile({ machines: 1 });
 
 const run = (app: string, line: string) =>
   bed.first.selfman(`run ${app} -- ${shellWord(`${debianPath}; ${line}`)} < /dev/null`);
@@ -19,10 +18,8 @@ const appFile = (build: string, services: object) => ({
 });
 
 beforeAll(async () => {
-  bed = new TestBed({ machines: 1 });
   await bed.startSystem();
 }, testMsMax);
-afterAll(() => bed.remove());
 
 test('a jail has the results of the build at their path, and the settings of languages', options, async () => {
   const build = 'pwd > where && ln -s "$PWD/index.html" inner && ln -s /etc/passwd outer';

@@ -1,20 +1,19 @@
 import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { containerRoot } from '../../src/apps/runner/machine/isolation/containerUsers.ts';
 import { processWith, readProcFile } from '../../src/apps/runner/machine/processTable.ts';
 import { buildahOf } from '../fixtures/containers/buildahVersions.ts';
 import { runnerOf, startWithImages } from '../fixtures/containers/containerBed.ts';
 import { deployFiles, type Files, runIn, shellOf, writeFiles } from '../fixtures/containers/projects.ts';
 import type { Registry } from '../fixtures/containers/registry.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { processesIn } from '../fixtures/testBed/namespaceProcesses.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 
 const options = { timeout: testMsMax };
 const appFile = { 'selfman.yaml': 'services:\n  web: { dockerfile: Dockerfile, instances: 1 }\n' };
-let bed: TestBed;
+const bed = bedForFile({ machines: 1 });
 let registry: Registry;
 
 const build = (app: string, Dockerfile: string, more: Files = {}) =>
@@ -31,10 +30,8 @@ async function useBuildahOf(origin: keyof typeof buildahOf): Promise<void> {
 }
 
 beforeAll(async () => {
-  bed = new TestBed({ machines: 1 });
   registry = await startWithImages(bed, { busybox: 'busybox', debian: 'debian' });
 }, testMsMax);
-afterAll(() => bed.remove());
 
 const ordinary = `# syntax=docker/dockerfile:1
 ARG BASE=busybox

@@ -1,8 +1,7 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { startWithImages } from '../fixtures/containers/containerBed.ts';
 import { deployFiles, instanceOf, reportOf, runIn, shellOf } from '../fixtures/containers/projects.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 
 const compose = `
 include: [extra.yaml]
@@ -94,18 +93,16 @@ const files = {
   'site/removed': 'first',
 };
 
-let bed: TestBed;
+const bed = bedForFile({ machines: 1 });
 const inWeb = (line: string) => shellOf(bed.first, 'keys', line);
 const at = (host: string, line: string) => `wget -qO- --post-data '${line}' http://${host}/cgi-bin/sh`;
 const inBack = (line: string) => at('the_back:9000', line);
 const cgroup = (...names: string[]) => `cd /sys/fs/cgroup; cat ${names.join(' ')} 2> /dev/null`;
 
 beforeAll(async () => {
-  bed = new TestBed({ machines: 1 });
   await startWithImages(bed, { busybox: 'busybox' }, [2280]);
   await deployFiles(bed.first, 'keys', files);
 }, testMsMax);
-afterAll(() => bed.remove());
 
 test.each([
   ['image', 'echo $FROM_IMAGE; ls /deleted', /^yes\n.*No such file/],

@@ -1,19 +1,18 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { processWith } from '../../src/apps/runner/machine/processTable.ts';
 import { root } from '../fixtures/checkout.ts';
 import { runnerOf, startWithImages } from '../fixtures/containers/containerBed.ts';
 import { deployFiles, reportOf, shellOf, writeFiles } from '../fixtures/containers/projects.ts';
 import type { Registry } from '../fixtures/containers/registry.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { processesIn } from '../fixtures/testBed/namespaceProcesses.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 import { mountIn } from '../fixtures/testBed/volumeFiles.ts';
 
-let bed: TestBed;
+const bed = bedForFile({ machines: 1 });
 let registry: Registry;
 const asRoot = (line: string) => shellOf(bed.first, 'one', line);
 const reaches = async (address: string) =>
@@ -21,7 +20,6 @@ const reaches = async (address: string) =>
 const servers = () => [...processesIn(bed.first.namespace)].filter((pid) => processWith(pid)?.name === 'serve');
 
 beforeAll(async () => {
-  bed = new TestBed({ machines: 1 });
   registry = await startWithImages(bed, { busybox: 'busybox' });
 
   const other = `services:
@@ -36,7 +34,6 @@ beforeAll(async () => {
     deployFiles(bed.first, 'other', { 'selfman.yaml': other, 'index.html': 'plain' }),
   ]);
 }, testMsMax);
-afterAll(() => bed.remove());
 
 test('root in a container is no user of the host, and sees none of its files (CONT-1)', async () => {
   expect(await asRoot('id -u')).toBe('0');

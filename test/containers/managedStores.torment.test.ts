@@ -1,9 +1,8 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { setUpBackups, startWithImages } from '../fixtures/containers/containerBed.ts';
 import { deployFiles, runIn } from '../fixtures/containers/projects.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 
 const compose = `
 services:
@@ -28,7 +27,7 @@ services:
     command: valkey-server --appendonly yes --requirepass $PASSWORD
 `;
 
-let bed: TestBed;
+const bed = bedForFile({ machines: 1 });
 let output: string;
 
 const deploy = (text: string) =>
@@ -36,11 +35,9 @@ const deploy = (text: string) =>
 const run = (line: string) => runIn(bed.first, 'shop', 'app', `(${line}) 2>&1; true`);
 
 beforeAll(async () => {
-  bed = new TestBed({ machines: 1 });
   await startWithImages(bed, { clients: 'clients' });
   output = await deploy(compose);
 }, testMsMax);
-afterAll(() => bed.remove());
 
 test('deploy prints each replacement, and no password', () => {
   expect(output.match(/^\S+(?= is replaced)/gm)).toEqual(['my-db', 'plain', 'open', 'guarded']);

@@ -1,19 +1,19 @@
 /** Five applications of others, each from its unchanged Compose file, on peers without PostgreSQL. */
+
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { sqlByAdminer } from '../fixtures/containers/adminer.ts';
 import { recoverFromTotalLoss, setUpBackups, startWithImages } from '../fixtures/containers/containerBed.ts';
 import { certify, form, visit } from '../fixtures/containers/https.ts';
 import { runIn, writeFiles } from '../fixtures/containers/projects.ts';
 import type { Registry } from '../fixtures/containers/registry.ts';
 import { pause } from '../fixtures/peers/processes.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { admitPort } from '../fixtures/testBed/firewall.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
 
@@ -25,7 +25,7 @@ interface Job {
 
 const images = ['adminer', 'caddy', 'dokuwiki', 'nginx', 'powerdns', 'prometheus', 'radicale'];
 const jobs: Job[] = [];
-let bed: TestBed;
+const bed = bedForFile();
 let registry: Registry;
 
 async function deploy(app: string): Promise<void> {
@@ -52,7 +52,6 @@ async function expectWords(machine: Machine, words: readonly string[]): Promise<
 }
 
 beforeAll(async () => {
-  bed = new TestBed();
   for (const machine of bed.machines) {
     machine.variables = { SELFMAN_POSTGRES_PATH: '/nowhere' };
     machine.ingressPorts = [80, 443];
@@ -62,7 +61,6 @@ beforeAll(async () => {
   const named = Object.fromEntries(images.map((name) => [name, name]));
   registry = await startWithImages(bed, { ...named, 'pgvector/pgvector:pg17': 'pgvector' });
 }, 2 * testMsMax);
-afterAll(() => bed.remove(), testMsMax);
 
 test('Radicale keeps calendars behind its own Caddy, which has its own certificate', async () => {
   await deploy('radicale');

@@ -1,19 +1,18 @@
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { startWithImages } from '../fixtures/containers/containerBed.ts';
 import { certify, visit } from '../fixtures/containers/https.ts';
 import { deployFiles, reportOf, runIn, shellOf, writeFiles } from '../fixtures/containers/projects.ts';
 import type { Registry } from '../fixtures/containers/registry.ts';
 import { pause } from '../fixtures/peers/processes.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { admitPort } from '../fixtures/testBed/firewall.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
 
 const echo = '$$s = IO::Socket::INET->new(LocalPort => 53, Proto => udp); $$s->send(uc) while $$s->recv($$_, 99)';
 
-let bed: TestBed;
+const bed = bedForFile({ machines: 1 });
 let registry: Registry;
 
 const selfman = (words: string) => bed.first.selfman(words);
@@ -23,11 +22,9 @@ const shellAt = async (site: string, line: string, ...words: string[]) =>
   (await visit(bed.first, `${site}/cgi-bin/sh`, '--data', line, ...words)).trim();
 
 beforeAll(async () => {
-  bed = new TestBed({ machines: 1 });
   bed.first.ingressPorts = [80, 443];
   registry = await startWithImages(bed, { busybox: 'busybox', debian: 'debian' }, [3200]);
 }, testMsMax);
-afterAll(() => bed.remove());
 
 test('services find each other by DNS and exchange datagrams, and an internal one has no way out', async () => {
   await deploy(

@@ -1,10 +1,9 @@
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { startWithImages } from '../fixtures/containers/containerBed.ts';
 import { deployFiles, reportOf, shellOf } from '../fixtures/containers/projects.ts';
 import { pause } from '../fixtures/peers/processes.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
 
@@ -13,7 +12,7 @@ const homePage = `#!/bin/sh
 [ ! -e /tmp/status ] || printf 'Status: %s X\\r\\n' $(cat /tmp/status)
 printf 'A: b\\r\\n\\r\\nhome'`;
 
-let bed: TestBed;
+const bed = bedForFile({ machines: 1 });
 
 /** `start`: lines of the shell before the web server. */
 const deploy = (app: string, { start = '', image = '', others = '' }) =>
@@ -25,10 +24,8 @@ const deploy = (app: string, { start = '', image = '', others = '' }) =>
   });
 
 beforeAll(async () => {
-  bed = new TestBed({ machines: 1 });
   await startWithImages(bed, { busybox: 'busybox' });
 }, testMsMax);
-afterAll(() => bed.remove());
 
 test.concurrent('SLOW-1: a home page that is slow, and then fails, takes no other page with it', async () => {
   await deploy('slow', { start: 'touch /tmp/slow' });

@@ -1,13 +1,12 @@
 import { once } from 'node:events';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { recoverFromTotalLoss, setUpBackups } from '../fixtures/containers/containerBed.ts';
 import { deployFiles } from '../fixtures/containers/projects.ts';
 import type { Registry } from '../fixtures/containers/registry.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 import { compose, project, psqlLine, sqlAt, startWithoutPostgres } from './imageSystem.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
@@ -15,7 +14,7 @@ vi.setConfig({ testTimeout: testMsMax });
 const clerk = 'user=clerk password=other dbname=orders';
 const insertsMax = 100_000;
 
-let bed: TestBed;
+const bed = bedForFile();
 let registry: Registry;
 let nextId = 0;
 
@@ -56,11 +55,9 @@ function startWriter(machine: Machine) {
 }
 
 beforeAll(async () => {
-  bed = new TestBed();
   registry = await startWithoutPostgres(bed);
   await deployFiles(bed.first, 'shop', project);
 }, testMsMax);
-afterAll(() => bed.remove());
 
 test('the session of any role follows a planned move', async () => {
   const { standby } = await roles();

@@ -1,17 +1,16 @@
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { setUpBackups } from '../fixtures/containers/containerBed.ts';
 import { deployFiles, type Files } from '../fixtures/containers/projects.ts';
 import type { Registry } from '../fixtures/containers/registry.ts';
 import { testImage } from '../fixtures/containers/testImages.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 import { compose, owner, port, project, psqlLine, sqlAt, startWithoutPostgres } from './imageSystem.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
 
-let bed: TestBed;
+const bed = bedForFile({ machines: 1 });
 let registry: Registry;
 
 const selfman = (words: string) => bed.first.selfman(words, commandMsMax);
@@ -23,10 +22,8 @@ const expectSoon = (statement: string, result: string) =>
 const startTime = () => sql('select pg_postmaster_start_time()');
 
 beforeAll(async () => {
-  bed = new TestBed({ machines: 1 });
   registry = await startWithoutPostgres(bed);
 }, testMsMax);
-afterAll(() => bed.remove());
 
 test('a failing init script fails the deployment, and the next one begins with an empty database', async () => {
   await expect(deploy({ 'init/3.sql': 'select from missing' })).rejects.toThrow('"missing" does not exist');

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
+import { sized } from '../fixtures/size.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
 import { deployNotes } from '../fixtures/testBed/systemCheck.ts';
 import type { TestBed } from '../fixtures/testBed/testBed.ts';
 
-const megabytes = 1_000;
+const megabytes = sized({ small: 200, large: 1_000 });
 const requests = 10;
 const copyMsMax = 400_000;
 
@@ -21,7 +22,7 @@ async function leadership(bed: TestBed) {
 }
 
 test.each(['folder', 'database'])(
-  'copying 1 GB of a %s at 100 Mbit/s causes no election and no failover',
+  `copying ${megabytes} MB of a %s at 100 Mbit/s causes no election and no failover`,
   async (kind) => {
     const bed = bedForTest();
     await bed.network.shapeAll({ megabitsPerSecond: 100 });

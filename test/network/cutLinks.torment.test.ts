@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { afterEach, beforeAll, expect, test } from 'vitest';
 import { noteDelay } from '../fixtures/delay.ts';
-import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { sized } from '../fixtures/size.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually, expectNotes, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
 import { Load } from '../fixtures/testBed/load.ts';
 import { untilAllDirect, untilForwarded } from '../fixtures/testBed/pathChecks.ts';
@@ -16,15 +17,6 @@ const links = [
   ['a', 'c'],
   ['b', 'c'],
 ];
-
-async function bedWithNotes(): Promise<TestBed> {
-  const bed = bedForTest();
-  await bed.startSystem();
-  await deployNotes(bed);
-  await untilCopiesFollow(bed.first);
-
-  return bed;
-}
 
 /** Checks by the byte counters that the log of the database goes straight to each copy. */
 async function expectDirectReplication(bed: TestBed): Promise<void> {
@@ -41,20 +33,36 @@ async function expectDirectReplication(bed: TestBed): Promise<void> {
   }, 5_000);
 }
 
-test.each(links)('everything works with the link %s-%s cut both ways', { timeout: testMsMax }, async (one, other) => {
-  const bed = await bedWithNotes();
+const bed = bedForFile();
 
+beforeAll(async () => {
+  await bed.startSystem();
+  await deployNotes(bed);
+  await untilCopiesFollow(bed.first);
+}, testMsMax);
+
+afterEach(async () => {
+  bed.network.heal();
+  await untilAllDirect(bed);
+}, testMsMax);
+
+test.each(links)('everything works with the link %s-%s cut both ways', { timeout: testMsMax }, async (one, other) => {
   bed.network.cut(one, other);
 
   await untilForwarded(bed, one, other);
   await expectEverythingWorks(bed);
 });
 
-const directions = links.flatMap((link) => [link, link.toReversed()]);
+const directions = sized({
+  small: [
+    ['a', 'b'],
+    ['b', 'c'],
+    ['c', 'a'],
+  ],
+  large: links.flatMap((link) => [link, link.toReversed()]),
+});
 
 test.each(directions)('everything works with a cut from %s to %s', { timeout: testMsMax }, async (from, to) => {
-  const bed = await bedWithNotes();
-
   bed.network.cutOneWay(from, to);
 
   await untilForwarded(bed, from, to);
@@ -62,7 +70,6 @@ test.each(directions)('everything works with a cut from %s to %s', { timeout: te
 });
 
 test.each(links)('cutting %s-%s under load loses no write, and heals', { timeout: testMsMax }, async (one, other) => {
-  const bed = await bedWithNotes();
   const load = new Load(bed, 'notes');
   await load.untilMore();
 

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
 import { sha1Hex } from '../../src/redis/lua/index.ts';
+import { sized } from '../fixtures/size.ts';
 import { recordedChecksums } from './lua/checksums.ts';
 import { evaluate } from './lua/evaluate.ts';
 import { batchOf, batchPrograms } from './lua/programs.ts';
 import { referenceOutput } from './lua/reference.ts';
 
-const parts = 20;
-const partBatches = 100_000 / parts / batchPrograms;
+const parts = sized({ small: 2, large: 20 });
+const partBatches = 5_000 / batchPrograms;
 
 test('the recorded checksums are those of lua5.1', () => {
   const actual = recordedChecksums.map((_, seed) => sha1Hex(referenceOutput(batchOf(seed))).slice(0, 12));

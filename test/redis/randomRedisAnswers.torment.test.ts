@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { sized } from '../fixtures/size.ts';
 import {
   collections,
   filling,
@@ -11,7 +12,7 @@ import { Comparison } from './differential/comparison.ts';
 import { families, referenceOf } from './differential/procedureRequests.ts';
 
 const firstSeed = Number(process.env['SELFMAN_SEED'] ?? 0);
-const rounds = 10;
+const rounds = sized({ small: 1, large: 10 });
 const smallRuns = 25;
 const borders = ['m', 'b', 'as'];
 const timeoutMs = 1_200_000;

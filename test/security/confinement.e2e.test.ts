@@ -1,16 +1,15 @@
 import { spawnSync } from 'node:child_process';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { processIds, readProcFile } from '../../src/apps/runner/machine/processTable.ts';
 import { deployFiles } from '../fixtures/containers/projects.ts';
 import { Registry } from '../fixtures/containers/registry.ts';
 import { testImage } from '../fixtures/containers/testImages.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 
 /* Each kind of workload starts a server on all addresses. The test looks at it from the host, and then ends it. */
 
-let bed: TestBed;
+const bed = bedForFile({ machines: 2, isOpen: true });
 
 /** Those of Docker. They count only within the user namespace of a container. */
 const dockerCapabilities = 0xa80425fbn;
@@ -72,14 +71,12 @@ const serverWords = (port) => `busybox httpd -f -p ${port} -r ${bed.first.namesp
 const probeAt = (port) => `${serverWords(port)} || true`;
 
 beforeAll(async () => {
-  bed = new TestBed({ machines: 2, isOpen: true });
   await (await new Registry(bed).start()).push(await testImage('busybox'), 'busybox');
   await bed.startSystem(undefined, 1);
 
   const job = { command: probeAt(kinds.at(-1).port), schedule: '* * * * *' };
   await deploy('timed', { services: { web }, jobs: { job } });
 }, testMsMax);
-afterAll(() => bed.remove());
 
 /** Returns the ID of the server once it answers within its own network. */
 function serverAt(port: number): Promise<number> {

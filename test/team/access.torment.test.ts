@@ -1,16 +1,16 @@
 /** `exec`, `run` and `proxy` from a client with a token, through port 443. */
+
 import { once } from 'node:events';
 import { readFileSync, readlinkSync } from 'node:fs';
-import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { attempt, shellWord } from '../../src/foundation/base/index.ts';
 import { startWithImages } from '../fixtures/containers/containerBed.ts';
 import { writeFiles } from '../fixtures/containers/projects.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { processesIn } from '../fixtures/testBed/namespaceProcesses.ts';
 import { configure } from '../fixtures/testBed/namespaceShell.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 import { Laptop } from './laptop.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
@@ -32,7 +32,7 @@ CMD ["httpd", "-f", "-p", "81", "-h", "/bin"]`,
   'shop-api/index.html': 'api',
 };
 
-let bed: TestBed;
+const bed = bedForFile();
 let laptop: Laptop;
 
 const sql = async (url: string, statement: string) =>
@@ -47,7 +47,6 @@ async function processesWith(text: string): Promise<readonly string[]> {
 }
 
 beforeAll(async () => {
-  bed = new TestBed();
   for (const machine of bed.machines) machine.ingressPorts = [80, 443];
   await startWithImages(bed, { busybox: 'busybox', 'pgvector/pgvector:pg17': 'pgvector' });
 
@@ -61,7 +60,6 @@ beforeAll(async () => {
 afterEach(({ task }) => {
   if (task.result?.state === 'fail') for (const { log } of bed.machines) console.error(log.slice(-1_500));
 });
-afterAll(() => bed.remove());
 
 test.each(['exec shop.web', 'run shop.web sh', 'exec shop-api', 'run shop-api bash'])(
   '%s passes on the size of the window, Ctrl-C and the exit code',

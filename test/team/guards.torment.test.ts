@@ -1,10 +1,9 @@
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { visit } from '../fixtures/containers/https.ts';
 import { deployFiles } from '../fixtures/containers/projects.ts';
-import { testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
-import { TestBed } from '../fixtures/testBed/testBed.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
 
@@ -16,15 +15,13 @@ const fileWith = (settings: string) => ({
   'selfman.yaml': `services: { web: { command: node server.js, ${settings} } }`,
 });
 
-let bed: TestBed;
+const bed = bedForFile({ machines: 1 });
 
 const selfman = (words: string) => bed.first.selfman(words, commandMsMax);
 
 beforeAll(async () => {
-  bed = new TestBed({ machines: 1 });
   await bed.startSystem();
 }, testMsMax);
-afterAll(() => bed.remove());
 
 test('DOMAIN-4: domains add up, each loss is named, and a rollback skips a rejected release', async () => {
   const deploy = (options: string) => deployFiles(bed.first, 'shop', { ...server, ...fileWith('keep: data') }, options);

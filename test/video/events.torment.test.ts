@@ -147,32 +147,28 @@ test('the playlist of a stream without a recording ends', async () => {
   expect(String(await resourceOf(page, '0.m3u8'))).toMatch(/\.m4s\n#EXT-X-ENDLIST\n$/);
 }, 60_000);
 
-test.skipIf(process.getuid?.() !== 0)(
-  'a full disk stops the recording, and the stream goes on',
-  async () => {
-    const alone = await VideoPeers.start(1);
-    const disk = join(alone.running[0]!.data, 'apps/video/media');
-    await run('mkdir', ['-p', disk]);
-    // This leaves 400 KiB above the reserve.
-    await run('mount', ['-t', 'tmpfs', '-o', `size=${1024 * 1024 + 400}k`, 'tmpfs', disk]);
+test('a full disk stops the recording, and the stream goes on', async () => {
+  const alone = await VideoPeers.start(1);
+  const disk = join(alone.running[0]!.data, 'apps/video/media');
+  await run('mkdir', ['-p', disk]);
+  // This leaves 400 KiB above the reserve.
+  await run('mount', ['-t', 'tmpfs', '-o', `size=${1024 * 1024 + 400}k`, 'tmpfs', disk]);
 
-    try {
-      await alone.tv('publish', '--test', '--record');
-      await until(
-        'the condition',
-        async () => (await alone.selfman('status')).out.includes('recording of test has stopped') || undefined,
-      );
-      await nextSegments((await alone.urls('test'))[0]!);
+  try {
+    await alone.tv('publish', '--test', '--record');
+    await until(
+      'the condition',
+      async () => (await alone.selfman('status')).out.includes('recording of test has stopped') || undefined,
+    );
+    await nextSegments((await alone.urls('test'))[0]!);
 
-      await alone.tv('end', 'test');
-      expect(await alone.stream('test')).toMatchObject({ state: 'ready', durationMs: expect.closeTo(4_000, -3) });
-    } finally {
-      await run('umount', ['-l', disk]);
-      await alone.stop();
-    }
-  },
-  90_000,
-);
+    await alone.tv('end', 'test');
+    expect(await alone.stream('test')).toMatchObject({ state: 'ready', durationMs: expect.closeTo(4_000, -3) });
+  } finally {
+    await run('umount', ['-l', disk]);
+    await alone.stop();
+  }
+}, 90_000);
 
 test('a backup restores a recording', async () => {
   const [source, target] = await Promise.all([LonePeer.start(), LonePeer.start()]);

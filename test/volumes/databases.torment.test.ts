@@ -3,13 +3,14 @@ import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
 import { startWithImages } from '../fixtures/containers/containerBed.ts';
 import { deployFiles } from '../fixtures/containers/projects.ts';
+import { sized } from '../fixtures/size.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
 import { expectCleanFileSystem, imageIn } from '../fixtures/testBed/volumeFiles.ts';
 
 const engines = ['mariadb', 'mongodb', 'etcd', 'rabbitmq', 'redis', 'sqlite', 'leveldb'];
-const lossesWanted = 5;
+const lossesWanted = sized({ small: 1, large: 5 });
 
 /** Starts clients at all machines. Returns the numbers that each engine has acknowledged. */
 function startLoad({ clients, machines }) {
@@ -32,7 +33,7 @@ async function untilAllWrite(acknowledged) {
   await expect.poll(silent, { timeout: commandMsMax, interval: 200 }).toEqual([]);
 }
 
-test('seven databases each lose their machine five times under load', { timeout: 3 * testMsMax }, async () => {
+test('seven databases each lose their machine under load', { timeout: 3 * testMsMax }, async () => {
   const bed = bedForTest();
   await startWithImages(bed, { ledger: 'ledger' });
 

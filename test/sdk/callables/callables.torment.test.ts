@@ -69,7 +69,7 @@ async function methodsAfterRollout(bed: TestBed, load: CounterLoad): Promise<str
   return [...new Set(calls.map(({ reply }) => reply!.method))].sort();
 }
 
-test('all names respond within 5 s after the loss of a machine that owns ranges and leads', options, async () => {
+test('all names respond after the loss of a machine that owns ranges and leads', options, async () => {
   const { bed, app } = await start();
   const victim = bed.machine('c');
   const load = await CounterLoad.start(app, [bed.first, bed.machine('b')]);

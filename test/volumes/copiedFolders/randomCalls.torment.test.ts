@@ -3,10 +3,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
+import { sized } from '../../fixtures/size.ts';
 import { FolderSystem, shellApp } from './shellApp.ts';
 
 const program = join(import.meta.dirname, 'randomCalls.py');
-const seeds = 500;
+const seeds = sized({ small: 100, large: 500 });
 const seedsPerMove = 100;
 
 test(`a kept folder behaves like a plain one, also after a planned move (${seeds} seeds)`, async () => {
