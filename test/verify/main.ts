@@ -1,5 +1,6 @@
 /** `npm run verify`: runs tests one at a time, and keeps their verdicts. See docs/internals/testing.md. */
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { size } from '../fixtures/size.ts';
 import { gateTests } from './gate.ts';
 import { commitsAfter, hasLocalChanges, isFixedAfter, isSince, testedCommit } from './history.ts';
 import { byUrgency, mayBegin, secondsMaxOf } from './selection.ts';
@@ -19,6 +20,11 @@ interface Flags {
 const all = allTests();
 const interrupt = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort());
+
+/** Whether a run is one that the verdicts speak of. */
+function isComparable(): boolean {
+  return size === 'small' && !hasLocalChanges();
+}
 
 function minutesOf(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Use a whole number.');
@@ -40,7 +46,7 @@ function dueTests(filters: readonly string[], flags: Flags): readonly string[] {
 
   const verdicts = readVerdicts();
   const first = testedCommit(flags.since);
-  const isRepeated = flags.again || hasLocalChanges();
+  const isRepeated = flags.again || !isComparable();
   const hasPassed = (row: Row | undefined) => row?.verdict === 'passed' && isSince(row.commit, first);
 
   const everything = all.filter((test) => flags.minutes === undefined || !shortTiers.some((tier) => tier === test));
@@ -53,7 +59,7 @@ function dueTests(filters: readonly string[], flags: Flags): readonly string[] {
 /** Runs one test, and returns its verdict. */
 async function judge(test: string): Promise<Row['verdict']> {
   const commit = testedCommit();
-  const isSaved = !hasLocalChanges();
+  const isSaved = isComparable();
   const last = readVerdicts()[test];
   const isFixed = last !== undefined && isFixedAfter(last.commit, test);
   const save = (run: Run): Row => {
@@ -64,12 +70,12 @@ async function judge(test: string): Promise<Row['verdict']> {
 
   // If this process is killed, that verdict stays.
   save({ outcome: 'interrupted' });
-  const run = await runTest(test, secondsMaxOf(last), interrupt.signal);
+  const run = await runTest(test, secondsMaxOf(size === 'small' ? last : undefined), interrupt.signal);
   const { verdict, seconds } = save(run);
 
   if (run.outcome === 'passed') console.log(`== ${verdict} in ${seconds} s: ${test}`);
   if (run.outcome === 'failed') console.log(`== FAILED: ${test}: ${run.reason}`);
-  if (!isSaved) console.log('The verdict is not saved, because the checkout has changes that are not committed.');
+  if (!isSaved) console.log('The verdict is not saved, because of uncommitted changes or large sizes.');
 
   return run.outcome === 'interrupted' ? run.outcome : verdict;
 }

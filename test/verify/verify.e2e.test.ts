@@ -30,7 +30,7 @@ function commit(cases: string, message = 'change'): void {
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'selfman-verify-'));
-  for (const path of ['package.json', 'vitest.config.ts', 'scripts', 'test/verify', 'test/fixtures/hangLimit.ts'])
+  for (const path of ['package.json', 'vitest.config.ts', 'scripts', 'test/verify', 'test/fixtures'])
     cpSync(join(root, path), join(folder, path), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
 
