@@ -4,11 +4,11 @@
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { cpus, tmpdir } from 'node:os';
+import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
 import { chromium } from 'playwright-core';
 import { fillSystem } from './console/largeSystem.mjs';
-import { Peers, pause } from './failover/peers.mjs';
+import { pause, RealSystem } from './shared/realSystem.mjs';
 import { printed } from './shared/report.mjs';
 
 const { values: options } = parseArgs({
@@ -35,11 +35,11 @@ function cpuMsOf(pid) {
   return times.reduce((sum, line) => sum + Number(line.split(' ')[0]) / 1e6, 0);
 }
 
-async function percentOfCore({ child }) {
+async function percentOfCore({ process: { pid } }) {
   await pause(warmUpMs);
-  const before = cpuMsOf(child.pid);
+  const before = cpuMsOf(pid);
   await pause(seconds * 1_000);
-  return (cpuMsOf(child.pid) - before) / seconds / 10;
+  return (cpuMsOf(pid) - before) / seconds / 10;
 }
 
 /** Opens a view with an empty cache. */
@@ -61,9 +61,9 @@ async function measureView(browser, peer, [path, selector]) {
 }
 
 async function measureSystem(browser, system, count, cells, keys) {
-  const peers = await Peers.start(count, tmpdir());
+  const running = await RealSystem.start(count);
   try {
-    const [peer] = peers.all;
+    const [peer] = running.peers;
     await fillSystem(peer, cells, keys);
     await pause(settleMs);
     let before = await percentOfCore(peer);
@@ -76,7 +76,7 @@ async function measureSystem(browser, system, count, cells, keys) {
     }
     return found;
   } finally {
-    await peers.stop();
+    await running.stop();
   }
 }
 

@@ -9,7 +9,7 @@ import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
-import { Peers } from './failover/peers.mjs';
+import { RealSystem } from './shared/realSystem.mjs';
 
 const { values: options } = parseArgs({
   options: {
@@ -35,12 +35,12 @@ function percentile(values, fraction) {
 }
 
 /** Runs the load on two keys for a while. Returns the transactions per second and the latencies. */
-async function measure(peers, [first, second]) {
+async function measure(system, [first, second]) {
   const endMs = performance.now() + seconds * 1_000;
   const [reads, writes] = [[], []];
   let done = 0;
   const write = async (_, i) => {
-    const redis = connect(peers.all[i % peers.all.length]);
+    const redis = connect(system.peers[i % system.peers.length]);
     while (performance.now() < endMs) {
       const begunMs = performance.now();
       const replies = await redis.multi().incr(first).incr(second).exec();
@@ -50,7 +50,7 @@ async function measure(peers, [first, second]) {
     redis.disconnect();
   };
   const read = async (_, i) => {
-    const redis = connect(peers.all[i % peers.all.length]);
+    const redis = connect(system.peers[i % system.peers.length]);
     while (performance.now() < endMs) {
       const begunMs = performance.now();
       await redis.get(first);
@@ -63,12 +63,12 @@ async function measure(peers, [first, second]) {
   return { perSecond: done / seconds, done, medianMs, p99Ms, writeP99Ms };
 }
 
-const peers = await Peers.start(3, '.');
-await peers.split(['m']);
+const system = await RealSystem.start(3);
+await system.split(['m']);
 const outcomes = Object.fromEntries(Object.keys(places).map((place) => [place, []]));
 for (let round = 1; round <= rounds; round++) {
   for (const [place, keys] of Object.entries(places)) {
-    const outcome = await measure(peers, keys);
+    const outcome = await measure(system, keys);
     outcomes[place].push(outcome);
     const { perSecond, medianMs, p99Ms } = outcome;
     console.log(
@@ -76,14 +76,14 @@ for (let round = 1; round <= rounds; round++) {
     );
   }
 }
-const client = connect(peers.all[0]);
+const client = connect(system.peers[0]);
 let wrong = 0;
 for (const [place, keys] of Object.entries(places)) {
   const sum = outcomes[place].reduce((all, { done }) => all + done, 0);
   for (const value of await client.mget(keys)) if (Number(value) !== sum) wrong++;
 }
 client.disconnect();
-await peers.stop();
+await system.stop();
 
 const median = (place, figure) =>
   percentile(

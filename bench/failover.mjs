@@ -10,8 +10,8 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Peers, pause, until } from './failover/peers.mjs';
 import { borderOf, clientPatienceMs, Writers } from './failover/writers.mjs';
+import { pause, RealSystem } from './shared/realSystem.mjs';
 
 /** The minimum time for which the leader is paused. */
 const pausedMs = 3_000;
@@ -41,24 +41,24 @@ if (!(tries > 0) || !(clients > 0) || !(cells > 0) || !['kill', 'pause', 'stop']
 const signals = { kill: 'SIGKILL', pause: 'SIGSTOP', stop: 'SIGTERM' };
 
 /** Fails the leader once, and brings it back. */
-async function tryOnce(peers, writers, fault) {
-  const leader = await peers.leader();
+async function tryOnce(system, writers, fault) {
+  const leader = await system.agreedLeader();
   await pause(calmMs);
   writers.mark();
-  leader.child.kill(signals[fault]);
-  await until('a write of every client', () => writers.allServed);
-  if (fault === 'stop') await until('the end of the process', () => leader.child.exitCode !== null);
+  leader.process.kill(signals[fault]);
+  await system.until('a write of every client', () => writers.allServed);
+  if (fault === 'stop') await system.until('the end of the process', () => leader.process.exitCode !== null);
   const waitMs = writers.longestWaitMs(leader.redis);
   const outcome = { gapMs: writers.longestGapMs, slowestMs: writers.slowestMs, waitMs };
   if (fault === 'stop') await leader.start();
   else if (fault === 'kill') {
-    await until('the end of the process', () => leader.child.signalCode !== null);
+    await system.until('the end of the process', () => leader.process.signalCode !== null);
     await leader.start();
   } else {
     await pause(Math.max(0, pausedMs - outcome.slowestMs));
-    leader.child.kill('SIGCONT');
+    leader.process.kill('SIGCONT');
   }
-  await peers.untilWhole();
+  await system.untilWhole();
   return outcome;
 }
 
@@ -73,19 +73,19 @@ function row(name, values) {
   return `| ${name} | ${figures.map((value) => `${Math.round(value)} ms`).join(' | ')} | ${within} of ${values.length} |`;
 }
 
-const peers = await Peers.start(3, '.');
+const system = await RealSystem.start(3);
 const writers = new Writers(
-  peers.all.map(({ redis }) => redis),
+  system.peers.map(({ redis }) => redis),
   clients,
   cells,
 );
-await peers.split(Array.from({ length: cells - 1 }, (_, i) => borderOf(i + 1)));
+await system.split(Array.from({ length: cells - 1 }, (_, i) => borderOf(i + 1)));
 /** The faults of each round: a planned stop is measured beside a crash. */
 const faults = options.fault === 'stop' ? ['stop', 'kill'] : [options.fault];
 const outcomes = Object.fromEntries(faults.map((fault) => [fault, []]));
 for (let i = 1; i <= tries; i++) {
   for (const fault of faults) {
-    const outcome = await tryOnce(peers, writers, fault);
+    const outcome = await tryOnce(system, writers, fault);
     outcomes[fault].push(outcome);
     const { gapMs, slowestMs, waitMs } = outcome;
     const figures = [
@@ -98,8 +98,8 @@ for (let i = 1; i <= tries; i++) {
 }
 await writers.stop();
 let lost = 0;
-for (const { redis } of peers.all) lost += await writers.countLost(redis);
-await peers.stop();
+for (const { redis } of system.peers) lost += await writers.countLost(redis);
+await system.stop();
 
 const names = { kill: 'kill -9', pause: 'SIGSTOP', stop: 'SIGTERM' };
 const rows = faults.flatMap((fault) => {

@@ -9,9 +9,9 @@ import { appendFileSync, readdirSync } from 'node:fs';
 import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Peers, pause } from './failover/peers.mjs';
 import { Writers } from './failover/writers.mjs';
 import { countMissing, fill, rewrite, valueBytes } from './restart/load.mjs';
+import { pause, RealSystem } from './shared/realSystem.mjs';
 import { RedisClient } from './shared/redisClient.mjs';
 
 const goalMs = 3_000;
@@ -52,10 +52,10 @@ async function untilServed(peer) {
 }
 
 /** Evicts the synced pages of a peer's files from the page cache. */
-function forgetFiles({ folder, name }) {
+function forgetFiles({ data }) {
   for (const part of ['journal', 'state']) {
-    for (const file of readdirSync(join(folder, name, part))) {
-      const path = join(folder, name, part, file);
+    for (const file of readdirSync(join(data, part))) {
+      const path = join(data, part, file);
       execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none']);
     }
   }
@@ -63,37 +63,37 @@ function forgetFiles({ folder, name }) {
 
 /** Stops all peers at the same moment while clients write, and restarts them together. */
 async function tryOnce(name, signal, between = () => {}) {
-  const addresses = peers.all.map(({ redis }) => redis);
+  const addresses = system.peers.map(({ redis }) => redis);
   const writers = new Writers(addresses, clients);
   const load = rewrite(addresses, keys);
   await pause(loadMs);
-  const ended = peers.all.map((peer) => peer.end(signal));
+  const ended = system.peers.map((peer) => peer.end(signal));
   load.kill('SIGKILL');
   await Promise.all([...ended, writers.stop()]);
-  for (const peer of peers.all) between(peer);
+  for (const peer of system.peers) between(peer);
   const startedMs = performance.now();
-  const starting = peers.all.map((peer) => peer.start());
-  const seen = await Promise.all(peers.all.map(untilServed));
+  const starting = system.peers.map((peer) => peer.start());
+  const seen = await Promise.all(system.peers.map(untilServed));
   await Promise.all(starting);
   const lost = (await writers.countLost(addresses[0])) + (await countMissing(addresses[1], keys));
   const last = (what) => Math.max(...seen.map((one) => one[what])) - startedMs;
   const row = { name, reachedMs: last('reachedMs'), servedMs: last('servedMs'), lost, read: writers.acknowledged };
   console.log(`${name}: serving after ${Math.round(row.servedMs)} ms, ${lost} acknowledged and lost`);
-  await peers.untilWhole();
+  await system.untilWhole();
   return row;
 }
 
-const peers = await Peers.start(3, '.');
+const system = await RealSystem.start(3);
 const rows = [];
 try {
   console.log(`Writing ${keys.toLocaleString('en')} values of ${valueBytes} bytes ...`);
-  const addresses = peers.all.map(({ redis }) => redis);
+  const addresses = system.peers.map(({ redis }) => redis);
   await fill(addresses, keys);
   for (let i = 1; i <= tries; i++) rows.push(await tryOnce(`kill -9, ${i}`, 'SIGKILL'));
   rows.push(await tryOnce('kill -9, and their files are not in memory', 'SIGKILL', forgetFiles));
   rows.push(await tryOnce('a clean stop', 'SIGTERM'));
 } finally {
-  await peers.stop();
+  await system.stop();
 }
 const lost = rows.reduce((sum, row) => sum + row.lost, 0);
 const within = rows.filter(({ servedMs }) => servedMs <= goalMs).length;

@@ -9,7 +9,7 @@ const [calmMinutes, countedMinutes] = [3, 1];
 async function restart(system, load) {
   for (const peer of system.peers) {
     load.leave(peer);
-    await system.end(peer, 'SIGTERM');
+    await peer.stop();
     await pause(awayMs);
     await system.start(peer);
     load.use(peer);

@@ -1,5 +1,5 @@
 import { Redis } from 'ioredis';
-import { pause } from './peers.mjs';
+import { pause } from '../shared/realSystem.mjs';
 
 /** How long a client waits for a reply before it switches to the next peer. */
 export const clientPatienceMs = 1_000;

@@ -35,7 +35,7 @@ export class DeployedApps {
 
   async deployFolder(folder) {
     const beganMs = performance.now();
-    const data = join(this.system.peers[0].folder, '..');
+    const data = join(this.system.peers[0].data, '..');
     const said = await promisify(execFile)(process.execPath, [program, 'deploy', folder, '--data', data]).then(
       ({ stdout }) => stdout,
       ({ stderr }) => stderr,

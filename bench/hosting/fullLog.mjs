@@ -14,7 +14,7 @@ export const experiment = {
       const away = apps.peer(copies.find(({ peer }) => peer !== standby).peer);
       const url = await apps.urlAt(apps.peer(primary));
       const position = async () => (await query(url, "select (pg_current_wal_lsn() - '0/0')::float8 as at"))[0].at;
-      const du = `du -sb ${apps.peer(primary).folder}/stores/*/own/*/pg_wal 2>/dev/null; true`;
+      const du = `du -sb ${apps.peer(primary).data}/stores/*/own/*/pg_wal 2>/dev/null; true`;
       await apps.crash(away, true);
       let mostBytes = 0;
       for (const end = (await position()) + 3 * gigabyte; (await position()) < end; ) {

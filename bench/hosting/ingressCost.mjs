@@ -103,7 +103,7 @@ async function deploy(apps, folder) {
   const subject = ['-subj', `/CN=${host}`, '-addext', `subjectAltName=DNS:${host}`];
   const run = (command, ...words) => execFileSync(command, words, { cwd: folder, stdio: 'ignore' });
   run('openssl', 'req', '-x509', '-days', '2', ...key, ...subject, '-out', 'cert.pem');
-  const own = ['--cert', 'cert.pem', '--key', 'key.pem', '--data', apps.system.peers[0].folder];
+  const own = ['--cert', 'cert.pem', '--key', 'key.pem', '--data', apps.system.peers[0].data];
   run(process.execPath, program, 'certificate', 'set', host, ...own);
 }
 

@@ -5,9 +5,9 @@ import { DeployedApps, goal, pause, Requests } from './deployedApps.mjs';
 const shop = fileURLToPath(new URL('../../examples/shop', import.meta.url));
 
 /** Returns the instance processes that run in a peer's folder. */
-function leftOf({ folder }) {
+function leftOf({ data }) {
   const all = execFileSync('ps', ['-eo', 'args'], { encoding: 'utf8' }).split('\n');
-  return all.filter((line) => line.includes(`${folder}/apps`)).length;
+  return all.filter((line) => line.includes(`${data}/apps`)).length;
 }
 
 export const experiment = {

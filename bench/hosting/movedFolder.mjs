@@ -16,7 +16,7 @@ export const experiment = {
   run: () =>
     DataSystem.with(notesApp, async (apps) => {
       const deployments = await rounds(10, (i) => deployAgain(apps, i));
-      const stops = await rounds(5, () => loseHolder(apps, (peer) => apps.system.end(peer, 'SIGTERM')));
+      const stops = await rounds(5, () => loseHolder(apps, (peer) => peer.stop()));
       const all = [...deployments, ...stops];
       const [missing, failures] = [sumOf(all, 'missing') + sumOf(all, 'broken'), sumOf(all, 'failures')];
       const rowOf = (name, some) => [

@@ -30,7 +30,7 @@ async function movePrimary(apps, folder, isAtStandby) {
   const clients = libraries.map((library) => new DatabaseClient(library, folder, url));
   try {
     await untilCommits(apps, clients);
-    await apps.system.end(apps.peer(primary), 'SIGTERM');
+    await apps.peer(primary).stop();
     await untilCommits(apps, clients);
   } finally {
     await Promise.all(clients.map((client) => client.end()));

@@ -46,8 +46,8 @@ export const experiment = {
     const loudMs = await slowPutMs(peer.redis);
     const instances = await apps.ready();
     const sizes = instances.map(({ id, peer: name }) => {
-      const { folder } = apps.system.peers.find((one) => one.name === name);
-      return megabytesIn(join(folder, 'apps/run', `shop.${id}`));
+      const { data } = apps.system.peers.find((one) => one.name === name);
+      return megabytesIn(join(data, 'apps/run', `shop.${id}`));
     });
     await apps.stop();
     const [size, slower] = [Math.max(...sizes), loudMs / quietMs];

@@ -42,7 +42,7 @@ async function portsOf(apps, name) {
 
 /** Holds or resumes the loop, and waits until all peers know that. */
 async function switchLoop({ system }, isOn) {
-  await run(process.execPath, [program, isOn ? 'resume' : 'hold', 'overload', '--data', system.peers[0].folder]);
+  await run(process.execPath, [program, isOn ? 'resume' : 'hold', 'overload', '--data', system.peers[0].data]);
 
   const hasSwitched = async ({ http }) => {
     const { loops } = await (await fetch(`http://${http}/loops`)).json();

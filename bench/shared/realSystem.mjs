@@ -1,64 +1,77 @@
-import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { nodeFlags } from '../../dist/cli/core/nodeFlags.js';
 import { freePortsAt } from './freePorts.mjs';
+import { importTestModule } from './testModule.mjs';
 
-const program = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
+const { Processes, pause, run, until } = await importTestModule('fixtures/peers/processes.ts');
+const program = join(import.meta.dirname, '../../dist/cli/main.js');
 const pollMs = 250;
 const answerMsMax = 5_000;
-const startMsMax = 60_000;
+const waitMsMax = 60_000;
 
-export const pause = (ms) => new Promise((done) => setTimeout(done, ms));
+export { pause };
 
-/** Peers of one system, each started by `selfman start` and named as if it had a machine of its own. */
-export class RealSystem {
-  peers = [];
-  #folder = mkdtempSync(join(resolve('.'), 'bench-data-'));
-  #options;
+/** The system of the tests, with measurements. Each peer is named as if it had a machine of its own. */
+export class RealSystem extends Processes {
   #born = 0;
 
   constructor(options = []) {
-    this.#options = options;
+    // /tmp may be in memory, where a sync costs nothing.
+    super(options, {}, resolve(process.env.TMPDIR ?? '.', 'bench-data-'));
+  }
+
+  static async start(count) {
+    const system = new RealSystem();
+    for (let i = 0; i < count; i++) await system.add();
+
+    await system.untilWhole(count);
+    return system;
   }
 
   /** Starts one more peer, which joins the existing ones. */
   async add() {
     const name = String.fromCharCode(0x61 + this.#born++);
     const firstPort = await freePortsAt([0, 1, 2]);
-    const at = (place) => `127.0.0.1:${firstPort + place}`;
-    const peer = { name, folder: join(this.#folder, name), address: at(0), redis: at(1), http: at(2) };
-    this.peers.push(peer);
-    await this.start(peer);
+    const [address, redis, http] = [0, 1, 2].map((place) => `127.0.0.1:${firstPort + place}`);
+
+    const peer = await this.startPeer(name, { address, redis, http }, ['--host', name]);
+    await this.#untilServing(peer);
     return peer;
   }
 
-  /** Starts a peer, new or known, and waits until it answers. */
+  /** Starts a known peer again. */
   async start(peer) {
-    const contacts = this.peers.filter((other) => other !== peer).map(({ address }) => address);
-    const join = contacts.length === 0 ? ['--new'] : ['--join', contacts.join(',')];
-    const addresses = ['--listen', peer.address, '--redis', peer.redis, '--http', peer.http];
-    const words = ['start', '--name', peer.name, '--host', peer.name, '--data', peer.folder, ...addresses, ...join];
-    // The child exits with this process, however this one exits.
-    const bound = ['--pdeathsig', 'TERM', process.execPath, ...nodeFlags, program, ...words, ...this.#options];
-    peer.process = spawn('setpriv', bound, { stdio: ['ignore', 'ignore', 'inherit'] });
-    await this.until(`${peer.name} is ready`, () => ask(peer, '/ready').then((response) => response?.ok), startMsMax);
+    await peer.start();
+    await this.#untilServing(peer);
   }
 
-  /** Kills a peer as a power failure does, or stops it with SIGTERM as a restart does. */
-  async end(peer, signal = 'SIGKILL') {
-    const ended = new Promise((done) => peer.process.once('exit', done));
-    peer.process.kill(signal);
-    await ended;
+  #untilServing(peer) {
+    peer.process.stderr.on('data', (chunk) => process.stderr.write(chunk));
+
+    return this.until(`${peer.name} is ready`, () => ask(peer, '/ready').then((response) => response?.ok));
+  }
+
+  /** Splits cells at these keys. */
+  async split(keys) {
+    for (const key of keys) await run(process.execPath, [program, 'split', key, '--http', this.peers[0].http]);
+
+    await this.untilWhole();
+  }
+
+  /** Returns the leader of the first cell, once all peers agree on it. */
+  agreedLeader() {
+    return until('one leader', async () => {
+      const reports = await Promise.all(this.peers.map((peer) => peer.status()));
+      const names = new Set(reports.map((report) => report?.cells[0]?.leader));
+      return names.size === 1 ? this.peers.find((peer) => names.has(peer.name)) : undefined;
+    });
   }
 
   /** Kills a peer and discards its disk. */
   async lose(peer) {
     this.peers = this.peers.filter((other) => other !== peer);
-    await this.end(peer);
-    rmSync(peer.folder, { recursive: true });
+    await peer.kill();
+    rmSync(peer.data, { recursive: true });
   }
 
   /** Returns the response of the first peer that answers. */
@@ -78,7 +91,7 @@ export class RealSystem {
   }
 
   /** Waits, and returns how many seconds that took. */
-  async until(what, poll, limitMs) {
+  async until(what, poll, limitMs = waitMsMax) {
     const startedMs = performance.now();
     while (!(await poll())) {
       if (performance.now() - startedMs > limitMs) throw new Error(`${what}: not within ${limitMs / 1_000} s`);
@@ -102,10 +115,8 @@ export class RealSystem {
   }
 
   async stop() {
-    await Promise.all(this.peers.map((peer) => this.end(peer)));
-
-    // A runner outlives its peer and writes a last log. A retry of `rmSync` would not list the folder again.
-    await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 });
+    await Promise.all(this.peers.map((peer) => peer.kill()));
+    await super.stop();
   }
 }
 

@@ -13,7 +13,7 @@ export class TestStream {
   async start() {
     for (let i = 0; i < 3; i++) await this.system.add();
     await this.system.untilCells('the cells have their members', ({ members }) => members.length === 3, 60_000);
-    const data = join(this.system.peers[0].folder, '..');
+    const data = join(this.system.peers[0].data, '..');
     await promisify(execFile)(process.execPath, [program, 'tv', 'publish', '--test', '--data', data]);
     // Viewers start some segments behind the newest one.
     await pause(6_000);

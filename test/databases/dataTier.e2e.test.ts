@@ -15,7 +15,7 @@ import { outcomeOf } from '../fixtures/peers/processes.ts';
 
 const apps = new DataSystem();
 const run = (words: string[], input = '') => apps.selfman(['run', 'shop', '--', ...words], { input });
-const copiesOn = ({ folder }) => readdirSync(join(folder, 'stores')).filter((name) => name.startsWith('shop.db.'));
+const copiesOn = ({ data }) => readdirSync(join(data, 'stores')).filter((name) => name.startsWith('shop.db.'));
 let firstBackupMs = 0;
 
 beforeAll(async () => {
@@ -171,7 +171,7 @@ test('a kept folder loses nothing in a deployment, and is whole after a crash of
   expect(await deployAgain(apps, 1)).toMatchObject({ missing: 0, broken: 0 });
   const { broken, earlier } = await loseHolder(apps, (peer) => apps.crash(peer, true));
   expect([broken, earlier >= 20]).toEqual([0, true]);
-  expect(await run(['sh', '-c', `ls ${apps.running[0].folder}/stores 2>&1; true`])).not.toContain('shop.web');
+  expect(await run(['sh', '-c', `ls ${apps.running[0].data}/stores 2>&1; true`])).not.toContain('shop.web');
 });
 
 test('the removal of an application names the folder of an earlier release', async () => {

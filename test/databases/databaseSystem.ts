@@ -46,10 +46,8 @@ export class DatabaseSystem extends DataSystem {
   }
 
   /** Returns the paths of the data directories on a peer, also of replaced ones. */
-  directoriesOn({ folder }: { readonly folder: string }): string[] {
-    return pathsIn(join(folder, 'stores'), /^shop\.db\./).flatMap((copy) =>
-      pathsIn(join(copy, 'own'), /^[0-9a-f]{12}/),
-    );
+  directoriesOn({ data }: { readonly data: string }): string[] {
+    return pathsIn(join(data, 'stores'), /^shop\.db\./).flatMap((copy) => pathsIn(join(copy, 'own'), /^[0-9a-f]{12}/));
   }
 }
 

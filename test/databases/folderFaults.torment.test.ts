@@ -30,7 +30,7 @@ beforeAll(async () => {
   await vi.waitUntil(() => spawnSync('mountpoint', [backups]).status === 0, patience);
 
   await apps.start(1);
-  stores = join(apps.running[0].folder, 'stores');
+  stores = join(apps.running[0].data, 'stores');
   mkdirSync(stores, { recursive: true });
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=4g', 'tmpfs', stores]);
 

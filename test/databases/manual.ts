@@ -22,6 +22,6 @@ export async function runLines(
   const selfman = `selfman() {
     if [ "$1" = run ]; then shift; "$NODE" "$PROGRAM" run --data "$DATA" "$@"; else "$NODE" "$PROGRAM" "$@" --data "$DATA"; fi
   }`;
-  const env = { ...process.env, ...variables, NODE: process.execPath, PROGRAM: program, DATA: apps.running[0].folder };
+  const env = { ...process.env, ...variables, NODE: process.execPath, PROGRAM: program, DATA: apps.running[0].data };
   return (await promisify(execFile)('sh', ['-ec', `${selfman}\n${lines}`], { env, cwd })).stdout;
 }

@@ -82,7 +82,7 @@ beforeAll(async () => {
   await apps.sql('vacuum freeze analyze orders');
   await apps.setBackup({ repository, keep: 7 });
 
-  const data = apps.running[0].folder;
+  const data = apps.running[0].data;
   access = await (await fetchText('/backups/key', { data }, 'POST', undefined, deployKeyIn(data))).json();
   await vi.waitUntil(() => newest().catch(() => undefined), slowly);
 }, 300_000);
@@ -203,7 +203,7 @@ test('a restore in place can be undone', async () => {
 test('the log for an unreachable repository is dropped at its limit, and backups begin again', async () => {
   await apps.untilWhole();
   await backUp();
-  const spools = pathsIn(join(archiver().folder, 'stores'), /scratch/);
+  const spools = pathsIn(join(archiver().data, 'stores'), /scratch/);
   const bringBack = hideRepository(repository);
 
   const fill = "select pg_logical_emit_message(true, 'filler', repeat('x', 50000000))";

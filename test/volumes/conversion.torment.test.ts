@@ -16,10 +16,10 @@ const runs = (peer, text) =>
 /** Each application is converted until one step has begun. */
 const steps = {
   ordered: async (apps, _peer, app) => (await apps.data(app)).isConverting,
-  formatting: (_apps, peer, app) => existsSync(imageIn(peer.folder, `${app}.web`)),
-  copying: (_apps, peer, app) => existsSync(join(mountIn(peer.folder, `${app}.web`), 'draft/deep')),
+  formatting: (_apps, peer, app) => existsSync(imageIn(peer.data, `${app}.web`)),
+  copying: (_apps, peer, app) => existsSync(join(mountIn(peer.data, `${app}.web`), 'draft/deep')),
   verifying: (_apps, peer) => runs(peer, 'tar --compare'),
-  verified: (_apps, peer, app) => existsSync(join(mountIn(peer.folder, `${app}.web`), 'own/files')),
+  verified: (_apps, peer, app) => existsSync(join(mountIn(peer.data, `${app}.web`), 'own/files')),
 };
 
 test('a conversion whose machine is killed at any step loses nothing (VOL-10)', { timeout: 1_800_000 }, async () => {
@@ -36,7 +36,7 @@ test('a conversion whose machine is killed at any step loses nothing (VOL-10)', 
 
   vi.unstubAllEnvs();
   for (const peer of apps.running) {
-    await apps.system.end(peer, 'SIGTERM');
+    await peer.stop();
     await apps.system.start(peer);
     for (const app of Object.keys(steps)) await apps.untilWhole(app);
   }

@@ -35,7 +35,7 @@ async function withFiles(peers) {
   const expectFiles = async () => {
     await expect.poll(read, patience).toBe(sums);
     await expect
-      .poll(() => apps.running.map(({ folder }) => filesIn(imageIn(folder))), patience)
+      .poll(() => apps.running.map(({ data }) => filesIn(imageIn(data))), patience)
       .toEqual(apps.running.map(() => 20));
   };
 
@@ -49,7 +49,7 @@ async function damageAtRest(apps, damage, choose) {
   const peers = apps.running.toSorted((a, b) => (b.name === primary) - (a.name === primary));
   await Promise.all(peers.map((peer) => apps.crash(peer, true)));
 
-  for (const image of choose(peers).map(({ folder }) => imageIn(folder))) {
+  for (const image of choose(peers).map(({ data }) => imageIn(data))) {
     damage(image);
     rmSync(join(dirname(image), 'checksums'));
   }
@@ -60,7 +60,7 @@ async function damageAtRest(apps, damage, choose) {
 /** A new mount empties the journal, which would otherwise bring damaged metadata back. */
 async function remount(apps) {
   const peers = apps.running;
-  await Promise.all(peers.map((peer) => apps.system.end(peer, 'SIGTERM')));
+  await Promise.all(peers.map((peer) => peer.stop()));
   await Promise.all(peers.map((peer) => apps.system.start(peer)));
 
   await apps.untilServing();
@@ -73,7 +73,7 @@ test.each(['move', 'crash'])('all files survive a %s while the named standby is 
 
   for (const damage of Object.values(damages)) {
     const { primary, standby } = await apps.untilWhole();
-    const image = imageIn(apps.peer(standby).folder);
+    const image = imageIn(apps.peer(standby).data);
     damage(image);
     if (event === 'move') await expect.poll(() => existsSync(image), patience).toBe(true);
 
@@ -95,7 +95,7 @@ test('a primary that is truncated, deleted, or damaged without checksums hands o
   const { apps, expectFiles } = await withFiles(3);
 
   for (const damage of [damages.truncation, damages.deletion]) {
-    damage(imageIn((await apps.holder()).folder));
+    damage(imageIn((await apps.holder()).data));
     await expectFiles();
   }
 
@@ -115,9 +115,9 @@ test('a repair by e2fsck keeps the image, and raises a condition (VOL-15)', asyn
   };
 
   const [peer] = apps.running;
-  await apps.system.end(peer, 'SIGTERM');
-  damage(imageIn(peer.folder));
-  rmSync(join(dirname(imageIn(peer.folder)), 'checksums'));
+  await peer.stop();
+  damage(imageIn(peer.data));
+  rmSync(join(dirname(imageIn(peer.data)), 'checksums'));
   await apps.system.start(peer);
 
   await expect.poll(() => apps.inside('ls data/ | wc -l').catch(String), patience).toBe('19');

@@ -12,7 +12,7 @@ vi.setConfig({ testTimeout: 900_000 });
 
 const commandOf = (pid) => attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) ?? '';
 const childOf = (peer, program) => processesOf(peer).find((pid) => commandOf(pid).includes(`${program}/main.js`));
-const deviceOf = ({ folder }) => basename(String(execFileSync('findmnt', ['-no', 'SOURCE', mountIn(folder)])).trim());
+const deviceOf = ({ data }) => basename(String(execFileSync('findmnt', ['-no', 'SOURCE', mountIn(data)])).trim());
 
 async function deployed(peers) {
   const apps = await FolderSystem.of(peers, 'jail', 'volume');
@@ -43,10 +43,10 @@ test('the service works again after each kill, and nothing is left of its mount'
       const pids = processesOf(holder);
       await apps.crash(holder, victim === 'machine');
 
-      await expect.poll(() => readFileSync('/proc/mounts', 'utf8'), patience).not.toContain(mountsOf(holder.folder));
+      await expect.poll(() => readFileSync('/proc/mounts', 'utf8'), patience).not.toContain(mountsOf(holder.data));
       await expect.poll(() => readFileSync(sequence, 'utf8'), patience).not.toBe(before);
       await expect.poll(() => pids.filter((pid) => existsSync(`/proc/${pid}/fd/0`)), patience).toEqual([]);
-      expectCleanFileSystem(imageIn(holder.folder));
+      expectCleanFileSystem(imageIn(holder.data));
       await apps.system.start(holder);
     }
 
@@ -70,7 +70,7 @@ test('a silent standby gives no error, and a paused primary confirms nothing aft
   expect((await apps.app()).instances).toMatchObject([{ peer: primary, restarts: 0 }]);
 
   const holder = await apps.holder();
-  const stale = openSync(join(mountIn(holder.folder), 'own/files/note'), 'r+');
+  const stale = openSync(join(mountIn(holder.data), 'own/files/note'), 'r+');
   await apps.inside('echo never synced > data/lazy');
   await pause(3_000);
 
@@ -97,7 +97,7 @@ test('the last writes of an instance arrive although all peers stop at once', as
   await apps.untilWhole();
 
   const peers = apps.running;
-  await Promise.all(peers.map((peer) => apps.system.end(peer, 'SIGTERM')));
+  await Promise.all(peers.map((peer) => peer.stop()));
   await Promise.all(peers.map((peer) => apps.system.start(peer)));
 
   await expectFile(apps, 'note', 'last');
@@ -108,9 +108,9 @@ test('a comparison repairs a damaged primary and a damaged standby (VOL-7)', asy
   await apps.inside('yes | head -c 1M > data/text; sync data/text');
   const holder = await apps.holder();
 
-  const map = String(execFileSync('filefrag', ['-v', join(mountIn(holder.folder), 'own/files/text')]));
+  const map = String(execFileSync('filefrag', ['-v', join(mountIn(holder.data), 'own/files/text')]));
   const start = 4_096 * Number(/^ +0: +0\.\. *\d+: +(\d+)/m.exec(map)[1]);
-  const images = apps.running.map(({ folder }) => openSync(imageIn(folder), 'r+'));
+  const images = apps.running.map(({ data }) => openSync(imageIn(data), 'r+'));
   const offsetOf = (i) => start + i * 65_536;
   const byteOf = (image, i) => {
     const byte = Buffer.alloc(1);
@@ -135,7 +135,7 @@ test('a volume whose only image is gone does not begin empty, and a restore brin
   await apps.selfman(['backups', 'now']);
 
   await apps.crash(peer, true);
-  rmSync(imageIn(peer.folder));
+  rmSync(imageIn(peer.data));
   await apps.system.start(peer);
   await expect.poll(async () => (await apps.data())?.problem, patience).toContain('its image is missing');
 
@@ -150,7 +150,7 @@ test.each(['jail', 'user'])('an application reaches no device and no other volum
   await apps.deployFiles(shellApp, 'other');
   await apps.inside('echo secret > data/note; chmod -R a+rX data/');
 
-  const paths = [`/dev/${deviceOf(peer)}`, imageIn(peer.folder), join(mountIn(peer.folder), 'own/files/note')];
+  const paths = [`/dev/${deviceOf(peer)}`, imageIn(peer.data), join(mountIn(peer.data), 'own/files/note')];
   for (const path of paths) {
     expect(existsSync(path)).toBe(true);
     await expect(apps.inside(`head -c 1 ${path}`, 'other')).rejects.toThrow(/No such file|Permission denied/);

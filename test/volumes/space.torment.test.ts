@@ -9,19 +9,19 @@ import { FolderSystem, patience, shellApp } from './copiedFolders/shellApp.ts';
 const load = `head -c 4096 /dev/zero > data/page
   { while dd if=/dev/urandom of=data/page bs=4096 count=1 conv=notrunc,fsync status=none; do sleep 0.05; done; } > $TMPDIR/errors 2>&1 &`;
 
-function giveSmallDisk({ folder }) {
-  const stores = join(folder, 'stores');
+function giveSmallDisk({ data }) {
+  const stores = join(data, 'stores');
   mkdirSync(stores);
-  execFileSync('mke2fs', ['-qF', '-t', 'ext4', '-m', '0', `${folder}.disk`, '2G']);
-  execFileSync('mount', ['-o', 'loop', `${folder}.disk`, stores]);
+  execFileSync('mke2fs', ['-qF', '-t', 'ext4', '-m', '0', `${data}.disk`, '2G']);
+  execFileSync('mount', ['-o', 'loop', `${data}.disk`, stores]);
 
   onTestFinished(() => void execFileSync('umount', ['--lazy', stores]));
 }
 
 /** Leaves this much free, or with a negative number nothing at all. Returns the function that frees the disk again. */
-function fill({ folder }, megabytes) {
-  const filler = join(folder, 'stores', `filler${megabytes}`);
-  const { bavail, bsize } = statfsSync(join(folder, 'stores'));
+function fill({ data }, megabytes) {
+  const filler = join(data, 'stores', `filler${megabytes}`);
+  const { bavail, bsize } = statfsSync(join(data, 'stores'));
   spawnSync('fallocate', [`--length=${bavail * bsize - megabytes * 2 ** 20}`, filler]);
 
   return () => rmSync(filler);
@@ -35,7 +35,7 @@ test('a volume under load grows, returns its space, and survives full disks (VOL
   await apps.deployFiles(shellApp);
 
   const write = (name, megabytes) => apps.inside(`yes | head -c ${megabytes}M > data/${name} && sync data/${name}`);
-  const sizes = () => apps.running.map(({ folder }) => megabytesOf(imageIn(folder)));
+  const sizes = () => apps.running.map(({ data }) => megabytesOf(imageIn(data)));
   const problem = async () => (await apps.data())?.problem;
   const { primary, standby } = await apps.untilWhole();
   await apps.inside(load);
@@ -80,7 +80,7 @@ test('preallocation, inodes and the limit raise conditions, and small files retu
   await apps.deployFiles(shellApp);
 
   const status = () => expect.poll(() => apps.selfman(['status']).catch(String), patience);
-  const imageSize = () => expect.poll(() => megabytesOf(imageIn(peer.folder)), patience);
+  const imageSize = () => expect.poll(() => megabytesOf(imageIn(peer.data)), patience);
 
   await apps.inside('mkdir data/t; yes | head -c 160000K | split -d -a4 -b32K - data/t/; sync -f data/');
   await imageSize().toBeGreaterThan(156);

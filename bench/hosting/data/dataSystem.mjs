@@ -29,7 +29,7 @@ export class DataSystem extends DeployedApps {
   /** Runs a command at a peer, and returns its output. Throws if it fails. */
   selfman(words, { at = this.running[0], input = '' } = {}) {
     const subcommands = ['apps', 'backups', 'policy'].includes(words[0]) ? words.length : 1;
-    const all = [program, ...words.slice(0, subcommands), '--data', at.folder, ...words.slice(subcommands)];
+    const all = [program, ...words.slice(0, subcommands), '--data', at.data, ...words.slice(subcommands)];
     return new Promise((resolve, reject) => {
       const child = execFile(process.execPath, all, (error, output, errors) =>
         error === null ? resolve(output) : reject(new Error(`selfman ${words.join(' ')}: ${output}${errors}`)),
@@ -85,7 +85,7 @@ export class DataSystem extends DeployedApps {
   async crash(peer, isWhole) {
     const others = isWhole ? processesOf(peer).slice(1) : [];
     signalAll(others, 'SIGSTOP');
-    const ended = this.system.end(peer);
+    const ended = peer.kill();
     signalAll(others, 'SIGKILL');
     await ended;
   }

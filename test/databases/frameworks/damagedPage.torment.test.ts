@@ -13,7 +13,7 @@ const failedAtMs = () => statSync(join(backups, 'shop.db', 'problem')).mtimeMs;
 let url: string;
 
 function damage(peer: string, relation: string): void {
-  const stores = join(apps.peer(peer).folder, 'stores');
+  const stores = join(apps.peer(peer).data, 'stores');
   // The server creates and renames folders meanwhile, which a recursive listing would trip over.
   const own = join(stores, readdirSync(stores).find((name) => name.startsWith('shop.db.'))!, 'own');
   const path = readdirSync(own)

@@ -95,8 +95,8 @@ async function expectAllNotes(name: Name, ingress: string): Promise<void> {
 
 /** Waits until each peer has compiled `better-sqlite3`, which peers without the instance do in advance. */
 function untilCompiled(): Promise<unknown> {
-  const hasAddon = ({ folder }: { folder: string }): Promise<boolean> =>
-    run('find', [folder, '-path', '*/Release/better_sqlite3.node']).then(
+  const hasAddon = ({ data }: { data: string }): Promise<boolean> =>
+    run('find', [data, '-path', '*/Release/better_sqlite3.node']).then(
       ({ stdout }) => stdout !== '',
       () => false,
     );

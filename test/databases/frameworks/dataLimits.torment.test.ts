@@ -27,7 +27,7 @@ test('without PostgreSQL, deploy names the package and the peers', async () => {
 test('with two copies the primary goes on alone, and its standby takes over only when told to lose commits', async () => {
   const apps = await start(3);
   const witness = apps.peer('c');
-  await apps.system.end(witness, 'SIGTERM');
+  await witness.stop();
   vi.stubEnv('SELFMAN_POSTGRES_PATH', apps.folder);
   await apps.system.start(witness);
   vi.unstubAllEnvs();
@@ -59,22 +59,22 @@ test('without jails each database and each copied folder has a user of its own',
     writeFileSync(join(folder, 'bwrap'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
     vi.stubEnv('PATH', `${folder}:${process.env.PATH}`);
   });
-  chmodSync(dirname(apps.running[0].folder), 0o711);
+  chmodSync(dirname(apps.running[0].data), 0o711);
   await apps.deployFiles(notesApp);
   await apps.deployFiles(databaseApp, 'blog');
   await Promise.all([apps.untilWhole(), apps.untilWhole('blog')]);
-  const stores = join(apps.running[0].folder, 'stores');
+  const stores = join(apps.running[0].data, 'stores');
   const folders = readdirSync(stores).map((name) => join(stores, name, 'own'));
   expect(new Set([0, ...folders.map((folder) => statSync(folder).uid)]).size).toBe(3);
   for (const folder of folders)
     await expect(apps.selfman(['run', 'blog', '--', 'ls', folder])).rejects.toThrow('Permission denied');
-  const stop = (peer) => apps.system.end(peer, 'SIGTERM');
+  const stop = (peer) => peer.stop();
   expect(await loseHolder(apps, stop)).toMatchObject({ missing: 0, broken: 0 });
 });
 
 test('a full disk stops writes with a clear message, and they continue when there is room', async () => {
   const apps = await start(1);
-  const stores = join(apps.running[0].folder, 'stores');
+  const stores = join(apps.running[0].data, 'stores');
   mkdirSync(stores);
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=1300m', 'tmpfs', stores]);
   onTestFinished(() => void execFileSync('umount', ['--lazy', stores]));

@@ -66,7 +66,7 @@ test.each([
 
 test('a restore from a damaged backup, or without room, changes nothing', async () => {
   const apps = await FolderSystem.of(1);
-  const stores = join(apps.running[0].folder, 'stores');
+  const stores = join(apps.running[0].data, 'stores');
   mkdirSync(stores);
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=400m', 'tmpfs', stores]);
   onTestFinished(() => void execFileSync('umount', ['--lazy', stores]));
@@ -95,7 +95,7 @@ test('a restore continues after kill -9 at each step, and the replaced files sta
 
   const has = (folder: string, prefix: string) => readdirSync(folder).some((name) => name.startsWith(prefix));
   const steps = [
-    () => has(join(peer.folder, 'stores'), '.restore-'),
+    () => has(join(peer.data, 'stores'), '.restore-'),
     () => has(join(filesOn(peer), '../..'), 'verified-'),
     () => false,
   ];

@@ -111,7 +111,7 @@ test('large databases that never rest reach the copies whole, and a holder witho
   }
   expect(await apps.selfman(['why', 'shop'])).toMatch(/does not answer any more\. .* may be lost/);
 
-  const replaced = join(holder.folder, 'stores/replaced');
+  const replaced = join(holder.data, 'stores/replaced');
   mkdirSync(replaced);
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', replaced]);
   onTestFinished(() => void execFileSync('umount', ['--lazy', replaced]));

@@ -39,7 +39,7 @@ export class FolderSystem extends DataSystem {
     }
 
     await apps.start(peers);
-    chmodSync(dirname(apps.running[0].folder), 0o711);
+    chmodSync(dirname(apps.running[0].data), 0o711);
     return apps;
   }
 
@@ -79,7 +79,7 @@ export class FolderSystem extends DataSystem {
   /** Stops the holder in good order, and starts it again when another peer serves. */
   async move(): Promise<void> {
     const holder = await this.holder();
-    await this.system.end(holder, 'SIGTERM');
+    await holder.stop();
     await this.untilServing();
 
     await this.system.start(holder);
@@ -87,8 +87,8 @@ export class FolderSystem extends DataSystem {
   }
 }
 
-export function filesOn({ folder }): string {
-  const stores = join(folder, 'stores');
+export function filesOn({ data }): string {
+  const stores = join(data, 'stores');
   return join(
     stores,
     readdirSync(stores).find((name) => name.startsWith('shop.web.')),
@@ -97,8 +97,8 @@ export function filesOn({ folder }): string {
 }
 
 /** Returns the folders with replaced files on a peer, the oldest first. */
-export function replacedOn({ folder }): string[] {
-  const replaced = join(folder, 'stores/replaced');
+export function replacedOn({ data }): string[] {
+  const replaced = join(data, 'stores/replaced');
   return existsSync(replaced)
     ? readdirSync(replaced)
         .filter((name) => !name.startsWith('.'))
