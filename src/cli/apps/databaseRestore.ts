@@ -24,6 +24,8 @@ export interface DatabaseRestoreFlags extends PeerFlags {
   readonly hasNewPasswords?: boolean;
 }
 
+type ServiceReport = AppReport['services'][number];
+
 /** Restores a database, and waits until it serves. `name`: `APP.SERVICE`. */
 export async function restoreDatabase(name: string, flags: DatabaseRestoreFlags): Promise<void> {
   const { at, snapshot, as = name, to } = flags;
@@ -48,12 +50,9 @@ async function replaceDatabase(
   const { app, service } = partsOfDataName(name);
   const { snapshot } = flags;
 
-  const report = await whenCreated(name, new PatientReader(flags));
-  if (report === undefined)
-    throw new Exit(
-      2,
-      `There is no database or folder ${name}. Deploy ${app} with the service ${service}: { store: postgres } first.`,
-    );
+  const reader = new PatientReader(flags);
+  const report = await whenCreated(name, reader);
+  if (report === undefined) throw new Exit(2, noDatabaseText(name, await findService(name, reader)));
 
   // A peer of an earlier version would ignore the new parameters, and restore another backup.
   if ((snapshot !== undefined || from !== name) && report.backupOwners === undefined)
@@ -74,15 +73,30 @@ async function replaceDatabase(
   if (major !== report.major) console.log(`It now runs PostgreSQL ${major}, the version of its backup.`);
 }
 
+function noDatabaseText(name: string, found: ServiceReport | undefined): string {
+  const { app, service } = partsOfDataName(name);
+  if (found === undefined)
+    return `There is no database or folder ${name}. Deploy ${app} with the service ${service}: { store: postgres } first.`;
+
+  return found.kind === 'store'
+    ? `${name} is a Redis store, not a PostgreSQL database. Use --store instead of --database.`
+    : `${name} is not a managed PostgreSQL database. To restore its volumes, use --folder instead of --database.`;
+}
+
+async function findService(name: string, reader: PatientReader): Promise<ServiceReport | undefined> {
+  const { app, service } = partsOfDataName(name);
+  const apps = await reader.read<readonly AppReport[]>('/apps');
+
+  return apps.find((one) => one.name === app)?.services.find((one) => one.name === service);
+}
+
 /** Waits for the database of an application that was just deployed or recovered. Undefined if there is none. */
 async function whenCreated(name: string, reader: PatientReader): Promise<DataReport | undefined> {
-  const { app, service } = partsOfDataName(name);
   for (const endMs = performance.now() + newDatabaseMsMax; performance.now() < endMs; await pause(deployPollMs)) {
     const report = await findReport(name, reader);
     if (report !== undefined && !report.isNew) return report;
 
-    const { services = [] } = (await reader.read<readonly AppReport[]>('/apps')).find((one) => one.name === app) ?? {};
-    if (!services.some((one) => one.name === service && one.engine !== undefined)) return report;
+    if ((await findService(name, reader))?.engine === undefined) return report;
   }
   throw new Exit(
     1,

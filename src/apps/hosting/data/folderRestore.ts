@@ -23,7 +23,7 @@ export function chooseFolderBackup(
   { name, owners, atMs = Number.POSITIVE_INFINITY, snapshot }: FolderBackupQuery,
   { snapshots, damage }: { readonly snapshots: readonly Snapshot[]; readonly damage: string | undefined },
 ): Result<Snapshot, string> {
-  const advice = 'selfman backups lists them, and --snapshot takes one';
+  const advice = 'List all backups with selfman backups, and choose one with --snapshot';
   const folders = snapshots.filter(({ kind }) => kind === 'folder');
 
   if (snapshot !== undefined) {
@@ -38,9 +38,14 @@ export function chooseFolderBackup(
 
   if (damage !== undefined) return failure(`a backup is unreadable, and may be the right one (${damage}). ${advice}`);
 
+  if (owners.length === 0)
+    return failure(
+      `${name} is not a service with a volume or a kept folder. --folder takes APP.SERVICE as in selfman apps data, not the name of a volume. For deleted data, pass a --snapshot from selfman backups`,
+    );
+
   // An ancestor may live on, so its backups count only before the first one of the folder itself.
   const own = owners.flatMap((owner) => folders.filter(({ data }) => data === owner));
-  if (own.length === 0) return failure(`${name} has no backups of its own. ${advice}`);
+  if (own.length === 0) return failure(`${name} has no backups yet. ${advice}`);
 
   // A wrong clock may have given a newer backup an earlier date.
   const earlier = own.filter(({ toMs }) => toMs <= atMs);

@@ -33,12 +33,12 @@ export function mayUseApp(context: Context, app: string): boolean {
   return token === undefined || coversApp(token, app);
 }
 
-/** Returns the refusal of a request that names an application; undefined if it may. */
-export function refusalOfApp(context: Context, app: string): Response | undefined {
+/** Returns the refusal of a request that names an application; undefined if it may. `action` follows "may not". */
+export function refusalOfApp(context: Context, app: string, action = 'do this'): Response | undefined {
   if (mayUseApp(context, app)) return undefined;
 
   const { name, apps } = tokenOf(context)!;
-  return reply(`The token ${name} may not do this: it is only for ${apps.join(', ')}.`, 403);
+  return reply(`The token ${name} may not ${action}: it is only for ${apps.join(', ')}.`, 403);
 }
 
 /** Leaves out the entries of other applications. */

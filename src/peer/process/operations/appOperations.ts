@@ -94,7 +94,8 @@ export const appOperations: readonly Operation[] = [
     run({ apps }, input, context) {
       const { expires, 'data-from': dataFrom, 'with-jobs': runsJobs, 'leave-data': mayLeaveData } = input;
       const preview = { lifeMs: expires && expires * 1_000, dataFrom, runsJobs };
-      const refusal = dataFrom === undefined ? undefined : refusalOfApp(context, dataFrom);
+      const refusal =
+        dataFrom === undefined ? undefined : refusalOfApp(context, dataFrom, `use --data-from ${dataFrom}`);
       const keepsPriority = tokenOf(context) !== undefined;
 
       return refusal ?? deploy(apps, { mayLeaveData, preview, keepsPriority }, context);
