@@ -20,7 +20,10 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     .argument('<app.service=instances...>', 'a number or a range, such as shop.web=3-10; or shop web=3 api=2')
     .action(async (words, options) => (await import('./apps/scale.ts')).scale(words, options));
   add(program, 'logs', 'Show what the instances and jobs of an application print, also after their end.')
-    .argument('<name>', 'an application, or its service, job or instance: shop, shop.web or shop.web.3')
+    .argument(
+      '<name>',
+      'an application, or its service, job or instance: shop, shop.web or shop.web.3. shop.prepare is the release command',
+    )
     .argument('[part]', 'the service, job or instance, if the name has none')
     .option('-f, --follow', 'show what they print from now on')
     .option('-n, --lines <number>', 'how many of the last lines (default: 100, with --follow 0)', wholeNumber)
@@ -80,9 +83,12 @@ function addDeployCommand(program: Command, add: Add): void {
     )
     .option(
       '--env <name>',
-      'deploy it as APP-NAME, with an overlay such as compose.NAME.yaml and without inherited domains, ports and secrets',
+      'deploy a separate application APP-NAME, even if NAME is production. It uses an overlay such as compose.NAME.yaml, and inherits no domains, ports or secrets',
     )
-    .option('--data-from <app>', 'start a new application from the last backups of another one, with its jobs held')
+    .option(
+      '--data-from <app>',
+      'start a new application from the last backups of this application, with jobs paused. A token must be valid for both',
+    )
     .option('--with-jobs', 'let the jobs of such a copy run from now on')
     .option('--expires <time>', 'make a preview, which is deleted with its data this long from now, such as 3d')
     .option('--drop-variables', 'go on although variables of a Compose file lose their values')
@@ -91,7 +97,7 @@ function addDeployCommand(program: Command, add: Add): void {
 }
 
 function addAccessCommands(program: Command, add: Add): void {
-  const noTerminal = new Option('-T, --no-tty', 'give it pipes although this is a terminal');
+  const noTerminal = new Option('-T, --no-tty', 'do not open an interactive terminal');
 
   add(program, 'run', 'Run a command with the files and settings of an application.')
     .argument('<name>', 'the application; APP.SERVICE uses the variables, image and folder of that service')

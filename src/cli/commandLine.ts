@@ -8,6 +8,7 @@ import { partOptions } from './backups/partOptions.ts';
 import { addCellCommands } from './commands/cellCommands.ts';
 import { addContextCommands } from './contexts/contextCommands.ts';
 import { addContextOptions, chooseSystem } from './contexts/contextOption.ts';
+import { addCommandHints } from './core/commandHints.ts';
 import { Exit } from './core/exit.ts';
 import { exitOfFile } from './core/fileError.ts';
 import { groupHelp } from './core/helpGroups.ts';
@@ -269,7 +270,9 @@ const intoFilled = [
 
 const backupCommand = program
   .command('backup')
-  .description('Save all keys and values to a file while the system serves clients. selfman restore loads it again.')
+  .description(
+    'Save the key-value store to a file, without downtime. selfman restore loads the file. For databases and volumes, use selfman backups.',
+  )
   .argument('<file>', fileOut)
   .addOption(anyHttp)
   .addOption(dataOfPeers)
@@ -278,7 +281,10 @@ addBackupsHint(backupCommand);
 
 const restoreCommand = program
   .command('restore')
-  .description('Load a backup into a running system. Nothing is written if the file is damaged or incomplete.')
+  .description(
+    'Load a file from selfman backup into the key-value store. Nothing is written if the file is damaged or incomplete. ' +
+      'With --database, --folder or --store instead of a file, restore that data from the scheduled backups, like selfman backups restore.',
+  )
   .argument('[file]', fileIn)
   .option(...intoFilled)
   .option(
@@ -428,6 +434,7 @@ program
 
 addContextOptions(program, dataOfPeers);
 groupHelp(program);
+addCommandHints(program);
 
 /** `--data` on the command line takes precedence over an address in the environment. */
 function preferNamed(command: Command): void {

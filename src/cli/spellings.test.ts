@@ -11,7 +11,16 @@ import { expect, onTestFinished, test } from 'vitest';
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 
 const reports: Readonly<Record<string, unknown>> = {
-  '/apps': [{ name: 'shop', services: [] }, { name: 'promote' }],
+  '/apps': [
+    {
+      name: 'shop',
+      services: [
+        { name: 'cache', kind: 'store' },
+        { name: 'maria', kind: 'program' },
+      ],
+    },
+    { name: 'promote' },
+  ],
   '/app-data': [{ kind: 'database', app: 'shop', service: 'db' }],
   '/status': { self: { name: 'b' }, peers: [], cells: [] },
 };
@@ -69,6 +78,14 @@ test.each([
   ['apps delete-data shop.db web', 'The service is named twice'],
   ['logs shop.', 'Invalid service: shop..'],
   ['scale shop.web=2 shop.api', 'Invalid number of instances: shop.api.'],
+  ['restart shop', 'Did you mean selfman apps restart?'],
+  ['statsu', 'Did you mean status?'],
+  ['apps rename shop store', 'Commands of selfman apps: start, stop,'],
+  ['domains rename', "unknown command 'rename'. Commands of selfman domains: add,"],
+  ['apps stop shop blog', 'too many arguments'],
+  ['restore --database shop.cache --at 1m', 'Use --store instead'],
+  ['restore --database shop.maria --at 1m', 'use --folder instead'],
+  ['restore --database shop.other --at 1m', '{ store: postgres }'],
   ['backups restore', 'Name either'],
   ['backups restore recovery.json --database shop.db', 'Name either'],
   ['backups restore --database shop.db --folder shop.web', 'Name either'],

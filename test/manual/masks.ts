@@ -10,7 +10,7 @@ const noise = [
 
 /** The phases of a rollout or a drain. A command polls, so it can miss any of them. */
 const phase =
-  /^((one instance of )?v\d starts|v\d is prepared|v\d gets some of the requests, beside v\d|v\d replaces v\d|Waiting: .*)$/;
+  /^((one instance of )?v\d starts|v\d runs its release command\. .*|v\d gets some of the requests, beside v\d|v\d replaces v\d|Waiting: .*)$/;
 
 const masks: readonly (readonly [RegExp, string])[] = [
   [/ +/g, ' '],

@@ -34,7 +34,9 @@ function summaryOf(report: DataReport): string {
   // The peer that writes the backups reports them.
   const isUnknown = report.state === 'unavailable' || copies.some(({ state }) => state === 'absent');
   const none = isUnknown ? 'no backup reported' : 'no backup';
-  const backup = backupAtMs === undefined ? none : `last backup ${new Date(backupAtMs).toISOString().slice(0, 16)}Z`;
+  // The log of a database is saved more often, so it can be restored to later times.
+  const label = kind === 'database' ? 'last base backup' : 'last backup';
+  const backup = backupAtMs === undefined ? none : `${label} ${new Date(backupAtMs).toISOString().slice(0, 16)}Z`;
   const parts = [
     `primary ${primary}`,
     `${kind === 'database' || isVolume ? 'standbys' : 'copies'} ${others.join(' ') || 'none'}`,

@@ -13,7 +13,7 @@ type Rollout = NonNullable<AppReport['rollout']>;
 
 /** A description of each rollout phase that takes time. */
 const phases: Readonly<Partial<Record<Rollout['phase'], (app: AppReport, to: number) => string>>> = {
-  preparing: (_app, to) => `v${to} is prepared`,
+  preparing: ({ name }, to) => `v${to} runs its release command. To see the output: selfman logs ${name}.prepare`,
   first: (_app, to) => `one instance of v${to} starts`,
   judging: ({ release }, to) => `v${to} gets some of the requests, beside v${release}`,
   replacing: ({ release }, to) => (release === 0 ? `v${to} starts` : `v${to} replaces v${release}`),

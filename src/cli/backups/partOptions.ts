@@ -16,7 +16,7 @@ export interface PartFlags {
 export function partOptions(): Option[] {
   return [
     new Option('--database <app.service>', 'restore this PostgreSQL database from its backups; takes no file'),
-    new Option('--folder <app.service>', 'restore this kept folder from its backups; takes no file'),
+    new Option('--folder <app.service>', 'restore the volumes or the kept folder of this service; takes no file'),
     new Option('--store <app.service>', 'restore this Redis store to a time; local: the keys of no application'),
     new Option('--component <type/name>', 'with --store: restore only the state of this callable component'),
     new Option('--at <time>', 'the time in UTC, such as 2026-12-22T13:00Z, or 10m for ten minutes ago'),

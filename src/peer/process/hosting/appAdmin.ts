@@ -102,7 +102,9 @@ export class AppAdmin {
     const saved = await this.#store.saveFiles(files, packed);
     const contentFor = (app: App): ReleaseContent => {
       if (before?.expiresMs !== undefined && app.expiresMs === undefined)
-        throw new Error(`the preview ${name} has expired meanwhile. Deploy again`);
+        throw new Error(
+          `the preview ${name} was removed or expired during this deployment. Deploy again to recreate it`,
+        );
 
       const converted = before && convertedSince(before, app);
       if (converted !== undefined) throw new Error(`${converted} became a managed database meanwhile. Deploy again`);

@@ -4,7 +4,7 @@ import { milliseconds, moment, size } from '../parts/format.ts';
 import { card, table, toned } from '../parts/layout.ts';
 import { primaryButton } from './appActions.ts';
 
-const titles = ['Data', 'Kind', 'Primary', 'Other copies', 'Size', 'Last backup', 'State', 'Action'];
+const titles = ['Data', 'Kind', 'Primary', 'Other copies', 'Size', 'Last full backup', 'State', 'Action'];
 
 /** The databases and kept folders; nothing if there are none. */
 export function dataCard(reports: readonly DataReport[], login: LoginReport): JSX.Element | false {

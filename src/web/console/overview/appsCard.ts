@@ -6,7 +6,7 @@ import { linkTo } from '../parts/route.ts';
 
 type Data = OverviewApp['data'][number];
 
-const titles = ['Application', 'State', 'Release', 'Instances', 'Requests per second', 'Data', 'Last backup'];
+const titles = ['Application', 'State', 'Release', 'Instances', 'Requests per second', 'Data', 'Last full backup'];
 const listedMax = 10;
 
 /** The applications with their data and its last backup; nothing if there are none. */
