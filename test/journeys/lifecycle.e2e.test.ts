@@ -109,8 +109,9 @@ test('new machines recover everything after a total loss', options, async () => 
   await write(first, 'restored');
   await first.selfman('backups now', commandMsMax);
 
-  const tarball = await bed.pack();
-  for (const machine of bed.machines) await machine.install(tarball);
+  // New machines have this version, and not the installation of the last release.
+  for (const machine of bed.machines) await machine.run('rm global/bin/selfman');
+  await bed.linkProgram();
   await recoverFromTotalLoss(bed);
 
   for (const machine of bed.machines) await expectNotesAt(machine);
