@@ -109,4 +109,12 @@ export const volumeMutants: readonly Mutant[] = [
     ...seeds,
     firstSeed: 31,
   },
+  {
+    name: 'a primary trusts its dirty regions after a restart',
+    about: 'Damage whose checksums are lost is mounted, and reaches the good copies (VOL-18).',
+    file: 'apps/volume/restartCheck.ts',
+    find: '[...image.unverifiedRegions]',
+    replace: '[]',
+    ...seeds,
+  },
 ];

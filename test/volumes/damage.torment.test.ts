@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, rmSync, truncateSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { imageIn } from '../fixtures/testBed/volumeFiles.ts';
-import { FolderSystem, patience, shellApp } from './copiedFolders/shellApp.ts';
+import { childOf, FolderSystem, patience, shellApp } from './copiedFolders/shellApp.ts';
 
 vi.setConfig({ testTimeout: 900_000 });
 
@@ -23,6 +23,21 @@ const damages = {
   truncation: (image) => truncateSync(image),
   deletion: (image) => rmSync(image),
 };
+
+/** Zeroes the first block that a replay reads. ext4 takes that for the end of the journal. */
+function cutJournal(image) {
+  const header = String(execFileSync('dumpe2fs', ['-h', image], { stdio: 'pipe' }));
+  const start = Number(/Journal start: +(\d+)/.exec(header)[1]);
+  expect(start).toBeGreaterThan(0);
+
+  zero(image, ask(image, `bmap <8> ${start}`));
+}
+
+function isDirectoryDirty(image) {
+  const region = Math.floor(Number(ask(image, 'bmap /own/files 0')) / 1024);
+
+  return readFileSync(join(dirname(image), 'stamps')).readBigInt64LE(512 + 8 * region) === -1n;
+}
 
 /** Returns a system with 20 synced files, and a function that waits until they are read, and are on all copies. */
 async function withFiles(peers) {
@@ -99,13 +114,38 @@ test('a primary that is truncated, deleted, or damaged without checksums hands o
     await expectFiles();
   }
 
-  await apps.untilWhole();
+  // In a dirty region the other copies would undo the damage before the trial.
+  const image = imageIn((await apps.holder()).data);
+  await expect.poll(() => isDirectoryDirty(image), patience).toBe(false);
   await damageAtRest(apps, damages.directory, ([primary]) => [primary]);
   await expectFiles();
 
   expect(await apps.selfman(['why', 'shop'])).toMatch(/the file system on \w+ is damaged/);
   await expect.poll(async () => (await apps.data())?.problem, patience).toBe('');
 });
+
+test.each(['the primary', 'all copies'])(
+  'synced files survive a damaged journal and a restart of %s (VOL-18)',
+  async (who) => {
+    const { apps, expectFiles } = await withFiles(3);
+    const holder = await apps.holder();
+    await apps.inside('echo synced > data/last; sync data/last data/');
+
+    if (who === 'all copies') await damageAtRest(apps, cutJournal, ([primary]) => [primary]);
+    else {
+      const image = imageIn(holder.data);
+      const pid = childOf(holder, 'blocks');
+      process.kill(pid, 'SIGSTOP');
+      cutJournal(image);
+      process.kill(pid, 'SIGKILL');
+    }
+
+    const log = () => apps.selfman(['logs', 'shop.web']).catch(String);
+    await expect.poll(log, patience).toContain(`the copy on ${holder.name} took`);
+    await expectFiles();
+    expect(await apps.inside('cat data/last')).toBe('synced');
+  },
+);
 
 test('a repair by e2fsck keeps the image, and raises a condition (VOL-15)', async () => {
   const { apps } = await withFiles(1);

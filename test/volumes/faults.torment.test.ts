@@ -3,15 +3,12 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeF
 import { basename, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { processesOf } from '../../bench/hosting/data/dataSystem.mjs';
-import { attempt } from '../../src/foundation/base/index.ts';
 import { pause } from '../fixtures/peers/processes.ts';
 import { expectCleanFileSystem, imageIn, mountIn, mountsOf } from '../fixtures/testBed/volumeFiles.ts';
-import { FolderSystem, patience, shellApp } from './copiedFolders/shellApp.ts';
+import { childOf, FolderSystem, patience, shellApp } from './copiedFolders/shellApp.ts';
 
 vi.setConfig({ testTimeout: 900_000 });
 
-const commandOf = (pid) => attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) ?? '';
-const childOf = (peer, program) => processesOf(peer).find((pid) => commandOf(pid).includes(`${program}/main.js`));
 const deviceOf = ({ data }) => basename(String(execFileSync('findmnt', ['-no', 'SOURCE', mountIn(data)])).trim());
 
 async function deployed(peers) {

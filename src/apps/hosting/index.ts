@@ -112,6 +112,7 @@ export {
   type RestoreOutcome,
   type RestoreSource,
   servedKindOf,
+  successorOf,
   type Volume,
   type VolumeState,
   type VolumeUsage,

@@ -61,6 +61,8 @@ export type DiskOperation =
  */
 export interface Disk {
   readonly stored: StoredCopy;
+  /** False while it may have sectors that a program without checksums has written. */
+  hasChecksums(): boolean;
   apply(operation: DiskOperation): void;
   /** The caller may change the bytes. A sector may lack a checksum, as in a region that was dirty at the start. */
   read(range: Range, done: (bytes: Bytes, damaged: readonly DamagedSector[]) => void): void;

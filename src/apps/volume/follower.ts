@@ -1,7 +1,8 @@
+import { noLineage } from './disk.ts';
 import { extentsIn, rangeOf } from './geometry.ts';
 import type { VolumeHost } from './host.ts';
 import type { LocalImage } from './localImage.ts';
-import { type CopyReply, type CopyRequest, damagedDigestOf, type Link } from './messages.ts';
+import { type CopyReply, type CopyRequest, damagedDigestOf, type Link, labelOf } from './messages.ts';
 
 /** Executes the requests of one link from the primary. */
 export class Follower {
@@ -43,6 +44,7 @@ export class Follower {
         return this.#reply({ kind: 'stamps', stamps: new Map(image.stamps) });
       case 'endRepair':
         image.endRepair(this.#lineage);
+        image.noteVerified();
         this.#phase = 'whole';
         break;
       case 'write':
@@ -61,13 +63,15 @@ export class Follower {
 
   #sendDigests(region: number): void {
     const { disk, geometry } = this.#host;
+    const { lineage, isRejected, isVerified } = this.#image;
 
     disk.read(rangeOf(region, geometry.regionBytes), (bytes, damaged) => {
       const digests = extentsIn(bytes, geometry).map((extent) => this.#host.digest(extent));
       for (const { offset } of damaged)
         digests[Math.floor(offset / geometry.extentBytes) % digests.length] = damagedDigestOf(this.#host.peer);
 
-      this.#link.send({ kind: 'digests', digests });
+      const label = labelOf(isRejected ? noLineage : lineage, isVerified && disk.hasChecksums());
+      this.#link.send({ kind: 'digests', digests: [...digests, label] });
     });
   }
 

@@ -2,6 +2,8 @@ import type { Bytes } from '../../foundation/base/index.ts';
 
 /** The same for all copies of a volume. */
 export interface Geometry {
+  /** The unit that a power loss keeps or loses as a whole. */
+  readonly sectorBytes: number;
   /** The unit that a repair compares, sends and saves. */
   readonly extentBytes: number;
   /** The unit that has a stamp: a multiple of `extentBytes`. */

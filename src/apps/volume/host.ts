@@ -3,6 +3,17 @@ import type { Disk } from './disk.ts';
 import type { Geometry, Range } from './geometry.ts';
 import type { CopyReply, CopyRequest, Link } from './messages.ts';
 
+/** The result of the comparison after a restart (VOL-18). */
+export interface RestartFindings {
+  readonly witness: string;
+  /** False if the witness was silent, has no sound copy, or runs version 0.6.0. */
+  readonly isComplete: boolean;
+  /** The number of extents that got sectors of the witness. */
+  readonly replacedCount: number;
+  /** The extents that differ, and about which neither a checksum nor a third copy has decided. */
+  readonly undecided: readonly number[];
+}
+
 /** The services that a machine provides to a copy. */
 export interface VolumeHost {
   readonly peer: string;
@@ -22,4 +33,5 @@ export interface VolumeHost {
   onDamage(peer: string, extent: number): void;
   /** No copy has the right bytes of a damaged sector, so it stays as it is. */
   onLoss(sector: Range): void;
+  onRestartCheck(findings: RestartFindings): void;
 }

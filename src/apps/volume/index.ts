@@ -13,7 +13,7 @@ export {
   type StoredCopy,
 } from './disk.ts';
 export { applyTo, type Change, type Geometry, overlaps, partOf, type Range, rangeOf, unitsOf } from './geometry.ts';
-export type { VolumeHost } from './host.ts';
+export type { RestartFindings, VolumeHost } from './host.ts';
 export { volumeTickMs } from './limits.ts';
 export { type CopyReply, type CopyRequest, copyReply, copyRequest, type Link, type LinkListener } from './messages.ts';
 export type { Device } from './primary.ts';

@@ -21,3 +21,5 @@ export const repairRequestsPerRegion = 4;
 export const blockedReadTicks = 2 * replyTicksMax;
 /** The writes of a trial mount stay in memory. They are mostly those of the journal. */
 export const trialBytesMax = 128 * 1024 * 1024;
+/** A primary that has restarted waits this long for a silent copy, and then mounts without comparing with it. */
+export const absentCopyTicksMax = 5_000 / volumeTickMs;

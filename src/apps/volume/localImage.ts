@@ -11,6 +11,8 @@ export class LocalImage {
   #header: Header;
   #durableLineage = noLineage;
   #isRejected: boolean;
+  #unverifiedRegions: readonly number[];
+  #isVerified = false;
   /** In a copy that was never whole: the regions that earlier repairs have filled. */
   #filledRegions: ReadonlySet<number> = new Set();
 
@@ -22,6 +24,7 @@ export class LocalImage {
     this.#saved = new Set(saved);
     this.#header = header;
     this.#isRejected = header.isRejected === true;
+    this.#unverifiedRegions = [...stamps.keys()].filter((region) => stamps.get(region) === dirtyStamp);
 
     // A killed process leaves writes that look stored, and are only in the cache.
     this.#store(this.#header);
@@ -44,6 +47,25 @@ export class LocalImage {
 
   get isRejected(): boolean {
     return this.#isRejected;
+  }
+
+  /** The regions that lost their checksums at the start of this process, until they are compared with another copy. */
+  get unverifiedRegions(): readonly number[] {
+    return this.#unverifiedRegions;
+  }
+
+  /** Whether its dirty regions have checksums that stem from a mounted primary. */
+  get isVerified(): boolean {
+    return this.#isVerified;
+  }
+
+  noteVerified(): void {
+    this.#unverifiedRegions = [];
+    this.#isVerified = true;
+  }
+
+  noteRestartCheck(): void {
+    this.#unverifiedRegions = [];
   }
 
   setRejected(isRejected: boolean): void {
@@ -86,8 +108,18 @@ export class LocalImage {
 
     if (this.#isRejected) this.removeStamps([...this.#stamps.keys()]);
 
+    this.beginSaving();
+  }
+
+  /** VOL-15: the following writes save what they overwrite. */
+  beginSaving(): void {
     this.#retireSaved();
     this.#store({ lineage: this.lineage, phase: 'repairing' });
+  }
+
+  endSaving(lineage: string = this.lineage): void {
+    this.#store({ lineage, phase: 'whole' });
+    this.#retireSaved();
   }
 
   endRepair(lineage: string): void {
@@ -104,8 +136,7 @@ export class LocalImage {
     assert(lineage !== noLineage, 'VOL-4: a primary has a lineage');
     if (this.#header.phase === 'repairing') this.#undoRepair();
 
-    this.#store({ lineage, phase: 'whole' });
-    this.#retireSaved();
+    this.endSaving(lineage);
   }
 
   /** A new copy has no state to return to. But the primary may have been damaged since an earlier repair (VOL-15). */
@@ -116,6 +147,9 @@ export class LocalImage {
   }
 
   #undoRepair(): void {
+    // Saved extents have no checksums.
+    this.#isVerified = false;
+
     this.#markDirty([...this.#saved].map((extent) => rangeOf(extent, this.#geometry.extentBytes)));
     for (const extent of this.#saved) this.#disk.apply({ kind: 'restore', extent });
   }

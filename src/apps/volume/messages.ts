@@ -25,7 +25,7 @@ export type CopyRequest =
 export type CopyReply =
   /** For `beginRepair`. */
   | { readonly kind: 'stamps'; readonly stamps: ReadonlyMap<number, Stamp> }
-  /** For `compare`: one digest for each extent. */
+  /** For `compare`: one digest for each extent, and then a label. Version 0.6.0 sends none, and ignores it. */
   | { readonly kind: 'digests'; readonly digests: readonly string[] }
   /** For `read`. */
   | { readonly kind: 'extent'; readonly bytes: Bytes }
@@ -34,6 +34,11 @@ export type CopyReply =
 /** Stands for the digest of an extent with a damaged sector. It equals that of no other copy. */
 export function damagedDigestOf(peer: string): string {
   return `damaged on ${peer}`;
+}
+
+/** Says which history the digests of a copy belong to, and whether checksums vouch for them (VOL-18). */
+export function labelOf(lineage: string, hasChecksums: boolean): string {
+  return `${lineage} ${hasChecksums ? 'with' : 'without'} checksums`;
 }
 
 const change = record({ offset: varint, length: varint, bytes: optional(bytes) }) as Schema<Change>;

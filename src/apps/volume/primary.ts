@@ -9,6 +9,7 @@ import type { LocalImage } from './localImage.ts';
 import { noFlush, RemoteCopy } from './remoteCopy.ts';
 import type { RepairSource } from './repair.ts';
 import { RequestQueue } from './requestQueue.ts';
+import { RestartCheck } from './restartCheck.ts';
 import { Scrub } from './scrub.ts';
 import { SectorRecovery } from './sectorRecovery.ts';
 
@@ -27,6 +28,7 @@ export interface Device {
 export class Primary implements Device {
   readonly scrub: Scrub;
   readonly recovery: SectorRecovery;
+  readonly restartCheck: RestartCheck;
   readonly #host: VolumeHost;
   readonly #image: LocalImage;
   readonly #copies = new Map<string, RemoteCopy>();
@@ -67,6 +69,7 @@ export class Primary implements Device {
 
     this.#firstOfVersion = this.#beginFlush();
     this.#connect();
+    this.restartCheck = new RestartCheck(host, image, this.#copies, order.record);
   }
 
   /** The copies that are whole and reply. */
@@ -153,6 +156,7 @@ export class Primary implements Device {
     for (const { requests } of this.#copies.values()) requests.tick();
     this.#connect();
     this.recovery.tick();
+    this.restartCheck.tick();
 
     // A stalled disk gets no growing queue of syncs.
     const isDue =
@@ -167,6 +171,7 @@ export class Primary implements Device {
   close(): void {
     this.#isClosed = true;
     this.recovery.close();
+    this.restartCheck.close();
     for (const { requests } of this.#copies.values()) requests.close();
   }
 
@@ -238,6 +243,9 @@ export class Primary implements Device {
   }
 
   #stampIdleRegions(): void {
+    // A stamp would hide a region from the check after the next restart.
+    if (this.restartCheck.isRunning) return;
+
     const idle = [...this.#lastWrites].filter(([, { tick }]) => this.#ticks - tick >= idleRegionTicks);
 
     for (const isBlank of [true, false]) {

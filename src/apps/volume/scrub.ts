@@ -156,10 +156,9 @@ export class Scrub {
    * a limited number of repairs, so the extents of a region share one.
    */
   #rewrite({ later, copies, digests, corrections }: Comparison): void {
-    const failsChecksum = (peer: string, extent: number): boolean => {
-      const all = digests.get(peer)!;
-      return all[extent % all.length] === damagedDigestOf(peer);
-    };
+    const extentsPerRegion = this.#host.geometry.regionBytes / this.#host.geometry.extentBytes;
+    const failsChecksum = (peer: string, extent: number): boolean =>
+      digests.get(peer)![extent % extentsPerRegion] === damagedDigestOf(peer);
     const isOutvoted = (peer: string): boolean =>
       corrections.some(({ extent, damaged }) => damaged.includes(peer) && !failsChecksum(peer, extent));
     const isOwn = isOutvoted(this.#host.peer);

@@ -34,7 +34,7 @@ export class VolumeCopy {
 
   /** Whether the volume may be mounted here. A planned move waits until it is unmounted. */
   get isOpen(): boolean {
-    return this.#primary !== undefined && !this.#order.record.isMoving;
+    return this.#primary?.restartCheck.isRunning === false && !this.#order.record.isMoving;
   }
 
   get state(): VolumeState {

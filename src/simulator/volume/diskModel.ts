@@ -9,7 +9,7 @@ import {
   unitsOf,
 } from '../../apps/volume/index.ts';
 import type { Random } from '../../foundation/base/index.ts';
-import { damaged, failsChecksum, undamaged, withoutChecksum } from './damage.ts';
+import { damaged, failsChecksum, isDamaged, undamaged, withoutChecksum } from './damage.ts';
 import { geometry, Medium, sectorBytes, sectorsOf } from './medium.ts';
 
 /** A change that a power loss keeps or loses as a whole. */
@@ -29,6 +29,8 @@ export class DiskModel {
   readonly #onOperation: (operation: DiskOperation) => void;
   readonly #unsynced: Atom[] = [];
   #cache = new Medium();
+  /** Its last damage has hit sectors that never had checksums. */
+  #hasOldSectors = false;
   /** A broken disk finishes no operation. */
   isBroken = false;
 
@@ -44,6 +46,7 @@ export class DiskModel {
 
   /** Changes sectors behind the back of the process. */
   damage(sectors: readonly number[], hasChecksums: boolean): void {
+    this.#hasOldSectors = !hasChecksums;
     for (const atom of this.#unsynced.splice(0)) atom(this.durable);
 
     for (const { image } of [this.durable, this.#cache])
@@ -74,6 +77,7 @@ export class DiskModel {
 
     return {
       stored: this.#cache.clone(),
+      hasChecksums: () => !(this.#hasOldSectors && this.#cache.image.some(isDamaged)),
       apply: (operation) => enqueue(operation.kind === 'sync' ? this.#drawSyncMs() : 0, () => this.#execute(operation)),
       read: (range, done) => enqueue(this.#drawSyncMs(), () => done(this.#bytesIn(range), this.#damageIn(range))),
       afterAll: (done) => enqueue(0, done),

@@ -6,7 +6,7 @@ export type Image = Uint32Array;
 /** The volume is tiny, so that writes, repairs and faults meet. */
 export const sectorBytes: number = Uint32Array.BYTES_PER_ELEMENT;
 export const sectorCount = 64;
-export const geometry: Geometry = { extentBytes: 2 * sectorBytes, regionBytes: 8 * sectorBytes };
+export const geometry: Geometry = { sectorBytes, extentBytes: 2 * sectorBytes, regionBytes: 8 * sectorBytes };
 
 /** One state of the files of a copy. */
 export class Medium implements StoredCopy {

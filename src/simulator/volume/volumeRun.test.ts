@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { dirtyStamp } from '../../apps/volume/index.ts';
 import { isDamaged, isMetadata } from './damage.ts';
 import { geometry, sectorCount, sectorsOf } from './medium.ts';
 import { VolumeRun } from './volumeRun.ts';
@@ -10,6 +11,7 @@ class Story extends VolumeRun {
   longestStallMs = 0;
   operations = [];
   repairs = [];
+  hasReadDamage = false;
 
   constructor(peers) {
     super('volume', { seed: 1, peers }, {});
@@ -63,6 +65,31 @@ class Story extends VolumeRun {
       [...image.keys()].filter((one) => isMetadata(one) && image[one] !== 0),
       hasChecksums,
     );
+  }
+
+  /** Ends the writes, and damages the content of files in the dirty regions. No check of the file system finds that. */
+  damageLastWrites(peer) {
+    this.serverOf(this.record.primary).step = () => undefined;
+    this.run(3);
+
+    const { image, stamps } = this.diskOf(peer).current;
+    const dirty = [...stamps.keys()].filter((region) => stamps.get(region) === dirtyStamp);
+    const sectors = dirty.flatMap((region) => sectorsOf(region, geometry.regionBytes));
+    this.damageSectors(
+      peer,
+      sectors.filter((one) => !isMetadata(one) && image[one] !== 0),
+      true,
+    );
+  }
+
+  restart(peers) {
+    for (const peer of peers) this.stop(peer);
+    for (const peer of peers) this.machineOf(peer).start();
+  }
+
+  onRead(record, found) {
+    super.onRead(record, found);
+    this.hasReadDamage ||= found.some(isDamaged);
   }
 
   get damagedPeers() {
@@ -280,4 +307,35 @@ test.each(['primary', 'sync'])('an outvoted %s keeps the extents of a region tog
 
   expect(story.repairs).toHaveLength(2);
   expect(story.operations.filter(({ kind }) => kind === 'retireSaved')).toHaveLength(1);
+});
+
+test.each([
+  [2, 'primary', 'primary'],
+  [3, 'primary', 'primary'],
+  [3, 'primary', 'copies'],
+  [2, 'sync', 'primary'],
+  [3, 'sync', 'copies'],
+])(
+  'with %i peers, damage to the last writes of the %s ends with a restart of the %s (VOL-18)',
+  (peers, role, restarted) => {
+    const story = new Story(peers);
+    const before = story.record;
+    story.damageLastWrites(before[role]);
+    expect(story.damagedPeers).toEqual([before[role]]);
+
+    story.restart([before[restarted]].flat());
+
+    expect(story.run(15)).toBeGreaterThan(0);
+    expect(story.record.term).toBe(before.term);
+    expect(story.hasReadDamage).toBe(false);
+    expect(story.damagedPeers).toEqual([]);
+  },
+);
+
+test('a primary that restarts goes on without its lost standby (VOL-18)', () => {
+  const story = new Story(3);
+  story.stop(story.record.sync);
+  story.restart([story.record.primary]);
+
+  expect(story.run(15)).toBeGreaterThan(0);
 });

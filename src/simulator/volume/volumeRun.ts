@@ -1,11 +1,12 @@
 import { noPeer, type Volume, withPrimary } from '../../apps/hosting/index.ts';
-import { type DiskOperation, noLineage, unitsOf } from '../../apps/volume/index.ts';
+import { type DiskOperation, noLineage, type RestartFindings, unitsOf } from '../../apps/volume/index.ts';
 import { assert } from '../../foundation/base/index.ts';
 import type { DataMachine } from '../data/dataMachine.ts';
 import { DataRun, type Fault } from '../data/dataRun.ts';
 import { DamageChecks } from './damageChecks.ts';
 import { DiskModel } from './diskModel.ts';
 import { type Image, sectorBytes, sectorCount } from './medium.ts';
+import { RestartChecks } from './restartChecks.ts';
 import { type Mount, VolumeChecks } from './volumeChecks.ts';
 import { type VolumeNetwork, VolumeServer } from './volumeServer.ts';
 
@@ -29,6 +30,7 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
   readonly #checks = new VolumeChecks();
   readonly #disks = new Map<string, DiskModel>();
   readonly #damage = new DamageChecks(this.#disks);
+  readonly #restarts = new RestartChecks(this.#disks);
   readonly #servers = new Map<string, VolumeServer>();
   /** The machines that have ever lost their disks. */
   readonly #wiped = new Set<string>();
@@ -40,6 +42,7 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
     const disk = this.diskOf(machine.name);
     if (machine.random.chance(powerLossShare)) disk.losePower();
     this.#checks.checkStamps(machine.name, disk.durable);
+    this.#restarts.onStart(machine.name);
 
     const server = new VolumeServer(machine, this, disk);
     this.#servers.set(machine.name, server);
@@ -64,6 +67,16 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
 
   onChecked(record: Volume, repaired: readonly number[]): void {
     this.#damage.onChecked(record, repaired);
+    this.#restarts.onChecked(record);
+  }
+
+  onLead(record: Volume): void {
+    this.#restarts.onLead(record);
+  }
+
+  onRestartCheck(peer: string, findings: RestartFindings): void {
+    this.universe.note(peer, 'restart check', () => JSON.stringify(findings));
+    this.#restarts.onFindings(peer, findings);
   }
 
   onRead(record: Volume, found: Image): void {
@@ -153,6 +166,7 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
 
     this.diskOf(peer).damage(sectors, hasChecksums);
     this.#damage.onDamage(peer, this.serverOf(peer).hasPassedCheck);
+    this.#restarts.onDamage();
   }
 
   /** One copy is damaged at a time. A lost tail stands for a truncation that the length of the file does not show. */
@@ -178,8 +192,10 @@ export class VolumeRun extends DataRun implements VolumeNetwork {
   #provokeTakeover(peer: string, downMs: number): void {
     if (this.record === undefined) return;
 
-    const way = this.universe.random.pick(['move', 'crash', 'none']);
+    const way = this.universe.random.pick(['move', 'crash', 'restart', 'restart of all', 'none']);
     if (way === 'crash') this.#crash(this.machineOf(this.record.primary), downMs);
+    else if (way === 'restart') this.#crash(this.machineOf(this.record.primary), 0);
+    else if (way === 'restart of all') for (const machine of this.machines) this.#crash(machine, 0);
     else if (way === 'move' && peer !== this.record.primary) this.replaceRecord({ ...this.record, preferred: peer });
   }
 

@@ -1,5 +1,12 @@
 import type { DataOrder, Volume, VolumeOrder } from '../../apps/hosting/index.ts';
-import { type CopyReply, type CopyRequest, type Link, VolumeCopy, volumeTickMs } from '../../apps/volume/index.ts';
+import {
+  type CopyReply,
+  type CopyRequest,
+  type Link,
+  type RestartFindings,
+  VolumeCopy,
+  volumeTickMs,
+} from '../../apps/volume/index.ts';
 import type { Universe } from '../../foundation/world/simulated/index.ts';
 import { type DataMachine, type DataServer, dataName } from '../data/dataMachine.ts';
 import type { After, DiskModel } from './diskModel.ts';
@@ -13,6 +20,9 @@ export interface VolumeNetwork extends UserHost {
   serverOf(peer: string): VolumeServer;
   onDamage(peer: string, extent: number): void;
   onLoss(record: Volume, sector: number): void;
+  /** A machine begins to act as the primary of a record. */
+  onLead(record: Volume): void;
+  onRestartCheck(peer: string, findings: RestartFindings): void;
 }
 
 const scrubEveryMs = 16_000;
@@ -48,7 +58,10 @@ export class VolumeServer implements DataServer {
 
   follow({ volumes: [order] }: DataOrder): void {
     if (order === undefined) return;
-    if (order.record.term !== this.#running?.record.term) this.#user = undefined;
+
+    const isNewTerm = order.record.term !== this.#running?.record.term;
+    if (isNewTerm) this.#user = undefined;
+    if (isNewTerm && order.record.primary === this.#machine.name) this.#network.onLead(order.record);
 
     const copy = this.#running?.copy ?? this.#start(order);
     copy.follow({ ...order, scrubEveryMs });
@@ -83,6 +96,7 @@ export class VolumeServer implements DataServer {
         isInUse: () => this.#user !== undefined,
         onDamage: (peer, extent) => this.#network.onDamage(peer, extent),
         onLoss: ({ offset }) => this.#network.onLoss(this.#running!.record, offset / sectorBytes),
+        onRestartCheck: (findings) => this.#network.onRestartCheck(name, findings),
       },
       order,
     );

@@ -1,8 +1,9 @@
-import { chmodSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
-import { DataSystem } from '../../../bench/hosting/data/dataSystem.mjs';
+import { DataSystem, processesOf } from '../../../bench/hosting/data/dataSystem.mjs';
+import { attempt } from '../../../src/foundation/base/index.ts';
 
 export const patience = { timeout: 120_000, interval: 300 };
 
@@ -105,3 +106,9 @@ export function replacedOn({ data }): string[] {
         .map((name) => join(replaced, name, 'files'))
     : [];
 }
+
+const commandOf = (pid) => attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) ?? '';
+
+/** Returns the ID of the process of a peer that runs `runner` or `blocks`. */
+export const childOf = (peer, program) =>
+  processesOf(peer).find((pid) => commandOf(pid).includes(`${program}/main.js`));

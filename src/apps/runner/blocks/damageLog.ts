@@ -1,4 +1,5 @@
 import { attempt } from '../../../foundation/base/index.ts';
+import type { RestartFindings } from '../../volume/index.ts';
 import { ReplacedBlocks } from './disk/replacedBlocks.ts';
 import { damageLinesMax, incidentPollBeats } from './limits.ts';
 
@@ -29,6 +30,19 @@ export class DamageLog {
 
     attempt(() => this.#replaced.addIncident(lossSummary, line));
     this.incident = this.#replaced.lastIncident;
+  }
+
+  /** A crash leaves differences on good disks too, so they are no incident. */
+  onRestartCheck(peer: string, { witness, isComplete, replacedCount, undecided }: RestartFindings): void {
+    const subject = `After its restart, the copy on ${peer}`;
+    const cause = 'The cause is unsynced writes or damage.';
+
+    if (replacedCount > 0) this.#log(`${subject} took ${replacedCount} of its extents from ${witness}. ${cause}`);
+    if (undecided.length > 0)
+      this.#log(
+        `${subject} differed from ${witness} in ${undecided.length} of its extents, without a majority. ${cause}`,
+      );
+    if (!isComplete) this.#log(`${subject} could not be compared with ${witness}. Its last writes are not verified.`);
   }
 
   onHeartbeat(): void {

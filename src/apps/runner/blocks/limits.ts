@@ -5,8 +5,8 @@ const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
 /** These three are part of the stored format. The sector is the unit of the device, and of direct I/O. */
-export const geometry: Geometry = { extentBytes: 64 * kibibyte, regionBytes: 4 * mebibyte };
 export const sectorBytes = 4 * kibibyte;
+export const geometry: Geometry = { sectorBytes, extentBytes: 64 * kibibyte, regionBytes: 4 * mebibyte };
 export const deviceBytes = 8 * mebibyte * mebibyte;
 
 /** The largest request of the kernel, and the largest read or write of a file. */

@@ -256,6 +256,7 @@ export class ServedCopy {
       isInUse: () => [...this.attachments].some(({ isConnected }) => isConnected),
       onDamage: (peer, extent) => this.#damage.onRepair(peer, extent * geometry.extentBytes),
       onLoss: ({ offset }) => this.#damage.onLoss(self, offset),
+      onRestartCheck: (findings) => this.#damage.onRestartCheck(self, findings),
     };
   }
 

@@ -63,6 +63,10 @@ export class FileDisk implements Disk {
     return this.#files.image.allocatedBytes;
   }
 
+  hasChecksums(): boolean {
+    return this.#files.hasChecksums;
+  }
+
   apply(operation: DiskOperation): void {
     if (operation.kind === 'write') this.#add({ kind: 'write', range: operation.change });
     else this.#add({ kind: 'exclusive', run: () => this.#persist(() => this.#files.execute(operation)) });
