@@ -79,6 +79,17 @@ test('a worker that is requested again while it stops restarts after it has stop
   await expect.poll(() => logOf('work.1')).toMatch(/end\nThe instance was stopped.\nbegin\n$/);
 });
 
+test.each([
+  ['work.1', 'instance', 'any'],
+  ['work.1', 'instance', 'none'],
+  ['job@1', 'command', 'any'],
+] as const)('%s (%s, isolation %s) can open /dev/stdout and /dev/stderr', async (id, kind, isolation) => {
+  tellServices();
+  tasks.follow([task(id, 'echo out > /dev/stdout; echo error >> /dev/stderr; exec sleep 60', { kind, isolation })]);
+
+  await expect.poll(() => logOf(id).trim().split('\n').sort()).toEqual(['error', 'out']);
+});
+
 /** Whether a process sleeps for this time. */
 function sleeps(seconds: string): boolean {
   return readdirSync('/proc').some((pid) => {

@@ -192,7 +192,9 @@ export class Machine {
         ...(isBuilding && existsSync(authorities) && { NODE_EXTRA_CA_CERTS: authorities }),
       },
     });
-    const group = this.spawn(launch, { cwd: release, env: launchEnv, input, terminal }, print, request.isForData);
+
+    const options = { cwd: release, env: launchEnv, input, terminal, canReopenOutput: !request.isForData };
+    const group = this.spawn(launch, options, print, request.isForData);
     void group.isGone.then(() => share?.remove());
     if (isBuilding) group.lowerPriority();
     if (packages !== undefined) void this.packageCaches.keepUntil(packages, group.isGone);

@@ -1,5 +1,8 @@
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
+import type { EventEmitter } from 'node:events';
+import { closeSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
+import { Socket } from 'node:net';
 import type { Duplex, Readable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Guard } from './guard.ts';
@@ -13,6 +16,7 @@ import {
   resumeMsMax,
   resumePollMs,
 } from './limits.ts';
+import { openOutputPipes } from './outputPipes.ts';
 import {
   hasMark,
   isStopped,
@@ -43,6 +47,8 @@ export interface StartOptions {
   readonly input?: Readable | undefined;
   /** The words of the launch must have those of `Terminal.around`. */
   readonly terminal?: Terminal | undefined;
+  /** Whether it can open `/dev/stdout` and `/dev/stderr`. */
+  readonly canReopenOutput?: boolean;
 }
 
 /** A package manager forwards SIGTERM to its script. A second signal would make many programs exit immediately. */
@@ -71,16 +77,10 @@ export class ProcessGroup {
   /** Resolves when the output of all processes has been read. That may be long after the first one has ended. */
   readonly outputEnded: Promise<void>;
 
-  constructor(
-    { words: [program, ...words], uid, mark, isJailed = false, stopSignal }: Launch,
-    { input, terminal, ...options }: StartOptions,
-    guard: Guard,
-    print: Print,
-  ) {
-    const user = uid === undefined ? {} : { uid, gid: uid };
-    const read = input === undefined ? 'ignore' : 'pipe';
-    const stdio: StdioOptions = terminal === undefined ? [read, 'pipe', 'pipe'] : [read, 'pipe', 'pipe', 'pipe'];
-    const child = spawn(program!, words, { ...options, ...user, detached: true, stdio });
+  constructor(launch: Launch, options: StartOptions, guard: Guard, print: Print) {
+    const { mark, isJailed = false, stopSignal } = launch;
+    const { input, terminal } = options;
+    const { child, outputs } = startChild(launch, options);
     this.#guard = guard;
     this.#child = child;
     this.#isJailed = isJailed;
@@ -93,10 +93,9 @@ export class ProcessGroup {
     this.#mark = first && mark;
     if (child.pid !== undefined) guard.add(child.pid, this.#mark);
 
-    // Both are missing if this process cannot open more files.
-    for (const stream of [child.stdout, child.stderr])
-      stream?.on('data', (chunk: Buffer) => {
-        const taken = print(chunk, stream === child.stderr);
+    for (const stream of outputs)
+      stream.on('data', (chunk: Buffer) => {
+        const taken = print(chunk, stream === outputs[1]);
         if (taken === undefined) return;
 
         stream.pause();
@@ -111,7 +110,10 @@ export class ProcessGroup {
     if (child.stdin !== null) input?.pipe(child.stdin).once('error', () => input.resume());
     passSizes(terminal, child);
 
-    this.outputEnded = new Promise((resolve) => child.once('close', () => resolve()));
+    const closings = [child, ...outputs].map(
+      (one: EventEmitter) => new Promise((resolve) => one.once('close', resolve)),
+    );
+    this.outputEnded = Promise.all(closings).then(() => undefined);
     this.ended = new Promise((resolve) => {
       child.once('error', (error) => resolve({ code: 1, text: error.message }));
       child.once('exit', (code, signal) => {
@@ -119,7 +121,7 @@ export class ProcessGroup {
           clearInterval(poll);
           resolve({ code: code ?? 1, text: signal === null ? `exit code ${code}` : `signal ${signal}` });
         };
-        child.once('close', end);
+        void this.outputEnded.then(end);
         let polls = outputMsMax / outputPollMs;
         const poll = setInterval(() => {
           if (this.#untaken === 0 && --polls <= 0) end();
@@ -234,6 +236,27 @@ export class ProcessGroup {
     signal(-this.id, 'SIGKILL');
     for (const { pid } of left) signal(pid, 'SIGKILL');
     return left.length > 0;
+  }
+}
+
+/** `outputs`: standard output and standard error. Both are missing if this process cannot open more files. */
+function startChild(
+  { words: [program, ...words], uid }: Launch,
+  { cwd, env, input, terminal, canReopenOutput }: StartOptions,
+): { readonly child: ChildProcess; readonly outputs: readonly Readable[] } {
+  const pipes = canReopenOutput ? openOutputPipes() : undefined;
+  const readers = pipes?.readers.map((fd) => new Socket({ fd, readable: true, writable: false }));
+
+  const user = uid === undefined ? {} : { uid, gid: uid };
+  const [output = 'pipe', errors = 'pipe'] = pipes?.writers ?? [];
+  const stdio: StdioOptions = [input === undefined ? 'ignore' : 'pipe', output, errors];
+  if (terminal !== undefined) stdio.push('pipe');
+
+  try {
+    const child = spawn(program!, words, { cwd, env, ...user, detached: true, stdio });
+    return { child, outputs: readers ?? [child.stdout, child.stderr].flatMap((stream) => stream ?? []) };
+  } finally {
+    for (const writer of pipes?.writers ?? []) closeSync(writer);
   }
 }
 
