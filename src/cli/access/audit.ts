@@ -15,7 +15,7 @@ export async function audit(flags: AuditFlags): Promise<void> {
 }
 
 /** Returns the entries, the newest first. */
-async function readEntries(flags: AuditFlags): Promise<readonly AuditReport[]> {
+export async function readEntries(flags: AuditFlags): Promise<readonly AuditReport[]> {
   const { limit } = flags;
   if (limit === undefined) return fetchJson('/audit', flags);
   if (!Number.isInteger(limit) || limit < 1) throw new Exit(2, 'Invalid option --limit. Use a whole number from 1 on.');

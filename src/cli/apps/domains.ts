@@ -24,7 +24,9 @@ export async function addDomain(domain: string, name: string, flags: PeerFlags):
   await checkSupport(app, flags);
 
   const query = new URLSearchParams({ domain, ...(part !== undefined && { service: part }) });
-  const { release = 0 } = await change(`/apps/${app}/domains?${query}`, flags);
+  const { release } = await change(`/apps/${app}/domains?${query}`, flags);
+  if (release === undefined) return console.log(`${name} has ${domain} already.`);
+
   console.log(`v${release} of ${app} adds ${domain}.`);
 
   await followRollout(app, release, flags);

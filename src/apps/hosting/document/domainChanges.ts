@@ -8,7 +8,7 @@ import { routesOf } from './readers/routeFields.ts';
 
 export type RoutedPlan = Pick<AppPlan, 'services' | 'remembered'>;
 
-/** `name`: the service; missing: the one with the shortest path. */
+/** `name`: the service; missing: the one with the shortest path. Returns `plan` itself if that has the domain. */
 export function withAddedDomain(plan: RoutedPlan, domain: string, name?: string): Result<RoutedPlan, string> {
   const open = plan.services.filter(isPublic);
   const service = name === undefined ? mainServiceOf(open) : open.find((one) => one.name === name);
@@ -16,7 +16,7 @@ export function withAddedDomain(plan: RoutedPlan, domain: string, name?: string)
     return failure(
       `no service${name ? ` ${name}` : ''} gets HTTP requests. To make one public: selfman deploy --domain SERVICE=${domain}`,
     );
-  if (service.domains.includes(domain)) return failure(`${service.name} has ${domain} already`);
+  if (service.domains.includes(domain)) return success(plan);
   if (service.domains.length >= domainsMax)
     return failure(`${service.name} has ${domainsMax} domains. Remove one first`);
 

@@ -358,7 +358,10 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     kinds: codeKinds,
     isInCompose: true,
     alsoCalled: ['quota', 'volume_size', 'disk_size'],
-    read: amountInto('keepLimitBytes', keepSize),
+    read: amountInto('keepLimitBytes', {
+      ...keepSize,
+      allowed: `a size with a unit, such as 10 GB: ${keepSize.allowed}`,
+    }),
     stored: { keepLimitBytes: z.number().int().min(0).optional() },
     example: '10 GB',
     default: 'the free space of the disk',

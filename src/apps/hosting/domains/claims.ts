@@ -43,7 +43,12 @@ export function withClaims(app: App, apps: readonly App[], owners: readonly Owne
 }
 
 /** Returns why a plan cannot be deployed. An application may go on naming an address that it has lost (DOMAIN-2). */
-export function addressProblem(name: string, plan: AppPlan, apps: readonly App[]): string | undefined {
+export function addressProblem(
+  name: string,
+  plan: AppPlan,
+  apps: readonly App[],
+  remedy: string = `Remove it from the domains of ${name}`,
+): string | undefined {
   const app = apps.find((one) => one.name === name);
   const known = app === undefined ? [] : namedBy(app);
   const added = addressesIn(plan).filter((address) => !known.some((one) => covers(one, address)));
@@ -52,7 +57,7 @@ export function addressProblem(name: string, plan: AppPlan, apps: readonly App[]
   if (conflict === undefined) return undefined;
 
   const address = textOfAddress(conflict);
-  const advice = `Remove it from the domains of ${name}, or run: selfman domains transfer ${address} ${name}`;
+  const advice = `${remedy}, or run: selfman domains transfer ${address} ${name}`;
   return `${address} belongs to the application ${conflict.owner}. ${advice}`;
 }
 

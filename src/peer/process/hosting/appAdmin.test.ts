@@ -6,6 +6,7 @@ import { type HostReport, noPlacements } from '../../../apps/hosting/index.ts';
 import { orderFor } from '../../../apps/hosting/order.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { SecretSeal } from '../core/secretSeal.ts';
+import { replyTo } from '../operations/appOperations.ts';
 import { AppStore } from '../runtime/appStore.ts';
 import { withOpenedLogins } from '../runtime/openedLogins.ts';
 import { AppAdmin } from './appAdmin.ts';
@@ -132,6 +133,17 @@ test('only an administrator changes a release without isolation', async () => {
   ];
 
   for (const { error } of results) expect(error).toContain('only an administrator');
+  for (const result of results) expect((await replyTo(result)).status).toBe(403);
+});
+
+test('a domain that is added again makes no release, and another application cannot add it', async () => {
+  const owner = await liveApp('owner');
+  const other = await liveApp('latecomer');
+  await owner.add('taken.example.org');
+  await owner.finish();
+
+  expect((await owner.add('taken.example.org')).value).toEqual({});
+  expect((await other.add('taken.example.org')).error).toContain('Choose another domain, or run');
 });
 
 test('DOMAIN-4: a change of domains repeats no migration, and neither a slow nor a failed deployment undoes it', async () => {

@@ -152,19 +152,19 @@ export class AppAdmin {
     const services = [currentRelease(app), releaseOf(app, app.live)].flatMap((release) => release?.services ?? []);
     const open = services.find(({ isolation, keep }) => isolation === 'none' && keep !== undefined);
 
-    return open && `only an administrator may do this, because ${open.name} keeps a folder and has isolation: none`;
+    return open && `${onlyForAdmins}, because ${open.name} keeps a folder and has isolation: none`;
   }
 
   /** Adds a release, and begins to replace the one that serves. Returns its number. `hasDomains`: it may name new ones. */
   async #release(
     name: string,
     hasDomains: boolean,
-    make: (app: App) => ReleaseContent,
+    make: (app: App, all: readonly App[]) => ReleaseContent,
   ): Promise<Result<number, string>> {
     let dropped: readonly string[] = [];
     const onChange = (known: App | undefined, all: readonly App[]): App => {
       const app = known ?? newApp(name);
-      const content = make(app);
+      const content = make(app, all);
       const problem = addressProblem(name, content, all);
       if (problem !== undefined) throw new Error(problem);
 
@@ -227,14 +227,15 @@ export class AppAdmin {
     });
   }
 
-  /** Adds a release that differs from the current one only in its domains. */
+  /** Adds a release that differs from the current one only in its domains, unless they stay the same. */
   async changeDomains(
     name: string,
     change: (plan: RoutedPlan) => Result<RoutedPlan, string>,
     isAdmin: boolean,
   ): Promise<Result<Changed, string>> {
     let dropped: readonly string[] = [];
-    const released = await this.#release(name, true, (app) => {
+    let isUnchanged = false;
+    const released = await this.#release(name, true, (app, all) => {
       const current = currentRelease(app);
       if (current === undefined) throw new Error(unknown(name));
       if (app.isStopped) throw new Error(`${name} is stopped. Run: selfman apps start ${name}`);
@@ -246,9 +247,18 @@ export class AppAdmin {
       const changed = change(current);
       if (!changed.ok) throw new Error(changed.error);
 
+      // Only an error ends the transaction without a release.
+      isUnchanged = changed.value === current;
+      if (isUnchanged) throw new Error(`${name} has these domains already`);
+
+      const content = { ...current, ...changed.value, isPrepared: current.wasLive };
+      const problem = addressProblem(name, content, all, 'Choose another domain');
+      if (problem !== undefined) throw new Error(problem);
+
       dropped = droppedAddresses(app, changed.value);
-      return { ...current, ...changed.value, isPrepared: current.wasLive };
+      return content;
     });
+    if (isUnchanged) return success({});
 
     return released.ok ? success({ release: released.value, ...(dropped.length > 0 && { dropped }) }) : released;
   }
@@ -400,11 +410,13 @@ function currentRelease(app: App): ReturnType<typeof releaseOf> {
   return releaseOf(app, isRollingOut(app) ? app.rollout!.to : app.live);
 }
 
+/** The start of each problem that is a lack of rights. */
+export const onlyForAdmins = 'only an administrator may do this';
+
 /** TOKEN-1: a variable such as `NODE_OPTIONS` is code, and code without isolation reaches all applications. */
 function refuseOpen(release: ReleaseContent | undefined): void {
   const open = release?.services.find(({ isolation }) => isolation === 'none');
-  if (open !== undefined)
-    throw new Error(`only an administrator may do this, because ${open.name} has isolation: none`);
+  if (open !== undefined) throw new Error(`${onlyForAdmins}, because ${open.name} has isolation: none`);
 }
 
 function secretsOf({ secrets }: ReleaseContent, owner: 'application' | 'release'): App['secrets'] {

@@ -1,5 +1,5 @@
 /** Deployments and other changes of applications. */
 
-export { AppAdmin, type SecretChanges } from './appAdmin.ts';
+export { AppAdmin, onlyForAdmins, type SecretChanges } from './appAdmin.ts';
 export { type DeployOptions, HostedApps } from './hostedApps.ts';
 export type { Tunnel } from './serviceTunnels.ts';

@@ -12,7 +12,13 @@ import type { Output } from '../../../apps/runner/index.ts';
 import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
 import { type Changed, previewSecondsMax } from '../../../management/httpApi/index.ts';
 import { appSetupMsMax, secretsBytesMax, unreachable } from '../core/index.ts';
-import type { AppAdmin, DeployOptions, HostedApps, SecretChanges } from '../hosting/index.ts';
+import {
+  type AppAdmin,
+  type DeployOptions,
+  type HostedApps,
+  onlyForAdmins,
+  type SecretChanges,
+} from '../hosting/index.ts';
 import {
   checked,
   flag,
@@ -201,8 +207,11 @@ export const appOperations: readonly Operation[] = [
   }),
 ];
 
-async function replyTo(result: Result<Changed, string> | Promise<Result<Changed, string>>): Promise<Response> {
-  return jsonOr('Nothing has changed', await result, 400);
+export async function replyTo(result: Result<Changed, string> | Promise<Result<Changed, string>>): Promise<Response> {
+  const done = await result;
+  const isForbidden = !done.ok && done.error.startsWith(onlyForAdmins);
+
+  return jsonOr('Nothing has changed', done, isForbidden ? 403 : 400);
 }
 
 async function setSecrets(admin: AppAdmin, context: Context): Promise<Result<Changed, string>> {

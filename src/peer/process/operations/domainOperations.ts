@@ -21,7 +21,7 @@ import {
   required,
   tokenOf,
 } from '../http/index.ts';
-import { codeChange } from './appOperations.ts';
+import { codeChange, replyTo } from './appOperations.ts';
 
 /** The ingresses of earlier versions do not know owners. */
 const ownersVersion = '0.6.0';
@@ -75,7 +75,7 @@ export const domainOperations: readonly Operation[] = [
       if (taken !== undefined) return reply(`A token may not add this: ${taken}.`, 403);
 
       const change = (plan: RoutedPlan) => withAddedDomain(plan, domain.value, input.service);
-      return jsonOr('Nothing has changed', await apps.admin.changeDomains(name, change, isAdmin(context)), 400);
+      return replyTo(apps.admin.changeDomains(name, change, isAdmin(context)));
     },
   }),
   operation({
@@ -89,11 +89,7 @@ export const domainOperations: readonly Operation[] = [
       if (!domain.ok) return reply(domain.error, 400);
 
       const change = (plan: RoutedPlan) => withoutDomain(plan, domain.value);
-      return jsonOr(
-        'Nothing has changed',
-        await apps.admin.changeDomains(nameOf(context), change, isAdmin(context)),
-        400,
-      );
+      return replyTo(apps.admin.changeDomains(nameOf(context), change, isAdmin(context)));
     },
   }),
 ];
