@@ -11,11 +11,14 @@ export const dnsProvider: Notation = {
   parse: (text) => (dnsAccessOf(text) === undefined ? undefined : text),
   print: String,
   guess: () => undefined,
-  excerpt(text) {
-    const [, scheme = '', server = ''] = /^(\w+:\/\/)?.*?(@[^@]*)?$/s.exec(text)!;
-    return `${scheme}(hidden)${server}`;
-  },
+  excerpt: withoutKey,
+  masked: withoutKey,
 };
+
+function withoutKey(text: string): string {
+  const [, scheme = '', server = ''] = /^(\w+:\/\/)?.*?(@[^@]*)?$/s.exec(text)!;
+  return `${scheme}(hidden)${server}`;
+}
 
 export const dnsNames = listOf(
   `up to ${dnsNamesMax} domains, such as example.org, *.apps.example.org`,

@@ -15,6 +15,8 @@ export interface Notation {
   guess(text: string): string | undefined;
   /** Returns what a message quotes of a text, if that is not all: the invalid entry of a list, or a URL without its key. */
   excerpt?(text: string): string;
+  /** Returns a valid text without its secrets. */
+  masked?(text: string): string;
 }
 
 interface Unit {
@@ -127,6 +129,8 @@ export const webAddress: Notation = {
   },
   print: String,
   guess: () => undefined,
+  // The path of a webhook is its password.
+  masked: (text) => `${new URL(text).origin}/(hidden)`,
 };
 
 /** A bucket with its login, or a path. */
@@ -135,6 +139,7 @@ export const repositoryAddress: Notation = {
   parse: (text) => (locationOf(text) === undefined ? undefined : text),
   print: String,
   guess: () => undefined,
+  masked: (text) => text.replace(/:\/\/.*@/s, '://(hidden)@'),
 };
 
 interface NumberText {

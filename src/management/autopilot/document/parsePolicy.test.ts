@@ -221,3 +221,12 @@ describe('the problems of dns', () => {
     ]);
   });
 });
+
+test('a change shows neither the login of a bucket nor the path of a webhook', () => {
+  const backup = { repository: 'https://key:se@c/ret@s3.example.org/bucket' };
+
+  expect(changesBetween({}, { backup, alertSlack: 'https://user:pw@example.org/secret?token=1' })).toEqual([
+    'backup.repository: none (default) -> https://(hidden)@s3.example.org/bucket',
+    'alerts.slack: none (default) -> https://example.org/(hidden)',
+  ]);
+});

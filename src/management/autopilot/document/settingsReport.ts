@@ -7,7 +7,6 @@ import {
   type SettingPath,
   type SettingValue,
 } from '../index.ts';
-import { dnsProvider } from './dnsNotation.ts';
 import { fields } from './fields.ts';
 
 /** All settings of a peer, in the order of the manual, with their values as a document writes them. */
@@ -34,10 +33,10 @@ export function changesBetween(before: GivenSettings, after: GivenSettings): rea
   });
 }
 
-/** Changes end up in the logs of pipelines, which must not have the key of a zone. */
+/** Changes end up in the logs of pipelines, which must have no secrets. */
 function shown(path: SettingPath, value: SettingValue | undefined): string {
   const text = textOf(path, value);
-  return path === 'dnsProvider' ? dnsProvider.excerpt!(text) : text;
+  return fields[path].notation.masked?.(text) ?? text;
 }
 
 function textOf(path: SettingPath, value: SettingValue | undefined): string {
