@@ -115,6 +115,10 @@ test('machine add completes after interruptions, and machine remove keeps the da
   expect(await laptop.on('c', 'selfman status')).toContain('as peer c sees it');
   await laptop.run('selfman redis SET kept yes');
 
+  // The rest of the test needs the SSH routes, which a new login must keep.
+  const added = await laptop.on('c', 'selfman user add second --role admin');
+  expect(await laptop.run(/selfman login \S+/.exec(added)![0])).toContain('as user second');
+
   await server('b').powerOff();
   await eventually(async () => expect(await alivePeers(laptop)).toEqual(['a', 'c']));
   expect(await failureOf(laptop, 'selfman machine remove c')).toMatch(/has no majority while b is away/);

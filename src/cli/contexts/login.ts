@@ -1,21 +1,30 @@
+import { attempt, formatAddress, splitAddress } from '../../foundation/base/index.ts';
 import { findAuthority, parseLogin } from '../../foundation/security/index.ts';
 import { chosenContextName, isSystemNamed } from '../connection/chosenContext.ts';
 import { fetchFirst, urlOf } from '../connection/httpClient.ts';
 import { useLogin } from '../connection/peerLogin.ts';
-import { currentContext, defaultContext, type StoredLogin, storeLogin } from '../connection/storedLogin.ts';
+import { isBehindSsh, localAddressOf, useSshRoutes } from '../connection/sshForwarding.ts';
+import { currentContext, defaultContext, readLogin, type StoredLogin, storeLogin } from '../connection/storedLogin.ts';
 import { Exit } from '../core/exit.ts';
 import { secretLine } from '../core/prompt.ts';
 
 /** Keeps a login on this machine, so that all commands work from here. */
 export async function login(line: string | undefined): Promise<void> {
-  const stored = await loginFrom(await secretLine(line, 'selfman user add'));
+  const context = isSystemNamed() ? chosenContextName() : defaultContext;
+
+  // After `machine add` the ports of the peers may be open only through SSH. A damaged login is just replaced.
+  const ssh = attempt(() => readLogin(context))?.ssh ?? {};
+  useSshRoutes(ssh);
+
+  const given = await loginFrom(await secretLine(line, 'selfman user add'));
+  const hasSameMachines = given.contacts.some((contact) => isBehindSsh(splitAddress(contact).host));
+  const stored: StoredLogin = hasSameMachines ? { ...given, ssh } : given;
   const who = `${stored.isToken ? 'token' : 'user'} ${stored.user}`;
   useLogin(stored);
 
   const response = await fetchFirst(stored.contacts.map(urlOf), '/status');
   if (response?.status === 401) throw new Exit(1, `The system does not know ${who} with this password.`);
 
-  const context = isSystemNamed() ? chosenContextName() : defaultContext;
   const file = storeLogin(stored, context);
   const which = context === currentContext() ? 'on this machine' : `with --context ${context}`;
   console.log(`Commands ${which} use the system as ${who}. The login is in ${file}.`);
@@ -46,7 +55,9 @@ async function authorityOf(
   let foreign: string | undefined;
 
   for (const contact of contacts) {
-    const found = await findAuthority(contact, hash);
+    // Without SSH the port may still be open.
+    const local = await localAddressOf(splitAddress(contact)).catch(() => splitAddress(contact));
+    const found = await findAuthority(formatAddress(local), hash);
     if (found === 'foreign') foreign ??= contact;
     else if (typeof found === 'string') return { authority: found, contact };
   }
