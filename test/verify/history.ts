@@ -19,6 +19,10 @@ export function testedCommit(revision = 'HEAD'): string {
   return commit;
 }
 
+export function headCommit(): string {
+  return git('rev-parse', '--short=8', 'HEAD')!;
+}
+
 export function hasLocalChanges(): boolean {
   return git('status', '--porcelain', ...testedFiles) !== '';
 }
@@ -36,7 +40,10 @@ export function commitsAfter(commit: string): number {
 
 /** Whether a later commit has the line `Fixes: TEST` in its message. */
 export function isFixedAfter(commit: string, test: string): boolean {
-  const lines = git('log', '--format=%B', `${commit}..HEAD`)?.split('\n') ?? [];
+  // After a rebase only the commit that saved the verdict is known.
+  const saving = () => git('log', '--format=%h', `-S${commit}`, '--', verdictsPath)?.split('\n').at(-1);
+  const first = isSince(commit, commit) ? commit : saving() || commit;
+  const lines = git('log', '--format=%B', `${first}..HEAD`)?.split('\n') ?? [];
 
   return lines.includes(`Fixes: ${test}`);
 }

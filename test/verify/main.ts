@@ -2,7 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { size } from '../fixtures/size.ts';
 import { gateTests } from './gate.ts';
-import { commitsAfter, hasLocalChanges, isFixedAfter, isSince, testedCommit } from './history.ts';
+import { commitsAfter, hasLocalChanges, headCommit, isFixedAfter, isSince, testedCommit } from './history.ts';
 import { byUrgency, mayBegin, secondsMaxOf } from './selection.ts';
 import { summaryOf } from './summary.ts';
 import { runTest } from './testRun.ts';
@@ -21,9 +21,13 @@ const all = allTests();
 const interrupt = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort());
 
+// The checkout was built once, before this program began.
+const builtCommit = testedCommit();
+const wasClean = !hasLocalChanges();
+
 /** Whether a run is one that the verdicts speak of. */
 function isComparable(): boolean {
-  return size === 'small' && !hasLocalChanges();
+  return size === 'small' && wasClean && !hasLocalChanges() && testedCommit() === builtCommit;
 }
 
 function minutesOf(text: string): number {
@@ -58,13 +62,12 @@ function dueTests(filters: readonly string[], flags: Flags): readonly string[] {
 
 /** Runs one test, and returns its verdict. */
 async function judge(test: string): Promise<Row['verdict']> {
-  const commit = testedCommit();
-  const isSaved = isComparable();
+  const commit = headCommit();
   const last = readVerdicts()[test];
   const isFixed = last !== undefined && isFixedAfter(last.commit, test);
   const save = (run: Run): Row => {
     const row = rowAfter(last, run, commit, isFixed);
-    if (isSaved) saveVerdict(test, row, all);
+    if (isComparable()) saveVerdict(test, row, all);
     return row;
   };
 
@@ -75,7 +78,10 @@ async function judge(test: string): Promise<Row['verdict']> {
 
   if (run.outcome === 'passed') console.log(`== ${verdict} in ${seconds} s: ${test}`);
   if (run.outcome === 'failed') console.log(`== FAILED: ${test}: ${run.reason}`);
-  if (!isSaved) console.log('The verdict is not saved, because of uncommitted changes or large sizes.');
+  if (!isComparable())
+    console.log(
+      'The verdict is not saved, because the sizes are large, or the checkout differs from the commit that was built.',
+    );
 
   return run.outcome === 'interrupted' ? run.outcome : verdict;
 }

@@ -11,6 +11,7 @@ if [ $$ = 1 ]; then
   for folder in /run/netns /run/selfman-volumes; do
     mkdir -p $folder && mount -t tmpfs -o mode=755 tmpfs $folder || exit
   done
+  mount -t tmpfs -o mode=1777 tmpfs /dev/shm || exit
 
   trap : TERM
   "$@" &
@@ -32,7 +33,7 @@ export TMPDIR
 chmod 1777 "$TMPDIR"
 
 trap : TERM
-unshare --pid --mount-proc --kill-child bash "$0" $$ "$@" &
+unshare --pid --ipc --mount-proc --kill-child bash "$0" $$ "$@" &
 sandbox=$!
 wait $sandbox
 code=$?

@@ -3,9 +3,12 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { type CaseResult, casesVariable } from './caseReporter.ts';
 import { tierOf } from './tiers.ts';
 import type { Run } from './verdicts.ts';
+
+const cleanUpMsMax = 60_000;
 
 /** Runs one test with Vitest, whose output goes to the terminal. */
 export async function runTest(test: string, secondsMax: number, interrupt: AbortSignal): Promise<Run> {
@@ -41,9 +44,11 @@ async function runVitest(test: string, secondsMax: number, interrupt: AbortSigna
 
   const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...commandOf(test)], {
     env: { ...process.env, [casesVariable]: casesPath },
-    stdio: ['ignore', 'inherit', 'inherit'],
+    stdio: ['ignore', 'inherit', 'pipe'],
     detached: true,
   });
+  const closed = once(child.stderr, 'close');
+  child.stderr.on('data', (chunk) => process.stderr.write(chunk));
 
   let killedAs: VitestRun['end'] | undefined;
   const kill = (end: VitestRun['end']): void => {
@@ -57,6 +62,10 @@ async function runVitest(test: string, secondsMax: number, interrupt: AbortSigna
   const [code] = await once(child, 'exit');
   clearTimeout(timer);
   interrupt.removeEventListener('abort', onInterrupt);
+
+  // A sandbox holds this pipe until it has cleaned up.
+  await Promise.race([closed, pause(cleanUpMsMax, undefined, { ref: false })]);
+  child.stderr.destroy();
 
   const lines = readFileSync(casesPath, 'utf8').split('\n').slice(0, -1);
   rmSync(folder, { recursive: true });
