@@ -17,13 +17,15 @@ export async function login(line: string | undefined): Promise<void> {
   useSshRoutes(ssh);
 
   const given = await loginFrom(await secretLine(line, 'selfman user add'));
-  const hasSameMachines = given.contacts.some((contact) => isBehindSsh(splitAddress(contact).host));
-  const stored: StoredLogin = hasSameMachines ? { ...given, ssh } : given;
+  const answering = splitAddress(given.contacts[0]!);
+  const isBySsh = isBehindSsh(answering.host) && (await localAddressOf(answering).then(Boolean, () => false));
+  const stored: StoredLogin = isBySsh ? { ...given, ssh } : given;
   const who = `${stored.isToken ? 'token' : 'user'} ${stored.user}`;
   useLogin(stored);
 
   const response = await fetchFirst(stored.contacts.map(urlOf), '/status');
-  if (response?.status === 401) throw new Exit(1, `The system does not know ${who} with this password.`);
+  if (response === undefined) throw new Exit(3, `No peer answers at ${stored.contacts.join(' or ')}.`);
+  if (response.status === 401) throw new Exit(1, `The system does not know ${who} with this password.`);
 
   const file = storeLogin(stored, context);
   const which = context === currentContext() ? 'on this machine' : `with --context ${context}`;
