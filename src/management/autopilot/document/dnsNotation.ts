@@ -11,7 +11,6 @@ export const dnsProvider: Notation = {
   parse: (text) => (dnsAccessOf(text) === undefined ? undefined : text),
   print: String,
   guess: () => undefined,
-  excerpt: withoutKey,
   masked: withoutKey,
 };
 

@@ -13,9 +13,9 @@ export interface Notation {
   print(value: SettingValue): string;
   /** The valid text that was probably meant, for a text that is invalid. */
   guess(text: string): string | undefined;
-  /** Returns what a message quotes of a text, if that is not all: the invalid entry of a list, or a URL without its key. */
+  /** Returns what a message quotes of a text, if that is not all: the invalid entry of a list. */
   excerpt?(text: string): string;
-  /** Returns a valid text without its secrets. */
+  /** Returns a text without its secrets. */
   masked?(text: string): string;
 }
 
@@ -129,8 +129,7 @@ export const webAddress: Notation = {
   },
   print: String,
   guess: () => undefined,
-  // The path of a webhook is its password.
-  masked: (text) => `${new URL(text).origin}/(hidden)`,
+  masked: (text) => withoutLogin(withoutPath(text)),
 };
 
 /** A bucket with its login, or a path. */
@@ -139,8 +138,17 @@ export const repositoryAddress: Notation = {
   parse: (text) => (locationOf(text) === undefined ? undefined : text),
   print: String,
   guess: () => undefined,
-  masked: (text) => text.replace(/:\/\/.*@/s, '://(hidden)@'),
+  masked: withoutLogin,
 };
+
+function withoutLogin(text: string): string {
+  return text.replace(/^(\w+:\/\/|(?!\/)).*@/s, '$1(hidden)@');
+}
+
+/** The path of a webhook is its password. */
+function withoutPath(text: string): string {
+  return text.replace(/(?<![:/])[/?].+/s, '/(hidden)');
+}
 
 interface NumberText {
   parse(text: string): number | undefined;

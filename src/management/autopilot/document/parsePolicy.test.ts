@@ -227,6 +227,16 @@ test('a change shows neither the login of a bucket nor the path of a webhook', (
 
   expect(changesBetween({}, { backup, alertSlack: 'https://user:pw@example.org/secret?token=1' })).toEqual([
     'backup.repository: none (default) -> https://(hidden)@s3.example.org/bucket',
-    'alerts.slack: none (default) -> https://example.org/(hidden)',
+    'alerts.slack: none (default) -> https://(hidden)@example.org/(hidden)',
   ]);
 });
+
+test.each(['backup: { repository: "https://key:hush@s3.example.org" }', 'alerts: { slack: example.org/hush }'])(
+  'an invalid address is quoted without its secret: %s',
+  (text) => {
+    const result = JSON.stringify(parsePolicy(text));
+
+    expect(result).toContain('(hidden)');
+    expect(result).not.toContain('hush');
+  },
+);

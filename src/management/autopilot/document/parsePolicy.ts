@@ -166,7 +166,9 @@ function invalidValue({ name, notation }: Field, node: Node | null): string {
 
   const starred = isSeq<Node>(node) && notation.isList ? node.items.find(isAlias) : undefined;
   if (starred !== undefined) return `Invalid ${name}: YAML needs quotes around "${textOf(starred)}".`;
-  if (notation.excerpt) return `Invalid ${name}: ${quoted(notation.excerpt(text))}. Use ${notation.allowed}.`;
+
+  const excerpt = notation.excerpt ?? notation.masked;
+  if (excerpt) return `Invalid ${name}: ${quoted(excerpt(text))}. Use ${notation.allowed}.`;
 
   const plain = text.replace(/(?<=\d),(?=\d{3}(?!\d))/g, '').replace(/(?<=\d),(?=\d)/g, '.');
   const comma = plain === text ? '' : 'A number has no comma: the decimal separator is a point. ';
