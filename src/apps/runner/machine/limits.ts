@@ -73,3 +73,5 @@ export const flowsMax = 65_535;
 export const openPortsFirstMs = 2_000;
 export const openPortsMsMax = 60_000;
 export const openPortsMax = 8;
+/** The runner, and with it the ingress, stands still while it makes the output pipes of a process. */
+export const pipesMsMax = 5_000;

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../../foundation/base/index.ts';
-import { probeMsMax } from './limits.ts';
+import { pipesMsMax } from './limits.ts';
 
 /** The descriptors of standard output and standard error. The caller closes all of them. */
 export interface OutputPipes {
@@ -28,7 +28,7 @@ export function openOutputPipes(): OutputPipes | undefined {
 }
 
 function openPipesAt(paths: readonly string[]): OutputPipes {
-  execFileSync('mkfifo', ['-m', '666', ...paths], { stdio: 'ignore', timeout: probeMsMax });
+  execFileSync('mkfifo', ['-m', '666', ...paths], { stdio: 'ignore', timeout: pipesMsMax });
 
   const readers: number[] = [];
   const writers: number[] = [];
