@@ -30,7 +30,7 @@ const ca = join(peers.folder, 'ca.pem');
 
 beforeAll(async () => {
   machines = new Namespaces(3, { prefix: 'selfsafe', nets: ['10.78.1'] });
-  recording = spawn('/usr/bin/python3', ['-c', recorder, 'selfsafe1-0', wire], {
+  recording = spawn(...machines.command(1, '/usr/bin/python3', ['-c', recorder, 'eth0', wire]), {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   await new Promise((resolve) => recording.stdout!.once('data', resolve));
