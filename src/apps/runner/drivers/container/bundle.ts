@@ -72,7 +72,8 @@ export class Bundle {
     ];
     const command = ['flock', places.kept?.target ?? places.own, ...program].map(shellWord).join(' ');
 
-    return [`${machine.jailLine(app, command, { ...places, readOnly: [this.#image] })} < /dev/null`, ...this.#commands];
+    const line = machine.jailLine(app, command, { ...places, readOnly: [this.#image], hasOtherProcessIds: true });
+    return [`${line} < /dev/null`, ...this.#commands];
   }
 
   /** It holds secrets. */

@@ -42,6 +42,8 @@ export interface Places {
   readonly mounts?: readonly { readonly source: string; readonly target: string }[] | undefined;
   /** For `containerJail`: the path of its network namespace; missing: it has no network. */
   readonly network?: string | undefined;
+  /** The jail starts in a new process namespace, where `/proc` is still that of the runner. */
+  readonly hasOtherProcessIds?: true;
 }
 
 /** The parts of `/etc` that programs need to find hosts, users, libraries, fonts and trusted certificates. */
@@ -129,10 +131,13 @@ function releaseArguments(places: Places): readonly string[] {
  * of all their users, and has no rights on the host. `bwrap` maps only one user, so the namespace is entered afterwards.
  */
 export function containerJail(bwrap: string, places: Places): readonly string[] {
-  const { network } = places;
+  const { network, hasOtherProcessIds } = places;
+  // `bwrap` looks its child up in `/proc`, which must therefore have the same process ids.
+  const start = hasOtherProcessIds ? ['unshare', '--mount-proc', bwrap] : [bwrap];
+
   return [
     ...['/bin/sh', '-c', 'exec "$@" 9< "$0"', containerUserNamespace()],
-    ...(network === undefined ? [bwrap, '--unshare-net'] : ['nsenter', `--net=${network}`, bwrap]),
+    ...(network === undefined ? [...start, '--unshare-net'] : ['nsenter', `--net=${network}`, ...start]),
     ...['--setenv', ownersVariable, '1', ...openToAllUsers(viewArguments(places, '/etc'))],
     ...['--', 'nsenter', '--user=/proc/self/fd/9'],
   ];
