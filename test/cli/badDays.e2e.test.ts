@@ -32,9 +32,12 @@ function folder(name: string): string {
   return join(processes.folder, 'others', name);
 }
 
-/** Runs the program to its end. */
+/** Runs the program to its end, as npm does in a clone. */
 function selfman(words: readonly string[]): Promise<{ code: number | null; said: string }> {
-  const child = spawn(process.execPath, [program, ...words], { timeout: endMsMax });
+  const child = spawn(process.execPath, [program, ...words], {
+    timeout: endMsMax,
+    env: { ...process.env, npm_package_name: 'selfman' },
+  });
   let said = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream.on('data', (chunk) => {
