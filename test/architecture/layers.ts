@@ -94,8 +94,11 @@ export const layers: Layers = [
   ['cli'],
 ];
 
-/** Packages without an `index.ts`. A command loads only the files that it needs, so that it starts quickly. */
-export const enteredByFile: readonly string[] = cliLayers.flat();
+/**
+ * Packages without an `index.ts`. A command loads only the files that it needs, so that it starts quickly. The public
+ * types of a peer are in its core, and must not lead a user's compiler to the internal ones.
+ */
+export const enteredByFile: readonly string[] = [...cliLayers.flat(), 'peer/process/core'];
 
 /** Every folder below these is a package with a layer, so none can be part of a cycle. */
 export const fullyLayered: readonly string[] = ['peer/process', 'cli'];

@@ -2,7 +2,7 @@ import { compareKeys, failure, type Result, success, userEnd } from '../../found
 import { belongingIn } from '../../foundation/membership/index.ts';
 import { OfflineFolder, type OfflineJournal } from '../../foundation/world/real/index.ts';
 import { type CellRemains, type Examination, inspectCells, isReservedCell } from '../../store/cell/index.ts';
-import { textOfKey } from './core/index.ts';
+import { textOfKey } from './core/keyText.ts';
 
 /** A finding in a folder, and what to do about it. */
 export interface Symptom {

@@ -22,8 +22,10 @@ export {
 export * from '../../sdk/client/node/index.ts';
 export type { CellRemains } from '../../store/cell/index.ts';
 export { type FolderNote, readNote, seatFolder, seatsIn } from '../folder/index.ts';
-export type { EndReason, LeaveOutcome, PeerOptions } from './core/index.ts';
-export { StartError } from './core/index.ts';
+export type { LeaveOutcome } from './core/leaveOutcome.ts';
+export type { PeerOptions } from './core/options.ts';
+export type { EndReason } from './core/startupStatus.ts';
+export { StartError } from './core/startupStatus.ts';
 export * from './deprecated.ts';
 export { examineFolder, type FolderReport, type JournalReport, type Symptom } from './doctor.ts';
 export { Peer } from './peer.ts';

@@ -8,30 +8,24 @@ import { Cells, memberDeadMs as usualDeadMs } from '../../store/cell/index.ts';
 import { readNote, removeNote, writeNote } from '../folder/index.ts';
 import { RepositoryService } from './backupRounds/index.ts';
 import { BackupSchedule, BackupStatus, backupHost } from './backups/index.ts';
+import { isLastPeer, type LeaveOutcome } from './core/leaveOutcome.ts';
 import {
   backupCheckMs,
   backupStopMsMax,
-  type CheckedOptions,
-  checkOptions,
   contactsMax,
-  type EndReason,
   goodbyeMsMax,
   handOnMsMax,
   handOnPollMs,
-  ignoredOptions,
-  isLastPeer,
-  type LeaveOutcome,
   leaveMsMax,
-  type PeerOptions,
   policyCheckMsMax,
   redirectMs,
   reportMsMax,
-  StartError,
-  sentence,
-  settingsIn,
   standDownMsMax,
-  withTimeLimit,
-} from './core/index.ts';
+} from './core/limits.ts';
+import { ignoredOptions, settingsIn } from './core/optionSettings.ts';
+import { type CheckedOptions, checkOptions, type PeerOptions } from './core/options.ts';
+import { type EndReason, StartError, sentence } from './core/startupStatus.ts';
+import { withTimeLimit } from './core/timeLimit.ts';
 import { HostedData } from './data/index.ts';
 import { DiskSurvey } from './disk/index.ts';
 import { HealthService } from './health/index.ts';

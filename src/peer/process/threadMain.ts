@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../foundation/base/index.ts';
 import { keepTickShape } from '../../foundation/network/index.ts';
-import { StartError } from './core/index.ts';
+import { StartError } from './core/startupStatus.ts';
 import { Peer } from './peer.ts';
 import type { ThreadCommand, ThreadEvent, ThreadInit } from './threads/index.ts';
 

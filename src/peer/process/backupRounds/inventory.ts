@@ -5,7 +5,7 @@ import { type BackupPart, isChecked, type RepositoryState, systemPart } from '..
 import type { BackupPartReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { partsOf } from '../../backupFiles/index.ts';
-import type { RecordStore } from '../core/index.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 import { deferredIn, type PartState, type RepositoryRecord } from '../repository/index.ts';
 
 /** The records that say what a backup must have. */

@@ -8,7 +8,7 @@ import { Repository } from '../../../management/backup/repository/index.ts';
 import type { BackupPartReport, RepositoryReport } from '../../../management/httpApi/index.ts';
 import { LogProgress, type RangeProgress } from '../../../store/state/index.ts';
 import { frameOfChunk } from '../../backupFiles/index.ts';
-import { policyMsMax } from '../core/index.ts';
+import { policyMsMax } from '../core/limits.ts';
 import type { MaintenanceTerm, SystemPolicy } from '../records/index.ts';
 import {
   type ChangesRecord,

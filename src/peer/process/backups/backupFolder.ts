@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { publishFile } from '../../../foundation/disk/index.ts';
 import { folderKeepFactorMax, keptCount, newestFirst, type Sequenced } from '../../../management/backup/index.ts';
-import { backupPartMs, backupProbeMsMax, withTimeLimit } from '../core/index.ts';
+import { backupPartMs, backupProbeMsMax } from '../core/limits.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 
 /** As `selfman-2026-12-21T11-00-00Z.backup`, with the time at which the backup began. */
 const backupName = /^selfman-(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)Z\.backup$/;

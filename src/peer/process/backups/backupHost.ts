@@ -1,8 +1,8 @@
 import type { Log } from '../../../foundation/world/index.ts';
 import { folderBackupsOf } from '../../../management/autopilot/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
-import { policyMsMax } from '../core/index.ts';
+import { policyMsMax } from '../core/limits.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 import type { MaintenanceTerm, SystemPolicy } from '../records/index.ts';
 import type { BackupHost, RegularBackup } from './backupSchedule.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { backupRestMs, backupWorkMs } from '../core/index.ts';
+import { backupRestMs, backupWorkMs } from '../core/limits.ts';
 
 /** Returns a function to await between the steps of a backup. It leaves most of the thread to clients. */
 export function backupPace(signal: AbortSignal): () => Promise<void> {

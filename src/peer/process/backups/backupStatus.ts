@@ -1,8 +1,8 @@
 import { folderBackupsOf } from '../../../management/autopilot/index.ts';
 import type { BackupReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
-import { backupCheckMs, policyMsMax } from '../core/index.ts';
+import { backupCheckMs, policyMsMax } from '../core/limits.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 import type { SystemPolicy } from '../records/index.ts';
 
 /** Caches the state of the regular backups on every peer, so that the status needs no majority. */

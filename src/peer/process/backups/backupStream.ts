@@ -3,7 +3,7 @@ import { type BackupRecord, PieceWriter, pieceBytesGoal } from '../../../managem
 import type { PinnedRow, PinnedSnapshot } from '../../../store/cell/index.ts';
 import { type Field, headOf } from '../../../store/command/index.ts';
 import { keyOfRecord, systemRecords } from '../../../store/records/index.ts';
-import { backupElementsMax, backupRowsMax } from '../core/index.ts';
+import { backupElementsMax, backupRowsMax } from '../core/limits.ts';
 import { collectionRecords } from './collectionPieces.ts';
 
 /** Without passwords every application can request this stream, and these keys would let it run code as the peer. */

@@ -1,7 +1,7 @@
 import { copyBytes } from '../../../foundation/base/index.ts';
 import { type BackupRecord, pieceBytesGoal } from '../../../management/backup/index.ts';
 import type { CollectionKind, Field } from '../../../store/command/index.ts';
-import { backupElementsMax } from '../core/index.ts';
+import { backupElementsMax } from '../core/limits.ts';
 
 /** A collection in a backup. */
 interface Saved {

@@ -1,5 +1,5 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { acmeOrderMsMax, acmePollMs, acmePollMsMax, acmeRequestMsMax } from '../core/index.ts';
+import { acmeOrderMsMax, acmePollMs, acmePollMsMax, acmeRequestMsMax } from '../core/limits.ts';
 import type { AcmeAccount } from './certificateRecords.ts';
 
 /** Why the authority gave no certificate. */

@@ -3,7 +3,7 @@ import { type App, releaseOf } from '../../../apps/hosting/index.ts';
 import type { HostCertificate } from '../../../apps/runner/index.ts';
 import { failure, type Result, wildcardOf } from '../../../foundation/base/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
-import { acmeOrdersMax, certificateRefreshMs, certificateRetryMs, challengeSpreadMs } from '../core/index.ts';
+import { acmeOrdersMax, certificateRefreshMs, certificateRetryMs, challengeSpreadMs } from '../core/limits.ts';
 import type { ManagedNames } from '../dns/index.ts';
 import { type OrderFailure, orderCertificate } from './acmeOrder.ts';
 import type { AcmeAccount, CertificateRecords } from './certificateRecords.ts';

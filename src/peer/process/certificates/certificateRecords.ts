@@ -4,8 +4,9 @@ import type { HostCertificate } from '../../../apps/runner/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { CertificateReport } from '../../../management/httpApi/index.ts';
 import { type RecordMirror, systemRecords } from '../../../store/records/index.ts';
-import type { SecretSeal } from '../core/index.ts';
-import { challengeKeptMs, type RecordStore, readMirror, unreachable } from '../core/index.ts';
+import { challengeKeptMs } from '../core/limits.ts';
+import { type RecordStore, readMirror, unreachable } from '../core/recordStore.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 import type { FailedOrders, Lifetime } from './renewal.ts';
 
 /** A certificate for a host name, as its record has it. */

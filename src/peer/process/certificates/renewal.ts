@@ -1,5 +1,5 @@
 import { leftUntil } from '../../../foundation/base/index.ts';
-import { acmeRetryFirstMs, acmeRetryMsMax, backdatedMsMax, problemLengthMax } from '../core/index.ts';
+import { acmeRetryFirstMs, acmeRetryMsMax, backdatedMsMax, problemLengthMax } from '../core/limits.ts';
 import type { OrderFailure } from './acmeOrder.ts';
 
 /** The failed orders of a domain since its last certificate. */

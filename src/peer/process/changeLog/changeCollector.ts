@@ -5,7 +5,7 @@ import { refusalIn } from '../../../management/httpApi/client/index.ts';
 import { type PeerReport, systemHeader } from '../../../management/httpApi/index.ts';
 import { type ChangeChunk, LogProgress, logProgress } from '../../../store/state/index.ts';
 import { chunksIn } from '../../backupFiles/index.ts';
-import type { Root } from '../core/index.ts';
+import type { Root } from '../core/root.ts';
 import type { ChangeSpool } from './changeSpool.ts';
 import { collectPauseMs, collectSilentMsMax, collectTries, marksBeforeGap } from './limits.ts';
 import { markStore } from './storeMark.ts';

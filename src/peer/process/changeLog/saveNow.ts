@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Root } from '../core/index.ts';
+import type { Root } from '../core/root.ts';
 import type { RepositoryRecord } from '../repository/index.ts';
 import { closedVersionOf, hasBase, noRepository, type SystemRepository } from '../repository/index.ts';
 import { baseWaitMsMax, collectPauseMs, saveNowMsMax } from './limits.ts';

@@ -1,7 +1,7 @@
 import { contains, type Key, type Range, reservedFrom, userKeyBytesMax } from '../../../foundation/base/index.ts';
 import { ask } from '../../../sdk/client/index.ts';
 import type { SimpleCommand } from '../../../store/command/index.ts';
-import type { Root } from '../core/index.ts';
+import type { Root } from '../core/root.ts';
 import { markMsMax } from './limits.ts';
 
 /** No program uses keys with this suffix, so locks on them block no client. */

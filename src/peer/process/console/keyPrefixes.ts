@@ -9,7 +9,7 @@ import {
 } from '../../../foundation/base/index.ts';
 import type { PrefixesReport } from '../../../management/httpApi/index.ts';
 import { prefixOfDatabase } from '../../../store/command/index.ts';
-import type { Root } from '../core/index.ts';
+import type { Root } from '../core/root.ts';
 import { adminReplyOf } from '../http/index.ts';
 import { commandsMsMax, prefixesMax, prefixPageBytes, prefixPageRows, prefixReadsMax } from './limits.ts';
 

@@ -26,8 +26,11 @@ import { isImageDatabase, keeperOf, kindOf, type StoredService } from '../../../
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import type { DataReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { Root } from '../core/index.ts';
-import { poll, reachesLevel, surveyMsMax, unreachable } from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import { surveyMsMax } from '../core/limits.ts';
+import { unreachable } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
+import { poll } from '../core/timeLimit.ts';
 import type { SystemRepository } from '../repository/index.ts';
 import { beginRestore, type DatabaseRestoreRequest } from './databaseRestore.ts';
 import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';

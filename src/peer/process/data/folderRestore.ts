@@ -14,8 +14,9 @@ import {
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import type { Snapshot } from '../../../management/backup/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { Root } from '../core/index.ts';
-import { reachesLevel, unreachable } from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import { unreachable } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
 import type { SystemRepository } from '../repository/index.ts';
 import type { DataSnapshot } from './dataReports.ts';
 

@@ -11,8 +11,9 @@ import { entriesOfList, LoopControl, type LoopReport } from '../../../management
 import { systemRecords } from '../../../store/records/index.ts';
 import { type DnsState, parseMachineReport } from '../../health/index.ts';
 import type { PeerState } from '../../index.ts';
-import type { Root } from '../core/index.ts';
-import { problemLengthMax, type RecordStore, recordClientOf } from '../core/index.ts';
+import { problemLengthMax } from '../core/limits.ts';
+import { type RecordStore, recordClientOf } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
 import type { MaintenanceTerm } from '../records/index.ts';
 import { dnsCheckMs, dnsPassMs, dnsRetryAfterMsMax, dnsRetryMs, dnsRetryMsMax, idleDnsPassMs } from './limits.ts';
 import { type Comparison, ManagedNames } from './managedNames.ts';

@@ -24,8 +24,11 @@ import {
 } from '../../health/index.ts';
 import type { PeerState } from '../../index.ts';
 import { AlertController, type AlertHost } from '../alerts/index.ts';
-import type { CheckedOptions, Root, StartupStatus } from '../core/index.ts';
-import { reportMsMax, withTimeLimit } from '../core/index.ts';
+import { reportMsMax } from '../core/limits.ts';
+import type { CheckedOptions } from '../core/options.ts';
+import type { Root } from '../core/root.ts';
+import type { StartupStatus } from '../core/startupStatus.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import { componentsMsMax, cpuChangeMin, healthCheckMs, storedAgeMsMax } from './limits.ts';
 import { MachineSensor, type MeasuredParts } from './machineSensor.ts';
 import { type RecordReaders, StoredSources } from './storedSources.ts';

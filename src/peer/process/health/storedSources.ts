@@ -3,7 +3,7 @@ import { levelFor } from '../../../foundation/base/index.ts';
 import { emptySources, type StoredObservation, unknownSources } from '../../health/index.ts';
 import type { RepositoryService } from '../backupRounds/index.ts';
 import type { BackupStatus } from '../backups/index.ts';
-import { withTimeLimit } from '../core/index.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import type { HostedApps } from '../hosting/index.ts';
 import type { AppLoops, LoopAdmin } from '../loops/index.ts';
 import type { CachedReport } from '../status/index.ts';

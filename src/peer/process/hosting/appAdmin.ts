@@ -38,8 +38,8 @@ import { authSecretsOf, hasInstances, runsCode, type StoredService } from '../..
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { size } from '../../../management/autopilot/index.ts';
 import type { Changed } from '../../../management/httpApi/index.ts';
-import type { SecretSeal } from '../core/index.ts';
-import { unreachable } from '../core/index.ts';
+import { unreachable } from '../core/recordStore.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 import type { AppStore } from '../runtime/index.ts';
 import { wouldUndoDomains } from './appSetup.ts';
 import { withSecretsAsVariables } from './releaseVariables.ts';

@@ -1,6 +1,6 @@
 import { type App, type AppPlan, isRollingOut, type Release, releaseOf } from '../../../apps/hosting/index.ts';
 import type { AppSetup, Remembered } from '../../../management/httpApi/index.ts';
-import type { SecretSeal } from '../core/index.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 import { localVariablesOf } from './releaseVariables.ts';
 
 /** `baseDomain`: that of the policy. */

@@ -23,8 +23,12 @@ import {
 import { keeperOf, kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordTransaction, Root } from '../core/index.ts';
-import { conversionStopMsMax, foreignSecret, poll, reachesLevel, type SecretSeal } from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import { conversionStopMsMax } from '../core/limits.ts';
+import type { RecordTransaction } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
+import { foreignSecret, type SecretSeal } from '../core/secretSeal.ts';
+import { poll } from '../core/timeLimit.ts';
 import { newDataId } from '../data/index.ts';
 import type { HostRunner } from '../runtime/index.ts';
 import { type Client, printLine } from '../runtime/index.ts';

@@ -14,7 +14,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { DomainReport } from '../../../management/httpApi/index.ts';
-import { unreachable } from '../core/index.ts';
+import { unreachable } from '../core/recordStore.ts';
 import type { AppStore } from '../runtime/index.ts';
 
 /** The operations of operators on the owners of domains. */

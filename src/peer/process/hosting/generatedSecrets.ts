@@ -9,7 +9,8 @@ import {
   type ValueShape,
 } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { foreignSecret, type SecretSeal, unreachable } from '../core/index.ts';
+import { unreachable } from '../core/recordStore.ts';
+import { foreignSecret, type SecretSeal } from '../core/secretSeal.ts';
 import type { AppStore } from '../runtime/index.ts';
 
 const letters = 'abcdefghijklmnopqrstuvwxyz';

@@ -20,17 +20,11 @@ import type { LoopReport } from '../../../management/autopilot/index.ts';
 import type { AppReport, AppSetup, Changed } from '../../../management/httpApi/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
 import { CertificateController, CertificateRecords } from '../certificates/index.ts';
-import type { Root } from '../core/index.ts';
-import {
-  deployKeyRetryMs,
-  orphanSweepMs,
-  previewSweepMs,
-  reachesLevel,
-  recordClientOf,
-  reportMsMax,
-  unreachable,
-  withTimeLimit,
-} from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import { deployKeyRetryMs, orphanSweepMs, previewSweepMs, reportMsMax } from '../core/limits.ts';
+import { recordClientOf, unreachable } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import type { HostedData } from '../data/index.ts';
 import type { Owners } from '../disk/index.ts';
 import { DnsLoop, type DnsRecord, noDnsRecord } from '../dns/index.ts';

@@ -2,7 +2,7 @@ import { dataPlaceOf, type PinnedImage, type StoreSituation, withImageDatabase }
 import { kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
 import type { ImageTrial } from '../../../apps/runner/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
-import { reachesLevel } from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
 import { printLine } from '../runtime/index.ts';
 import { pin, preparePinning } from './imagePinning.ts';
 import type { Completion } from './planCompletion.ts';

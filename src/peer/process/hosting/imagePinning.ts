@@ -17,7 +17,7 @@ import type { StoredService } from '../../../apps/hosting/service/index.ts';
 import { containerSupport, type ImageJob } from '../../../apps/runner/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { size } from '../../../management/autopilot/index.ts';
-import { unreachable } from '../core/index.ts';
+import { unreachable } from '../core/recordStore.ts';
 import { printLine } from '../runtime/index.ts';
 import type { Completion } from './planCompletion.ts';
 

@@ -1,7 +1,7 @@
 import type { App } from '../../../apps/hosting/index.ts';
 import { keyAfter } from '../../../foundation/base/index.ts';
 import { nameOfRecord, type RecordClient, systemRecords } from '../../../store/records/index.ts';
-import { namePageBytesMax, orphanPageRows } from '../core/index.ts';
+import { namePageBytesMax, orphanPageRows } from '../core/limits.ts';
 
 const { files } = systemRecords;
 

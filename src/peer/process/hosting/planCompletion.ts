@@ -16,8 +16,9 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { isPublic, type StoredService, specOf } from '../../../apps/hosting/service/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
-import type { Root } from '../core/index.ts';
-import { reachesLevel, unreachable } from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import { unreachable } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
 import type { DataAdmin } from '../data/index.ts';
 import type { AppRuntime, AppStore } from '../runtime/index.ts';
 import { type Client, printLine } from '../runtime/index.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { attempt } from '../../../foundation/base/index.ts';
 import type { OverriddenSecret } from '../../../management/httpApi/index.ts';
-import type { SecretSeal } from '../core/index.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 
 const position = z.number().int().min(0);
 const schema: z.ZodType<LocalVariables> = z.object({

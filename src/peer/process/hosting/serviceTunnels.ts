@@ -5,7 +5,7 @@ import { isImageDatabase, kindOf, type StoredService } from '../../../apps/hosti
 import { dialLocalPort } from '../../../apps/runner/index.ts';
 import { failure, type Result, splitAddress, success } from '../../../foundation/base/index.ts';
 import type { TunnelReport } from '../../../management/httpApi/index.ts';
-import { unreachable } from '../core/index.ts';
+import { unreachable } from '../core/recordStore.ts';
 import type { AppRuntime, AppStore } from '../runtime/index.ts';
 
 export interface TunnelRequest {

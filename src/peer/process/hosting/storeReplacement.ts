@@ -8,7 +8,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { unreachable } from '../core/index.ts';
+import { unreachable } from '../core/recordStore.ts';
 import { printLine } from '../runtime/index.ts';
 import { withImageDatabases } from './imageDatabases.ts';
 import type { Completion } from './planCompletion.ts';

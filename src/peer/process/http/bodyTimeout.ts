@@ -1,6 +1,6 @@
 /** The time limit for the body of a request. That of Node cannot be lifted for one request. */
 import type { IncomingMessage } from 'node:http';
-import { httpBodyMsMax } from '../core/index.ts';
+import { httpBodyMsMax } from '../core/limits.ts';
 
 const timeouts = new WeakMap<IncomingMessage, NodeJS.Timeout>();
 

@@ -11,7 +11,8 @@ import {
   type Rights,
   type UserDirectory,
 } from '../../../redis/gateway/index.ts';
-import { auditedLengthMax, keyOfText, loginWindowMs } from '../core/index.ts';
+import { keyOfText } from '../core/keyText.ts';
+import { auditedLengthMax, loginWindowMs } from '../core/limits.ts';
 import type { PeerSecurity } from '../security/index.ts';
 import { clientHostOf, isFromPeer, publicClientOf } from './connectionOrigin.ts';
 import { type Operation, reply } from './operation.ts';

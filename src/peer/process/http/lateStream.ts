@@ -1,6 +1,6 @@
 import type { Bytes, Result } from '../../../foundation/base/index.ts';
 import type { StoreError, Watch } from '../../../sdk/client/index.ts';
-import { watchAgainMs, watchQuietMs } from '../core/index.ts';
+import { watchAgainMs, watchQuietMs } from '../core/limits.ts';
 import { watchStream } from './watchStream.ts';
 
 /** A watch that has begun, or the error. `invalid` is final, other errors are retried. */

@@ -1,7 +1,7 @@
 import type { Context } from 'hono';
 import { stream } from 'hono/streaming';
 import type { DeployLine } from '../../../management/httpApi/index.ts';
-import { heartbeatMs } from '../core/index.ts';
+import { heartbeatMs } from '../core/limits.ts';
 
 /**
  * Returns a response that arrives line by line while `act` runs. A slow client makes `say` wait. Clients and proxies

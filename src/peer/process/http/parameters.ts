@@ -1,7 +1,7 @@
 import { failure, type Key, type Result, success } from '../../../foundation/base/index.ts';
 import { atParameter } from '../../../management/httpApi/index.ts';
 import { keyBytesMax } from '../../../store/state/index.ts';
-import { keyOfText } from '../core/index.ts';
+import { keyOfText } from '../core/keyText.ts';
 import type { Operation } from './operation.ts';
 
 /** A query parameter of an operation. */

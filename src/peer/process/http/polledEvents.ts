@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Result } from '../../../foundation/base/index.ts';
-import { reportPollMs } from '../core/index.ts';
+import { reportPollMs } from '../core/limits.ts';
 import { eventStream, jsonOr } from './operation.ts';
 
 const encoder = new TextEncoder();

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { HttpBindings } from '@hono/node-server';
 import type { Context } from 'hono';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { tokenRecheckMs } from '../core/index.ts';
+import { tokenRecheckMs } from '../core/limits.ts';
 import type { PeerSecurity } from '../security/index.ts';
 import { coversApp, type Token, type Tokens } from '../security/index.ts';
 import { clientHostOf, publicClientOf } from './connectionOrigin.ts';

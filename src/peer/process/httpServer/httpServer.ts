@@ -11,7 +11,7 @@ import {
 import { ClientPort, type PeerCredential } from '../../../foundation/security/index.ts';
 import { dialled } from '../../../foundation/world/real/index.ts';
 import type { AllowedHosts } from '../../../management/httpApi/client/index.ts';
-import { httpAliveMs, httpConnectionsMax, httpGraceMs, httpHeaderBytesMax, httpHeadersMs } from '../core/index.ts';
+import { httpAliveMs, httpConnectionsMax, httpGraceMs, httpHeaderBytesMax, httpHeadersMs } from '../core/limits.ts';
 import type { PeerServices } from '../http/index.ts';
 import { limitBodyTime, setOrigin } from '../http/index.ts';
 import { PublicCommands } from './publicCommands.ts';

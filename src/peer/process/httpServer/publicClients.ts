@@ -5,7 +5,7 @@ import {
   publicConnectionsMax,
   publicFailuresMax,
   publicShareMax,
-} from '../core/index.ts';
+} from '../core/limits.ts';
 import type { PublicClient } from '../http/index.ts';
 
 /** The limits of clients that reach the HTTP interface through the ingress (TOKEN-3). */

@@ -13,7 +13,7 @@ import {
   requestKey,
   responseKey,
 } from '../../../sdk/appSdk/core/index.ts';
-import { inspectionMsMax, inspectionPollMs } from '../core/index.ts';
+import { inspectionMsMax, inspectionPollMs } from '../core/limits.ts';
 import type { AppStore, AppStores } from './appStores.ts';
 
 const text = z.string().transform(printable);

@@ -13,8 +13,9 @@ import {
 import { ask, bridgeOf, bytes, bytesKey, type Store } from '../../../sdk/client/index.ts';
 import type { RowAnswer } from '../../../store/command/index.ts';
 import { storePrefixOf, systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
-import { localStoreMsMax, withTimeLimit } from '../core/index.ts';
+import { localStoreMsMax } from '../core/limits.ts';
+import type { RecordStore } from '../core/recordStore.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 
 /** One of an application's stores, with the records of its loops and components. */
 export interface AppStore {

@@ -2,7 +2,7 @@ import type { App } from '../../../apps/hosting/index.ts';
 import { prefixRange } from '../../../foundation/base/index.ts';
 import { RangeKeys, rangeCount } from '../../../sdk/appSdk/core/index.ts';
 import { ask, bridgeOf } from '../../../sdk/client/index.ts';
-import { timerReadingsMax, timerRetryMs } from '../core/index.ts';
+import { timerReadingsMax, timerRetryMs } from '../core/limits.ts';
 import type { AppStores } from './appStores.ts';
 
 interface Reading {

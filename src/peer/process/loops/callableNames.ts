@@ -12,7 +12,7 @@ import type { CallableNamesReport } from '../../../management/httpApi/index.ts';
 import { allRanges, decoded, RangeKeys, storedComponent } from '../../../sdk/appSdk/core/index.ts';
 import { ask, bridgeOf } from '../../../sdk/client/index.ts';
 import type { RowAnswer } from '../../../store/command/index.ts';
-import { namePageBytesMax } from '../core/index.ts';
+import { namePageBytesMax } from '../core/limits.ts';
 import type { AppStores, StoredType } from './appStores.ts';
 
 /** The key of a record: its range, and its part after the prefix of the range. */

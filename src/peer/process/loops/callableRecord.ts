@@ -12,7 +12,7 @@ import {
   rangeOf,
   storedComponent,
 } from '../../../sdk/appSdk/core/index.ts';
-import { recordEntriesShownMax, shownStateLengthMax, shownValueLengthMax } from '../core/index.ts';
+import { recordEntriesShownMax, shownStateLengthMax, shownValueLengthMax } from '../core/limits.ts';
 import type { AppStores, StoredType } from './appStores.ts';
 import { indentedJson, jsonLine } from './jsonText.ts';
 

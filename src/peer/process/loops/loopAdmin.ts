@@ -17,8 +17,8 @@ import {
 import type { LoadReport } from '../../../management/httpApi/index.ts';
 import type { Watch } from '../../../sdk/client/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
-import { decisionsPageMax, decisionsReadMax } from '../core/index.ts';
+import { decisionsPageMax, decisionsReadMax } from '../core/limits.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 import { loadsIn } from './loadLines.ts';
 
 /** Selects decisions: those about a cell or a peer, or those of one loop. */

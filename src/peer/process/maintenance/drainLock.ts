@@ -1,6 +1,6 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import { type RecordStore, unreachable } from '../core/index.ts';
+import { type RecordStore, unreachable } from '../core/recordStore.ts';
 import { drainLockMs } from './limits.ts';
 
 /** DRAIN-3: one running peer at most is drained. The record of a peer that is switched off expires. */

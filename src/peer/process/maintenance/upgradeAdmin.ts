@@ -8,7 +8,7 @@ import {
 } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { obstaclesTo, upgradedPeers } from '../../maintenance/index.ts';
-import { unreachable } from '../core/index.ts';
+import { unreachable } from '../core/recordStore.ts';
 import { drainedText } from './drainLock.ts';
 import { responseMsMax } from './limits.ts';
 import { observeSystem, type SystemAccess } from './systemObserver.ts';

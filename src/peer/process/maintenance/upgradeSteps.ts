@@ -10,7 +10,7 @@ import {
   withObstacle,
   withState,
 } from '../../maintenance/index.ts';
-import { withTimeLimit } from '../core/index.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import type { Drain, DrainOutcome } from './drain.ts';
 import { busyPollMs, revertPatienceMs } from './limits.ts';
 import type { PackageStore } from './packageStore.ts';

@@ -3,7 +3,7 @@ import { bucketOf, latencyBuckets } from '../../../apps/hosting/index.ts';
 import type { Log, Meter } from '../../../foundation/world/index.ts';
 import { historyFolderName } from '../../../foundation/world/real/index.ts';
 import type { Figures } from '../../../redis/gateway/index.ts';
-import { withTimeLimit } from '../core/index.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import type { AppRuntime } from '../runtime/index.ts';
 import { residentBytes } from '../status/index.ts';
 import { HistoryFolder } from './historyFolder.ts';

@@ -6,7 +6,8 @@ import type { PeerCredential, PeerKey } from '../../../foundation/security/index
 import type { RealPlatform } from '../../../foundation/world/real/index.ts';
 import { hasStreams, type NetworkReport } from '../../../management/httpApi/index.ts';
 import type { PeerState } from '../../index.ts';
-import { linksMsMax, withTimeLimit } from '../core/index.ts';
+import { linksMsMax } from '../core/limits.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import { networkReport } from './networkReport.ts';
 import type { RunnerSockets } from './runnerSockets.ts';
 

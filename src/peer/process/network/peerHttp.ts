@@ -10,7 +10,7 @@ import {
   securedFetch,
 } from '../../../management/httpApi/client/index.ts';
 import { hasStreams } from '../../../management/httpApi/index.ts';
-import { peerHttpIdleMs } from '../core/index.ts';
+import { peerHttpIdleMs } from '../core/limits.ts';
 
 /** Pools streams to the HTTP interfaces of peers. The host of a request is the name of its peer. */
 class StreamAgent extends Agent {

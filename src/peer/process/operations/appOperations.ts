@@ -11,7 +11,8 @@ import { addressesIn, archivePartBytes, releaseBytesMax, releaseValuePrefix } fr
 import type { Output } from '../../../apps/runner/index.ts';
 import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
 import { type Changed, previewSecondsMax } from '../../../management/httpApi/index.ts';
-import { appSetupMsMax, secretsBytesMax, unreachable } from '../core/index.ts';
+import { appSetupMsMax, secretsBytesMax } from '../core/limits.ts';
+import { unreachable } from '../core/recordStore.ts';
 import {
   type AppAdmin,
   type DeployOptions,

@@ -3,7 +3,8 @@ import { streamNamePattern } from '../../../apps/hosting/index.ts';
 import { attempt, levelFor } from '../../../foundation/base/index.ts';
 import { locationOf } from '../../../management/backup/index.ts';
 import { shareScopes } from '../../../management/httpApi/index.ts';
-import { publishBytesMax, reachesLevel } from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import { publishBytesMax } from '../core/limits.ts';
 import {
   flag,
   jsonOr,

@@ -1,5 +1,5 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { namesShown, namesShownMax } from '../core/index.ts';
+import { namesShown, namesShownMax } from '../core/limits.ts';
 import { jsonOr, limitParameter, type Operation, operation, type Parameter, reply, required } from '../http/index.ts';
 import type { AppStores, StoredType } from '../loops/index.ts';
 import { cursorIn, type NameCursor, readCallable, readNames, typeReportOf } from '../loops/index.ts';

@@ -1,8 +1,9 @@
 import type { Key, Result } from '../../../foundation/base/index.ts';
 import { degreesAllowed } from '../../../store/cell/index.ts';
 import type { AdminRequest } from '../../../store/command/index.ts';
-import type { Root } from '../core/index.ts';
-import { arrangeMsMax, keyOfText, mergeMsMax, splitMsMax, textOfKey } from '../core/index.ts';
+import { keyOfText, textOfKey } from '../core/keyText.ts';
+import { arrangeMsMax, mergeMsMax, splitMsMax } from '../core/limits.ts';
+import type { Root } from '../core/root.ts';
 import {
   adminReplyOf,
   jsonOr,

@@ -1,7 +1,8 @@
 import { generateKeyPairSync } from 'node:crypto';
 import type { Context } from 'hono';
 import type { Result } from '../../../foundation/base/index.ts';
-import { certificateBytesMax, unreachable } from '../core/index.ts';
+import { certificateBytesMax } from '../core/limits.ts';
+import { unreachable } from '../core/recordStore.ts';
 import { flag, mayUseApp, type Operation, operation, reply, tokenOf } from '../http/index.ts';
 
 const change = { role: 'operate', needsDeployKey: true, bodyBytesMax: certificateBytesMax } as const;

@@ -8,8 +8,9 @@ import { systemRecords } from '../../../store/records/index.ts';
 import { logProgress } from '../../../store/state/index.ts';
 import { backupStream } from '../backups/index.ts';
 import { progressBytesMax } from '../changeLog/index.ts';
-import type { Root } from '../core/index.ts';
-import { pinMsMax, recordsBytesMax, watchBeginMs, withTimeLimit } from '../core/index.ts';
+import { pinMsMax, recordsBytesMax, watchBeginMs } from '../core/limits.ts';
+import type { Root } from '../core/root.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import {
   eventStream,
   flag,

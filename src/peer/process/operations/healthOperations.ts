@@ -1,5 +1,5 @@
 import { sendTestAlerts } from '../alerts/index.ts';
-import { policyMsMax } from '../core/index.ts';
+import { policyMsMax } from '../core/limits.ts';
 import { type Operation, operation, reply } from '../http/index.ts';
 
 export const healthOperations: readonly Operation[] = [

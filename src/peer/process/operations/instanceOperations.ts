@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { canOpenTerminal, type Output, type TerminalSize } from '../../../apps/runner/index.ts';
 import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
 import { terminalTypePattern } from '../../../management/httpApi/index.ts';
-import { inputBytesMax, terminalInputBytesMax, terminalSideMax } from '../core/index.ts';
+import { inputBytesMax, terminalInputBytesMax, terminalSideMax } from '../core/limits.ts';
 import type { Tunnel } from '../hosting/index.ts';
 import {
   checked,

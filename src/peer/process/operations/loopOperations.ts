@@ -3,7 +3,7 @@ import { parsePath } from '../../../foundation/component/index.ts';
 import { type Decision, type Question, textOfDecision } from '../../../management/autopilot/index.ts';
 import type { DecisionReport } from '../../../management/httpApi/index.ts';
 import type { InspectionRequest } from '../../../sdk/appSdk/core/index.ts';
-import { decisionsShown, decisionsShownMax, watchQuietMs } from '../core/index.ts';
+import { decisionsShown, decisionsShownMax, watchQuietMs } from '../core/limits.ts';
 import {
   eventStream,
   flag,

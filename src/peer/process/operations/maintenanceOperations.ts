@@ -7,7 +7,8 @@ import {
 } from '../../../management/httpApi/index.ts';
 import { hashOf, inspectPackage } from '../../installer/index.ts';
 import { withFailure } from '../../maintenance/index.ts';
-import { unreachable, withTimeLimit } from '../core/index.ts';
+import { unreachable } from '../core/recordStore.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import { flag, jsonOr, type Operation, operation, type PeerServices, reply, requesterOf } from '../http/index.ts';
 import { drainRequestMs, underWayText } from '../maintenance/index.ts';
 

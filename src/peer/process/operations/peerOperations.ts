@@ -1,5 +1,5 @@
 import { findNodes, setAttributes } from '../../../sdk/appSdk/core/index.ts';
-import type { LeaveOutcome } from '../core/index.ts';
+import type { LeaveOutcome } from '../core/leaveOutcome.ts';
 import {
   flag,
   type Operation,

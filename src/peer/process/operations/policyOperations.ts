@@ -19,7 +19,8 @@ import {
   textOfProposal,
 } from '../../../management/autopilot/index.ts';
 import { type PolicyReport, policyBytesMax } from '../../../management/httpApi/index.ts';
-import { policyMsMax, reachesLevel } from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import { policyMsMax } from '../core/limits.ts';
 import {
   flag,
   loginReportOf,

@@ -2,7 +2,8 @@ import { failure, type Key, prefixRange, type Result, success } from '../../../f
 import type { DegreeReport } from '../../../management/httpApi/index.ts';
 import type { Bridge } from '../../../sdk/client/index.ts';
 import type { CellHint } from '../../../store/cell/index.ts';
-import { arrangeMsMax, textOfKey } from '../core/index.ts';
+import { textOfKey } from '../core/keyText.ts';
+import { arrangeMsMax } from '../core/limits.ts';
 import { adminReplyOf } from '../http/index.ts';
 
 /** The replication factors of prefixes that the cells have stored, sorted by prefix. */

@@ -1,7 +1,7 @@
 import type { Context } from 'hono';
 import { authoritiesIn } from '../../../foundation/security/index.ts';
 import { auditShownMax } from '../../../management/httpApi/index.ts';
-import { authorityBytesMax, decisionsShown } from '../core/index.ts';
+import { authorityBytesMax, decisionsShown } from '../core/limits.ts';
 import {
   jsonOr,
   limitParameter,

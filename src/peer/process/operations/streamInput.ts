@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { failure, success } from '../../../foundation/base/index.ts';
 import { captionBytesMax } from '../../../management/httpApi/index.ts';
 import { prefixOfRange } from '../../../video/server/index.ts';
-import { captionLanguagesMax, linkDaysMax, siteRangesMax, titleLengthMax } from '../core/index.ts';
+import { captionLanguagesMax, linkDaysMax, siteRangesMax, titleLengthMax } from '../core/limits.ts';
 import type { Parameter } from '../http/index.ts';
 
 const lineAdvice = `Invalid title or label. Use one line of up to ${titleLengthMax} characters.`;

@@ -5,7 +5,7 @@ import type { Result } from '../../../foundation/base/index.ts';
 import { shareScopes, uploadPartBytes } from '../../../management/httpApi/index.ts';
 import { heightMax, heightMin } from '../../../video/server/index.ts';
 import { renditionsMax } from '../../../video/stream/index.ts';
-import { publishBytesMax, sourceUrlLengthMax } from '../core/index.ts';
+import { publishBytesMax, sourceUrlLengthMax } from '../core/limits.ts';
 import {
   flag,
   jsonOr,

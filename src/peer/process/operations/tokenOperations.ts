@@ -1,6 +1,6 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { NewToken } from '../../../management/httpApi/index.ts';
-import { policyMsMax, tokenAppsMax, tokenSecondsMax } from '../core/index.ts';
+import { policyMsMax, tokenAppsMax, tokenSecondsMax } from '../core/limits.ts';
 import { jsonOr, limitParameter, type Operation, type Parameter, reply } from '../http/index.ts';
 import { isAppPattern, tokenNamePattern } from '../security/index.ts';
 import { secured } from './securityOperations.ts';

@@ -2,7 +2,8 @@ import { addressesIn, deletedKeptMs, idOfRecord, isDataSet, partsOfDataName } fr
 import { type Result, success } from '../../../foundation/base/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
 import { appStoresPrefixOf, systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore, RecordTransaction, Root } from '../core/index.ts';
+import type { RecordStore, RecordTransaction } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
 import type { AppStore } from '../runtime/index.ts';
 import type { Preview } from './previews.ts';
 import { deleteStoreKeys } from './storeKeys.ts';

@@ -9,8 +9,10 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordTransaction, Root } from '../core/index.ts';
-import { previewDomainsMax, reachesLevel } from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import { previewDomainsMax } from '../core/limits.ts';
+import type { RecordTransaction } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
 import { storeKeysOf } from './storeKeys.ts';
 
 /** The permission to delete an application with its data. Backups omit it, so that no restore can bring it back. */

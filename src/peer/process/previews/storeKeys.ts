@@ -2,8 +2,8 @@
 import { failure, type Key, prefixRange, type Result, success } from '../../../foundation/base/index.ts';
 import { ask } from '../../../sdk/client/index.ts';
 import { appStoresPrefixOf } from '../../../store/records/index.ts';
-import type { Root } from '../core/index.ts';
-import { localStoreMsMax, namePageBytesMax, orphanPageRows } from '../core/index.ts';
+import { localStoreMsMax, namePageBytesMax, orphanPageRows } from '../core/limits.ts';
+import type { Root } from '../core/root.ts';
 
 /** Returns one page of them; none only if there are none. */
 export async function storeKeysOf({ bridge }: Root, app: string): Promise<Result<readonly Key[], string>> {

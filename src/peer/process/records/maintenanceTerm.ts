@@ -1,7 +1,7 @@
 import { ledRecordCell } from '../../../store/cell/index.ts';
 import { type Fence, ManagerTerm, systemRecords } from '../../../store/records/index.ts';
-import type { Root } from '../core/index.ts';
-import { type RecordStore, recordClientOf } from '../core/index.ts';
+import { type RecordStore, recordClientOf } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
 
 /** Elects the peer that orders certificates, keeps DNS and writes regular backups. */
 export class MaintenanceTerm {

@@ -3,7 +3,8 @@ import { failure, type Result } from '../../../foundation/base/index.ts';
 import type { SystemRecord } from '../../../management/backup/index.ts';
 import { bytes, text } from '../../../sdk/client/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { Root, SecretSeal } from '../core/index.ts';
+import type { Root } from '../core/root.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 import { isOfApps, isOfFiles, isOfPeers, mergedJson } from './savedRecord.ts';
 import { hasRecordCell, noRecordCell } from './systemPolicy.ts';
 

@@ -4,7 +4,7 @@ import type { GivenSettings, PolicyRecord } from '../../../management/autopilot/
 import type { Store, StoreError } from '../../../sdk/client/index.ts';
 import { isReservedCell } from '../../../store/cell/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { Root } from '../core/index.ts';
+import type { Root } from '../core/root.ts';
 
 export interface PolicyChange {
   readonly before: PolicyRecord | undefined;

@@ -5,7 +5,8 @@ import { failure, type Result, success } from '../../../foundation/base/index.ts
 import { nextRound } from '../../../management/backup/index.ts';
 import { Repository } from '../../../management/backup/repository/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore, SecretSeal } from '../core/index.ts';
+import type { RecordStore } from '../core/recordStore.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 import { passwordBytes } from './limits.ts';
 import { deferredIn, type RepositoryRecord } from './repositoryRecord.ts';
 

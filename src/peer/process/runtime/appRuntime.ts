@@ -2,8 +2,9 @@ import { createHmac } from 'node:crypto';
 import { resolve } from 'node:path';
 import { idOfAuthority, type PeerCredential } from '../../../foundation/security/index.ts';
 import type { StoreUsers } from '../../../redis/gateway/index.ts';
-import type { CheckedOptions } from '../core/index.ts';
-import { SecretSeal, signatureDigits } from '../core/index.ts';
+import { signatureDigits } from '../core/limits.ts';
+import type { CheckedOptions } from '../core/options.ts';
+import { SecretSeal } from '../core/secretSeal.ts';
 import { HostRunner } from './hostRunner.ts';
 import { ImageUploads } from './imageUploads.ts';
 

@@ -3,8 +3,8 @@ import { type App, type AppPlacements, appsMax, type Host, hostsIn, partBytes } 
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { View } from '../../../foundation/membership/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore, RecordTransaction } from '../core/index.ts';
-import { filesPauseMs } from '../core/index.ts';
+import { filesPauseMs } from '../core/limits.ts';
+import type { RecordStore, RecordTransaction } from '../core/recordStore.ts';
 
 const { apps, deployKey, files, hostReports, placements, storeRestore } = systemRecords;
 const deployKeyBytes = 24;

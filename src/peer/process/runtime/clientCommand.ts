@@ -1,6 +1,6 @@
 import type { CommandReport, PeerMessage, TerminalSize } from '../../../apps/runner/index.ts';
 import { terminalSilenceMsMax } from '../../../management/httpApi/index.ts';
-import { terminalInputBytesMax, unreadInputsMax } from '../core/index.ts';
+import { terminalInputBytesMax, unreadInputsMax } from '../core/limits.ts';
 import type { Client } from './runnerProcess.ts';
 
 /** `busy`: earlier input is unread. `too much`: beyond the limit of a terminal. */

@@ -31,7 +31,8 @@ import {
 } from '../../../apps/runner/index.ts';
 import { failure, formatAddress, type Result, splitAddress, success } from '../../../foundation/base/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
-import { clearanceRetryMs, filesAgainMs, foreignSecret, type SecretSeal } from '../core/index.ts';
+import { clearanceRetryMs, filesAgainMs } from '../core/limits.ts';
+import { foreignSecret, type SecretSeal } from '../core/secretSeal.ts';
 import type { RunnerSockets } from '../network/index.ts';
 import type { AppStore } from './appStore.ts';
 import { buildName } from './buildFolders.ts';

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { roomBytesMin } from '../../../apps/hosting/index.ts';
 import { makePassage, makePrivate, privateFileMode, remove } from '../../../apps/runner/index.ts';
 import { attempt, failure, type Result, success, usableSpaceIn } from '../../../foundation/base/index.ts';
-import { imageUploadKeptMs } from '../core/index.ts';
+import { imageUploadKeptMs } from '../core/limits.ts';
 
 /** The files from which this peer makes images. An archive arrives in parts before its deployment. */
 export class ImageUploads {

@@ -3,7 +3,7 @@ import { type FileHandle, lstat, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { appNamePattern } from '../../../apps/hosting/document/index.ts';
 import type { LogReport } from '../../../management/httpApi/index.ts';
-import { logPieceBytes } from '../core/index.ts';
+import { logPieceBytes } from '../core/limits.ts';
 
 /** Names of instances and runs, as in the names of their folders. */
 const idPattern = /^[\w@:.-]+$/;

@@ -1,5 +1,5 @@
 import type { Route, RouteLogin } from '../../../apps/hosting/index.ts';
-import type { SecretSeal } from '../core/index.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 
 /** Opens the passwords of a route for the runner. A user whose secret cannot be opened is left out, and so locked out. */
 export function withOpenedLogins(route: Route, seal: SecretSeal): Route {

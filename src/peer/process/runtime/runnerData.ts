@@ -6,7 +6,7 @@ import {
   textWithoutFigures,
 } from '../../../apps/hosting/index.ts';
 import type { DataMessage } from '../../../apps/runner/index.ts';
-import { runnerSilentMsMax } from '../core/index.ts';
+import { runnerSilentMsMax } from '../core/limits.ts';
 
 /** The state that a peer and its runner have exchanged about databases and kept folders. */
 export class RunnerData {

@@ -18,7 +18,7 @@ import type {
   TerminalRequest,
 } from '../../../apps/runner/index.ts';
 import { failure } from '../../../foundation/base/index.ts';
-import { runnerRestartMs } from '../core/index.ts';
+import { runnerRestartMs } from '../core/limits.ts';
 import type { RunnerSockets } from '../network/index.ts';
 import { ClientCommand } from './clientCommand.ts';
 import { RunnerHeartbeats } from './runnerHeartbeats.ts';

@@ -3,8 +3,8 @@ import type { Log } from '../../../foundation/world/index.ts';
 import type { AuditReport } from '../../../management/httpApi/index.ts';
 import type { AuditEvent } from '../../../redis/gateway/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
-import { auditEntriesMax, auditEveryMs, auditPeriodMs, auditWaitingMax } from '../core/index.ts';
+import { auditEntriesMax, auditEveryMs, auditPeriodMs, auditWaitingMax } from '../core/limits.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 import { FrequentEvents } from './frequentEvents.ts';
 
 const { auditEvents, auditCount } = systemRecords;

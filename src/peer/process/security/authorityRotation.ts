@@ -11,7 +11,7 @@ import {
 } from '../../../foundation/security/index.ts';
 import type { RotationReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 import { isPresent, type PeerRecord, type PeerSnapshot } from './peerRecords.ts';
 import { isBehind } from './peerRegister.ts';
 

@@ -1,5 +1,5 @@
 import type { AuditEvent } from '../../../redis/gateway/index.ts';
-import { auditedLoginsMax, auditWaitingMax } from '../core/index.ts';
+import { auditedLoginsMax, auditWaitingMax } from '../core/limits.ts';
 
 export interface CountedEvent {
   readonly event: AuditEvent;

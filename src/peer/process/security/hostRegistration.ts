@@ -10,8 +10,9 @@ import {
   targetsOf,
 } from '../../../foundation/security/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { Root } from '../core/index.ts';
-import { announcementMsMax, appHostsMax, hostAddressesMax, levelMsMax, poll } from '../core/index.ts';
+import { announcementMsMax, appHostsMax, hostAddressesMax, levelMsMax } from '../core/limits.ts';
+import type { Root } from '../core/root.ts';
+import { poll } from '../core/timeLimit.ts';
 import type { Clearance } from '../runtime/index.ts';
 import type { PeerKeyCopy } from './peerKeyCopy.ts';
 

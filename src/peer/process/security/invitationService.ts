@@ -11,8 +11,8 @@ import {
   type Welcome,
 } from '../../../foundation/security/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
-import { invitationMs } from '../core/index.ts';
+import { invitationMs } from '../core/limits.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 import { invitedPeer, isPresent } from './peerRecords.ts';
 
 /** An invitation as the system remembers it. */

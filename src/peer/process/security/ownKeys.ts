@@ -12,7 +12,7 @@ import {
   writeKeys,
 } from '../../../foundation/security/index.ts';
 import { readNote } from '../../folder/index.ts';
-import type { CheckedOptions } from '../core/index.ts';
+import type { CheckedOptions } from '../core/options.ts';
 
 /**
  * The keys of a peer; undefined for a system without TLS. The first peer of a system that others can reach makes them,

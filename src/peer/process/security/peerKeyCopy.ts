@@ -1,7 +1,7 @@
 import { type PeerKey, type PeerKeyRecord, writePeerKey } from '../../../foundation/security/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 
 export interface PeerKeyCopyInit {
   readonly records: RecordStore;

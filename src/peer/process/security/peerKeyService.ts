@@ -11,8 +11,11 @@ import {
   requestKey,
 } from '../../../foundation/security/index.ts';
 import type { RealPlatform } from '../../../foundation/world/real/index.ts';
-import type { CheckedOptions, Root, StartupStatus } from '../core/index.ts';
-import { keyRequestersMax, peerKeyPollMs, peerKeyReadMsMax, withTimeLimit } from '../core/index.ts';
+import { keyRequestersMax, peerKeyPollMs, peerKeyReadMsMax } from '../core/limits.ts';
+import type { CheckedOptions } from '../core/options.ts';
+import type { Root } from '../core/root.ts';
+import type { StartupStatus } from '../core/startupStatus.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import type { NetworkService } from '../network/index.ts';
 import { HostRegistration } from './hostRegistration.ts';
 import { PeerKeyCopy } from './peerKeyCopy.ts';

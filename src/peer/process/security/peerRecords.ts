@@ -1,7 +1,7 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { Admission } from '../../../foundation/security/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import { type RecordStore, unreachable, valuesOf } from '../core/index.ts';
+import { type RecordStore, unreachable, valuesOf } from '../core/recordStore.ts';
 
 /** A peer of a system with TLS, by the hash of its key. */
 export interface PeerRecord {

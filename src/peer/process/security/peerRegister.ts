@@ -11,7 +11,7 @@ import {
   publicKeyOf,
 } from '../../../foundation/security/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 import { admissionOf, invitedPeer, isPresent, type PeerSnapshot, peerReader } from './peerRecords.ts';
 
 /** The interface by which the register reaches its peer. */

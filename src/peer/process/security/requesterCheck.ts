@@ -9,7 +9,8 @@ import {
   targetsOf,
   type Verdict,
 } from '../../../foundation/security/index.ts';
-import { stalledHostMs, withTimeLimit } from '../core/index.ts';
+import { stalledHostMs } from '../core/limits.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import { isRunning } from './hostRegistration.ts';
 
 export interface Judgement {

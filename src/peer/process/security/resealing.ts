@@ -1,7 +1,8 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { text } from '../../../sdk/client/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore, SecretSeal } from '../core/index.ts';
+import type { RecordStore } from '../core/recordStore.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 
 /** Records with sealed values. */
 const prefixes = [

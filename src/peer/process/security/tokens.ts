@@ -3,8 +3,8 @@ import { appNamePattern } from '../../../apps/hosting/document/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { passwordBytes, type TokenReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
-import { tokensMax } from '../core/index.ts';
+import { tokensMax } from '../core/limits.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 
 /** A login that is limited to some applications, as its record has it. */
 export interface Token extends TokenReport {

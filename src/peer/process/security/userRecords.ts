@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 import { localPassword, localUser, type PeerKeys } from '../../../foundation/security/index.ts';
 import { type IdSigner, UserDirectory } from '../../../redis/gateway/index.ts';
 import { type RecordMirror, type RecordValues, systemRecords } from '../../../store/records/index.ts';
-import { type RecordStore, readMirror, userRefreshMs } from '../core/index.ts';
+import { userRefreshMs } from '../core/limits.ts';
+import { type RecordStore, readMirror } from '../core/recordStore.ts';
 
 /** The users that a peer of a system with these keys knows before it has read any record. */
 export function makeUserDirectory(keys: PeerKeys, signer: IdSigner): UserDirectory {

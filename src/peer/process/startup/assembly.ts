@@ -9,18 +9,12 @@ import { type CellPolicy, checkpointBytes, usualReplicas } from '../../../store/
 import { EventualFigures } from '../../../store/router/index.ts';
 import { ProgramFolder } from '../../folder/index.ts';
 import { ChangeSpool } from '../changeLog/index.ts';
-import type { CheckedOptions } from '../core/index.ts';
-import {
-  type EndReason,
-  expectationMs,
-  machineRoot,
-  makeLog,
-  type Root,
-  StartError,
-  StartupStatus,
-  sentence,
-  settingsIn,
-} from '../core/index.ts';
+import { expectationMs } from '../core/limits.ts';
+import { makeLog } from '../core/log.ts';
+import { settingsIn } from '../core/optionSettings.ts';
+import type { CheckedOptions } from '../core/options.ts';
+import { machineRoot, type Root } from '../core/root.ts';
+import { type EndReason, StartError, StartupStatus, sentence } from '../core/startupStatus.ts';
 import type { PeerServices } from '../http/index.ts';
 import { type HttpServer, ownNames, serveHttp } from '../httpServer/index.ts';
 import { Monitor } from '../monitor/index.ts';

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { formatAddress, type HostAndPort, isWildcard, splitAddress } from '../../../foundation/base/index.ts';
 import type { FolderNote, RememberedOptions } from '../../folder/index.ts';
-import type { CheckedOptions } from '../core/index.ts';
+import type { CheckedOptions } from '../core/options.ts';
 
 /** A running peer. Its addresses are those that it tells others, and are empty for servers that it has not. */
 type Announced = Pick<FolderNote, 'name' | 'address' | 'redis' | 'http'> & { readonly isSecured: boolean };

@@ -5,8 +5,8 @@ import type { Log } from '../../../foundation/world/index.ts';
 import { type FileBudget, openPlatform, type RealPlatform } from '../../../foundation/world/real/index.ts';
 import { checkpointsIn } from '../../../store/cell/index.ts';
 import { readNote } from '../../folder/index.ts';
-import type { CheckedOptions } from '../core/index.ts';
-import { StartError, sentence } from '../core/index.ts';
+import type { CheckedOptions } from '../core/options.ts';
+import { StartError, sentence } from '../core/startupStatus.ts';
 import type { StoredPeerKey } from '../security/index.ts';
 import { lostKeys, PeerSecurity } from '../security/index.ts';
 

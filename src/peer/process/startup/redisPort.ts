@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { formatAddress, type HostAndPort } from '../../../foundation/base/index.ts';
 import { redisProbe } from '../../../foundation/world/real/index.ts';
-import { redisPortMs } from '../core/index.ts';
+import { redisPortMs } from '../core/limits.ts';
 
 /**
  * Advice for a peer that cannot join because a contact is a Redis port; undefined if none is. A Redis port never

@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../../management/httpApi/index.ts';
-import { reportHeldMsMax, reportHeldTimes } from '../core/index.ts';
+import { reportHeldMsMax, reportHeldTimes } from '../core/limits.ts';
 
 interface Made {
   readonly report: Promise<StatusReport>;

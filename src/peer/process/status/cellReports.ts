@@ -9,7 +9,7 @@ import {
   usualReplicas,
 } from '../../../store/cell/index.ts';
 import type { PeerState } from '../../index.ts';
-import { textOfKey } from '../core/index.ts';
+import { textOfKey } from '../core/keyText.ts';
 import { databaseRangeText } from './databaseRange.ts';
 import { PeerLookup } from './peerLookup.ts';
 

@@ -1,6 +1,6 @@
 import type { Key } from '../../../foundation/base/index.ts';
 import { databaseOfKey, isDatabaseBorder, prefixOfDatabase, rangeOfDatabase } from '../../../store/command/index.ts';
-import { textOfKey } from '../core/index.ts';
+import { textOfKey } from '../core/keyText.ts';
 
 /** A range in words, if one of its bounds belongs to a database from 1 on. `show` gets keys without their prefix. */
 export function databaseRangeText(from: Key, to: Key | undefined, show = textOfKey): string | undefined {

@@ -2,7 +2,7 @@ import { bytesOfKey } from '../../../foundation/base/index.ts';
 import { type PeerInfo, processOf } from '../../../foundation/membership/index.ts';
 import type { PeerReport, StatusReport } from '../../../management/httpApi/index.ts';
 import type { PeerState } from '../../index.ts';
-import { absentShownMs } from '../core/index.ts';
+import { absentShownMs } from '../core/limits.ts';
 
 type Seen = Pick<PeerState, 'view' | 'cells' | 'replicas' | 'versions' | 'absences' | 'withoutData'>;
 

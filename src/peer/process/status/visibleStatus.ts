@@ -1,6 +1,6 @@
 import type { Key } from '../../../foundation/base/index.ts';
 import type { StatusReport } from '../../../management/httpApi/index.ts';
-import { keyOfText, textOfKey } from '../core/index.ts';
+import { keyOfText, textOfKey } from '../core/keyText.ts';
 import { databaseRangeText } from './databaseRange.ts';
 
 /** Stands for a bound of a cell that the user may not see. */

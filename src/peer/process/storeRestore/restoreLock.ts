@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { systemRecords } from '../../../store/records/index.ts';
-import type { RecordStore } from '../core/index.ts';
+import type { RecordStore } from '../core/recordStore.ts';
 import { lockMs, lockRenewalMs } from './limits.ts';
 
 interface RestoreRecord {

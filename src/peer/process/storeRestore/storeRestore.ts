@@ -20,8 +20,8 @@ import { lastTimeUpTo, lastVersionAt } from '../../../store/state/index.ts';
 import { type Damage, type FetchedStore, readStoreFiles, StoreRefusal } from '../../backupFiles/index.ts';
 import { counted } from '../../health/index.ts';
 import { saveChangesNow } from '../changeLog/index.ts';
-import type { Root } from '../core/index.ts';
-import { reachesLevel } from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import type { Root } from '../core/root.ts';
 import type { HostedApps } from '../hosting/index.ts';
 import type { Scratch } from '../repository/index.ts';
 import {

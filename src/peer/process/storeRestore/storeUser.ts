@@ -1,7 +1,7 @@
 import { partsOfDataName } from '../../../apps/hosting/index.ts';
 import { type AppReport, localApp } from '../../../management/httpApi/index.ts';
 import { leaseKey, memberKey, readAll } from '../../../sdk/appSdk/core/index.ts';
-import { poll } from '../core/index.ts';
+import { poll } from '../core/timeLimit.ts';
 import type { HostedApps } from '../hosting/index.ts';
 import { leaseWaitMsMax, stopMsMax } from './limits.ts';
 import type { StoreSpace } from './storeSpace.ts';

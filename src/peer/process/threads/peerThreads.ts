@@ -1,7 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import type { FileBudget } from '../../../foundation/world/real/index.ts';
-import type { CheckedOptions, EndReason } from '../core/index.ts';
-import { seatStopMsMax } from '../core/index.ts';
+import { seatStopMsMax } from '../core/limits.ts';
+import type { CheckedOptions } from '../core/options.ts';
+import type { EndReason } from '../core/startupStatus.ts';
 import type { ThreadCommand, ThreadEvent, ThreadInit } from './threadMessages.ts';
 
 /** Controls an additional peer of this process, which runs in its own thread. */

@@ -1,5 +1,6 @@
 import type { FileBudget } from '../../../foundation/world/real/index.ts';
-import type { CheckedOptions, EndReason } from '../core/index.ts';
+import type { CheckedOptions } from '../core/options.ts';
+import type { EndReason } from '../core/startupStatus.ts';
 
 /** Initial data of a peer thread. */
 export interface ThreadInit {

@@ -2,8 +2,8 @@ import { failure, formatAddress, type HostAndPort, type Result, success } from '
 import { seatName } from '../../../foundation/membership/index.ts';
 import { dialled } from '../../../foundation/world/real/index.ts';
 import { readNote, seatFolder, seatsIn } from '../../folder/index.ts';
-import type { CheckedOptions } from '../core/index.ts';
-import { seatPortStep, seatsMax } from '../core/index.ts';
+import { seatPortStep, seatsMax } from '../core/limits.ts';
+import type { CheckedOptions } from '../core/options.ts';
 
 const portMax = 65_535;
 

@@ -8,8 +8,8 @@ import {
 } from '../../../apps/hosting/index.ts';
 import type { LoopReport } from '../../../management/autopilot/index.ts';
 import { ledRecordCell } from '../../../store/cell/index.ts';
-import type { Root } from '../core/index.ts';
-import { recordClientOf } from '../core/index.ts';
+import { recordClientOf } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
 import { LocalVideo, type LocalVideoInit } from './localVideo.ts';
 import { StreamAdmin } from './streamAdmin.ts';
 import { Uploads } from './uploads.ts';

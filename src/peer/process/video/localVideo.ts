@@ -10,8 +10,8 @@ import {
 import { remove } from '../../../apps/runner/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
 import { videoFolders } from '../../../video/server/index.ts';
-import type { CheckedOptions } from '../core/index.ts';
-import { videoMbpsDefault } from '../core/index.ts';
+import { videoMbpsDefault } from '../core/limits.ts';
+import type { CheckedOptions } from '../core/options.ts';
 import type { AppRuntime, HostRunner } from '../runtime/index.ts';
 import { publicAddressOf } from './publicAddress.ts';
 import { VideoProcess } from './videoProcess.ts';

@@ -18,16 +18,12 @@ import type {
 import { systemRecords } from '../../../store/records/index.ts';
 import { linkToken, missingFfmpegOn, nodeCryptography } from '../../../video/server/index.ts';
 import { hexOf, keyBytes } from '../../../video/stream/index.ts';
-import type { Root, SecretSeal } from '../core/index.ts';
-import {
-  copyBytesPerSecondMin,
-  endMsMax,
-  lateVideoPeerMsMax,
-  poll,
-  publishMsMax,
-  reachesLevel,
-  unreachable,
-} from '../core/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import { copyBytesPerSecondMin, endMsMax, lateVideoPeerMsMax, publishMsMax } from '../core/limits.ts';
+import { unreachable } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
+import { poll } from '../core/timeLimit.ts';
 import { encoderAccessOf } from './encoderAccess.ts';
 import type { LocalVideo } from './localVideo.ts';
 import { endOutcome, publishOutcome } from './publishOutcome.ts';

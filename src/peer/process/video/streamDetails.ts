@@ -2,7 +2,7 @@ import type { Stream } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { StreamDetails } from '../../../management/httpApi/index.ts';
 import { packCaptions } from '../../../video/server/index.ts';
-import { captionLanguagesMax, packedCaptionBytesMax } from '../core/index.ts';
+import { captionLanguagesMax, packedCaptionBytesMax } from '../core/limits.ts';
 
 type StoredDetails = Pick<Stream, 'title' | 'captions'>;
 

@@ -3,7 +3,7 @@ import { appendFile, chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { freeBytesIn, prepareFolders, storageProblemOf, videoFolders } from '../../../video/server/index.ts';
-import { uploadBytesMax, uploadIdleMs, uploadsMax } from '../core/index.ts';
+import { uploadBytesMax, uploadIdleMs, uploadsMax } from '../core/limits.ts';
 
 export const uploadIdPattern = /^[0-9a-f]{16,64}$/;
 

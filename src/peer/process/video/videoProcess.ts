@@ -12,7 +12,8 @@ import type {
   VideoReport,
   VideoSettings,
 } from '../../../video/server/index.ts';
-import { videoCountersMsMax, videoRestartMs, withTimeLimit } from '../core/index.ts';
+import { videoCountersMsMax, videoRestartMs } from '../core/limits.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 
 const program = fileURLToPath(new URL('../../../video/server/main.js', import.meta.url));
 
