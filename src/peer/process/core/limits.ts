@@ -125,6 +125,8 @@ export const auditedLoginsMax = 4;
 // Applications.
 /** How often a peer that has just started tries to read the deploy key. */
 export const deployKeyRetryMs = 1_000;
+/** The first start of a peer waits this long for the deploy key. */
+export const deployKeyMsMax = 5_000;
 /** The runner is started again after this time. */
 export const runnerRestartMs = 1_000;
 /** The pause between two parts of the archive of a release. */

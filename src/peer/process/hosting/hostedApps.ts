@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
@@ -15,13 +15,14 @@ import {
   unusedText,
 } from '../../../apps/hosting/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import { publishFileSync } from '../../../foundation/disk/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
 import type { LoopReport } from '../../../management/autopilot/index.ts';
 import type { AppReport, AppSetup, Changed } from '../../../management/httpApi/index.ts';
 import { deployKeyFile } from '../../folder/index.ts';
 import { CertificateController, CertificateRecords } from '../certificates/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
-import { deployKeyRetryMs, orphanSweepMs, previewSweepMs, reportMsMax } from '../core/limits.ts';
+import { deployKeyMsMax, deployKeyRetryMs, orphanSweepMs, previewSweepMs, reportMsMax } from '../core/limits.ts';
 import { recordClientOf, unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import { withTimeLimit } from '../core/timeLimit.ts';
@@ -319,6 +320,13 @@ export class HostedApps {
     this.runner?.stop();
   }
 
+  /** Waits a moment for the file with the deploy key, so that a command right after the first start finds it. */
+  async untilKeyIsWritten(): Promise<void> {
+    if (this.runner === undefined || this.#runtime.isSecured || existsSync(this.#keyPath)) return;
+
+    await withTimeLimit(this.#learnKey(), deployKeyMsMax);
+  }
+
   /** Reads the deploy key. Without passwords it is also written to a file that only the user of the peer can read. */
   async #learnKey(): Promise<void> {
     let key = await this.#store.deployKey();
@@ -326,13 +334,14 @@ export class HostedApps {
       if (this.#isOver) return;
       await pause(deployKeyRetryMs, undefined, { ref: false });
     }
+    if (this.#runtime.deployKey === key) return;
 
     this.#runtime.deployKey = key;
     this.runner?.followAgain();
-    if (this.#runtime.isSecured) return;
+    if (!this.#runtime.isSecured) publishFileSync(this.#keyPath, key, 0o600);
+  }
 
-    const file = join(this.#runtime.folder, '..', deployKeyFile);
-    rmSync(file, { force: true });
-    writeFileSync(file, key, { mode: 0o600 });
+  get #keyPath(): string {
+    return join(this.#runtime.folder, '..', deployKeyFile);
   }
 }

@@ -152,6 +152,7 @@ async function assemble<Peer extends StartingPeer>(create: CreatePeer<Peer>, fou
   // A peer that restarts without a majority never gets ready, and must report that.
   services.health.start(services);
   await untilReady(peer, foundation);
+  await services.apps.untilKeyIsWritten();
 
   const advice = joinWarning(await peer.status(), options.join.map(formatAddress));
   if (advice !== undefined) startupStatus.progress(advice);
