@@ -11,7 +11,7 @@ function said(name: string): string {
 
 test('the first component of the guide greets', () => {
   expect(runBlock('program/components', 'first')).toBe('hello Ada, you are number 1\n');
-  expect(guide).toContain('It prints `hello Ada, you are number 1`');
+  expect(guide).toContain('The program prints `hello Ada, you are number 1`');
 });
 
 test.each(['channels', 'supervision', 'query', 'replacement'])(

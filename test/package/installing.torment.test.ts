@@ -30,7 +30,12 @@ afterAll(() => {
 });
 
 function run(cwd: string, command: string, ...words: string[]): string {
-  return execFileSync(command, words, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+  return execFileSync(command, words, {
+    cwd,
+    encoding: 'utf8',
+    maxBuffer: 2 ** 24,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
 }
 
 function clone(name: string): string {
