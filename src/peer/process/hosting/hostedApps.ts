@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
@@ -14,7 +14,7 @@ import {
   type RunnerReport,
   unusedText,
 } from '../../../apps/hosting/index.ts';
-import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import { attempt, failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import { publishFileSync } from '../../../foundation/disk/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
 import type { LoopReport } from '../../../management/autopilot/index.ts';
@@ -338,7 +338,9 @@ export class HostedApps {
 
     this.#runtime.deployKey = key;
     this.runner?.followAgain();
-    if (!this.#runtime.isSecured) publishFileSync(this.#keyPath, key, 0o600);
+
+    const isWritten = attempt(() => readFileSync(this.#keyPath, 'utf8')) === key;
+    if (!this.#runtime.isSecured && !isWritten) publishFileSync(this.#keyPath, key, 0o600);
   }
 
   get #keyPath(): string {
