@@ -19,7 +19,7 @@ import { DiskReserve, type EngineSpace } from './disk/diskReserve.ts';
 import { type DiskFiles, platformFiles } from './diskFiles.ts';
 import { EngineView, engineMissing, openDatabase, usedBytesOf } from './engine.ts';
 import { freeSpaceIn } from './freeSpace.ts';
-import { Journal } from './journal.ts';
+import { Journal } from './journal/journal.ts';
 import type { Database } from './rowTree.ts';
 
 /** The disk of a peer in the real world: the journal in `journal/`, the engine in `state/`. */

@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { type Bytes, failure, type Key, type Range, type Result, success } from '../../../base/index.ts';
 import { EngineView, engineMissing, openDatabase } from '../engine.ts';
-import { type ReadJournal, readJournal } from '../journalRecovery.ts';
+import { type ReadJournal, readJournal } from '../journal/journalRecovery.ts';
 import type { Database } from '../rowTree.ts';
 import { errorName, type IdentityRecord, identityIn } from './folder.ts';
 import { earlierHolder, FolderLock, lockSettled } from './folderLock.ts';

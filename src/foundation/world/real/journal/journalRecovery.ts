@@ -1,5 +1,5 @@
-import type { JournalPosition, JournalRecord, Recovery } from '../index.ts';
-import type { DiskFiles } from './diskFiles.ts';
+import type { JournalPosition, JournalRecord, Recovery } from '../../index.ts';
+import type { DiskFiles } from '../diskFiles.ts';
 import { type FoundRecord, scanSegment } from './journalFormat.ts';
 
 export interface Segment {

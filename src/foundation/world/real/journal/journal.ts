@@ -1,8 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { assert, type Bytes } from '../../base/index.ts';
-import { type DiskReport, type JournalPosition, type Recovery, recordBytesMax } from '../index.ts';
-import { SyncTime } from './disk/syncTime.ts';
-import type { DiskFile, DiskFiles } from './diskFiles.ts';
+import { assert, type Bytes } from '../../../base/index.ts';
+import { type DiskReport, type JournalPosition, type Recovery, recordBytesMax } from '../../index.ts';
+import { SyncTime } from '../disk/syncTime.ts';
+import type { DiskFile, DiskFiles } from '../diskFiles.ts';
+import { diskRetryMs, segmentBytes, sparesMax } from '../limits.ts';
 import { endMarkBytes, recordHeaderBytes, writeRecord } from './journalFormat.ts';
 import {
   type FoundJournal,
@@ -13,7 +14,6 @@ import {
   newSpareName,
   type Segment,
 } from './journalRecovery.ts';
-import { diskRetryMs, segmentBytes, sparesMax } from './limits.ts';
 
 const gatherBytesFirst = 256 * 1024;
 /** A buffer that grew beyond this for a large record is not reused. */

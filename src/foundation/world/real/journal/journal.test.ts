@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { UnsyncedFiles } from '../../../../test/fixtures/unsyncedFiles.ts';
-import type { DiskReport } from '../index.ts';
-import type { DiskFile } from './diskFiles.ts';
+import { UnsyncedFiles } from '../../../../../test/fixtures/unsyncedFiles.ts';
+import type { DiskReport } from '../../index.ts';
+import type { DiskFile } from '../diskFiles.ts';
+import { segmentBytes } from '../limits.ts';
 import { Journal } from './journal.ts';
-import { segmentBytes } from './limits.ts';
 
 /** A disk with limited space for new files. Existing files can be overwritten. */
 class SmallDisk extends UnsyncedFiles {

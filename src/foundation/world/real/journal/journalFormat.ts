@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
-import type { Bytes } from '../../base/index.ts';
-import { type JournalPosition, recordBytesMax } from '../index.ts';
+import type { Bytes } from '../../../base/index.ts';
+import { type JournalPosition, recordBytesMax } from '../../index.ts';
 
 /**
  * The header of a record on the disk: length (u32), CRC-32 of everything after it (u32), start of its group (f64); then
