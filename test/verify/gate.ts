@@ -6,7 +6,7 @@ export const gateTests: readonly string[] = [
   'test/backups/repository.e2e.test.ts',
   'test/containers/builds.e2e.test.ts',
 
-  // What is released keeps working.
+  // Compatibility with released versions.
   'test/released/released.e2e.test.ts',
   'test/released/releasedNames.e2e.test.ts',
   'test/released/upgrade.e2e.test.ts',

@@ -64,6 +64,7 @@ test('a pass after a failure is flaky, until a commit names its fix', async () =
 });
 
 test('a skipped case fails its test', async () => {
+  // The skipped case is the input: it is in the sample repository.
   commit("test('a', () => {}); test.skip('b', () => {});");
 
   expect(await verify()).toMatchObject({ code: 1, out: expect.stringContaining('"b" was skipped') });

@@ -2,7 +2,6 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ProgramFolder, packageEntry } from '../../peer/folder/index.ts';
 import { errorLineIn } from '../../peer/installer/index.ts';
-import { errorTailLength, lastOutputMs, trialSilenceMsMax } from '../launch/limits.ts';
 import {
   type Launch,
   type LauncherReport,
@@ -11,6 +10,7 @@ import {
   type StartReport,
   stopMessage,
 } from './launch.ts';
+import { errorTailLength, lastOutputMs, trialSilenceMsMax } from './limits.ts';
 
 export interface LauncherSettings {
   readonly data: string;

@@ -1,7 +1,7 @@
 import { version } from '../../management/httpApi/index.ts';
 import { interruptedCode } from '../core/exit.ts';
-import { heartbeatMs } from '../launch/limits.ts';
 import { type Launch, type LauncherReport, launchVariable, type StartReport, stopMessage } from './launch.ts';
+import { heartbeatMs } from './limits.ts';
 
 /** The link of a peer to whatever has started it: a terminal, systemd, `selfman cluster` or a launcher. */
 export class ParentProcess {

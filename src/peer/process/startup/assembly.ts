@@ -47,7 +47,7 @@ export interface PeerParts extends Foundation {
   readonly spool: ChangeSpool;
 }
 
-/** What the start needs of a `Peer`. */
+/** The members of `Peer` that are used during its start. */
 interface StartingPeer {
   readonly ended: Promise<EndReason>;
   status(): Promise<StatusReport>;
