@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { processesOf } from '../../../bench/hosting/data/dataSystem.mjs';
-import { FolderSystem, filesOn, patience, replacedOn, shellApp } from './shellApp.ts';
+import { commandOf, FolderSystem, filesOn, patience, replacedOn, shellApp } from './shellApp.ts';
 
 vi.setConfig({ testTimeout: 400_000 });
 
@@ -22,9 +22,7 @@ while True:
     database.executescript(f'begin; update t set n = n + 1 where rowid = {a}; update t set n = n - 1 where rowid = {b}; update commits set n = n + 1; commit')`;
 
 function sendersOf(peer): number[] {
-  const isSender = (pid: number) =>
-    /^[^\0]*node\0.*main\.js\0send\0/.test(readFileSync(`/proc/${pid}/cmdline`, 'utf8'));
-  return processesOf(peer).filter((pid) => existsSync(`/proc/${pid}`) && isSender(pid));
+  return processesOf(peer).filter((pid) => /^[^\0]*node\0.*main\.js\0send\0/.test(commandOf(pid)));
 }
 
 test('a planned move keeps mapped writes, closed folders, modes, holes and long names', async () => {

@@ -107,7 +107,7 @@ export function replacedOn({ data }): string[] {
     : [];
 }
 
-const commandOf = (pid) => attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) ?? '';
+export const commandOf = (pid) => attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) ?? '';
 
 /** Returns the ID of the process of a peer that runs `runner` or `blocks`. */
 export const childOf = (peer, program) =>

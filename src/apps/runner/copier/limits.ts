@@ -2,6 +2,8 @@ const megabyte = 1024 * 1024;
 
 /** Files are compared and sent in parts of this size. */
 export const partBytes = 64 * 1024;
+/** Within a changed part of a database without a log, pages of this size are compared. It is SQLite's default. */
+export const pageBytes = 4 * 1024;
 /** The largest message of a link. */
 export const messageBytesMax = 256 * megabyte;
 /** Output that is held back, so that a slow link does not prolong the reading of a database. */

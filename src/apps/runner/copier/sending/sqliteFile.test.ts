@@ -75,6 +75,21 @@ test('a database costs only its committed pages, also when its log starts again'
   expect(pair.query(summary)).toEqual(committed);
 });
 
+test('a database with a rollback journal costs only its changed pages', () => {
+  const pair = new CopiedFolder();
+  const database = pair.open(table(500));
+  pair.sender.complete();
+  pair.sentBytes = 0;
+
+  // Each part of the file changes, and whole parts would be 2 MB.
+  database.exec('update t set text = randomblob(3000) where id % 16 = 0');
+  pair.sender.complete();
+
+  const texts = 'select group_concat(hex(text)) as texts from t';
+  expect(pair.sentBytes).toBeLessThan(200_000);
+  expect(pair.query(texts)).toEqual(rowOf(database, texts));
+});
+
 test('a database with a rollback journal that never rests is copied while its writers are suspended', () => {
   const pair = new CopiedFolder();
   const database = pair.open(table(10));

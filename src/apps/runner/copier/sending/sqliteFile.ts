@@ -6,6 +6,7 @@ import type { FileEntry } from '../messages.ts';
 import { LogFollower } from '../sqlite/logFollower.ts';
 import { companionsOf, isDatabase } from '../sqlite/sqliteFormat.ts';
 import { hasPrefix, type LogEnd, logStartOf } from '../sqlite/writeAheadLog.ts';
+import { PageHashes } from './pageHashes.ts';
 import type { RemoteCopy } from './remoteCopy.ts';
 import type { Suspension } from './suspension.ts';
 import { Transfer } from './transfer.ts';
@@ -41,6 +42,7 @@ export class SqliteFile {
   #isPrimed = false;
   /** The parts that were read at full length under the current follower. Of those, only changed pages are sent. */
   readonly #trackedParts = new Set<number>();
+  readonly #pages = new PageHashes();
   /** The copy has all commits from before this time. */
   syncedMs = never;
 
@@ -119,7 +121,7 @@ export class SqliteFile {
     if (Math.abs(ageMs) < fileClockMs) sleep(fileClockMs - ageMs);
 
     const file = fileOf(fstatSync(descriptor));
-    const isCompared = yield* this.#compareAll(descriptor, isUnchanged);
+    const isCompared = yield* this.#compareAll(descriptor, isUnchanged, this.#pages);
     if (!isCompared || file.stamp !== files[0]?.stamp) return false;
 
     const transfers = [this.#logPath, `${this.#path}-journal`].map((path) => new Transfer(this.#copy, path));
@@ -173,14 +175,14 @@ export class SqliteFile {
     }
   }
 
-  /** Sends the parts that differ. Returns whether `isValid` has held throughout. */
-  *#compareAll(descriptor: number, isValid: () => boolean): Steps<boolean> {
+  /** Sends the parts that differ, or with `pages` their changed pages. Returns whether `isValid` has held throughout. */
+  *#compareAll(descriptor: number, isValid: () => boolean, pages?: PageHashes): Steps<boolean> {
     const parts = Math.ceil(fstatSync(descriptor).size / partBytes);
     let hasHeld = true;
 
     for (let part = 0; part < parts; part++) {
       const bytes = bytesAt(descriptor, part * partBytes, partBytes);
-      this.#pending.writePart(part, bytes);
+      this.#pending.writePart(part, bytes, (before, after) => pages?.update(part, bytes, before, after));
       this.#track(part, bytes);
       if ((part + 1) % stepParts !== 0) continue;
 
@@ -201,7 +203,8 @@ export class SqliteFile {
     if (follower.end.header !== header) return true;
 
     for (const [part, bytes] of contents) {
-      this.#pending.writePart(part, bytes, this.#trackedParts.has(part) ? follower.changesIn(part) : undefined);
+      const changes = this.#trackedParts.has(part) ? follower.changesIn(part) : undefined;
+      this.#pending.writePart(part, bytes, () => changes);
       this.#track(part, bytes);
       follower.markRead(part);
     }

@@ -6,6 +6,9 @@ import type { Known, RemoteCopy } from './remoteCopy.ts';
 const zeros = Buffer.alloc(partBytes);
 let lastId = 0;
 
+/** Returns the only ranges of a part that can differ between the contents with these hashes. Undefined: any can. */
+type ChangeFinder = (before: string | undefined, after: string) => readonly Range[] | undefined;
+
 /** The changes of one file. They may take many rounds to send, and take effect together in the round of `finish`. */
 export class Transfer {
   readonly path: string;
@@ -27,17 +30,19 @@ export class Transfer {
     this.#hashes = [...(known?.hashes ?? [])];
   }
 
-  /** Sends a part if it differs. `changes`: the only ranges within it that can differ. */
-  writePart(part: number, bytes: Buffer, changes: readonly Range[] = [[0, bytes.length]]): void {
+  /** Sends a part if it differs. */
+  writePart(part: number, bytes: Buffer, findChanges?: ChangeFinder): void {
     if (bytes.length === 0) return;
 
     const offset = part * partBytes;
     const before = this.#hashes[part];
-    this.#hashes[part] = hashOf(bytes);
+    const after = hashOf(bytes);
+    const changes = findChanges?.(before, after) ?? [[0, bytes.length]];
+    this.#hashes[part] = after;
     this.#lengths.set(part, bytes.length);
 
     const isHole = before === undefined && offset >= this.#sizeBefore && bytes.equals(zeros.subarray(0, bytes.length));
-    if (isHole || this.#hashes[part] === before) return;
+    if (isHole || after === before) return;
 
     for (const [from, to] of changes) this.#write(offset + from, bytes.subarray(from, to));
   }
