@@ -28,6 +28,9 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and no
     await apps.untilWhole();
   }
 
+  // Its pages are on the disk of the primary, and only in the memory of the standbys.
+  await apps.sql('create table places as select point(1, 1) p; create index on places using gist (p)');
+
   const path = await apps.sql("select pg_relation_filepath('orders')");
   const directories = (peer) => apps.directoriesOn(apps.peer(peer)).sort();
   const fileOn = (peer) => join(directories(peer)[0], path);

@@ -87,10 +87,13 @@ export class LostPages {
   }
 }
 
-/** A page begins with the position of its last change in the log. That of an unused page is 0. */
+/** An unused page has the position 0. A new GiST index has this one, whenever it was built (`GistBuildLSN`). */
+const gistBuildPosition = 1n;
+
+/** A page begins with the position of its last change in the log. */
 function isChangedBy(header: Buffer | null, position: bigint): boolean {
   if (header?.length !== 8) return false;
 
   const changed = (BigInt(header.readUInt32LE(0)) << 32n) + BigInt(header.readUInt32LE(4));
-  return changed > 0n && changed <= position;
+  return changed > gistBuildPosition && changed <= position;
 }
