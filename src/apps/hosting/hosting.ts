@@ -28,7 +28,7 @@ import {
   reconcileMs,
   reportMs,
 } from './limits.ts';
-import { orderFor, type PlacedApp, type Runner } from './order.ts';
+import { orderFor, type PlacedApp, type Runner, withoutStore } from './order.ts';
 import { OverloadLoop } from './overload/overloadLoop.ts';
 import { hostsIn, isAlive, PeerReports } from './peerReports.ts';
 import { Apps, type ServiceFigures } from './port.ts';
@@ -298,7 +298,7 @@ class HostingPeer {
         isCut,
         sleepers: sleepersIn(this.#placedApps, this.#control.settings.sleepAfterMs),
         isLeaving: this.#isLeaving,
-        assignments: order.assignments.filter(({ isOnce }) => !(isOnce && isCut)),
+        assignments: isCut ? withoutStore(order.assignments) : order.assignments,
       });
       this.#report();
     } else if (runner.report.relay !== '') runner.follow({ assignments: [], routes: [] });

@@ -519,3 +519,13 @@ function readyIn(instances: readonly InstanceReport[], app: string, service: str
   const own = instances.filter((one) => one.app === app && one.service === service && one.state === 'ready');
   return own.map(({ id, release }) => ({ id, release }));
 }
+
+/**
+ * Returns what a peer without the store may run. Others may have taken over an instance that must exist only once, and
+ * the reports of siblings are stale (SLOW-1).
+ */
+export function withoutStore(assignments: readonly Assignment[]): readonly Assignment[] {
+  return assignments
+    .filter(({ isOnce }) => !isOnce)
+    .map((one) => (one.standing ? { ...one, standing: { ...one.standing, hasHealthySibling: false } } : one));
+}

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { AppCluster, web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import { containerService } from '../../../../test/fixtures/rigs/containerService.ts';
 import { shortDigest } from '../containers/imageOrder.ts';
-import { orderFor } from '../order.ts';
+import { orderFor, withoutStore } from '../order.ts';
 
 const containers = { isRoot: true, architecture: 'amd64', missing: [] };
 const keeper = { ...web, keep: 'data', instances: { min: 1, max: 1 } };
@@ -24,6 +24,16 @@ test('SLOW-1: an instance that fails its check is no healthy sibling', () => {
     { isLive: true, hasHealthySibling: true },
     { isLive: true, hasHealthySibling: false },
   ]);
+});
+
+test('SLOW-1: a peer without the store relies on no sibling', () => {
+  const cluster = new AppCluster('ab');
+  cluster.deploy();
+  cluster.run(5);
+  const { assignments } = orderAt(cluster, 'a');
+
+  expect(assignments).toMatchObject([{ standing: { hasHealthySibling: true } }]);
+  expect(withoutStore(assignments)).toMatchObject([{ standing: { isLive: true, hasHealthySibling: false } }]);
 });
 
 test('SLOW-2: the failure of another service does not interrupt the work on a folder', () => {
