@@ -52,6 +52,11 @@ test.each([false, true])('JAIL-3: an instance reaches others, and they do not re
   expect(await answersOfA()).toBe('');
   expect(await a.request('shop', '/')).toBe('');
 
+  // In this namespace each SYN now gets a cookie, as with a full listen queue. Earlier attempts must not close the port.
+  await a.run('sysctl net.ipv4.tcp_syncookies=2');
+  await eventually(async () => expect(await a.run('nft list ruleset')).not.toMatch(/5000 timeout|5000 expires/));
+  expect(await answersOfA()).toBe('');
+
   await a.stopPeer();
   await eventually(async () => expect(await a.run('nft list ruleset')).toBe(''));
 });

@@ -61,8 +61,10 @@ export const foreignProcessMs = 60_000;
 
 /** Linux gives clients their ports from here on. */
 export const ephemeralPortFrom = 32_768;
-/** The firewall learns of new UDP ports at the first interval, and tries again after a failure at the second. */
-export const udpPollMs = 1_000;
+/** A table of sockets is read in pieces of this size. */
+export const tableReadBytes = 4_096;
+/** The firewall learns of new ports at the first interval, and tries again after a failure at the second. */
+export const firewallPollMs = 1_000;
 export const firewallRetryMs = 10_000;
 /** How long it remembers a refused attempt, a query of DNS, and another silent partner over UDP. Each set has `flowsMax` entries. */
 export const closedPortSeconds = 5;

@@ -1,8 +1,8 @@
-import { readdirSync, readlinkSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readlinkSync, readSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { attempt } from '../../../foundation/base/index.ts';
-import { ephemeralPortFrom, openPortsMax, peerConnectMsMax, portFrom, portTo } from './limits.ts';
+import { ephemeralPortFrom, openPortsMax, peerConnectMsMax, portFrom, portTo, tableReadBytes } from './limits.ts';
 import type { ProcessGroup } from './processGroup.ts';
 import { processes, readProcFile } from './processTable.ts';
 
@@ -56,9 +56,9 @@ export function portsBeyondLoopback(group: ProcessGroup): readonly string[] {
   return [...tcp.map((port) => `TCP ${port}`), ...udp.map((port) => `UDP ${port}`)].slice(0, openPortsMax);
 }
 
-/** Returns the UDP ports beyond loopback that only these users have. Another program may have one at another address. */
-export function udpPortsOfUsers(users: ReadonlySet<number>): readonly number[] {
-  const listeners = ownListeners('udp').filter(isBeyondLoopback);
+/** Returns the ports beyond loopback that only these users have. Another program may have one at another address. */
+export function portsOfUsers(users: ReadonlySet<number>, protocol: Protocol): readonly number[] {
+  const listeners = ownListeners(protocol).filter(isBeyondLoopback);
   const ofOthers = new Set(portsOf(listeners.filter(({ uid }) => !users.has(uid))));
 
   return portsOf(listeners).filter((port) => !ofOthers.has(port));
@@ -78,6 +78,8 @@ export async function portsInNetworkOf(pid: number, protocol: Protocol = 'tcp'):
 const loopbackPattern = /^(0{16}FFFF0000)?.{6}7F$|^0{24}01000000$/;
 /** For UDP: that of a socket without a fixed partner. */
 const listeningStates = { tcp: '0A', udp: '07' } as const;
+/** A row of a TCP table with another state. */
+const connectionPattern = new RegExp(`^ *\\d+: \\S+ \\S+ (?!${listeningStates.tcp})\\w\\w `, 'm');
 
 type Protocol = keyof typeof listeningStates;
 
@@ -97,9 +99,32 @@ function listenersOf(pids: readonly number[], protocol: Protocol): readonly List
 
 /** Returns the listeners in the network namespace of this process. */
 function ownListeners(protocol: Protocol): readonly Listener[] {
-  const tables = [protocol, `${protocol}6`].map((name) => readProcFile('self', `net/${name}`));
+  const tables = [protocol, `${protocol}6`].map((name) =>
+    protocol === 'tcp' ? attempt(() => readTcpListeners(name)) : readProcFile('self', `net/${name}`),
+  );
 
-  return listenersIn(tables, protocol);
+  return listenersIn(
+    tables.map((table) => table ?? ''),
+    protocol,
+  );
+}
+
+/** Reads a TCP table up to its first connection. The kernel lists the listeners first, and a busy machine has many rows. */
+function readTcpListeners(name: string): string {
+  const descriptor = openSync(`/proc/self/net/${name}`, 'r');
+  const buffer = Buffer.allocUnsafe(tableReadBytes);
+  let table = '';
+
+  try {
+    for (let length = readSync(descriptor, buffer); length > 0; length = readSync(descriptor, buffer)) {
+      table += buffer.toString('latin1', 0, length);
+      if (connectionPattern.test(table)) break;
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+
+  return table;
 }
 
 function listenersIn(tables: readonly string[], protocol: Protocol): readonly Listener[] {

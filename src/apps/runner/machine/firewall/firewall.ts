@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../../foundation/base/index.ts';
-import { firewallRetryMs, udpPollMs } from '../limits.ts';
-import { udpPortsOfUsers } from '../ports.ts';
+import { firewallPollMs, firewallRetryMs } from '../limits.ts';
+import { portsOfUsers } from '../ports.ts';
 import { NftShell } from './nftShell.ts';
 import { setCommands, tableCommands } from './rules.ts';
 
@@ -50,7 +50,7 @@ export class Firewall {
       this.obstacle = (error as Error).message;
     }
 
-    const pauseMs = this.obstacle === undefined ? udpPollMs : firewallRetryMs;
+    const pauseMs = this.obstacle === undefined ? firewallPollMs : firewallRetryMs;
     this.#timer = setTimeout(() => void this.#enqueueUpdate(), pauseMs).unref();
     if (this.obstacle !== before) this.#onChange();
   }
@@ -72,7 +72,8 @@ export class Firewall {
   async #fill(table: Table): Promise<void> {
     const commands = [
       ...setCommands(table.name, 'users', [...this.#users]),
-      ...setCommands(table.name, 'udp_ports', udpPortsOfUsers(this.#users)),
+      ...setCommands(table.name, 'tcp_ports', portsOfUsers(this.#users, 'tcp')),
+      ...setCommands(table.name, 'udp_ports', portsOfUsers(this.#users, 'udp')),
     ];
     if (commands.join() === table.contents) return;
 
@@ -89,7 +90,7 @@ export class Firewall {
   }
 }
 
-/** With this setting no reply to a SYN has a user. */
+/** With this setting no reply to a SYN has a user, so a new port is open until it is listed. */
 function cookieObstacle(): string | undefined {
   const setting = attempt(() => readFileSync('/proc/sys/net/ipv4/tcp_syncookies', 'utf8'));
 

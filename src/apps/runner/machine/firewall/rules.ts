@@ -17,6 +17,7 @@ export function tableCommands(table: string): readonly string[] {
   return [
     `add table ${table} { flags owner; }`,
     `add set ${table} users { type uid; }`,
+    `add set ${table} tcp_ports { type inet_service; }`,
     `add set ${table} udp_ports { type inet_service; }`,
     `add chain ${table} input { type filter hook input priority filter; }`,
     `add chain ${table} output { type filter hook output priority -150; }`,
@@ -25,20 +26,25 @@ export function tableCommands(table: string): readonly string[] {
     `add rule ${table} output meta skuid @users meta l4proto { sctp, dccp, udplite } drop`,
     ...families.flatMap((family) => [...tcpCommands(table, family), ...udpCommands(table, family)]),
     `add rule ${table} output ${acceptance} drop`,
+    `add rule ${table} input tcp flags & (syn | ack) == syn tcp dport @tcp_ports drop`,
     `add rule ${table} input udp dport @udp_ports drop`,
   ];
 }
 
 /** Returns the commands that replace the elements of a set. */
-export function setCommands(table: string, set: 'users' | 'udp_ports', elements: readonly number[]): readonly string[] {
+export function setCommands(
+  table: string,
+  set: 'users' | 'tcp_ports' | 'udp_ports',
+  elements: readonly number[],
+): readonly string[] {
   const flush = `flush set ${table} ${set}`;
 
   return elements.length === 0 ? [flush] : [flush, `add element ${table} ${set} { ${elements.join(', ')} }`];
 }
 
 /**
- * Only outgoing packets have a user, so the reply to a SYN is dropped. That also closes the port for a moment: under a
- * flood the kernel would reply with SYN cookies, which have no user.
+ * Closes a port until it is in `tcp_ports`. Only outgoing packets have a user, so the reply to a SYN is dropped. That also
+ * closes the port for a moment: with a full queue the kernel would reply with SYN cookies, which have no user.
  */
 function tcpCommands(table: string, { header, address }: (typeof families)[number]): readonly string[] {
   const closed = `closed_${header}`;
