@@ -148,7 +148,7 @@ export {
 } from './dns/addressRules.ts';
 export { type Address, addressesIn, isBelow, rootPath, textOfAddress } from './domains/address.ts';
 export { addressProblem, isOnlyReceiverOf, withRestoredClaims, withTransfer } from './domains/claims.ts';
-export { droppedAddresses, exposureWarnings } from './domains/exposure.ts';
+export { droppedAddresses, droppedByDeployment, exposureWarnings } from './domains/exposure.ts';
 export { conflictsIn, namedBy, type Owner, ownerAt, ownersOf, recipientsOf, servedBy } from './domains/owners.ts';
 export type { Endpoint, EndpointInstance } from './endpoints.ts';
 export { Hosting } from './hosting.ts';

@@ -1,4 +1,4 @@
-import { type App, type AppPlan, baseOf, releaseOf } from '../app.ts';
+import { type App, type AppPlan, baseOf, isRollingOut, releaseOf } from '../app.ts';
 import { isPublic, publicPortsOf } from '../service/index.ts';
 import { addressesIn, covers, textOfAddress } from './address.ts';
 
@@ -6,7 +6,16 @@ type Services = Pick<AppPlan, 'services'>;
 
 /** DOMAIN-4: returns the addresses and public ports that an application has now, and not with `next`. */
 export function droppedAddresses(app: App, next: Services): readonly string[] {
-  const serving = [app.live, baseOf(app)].flatMap((number) => releaseOf(app, number) ?? []);
+  return droppedFrom(app, [app.live, baseOf(app)], next);
+}
+
+/** Like `droppedAddresses`. A deployment also replaces the release that is on its way, such as that of `domains add`. */
+export function droppedByDeployment(app: App, next: Services): readonly string[] {
+  return droppedFrom(app, isRollingOut(app) ? [app.live, app.rollout!.to] : [app.live], next);
+}
+
+function droppedFrom(app: App, releases: readonly number[], next: Services): readonly string[] {
+  const serving = releases.flatMap((number) => releaseOf(app, number) ?? []);
   const keptAddresses = addressesIn(next);
   const keptPorts = portsIn(next);
 
@@ -18,7 +27,7 @@ export function droppedAddresses(app: App, next: Services): readonly string[] {
 
 /** Returns what a deployment closes, and what it opens of the data of another application. */
 export function exposureWarnings(app: App, next: Services): readonly string[] {
-  const dropped = droppedAddresses(app, next);
+  const dropped = droppedByDeployment(app, next);
   const loss = `Warning: with this release ${app.name} no longer serves ${dropped.join(', ')}.`;
 
   const open = next.services.filter(

@@ -171,3 +171,31 @@ test('DOMAIN-4: a change of domains repeats no migration, and neither a slow nor
     { domain: 'news.example.org' },
   ]);
 });
+
+test('DOMAIN-4: neither a deployment nor a secret drops an address that another command has added meanwhile', async () => {
+  const store = new AppStore(records.records, async () => (await records.state()).view);
+  const admin = new AppAdmin(store, new SecretSeal(undefined), () => undefined);
+  const planOf = (domains) => ({ services: [{ ...web, domains }], jobs: [], prepare: '' });
+  const deploy = (domains, before?) =>
+    admin.deploy('blog', { plan: planOf(domains), packed: Buffer.from('x'), before });
+  const blog = async () => (await store.apps()).find(({ name }) => name === 'blog');
+
+  await expect.poll(async () => (await deploy([])).ok).toBe(true);
+  const before = await blog();
+  await deploy(['blog.example.org'], before);
+  expect((await deploy([], before)).error).toContain('blog got blog.example.org during this deployment');
+
+  const domains = ['blog.example.org', 'www.blog.example.org'];
+  const storeSecrets = admin.storeSecrets.bind(admin);
+  admin.storeSecrets = async (...input) => {
+    const stored = await storeSecrets(...input);
+    await deploy(domains, await blog());
+    return stored;
+  };
+
+  await admin.setSecrets('blog', { KEY: 'value' });
+  expect((await blog()).releases.at(-1)).toMatchObject({
+    services: [{ domains }],
+    secrets: { KEY: expect.anything() },
+  });
+});

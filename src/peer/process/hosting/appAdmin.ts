@@ -41,7 +41,7 @@ import type { Changed } from '../../../management/httpApi/index.ts';
 import { unreachable } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import type { AppStore } from '../runtime/index.ts';
-import { wouldUndoDomains } from './appSetup.ts';
+import { unnamedLosses, wouldUndoDomains } from './appSetup.ts';
 import { withSecretsAsVariables } from './releaseVariables.ts';
 
 /** A command of an operator. */
@@ -110,6 +110,10 @@ export class AppAdmin {
       if (converted !== undefined) throw new Error(`${converted} became a managed database meanwhile. Deploy again`);
       if (before !== undefined && wouldUndoDomains(plan, before, app))
         throw new Error(`the domains of ${name} have changed meanwhile. Deploy again`);
+
+      const lost = unnamedLosses(plan, before ?? newApp(name), app);
+      if (lost.length > 0)
+        throw new Error(`${name} got ${lost.join(', ')} during this deployment, which would drop that. Deploy again`);
 
       return { ...plan, files, bytes: packed.length, secrets: { ...app.secrets, ...sealed }, hasStrictChecks: true };
     };
@@ -327,17 +331,24 @@ export class AppAdmin {
     if (!done.ok) return done;
 
     // A release that does not start may be waiting for just this secret.
-    const last = currentRelease(done.value!);
-    if (last === undefined) return success({});
+    const known = currentRelease(done.value!);
+    if (known === undefined) return success({});
 
-    const { values: variables, overridden } = withSecretsAsVariables(last, values, this.#seal);
-    const released = await this.#release(name, false, (current) => {
-      // A conversion may have changed the release since.
-      const { number: _number, atMs: _at, wasLive: _was, ...same } = releaseOf(current, last.number) ?? last;
-      return { ...same, secrets: { ...current.secrets, ...secretsOf(last, 'release'), ...variables } };
+    let last = known;
+    const released = await this.#release(name, false, (app) => {
+      // Another command may have changed or replaced the release since.
+      const current = currentRelease(app);
+      if (current === undefined) throw new Error(unknown(name));
+      if (!isAdmin) refuseOpen(current);
+      last = current;
+
+      const { number: _number, atMs: _at, wasLive: _was, ...same } = current;
+      const variables = withSecretsAsVariables(current, values, this.#seal).values;
+      return { ...same, secrets: { ...app.secrets, ...secretsOf(current, 'release'), ...variables } };
     });
     if (!released.ok) return released;
 
+    const { overridden } = withSecretsAsVariables(last, values, this.#seal);
     const applied = overridden.filter(({ isApplied }) => isApplied).map((one) => one.name);
     const given = Object.keys(values).filter((secret) => values[secret] !== undefined && !applied.includes(secret));
     const unused = unusedSecrets(last, given);

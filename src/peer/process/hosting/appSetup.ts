@@ -1,4 +1,11 @@
-import { type App, type AppPlan, isRollingOut, type Release, releaseOf } from '../../../apps/hosting/index.ts';
+import {
+  type App,
+  type AppPlan,
+  droppedByDeployment,
+  isRollingOut,
+  type Release,
+  releaseOf,
+} from '../../../apps/hosting/index.ts';
 import type { AppSetup, Remembered } from '../../../management/httpApi/index.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import { localVariablesOf } from './releaseVariables.ts';
@@ -38,6 +45,13 @@ export function wouldUndoDomains(plan: AppPlan, before: App, now: App): boolean 
   const present = namesIn(lastRemembered(now));
 
   return releases.length > 0 && present !== namesIn(lastRemembered(before)) && present !== namesIn(plan.remembered);
+}
+
+/** DOMAIN-4: returns the addresses that a plan would drop now, and that its warning for `before` has not named. */
+export function unnamedLosses(plan: AppPlan, before: App, now: App): readonly string[] {
+  const named = droppedByDeployment(before, plan);
+
+  return droppedByDeployment(now, plan).filter((address) => !named.includes(address));
 }
 
 function lastRemembered({ releases }: App): Remembered | undefined {
