@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { processesOf } from '../../../bench/hosting/data/dataSystem.mjs';
+import { sized } from '../../fixtures/size.ts';
 import { commandOf, FolderSystem, filesOn, patience, replacedOn, shellApp } from './shellApp.ts';
 
 vi.setConfig({ testTimeout: 400_000 });
@@ -12,13 +13,16 @@ const mapped = `import mmap, time
 with open('data/mapped', 'r+b') as file, mmap.mmap(file.fileno(), 0) as memory:
     memory[0:1] = b'1'; time.sleep(3); memory[0:1] = b'2'`;
 
+/** Of 4 KB each. More than one round carries, and few enough that a slow machine compares them within the allowed lag. */
+const rows = sized({ small: 5_000, large: 20_000 });
+
 /** Commits without a pause, and without a timeout for locks. The sum of all rows stays zero. */
 const writer = `import random, sqlite3, sys
 database = sqlite3.connect(f'data/{sys.argv[1]}.db', timeout=0, isolation_level=None)
 database.executescript(f'''pragma journal_mode = {sys.argv[1]}; create table t (n, text); create table commits as select 0 as n;
-  with recursive s(i) as (select 1 union all select i + 1 from s where i < 20000) insert into t select 0, randomblob(3000) from s''')
+  with recursive s(i) as (select 1 union all select i + 1 from s where i < ${rows}) insert into t select 0, randomblob(3000) from s''')
 while True:
-    a, b = random.sample(range(1, 20001), 2)
+    a, b = random.sample(range(1, ${rows + 1}), 2)
     database.executescript(f'begin; update t set n = n + 1 where rowid = {a}; update t set n = n - 1 where rowid = {b}; update commits set n = n + 1; commit')`;
 
 function sendersOf(peer): number[] {
