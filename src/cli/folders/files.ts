@@ -12,7 +12,7 @@ import { checkLevel } from '../connection/levelCheck.ts';
 import { runRemotely } from '../connection/remoteCommand.ts';
 import { Exit } from '../core/exit.ts';
 import { hasOnlyTextAcls } from './archivedAcls.ts';
-import { attributeOptions, warnOfOlderPeers } from './fileAttributes.ts';
+import { attributeOptions, followAttributes, warnOfOlderPeers } from './fileAttributes.ts';
 import { writeNewDirectory } from './newDirectory.ts';
 
 /** The runner gives these variables to a command that has a kept folder. */
@@ -25,17 +25,23 @@ export async function getFiles(name: string, directory: string, path: string, fl
 
   await writeNewDirectory(directory, async (scratch) => {
     await warnOfOlderPeers(flags);
-    mkdirSync(join(scratch, 'files'));
-    const { tar, problem } = startTar([...attributeOptions('unpack'), '-xzpof', '-', '-C', join(scratch, 'files')]);
+    const files = join(scratch, 'files');
+    mkdirSync(files);
+
+    const archive = new PassThrough();
+    const restoreAttributes = await followAttributes(archive);
+    const { tar, problem } = startTar(['-xzpof', '-', '-C', files]);
+    archive.pipe(tar.stdin);
 
     try {
-      await runRemotely({ ...folder, command, isForFiles: true, input: Readable.from([]), output: tar.stdin }, flags);
+      await runRemotely({ ...folder, command, isForFiles: true, input: Readable.from([]), output: archive }, flags);
     } finally {
-      tar.stdin.end();
+      archive.end();
       await problem;
     }
 
     if ((await problem) !== undefined) throw new Error(await problem);
+    await restoreAttributes(files);
   });
 
   console.log(`${directory} has the files.`);
@@ -52,7 +58,7 @@ export async function putFiles(name: string, source: string, path: string, flags
 
   const command = await putCommand(folder.app, into, flags);
   const members = stats.isDirectory() ? ['-C', source, '.'] : ['-h', '-C', dirname(source), ...withLogs(source)];
-  const { tar, problem } = startTar([...attributeOptions('pack'), '-cf', '-', ...members]);
+  const { tar, problem } = startTar([...attributeOptions(), '-cf', '-', ...members]);
 
   // If tar cannot read a file, the archive gets no checksum, and the peer refuses it.
   const gzip = tar.stdout.pipe(createGzip({ level: 1 }), { end: false });
@@ -119,7 +125,7 @@ function startTar(words: readonly string[]) {
     firstError ??= String(chunk).trim();
   });
 
-  // It succeeds although the file system refuses an attribute.
+  // It succeeds although it cannot read an attribute.
   tar.once('close', (code) => {
     if (code === 0 && firstError !== undefined) console.error(`Warning: ${firstError}`);
   });

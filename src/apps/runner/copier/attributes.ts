@@ -60,6 +60,14 @@ export function writeAttributes(tree: FileTree, attributes: readonly Attribute[]
     onLoss(lossText({ path, name }, reason));
 }
 
+/** Returns the attributes of the entries that a tree has. An archive may name others, or lead through a link. */
+export function attributesWithin(tree: FileTree, attributes: readonly Attribute[]): readonly Attribute[] {
+  if (attributes.length === 0) return [];
+
+  const paths = new Set(['.', ...Array.from(tree.walk(), ([path]) => path)]);
+  return attributes.filter(({ path }) => paths.has(path));
+}
+
 export function lossText({ path, name }: Omit<Attribute, 'value'>, reason: string): string {
   return `the attribute ${textOf(name)} of ${textOf(path)} is not copied: ${reason}`;
 }
@@ -76,7 +84,7 @@ function runScript(script: string, rows: readonly string[][], onLoss: OnLoss): r
 
   if (result?.status !== 0 || result.error !== undefined) {
     onLoss(
-      `extended attributes and ACLs may be missing: the peer needs Linux and perl, and copies up to ${attributeBytesMax / 2 ** 20} MB of them`,
+      `extended attributes and ACLs may be missing: copying them needs Linux and perl, and takes up to ${attributeBytesMax / 2 ** 20} MB`,
     );
     return [];
   }

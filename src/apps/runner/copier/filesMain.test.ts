@@ -17,6 +17,10 @@ const attributes = [
   { path: 'shared', name: 'system.posix_acl_access', value: acl },
 ];
 
+const main = resolve('dist/apps/runner/copier/filesMain.js');
+/** A process of an application cannot write to its read-only files. */
+const withoutRights = process.getuid() === 0 ? ['setpriv', '--bounding-set=-all', '--inh-caps=-all'] : [];
+
 test.each([['--xattrs'], ['--xattrs --acls']])(
   'put and get keep the attributes, ACLs and hard links of tar %s',
   (options) => {
@@ -29,14 +33,8 @@ test.each([['--xattrs'], ['--xattrs --acls']])(
 
     const env = { ...process.env, SELFMAN_FOLDER: join(cwd, 'kept'), TMPDIR: cwd };
     const files = (words: string[], input?: Buffer) => {
-      const { stdout, stderr } = spawnSync(
-        process.execPath,
-        [resolve('dist/apps/runner/copier/filesMain.js'), ...words],
-        {
-          env,
-          input,
-        },
-      );
+      const [program, ...rest] = [...withoutRights, process.execPath, main, ...words];
+      const { stdout, stderr } = spawnSync(program, rest, { env, input });
       expect(String(stderr)).toBe('');
       return stdout;
     };

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { FileTree } from './fileTree.ts';
 import { importFiles } from './importFiles.ts';
 
-test('an import keeps links, and removes the drafts of a killed one, but not those of a running one', () => {
+test('an import keeps links, and removes the drafts of a killed one, but not those of a running one', async () => {
   const target = mkdtempSync(join(tmpdir(), 'selfman-import-files-'));
   onTestFinished(() => rmSync(target, { recursive: true }));
   const killed = `.import-${randomUUID()}`;
@@ -15,9 +15,11 @@ test('an import keeps links, and removes the drafts of a killed one, but not tho
   for (const name of [killed, running]) mkdirSync(join(target, name));
   utimesSync(join(target, killed), 0, 0);
 
-  const unpack = (folder) =>
+  const unpack = async (folder) => {
     execSync('mkdir a; echo text > a/note; ln -s a/note soft; ln a/note hard; chmod 555 a', { cwd: folder });
-  importFiles({
+    return [{ path: '../outside', name: 'user.note', value: '' }];
+  };
+  await importFiles({
     unpack,
     target: new FileTree(target),
     into: 'files',

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { chmodSync, lstatSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type Attribute, type OnLoss, readAttributes, writeAttributes } from './attributes.ts';
+import { type Attribute, attributesWithin, type OnLoss, writeAttributes } from './attributes.ts';
 import { FileTree, hasRoom, parentsOf, textOf } from './fileTree.ts';
 import { importDraftKeptMs } from './limits.ts';
 import type { Entry } from './messages.ts';
@@ -15,8 +15,8 @@ const draftPrefix = '.import-';
 const draftPattern = new RegExp(`^\\${draftPrefix}[\\da-f-]{36}$`);
 
 export interface ImportRequest {
-  /** Writes the new files into an empty folder. */
-  readonly unpack: (folder: string) => void;
+  /** Writes the new files into an empty folder, and returns the attributes that they should get. */
+  readonly unpack: (folder: string) => Promise<readonly Attribute[]>;
   readonly target: FileTree;
   /** The folder in `target` that gets them. */
   readonly into: string;
@@ -30,37 +30,26 @@ export interface ImportRequest {
 }
 
 /** Adds files to a folder. It stores and checks all of them first, and then each one appears whole. */
-export function importFiles(request: ImportRequest): void {
-  const { target, into, hasOwners, onLoss } = request;
+export async function importFiles(request: ImportRequest): Promise<void> {
+  const { unpack, target, into, hasOwners, onLoss } = request;
   removeLeftDrafts(target);
 
-  withDraftFolder(target, (folder) => {
+  await withDraftFolder(target, async (folder) => {
     if (hasOwners) giveOwnerOfPlace(folder, target, into);
-    const attributes = unpackWithAttributes(folder, request);
+
+    const draft = new FileTree(folder);
+    const unpacked = attributesWithin(draft, await unpack(folder));
+    const attributes = unpacked.map((one) => ({ ...one, path: join(into, one.path) }));
     if (!hasRoom(folder, 0)) throw new Error('the disk has no room for the files');
 
     syncAll(target);
-    moveIn(new FileTree(folder), request);
+    moveIn(draft, request);
 
     // Folders are made anew, and a change of the owner or the mode alters some attributes.
     writeAttributes(target, attributes, onLoss);
   });
 
   syncAll(target);
-}
-
-/** Returns the attributes of the new entries, with their paths in the target. */
-function unpackWithAttributes(folder: string, { unpack, into, onLoss }: ImportRequest): readonly Attribute[] {
-  const draft = new FileTree(folder);
-  const inherited = readAttributes(draft, ['.'], onLoss);
-  const isInherited = ({ path, name, value }: Attribute): boolean =>
-    path === '.' && inherited.some((one) => one.name === name && one.value === value);
-
-  unpack(folder);
-
-  const paths = ['.', ...[...draft.walk()].map(([path]) => path)];
-  const unpacked = readAttributes(draft, paths, onLoss).filter((one) => !isInherited(one));
-  return unpacked.map((one) => ({ ...one, path: join(into, one.path) }));
 }
 
 /** Renaming keeps hard links and holes. */
@@ -85,14 +74,14 @@ function openFolders(tree: FileTree): void {
   for (const [path, { type }] of tree.walk()) if (type === 'folder') chmodSync(tree.pathOf(path), ownerBits);
 }
 
-function withDraftFolder(target: FileTree, use: (folder: string) => void): void {
+async function withDraftFolder(target: FileTree, use: (folder: string) => Promise<void>): Promise<void> {
   const outer = target.pathOf(`${draftPrefix}${randomUUID()}`).toString();
   // An archive sets the time of the inner folder.
   const inner = join(outer, 'files');
   mkdirSync(inner, { recursive: true, mode: ownerBits });
 
   try {
-    use(inner);
+    await use(inner);
   } finally {
     removeDraft(outer);
   }
