@@ -19,6 +19,7 @@ function watched(given = {}) {
   const onResult = (isReady) => Object.assign(state, { isReady, removals: state.removals + Number(!isReady) });
   const run = async () => {
     state.checks++;
+    if (state.checkMs) await pause(state.checkMs);
     return state.problem;
   };
 
@@ -68,4 +69,12 @@ test('a check that passes is rare, until a request of a client fails', async () 
 
   traffic.unserved++;
   expect(await after(10)).toMatchObject({ checks: 11 });
+});
+
+test('a slow check leaves the last instance to its clients, and resumes when another instance is healthy', async () => {
+  const { state, after } = watched({ checkMs: 25_000 });
+  expect(await after(600)).toMatchObject({ checks: 3, failure: 'answering', removals: 0, restart: undefined });
+
+  state.hasHealthySibling = true;
+  expect(await after(5)).toMatchObject({ checks: 4 });
 });

@@ -1,6 +1,6 @@
 import { type CheckClock, realClock } from './checkClock.ts';
 import type { CheckHost } from './checkHost.ts';
-import { healthCheckMs, silentMs, silentMsMax, withdrawalMs } from './limits.ts';
+import { healthCheckMs, silentMs, silentMsMax, sparingFactor, sparingMsMax, withdrawalMs } from './limits.ts';
 
 /** A health check that the user did not write: the default request, or the command of an image. */
 export interface ImpliedCheck {
@@ -52,24 +52,48 @@ export class ImpliedWatch {
   }
 
   async #repeatChecks(): Promise<undefined> {
-    for (await this.#rest(); !this.#init.group.hasEnded; await this.#rest()) {
+    await this.#rest(0);
+
+    while (!this.#init.group.hasEnded) {
       const beganMs = this.#clock.nowMs();
       const problem = await this.#check.run();
+      const tookMs = this.#clock.nowMs() - beganMs;
       this.#record(problem, beganMs);
 
       if (problem === undefined || (await this.#check.isAnswering())) this.#answeredMs = this.#clock.nowMs();
+      await this.#rest(tookMs);
     }
 
     return undefined;
   }
 
-  async #rest(): Promise<void> {
+  /** A slow check may occupy the only worker of the last instance, whose routes do not depend on the result. */
+  async #spare(checkMs: number): Promise<void> {
+    const { host, group } = this.#init;
+    const isUndecided = this.#failures > 0 && this.#failing === undefined;
+    if (isUndecided) return;
+
+    const msMax = this.#failing === undefined ? this.#check.calmMs : sparingMsMax;
+    const endMs = this.#clock.nowMs() + Math.min(sparingFactor * checkMs, msMax) - this.#check.intervalMs;
+
+    while (this.#clock.nowMs() < endMs && !group.hasEnded && !host.standing().hasHealthySibling) {
+      await this.#clock.pause(this.#check.intervalMs);
+      if (this.#failing === undefined) continue;
+      if (!(await this.#check.isAnswering())) return;
+
+      this.#answeredMs = this.#clock.nowMs();
+    }
+  }
+
+  /** `checkMs`: the duration of the last check. */
+  async #rest(checkMs: number): Promise<void> {
     const { intervalMs, calmMs } = this.#check;
     const { host, group } = this.#init;
     const endMs = this.#clock.nowMs() + calmMs;
     const isCalm = (): boolean =>
       this.#failures === 0 && this.#failing === undefined && host.traffic.unserved <= this.#unserved;
 
+    await this.#spare(checkMs);
     await this.#clock.pause(intervalMs);
     while (calmMs > intervalMs && isCalm() && !group.hasEnded && this.#clock.nowMs() < endMs)
       await this.#clock.pause(intervalMs);

@@ -24,6 +24,9 @@ export const impliedCheckMsMax = 60_000;
 /** The cookies that it keeps. */
 export const cookiesMax = 8;
 export const cookieLengthMax = 900;
+/** Without a healthy sibling, the pause after an implied check is this many times its duration, up to the maximum. */
+export const sparingFactor = 9;
+export const sparingMsMax = 300_000;
 /** An instance reports a failing implied check for this time before it leaves its requests to others. */
 export const withdrawalMs = 3_000;
 /** Without any answer, it counts as down after the first time, and is restarted after the second. */
