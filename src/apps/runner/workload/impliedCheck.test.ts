@@ -28,6 +28,8 @@ function watched(given = {}) {
   void watch.run().then((restart) => Object.assign(state, { restart }));
 
   async function after(seconds: number) {
+    await nextTurn();
+
     for (let i = 0; i < seconds; i++) {
       nowMs += 1_000;
       for (const timer of timers) if (timer.atMs <= nowMs && timers.delete(timer)) timer.resolve();
