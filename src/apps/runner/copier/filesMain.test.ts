@@ -1,7 +1,8 @@
-import { execFileSync, execSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { execFileSync, execSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readAttributes, writeAttributes } from './attributes.ts';
 import { FileTree } from './fileTree.ts';
@@ -56,3 +57,17 @@ test.each([['--xattrs'], ['--xattrs --acls']])(
     expect(losses).toEqual([expect.stringMatching(/unknown.kind.* is not copied/)]);
   },
 );
+
+test('an interrupted put leaves no draft', async () => {
+  const kept = mkdtempSync(join(tmpdir(), 'selfman-files-'));
+  onTestFinished(() => rmSync(kept, { recursive: true }));
+  const archive = execSync(`tar -czf - -C ${dirname(process.execPath)} ${basename(process.execPath)} | head -c 500000`);
+
+  const put = spawn(process.execPath, [main, 'put', '.', 'stopped'], { env: { ...process.env, SELFMAN_FOLDER: kept } });
+  await new Promise((resolve) => put.stdin.write(archive, resolve));
+  await expect.poll(() => readdirSync(kept, { recursive: true }).length).toBeGreaterThan(2);
+  put.kill();
+  await once(put, 'exit');
+
+  expect(readdirSync(kept)).toEqual([]);
+});

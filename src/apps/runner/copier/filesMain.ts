@@ -41,6 +41,9 @@ async function runTar(words: readonly string[], input?: Readable): Promise<void>
   tar.stdin.on('error', () => undefined);
   input?.pipe(tar.stdin);
 
+  // An interrupted import then fails, and removes its draft.
+  process.once('SIGTERM', () => tar.kill());
+
   const problem = await once(tar, 'exit').then(
     ([code]) => (code === 0 ? undefined : `exit code ${code}`),
     ({ message }: Error) => message,
