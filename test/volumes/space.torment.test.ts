@@ -106,4 +106,8 @@ test('preallocation, inodes and the limit raise conditions, and small files retu
 
   await apps.inside('rm data/large');
   await status().not.toMatch(/shop.web (cannot grow|uses|has preallocated)/);
+
+  // Less is left than the reserve of a disk.
+  await apps.selfman(['files', 'put', 'shop.web', join(apps.folder, 'shop'), 'imported']);
+  expect(await apps.inside('ls data/imported')).toContain('server.cjs');
 });

@@ -14,6 +14,9 @@ const ownerBits = 0o700;
 const draftPrefix = '.import-';
 const draftPattern = new RegExp(`^\\${draftPrefix}[\\da-f-]{36}$`);
 
+/** Set for a replicated volume. It keeps the reserve of its disk itself, and its own limit may be below that reserve. */
+export const volumeVariable = 'SELFMAN_FOLDER_IS_VOLUME';
+
 export interface ImportRequest {
   /** Writes the new files into an empty folder, and returns the attributes that they should get. */
   readonly unpack: (folder: string) => Promise<readonly Attribute[]>;
@@ -40,7 +43,9 @@ export async function importFiles(request: ImportRequest): Promise<void> {
     const draft = new FileTree(folder);
     const unpacked = attributesWithin(draft, await unpack(folder));
     const attributes = unpacked.map((one) => ({ ...one, path: join(into, one.path) }));
-    if (!hasRoom(folder, 0)) throw new Error('the disk has no room for the files');
+
+    const isVolume = process.env[volumeVariable] !== undefined;
+    if (!isVolume && !hasRoom(folder, 0)) throw new Error('the disk has no room for the files');
 
     syncAll(target);
     moveIn(draft, request);

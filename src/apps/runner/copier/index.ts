@@ -5,6 +5,7 @@ export { attributesWithin, writeAttributes } from './attributes.ts';
 export { monotonicMs } from './clock.ts';
 export { engineMarks } from './engineMarks.ts';
 export { FileTree, hasRoom } from './fileTree.ts';
+export { volumeVariable } from './importFiles.ts';
 export { suspendMsMax } from './limits.ts';
 export type { Coverage, Status } from './messages.ts';
 export { ownersVariable } from './owners.ts';

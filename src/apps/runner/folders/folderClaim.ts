@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { monotonicMs } from '../copier/index.ts';
+import { monotonicMs, volumeVariable } from '../copier/index.ts';
 import { linkPollMs } from '../links/index.ts';
 import type { Machine, Places, ProcessGroup } from '../machine/index.ts';
 import type { StorageClaim, StorageRequest, VolumeUser, WorkloadTask } from '../workload/index.ts';
@@ -14,6 +14,7 @@ export const otherKindReason = 'its folder cannot pass between a process and a c
 
 /** The copy of a folder on this machine, as claims see it. */
 export interface ClaimedFolder {
+  readonly isVolume?: boolean;
   /** Returns the path of the files if the claim may use them now. Otherwise it returns the reason. */
   admit(claim: FolderClaim): { readonly files: string } | { readonly reason: string };
   /** Whether a request that may write must still wait for the copies. The time is monotonic. */
@@ -88,6 +89,7 @@ export class FolderClaim implements StorageClaim {
       SELFMAN_FOLDER: kept?.target ?? join(release, this.#request.keep),
       SELFMAN_NODE: process.execPath,
       SELFMAN_FILES: join(installCopier(this.#host.machine.provided), 'filesMain.js'),
+      ...(this.#host.folder()?.isVolume && { [volumeVariable]: '1' }),
     };
   }
 

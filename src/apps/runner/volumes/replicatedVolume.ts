@@ -12,6 +12,7 @@ import { MountedVolume, type VolumeParts } from './mountedVolume.ts';
 /** The copy of a volume on this machine, as the runner sees it. It is mounted while this peer is its primary. */
 export class ReplicatedVolume implements ClaimedFolder {
   readonly name: string;
+  readonly isVolume = true;
   readonly #parts: VolumeParts;
   readonly #self: string;
   readonly #alarm = new Alarm();
