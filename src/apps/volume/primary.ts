@@ -61,7 +61,12 @@ export class Primary implements Device {
     const { origin, copies } = order.record;
     const isForced = origin !== '' && origin !== 'new';
     this.#givenUpPeers = new Set(isForced ? copies : []);
-    this.recovery = new SectorRecovery(host, this.#copies, (peer) => this.#givenUpPeers.has(peer));
+    this.recovery = new SectorRecovery(
+      host,
+      this.#copies,
+      (peer) => this.#givenUpPeers.has(peer),
+      () => this.scrub.onDamage(),
+    );
     this.scrub = new Scrub(this.#source, this.#copies, (change) => this.write(change, () => undefined));
 
     for (const [region, stamp] of image.stamps)

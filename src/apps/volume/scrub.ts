@@ -35,6 +35,8 @@ export class Scrub {
   #round: number[] = [];
   #comparison: Comparison | undefined;
   #waitedTicks = 0;
+  /** The present round has no pauses. */
+  #isUrgent = false;
 
   /** `write` changes all copies. */
   constructor(
@@ -57,13 +59,23 @@ export class Scrub {
     if (region === this.#comparison?.region) this.#comparison.later.push(change);
   }
 
+  /** Damage is rarely alone, so a whole round follows at once. */
+  onDamage(): void {
+    if (this.#isUrgent) return;
+
+    this.#isUrgent = true;
+    this.#round = [];
+  }
+
   /** `everyMs`: the time for one round; undefined: nothing is compared. */
   tick(everyMs: number | undefined): void {
     if (this.#comparison !== undefined && isBroken(this.#comparison)) this.#comparison = undefined;
     if (this.#comparison !== undefined || everyMs === undefined) return;
 
     this.#waitedTicks++;
-    if (this.#waitedTicks < everyMs / volumeTickMs / this.#image.stamps.size) return;
+    const { size } = this.#image.stamps;
+    const pauseTicks = this.#isUrgent ? 0 : everyMs / volumeTickMs / size;
+    if (size === 0 || this.#waitedTicks < pauseTicks) return;
 
     if (this.#copies.size === 0 || [...this.#copies.values()].some(({ phase }) => phase !== 'whole')) return;
 
@@ -79,7 +91,10 @@ export class Scrub {
       this.#round = [...regions.slice(first), ...regions.slice(0, first)];
     }
 
-    return this.#round.pop()!;
+    const region = this.#round.pop()!;
+    if (this.#round.length === 0) this.#isUrgent = false;
+
+    return region;
   }
 
   #compare(region: number, copies: Comparison['copies']): void {
@@ -177,6 +192,8 @@ export class Scrub {
 
     if (isOwn) this.#image.endRepair(this.#image.lineage);
     for (const { requests } of others) requests.send({ kind: 'endRepair' });
+
+    if (corrections.length > 0) this.onDamage();
   }
 
   #onEnded(comparison: Comparison): void {

@@ -22,16 +22,23 @@ export class SectorRecovery {
   readonly #host: VolumeHost;
   readonly #copies: ReadonlyMap<string, RemoteCopy>;
   readonly #isGivenUp: (peer: string) => boolean;
+  readonly #onDamage: () => void;
   readonly #attempts = new Set<Attempt>();
   #awaitedPeer: string | undefined;
   #blockedTicksLeft = 0;
   #isClosed = false;
 
-  /** `isGivenUp`: whether a read goes on without the reply of a peer. */
-  constructor(host: VolumeHost, copies: ReadonlyMap<string, RemoteCopy>, isGivenUp: (peer: string) => boolean) {
+  /** `isGivenUp`: whether a read goes on without the reply of a peer. `onDamage`: a sector was recovered. */
+  constructor(
+    host: VolumeHost,
+    copies: ReadonlyMap<string, RemoteCopy>,
+    isGivenUp: (peer: string) => boolean,
+    onDamage: () => void,
+  ) {
     this.#host = host;
     this.#copies = copies;
     this.#isGivenUp = isGivenUp;
+    this.#onDamage = onDamage;
   }
 
   /** A silent peer that may have the last good version of a sector for which a read waits. */
@@ -111,6 +118,7 @@ export class SectorRecovery {
 
     if (missing.size === 0) {
       this.#host.onDamage(this.#host.peer, range.offset / range.length);
+      this.#onDamage();
       return done(true);
     }
 

@@ -226,6 +226,21 @@ test.each(['primary', 'sync'])('a damaged %s is repaired from the two other copi
   expect(story.repairs).toEqual([[peer, Math.floor(sector / 2)]]);
 });
 
+test('after a repair, all other regions are compared without pauses (VOL-7)', () => {
+  const story = new Story(3);
+  const { sync } = story.record;
+  story.rest();
+
+  const { image } = story.diskOf(sync).current;
+  const written = [...image.keys()].filter((one) => image[one] !== 0);
+  story.damageSectors(sync, written, true);
+  while (story.repairs.length === 0) story.run(0.25);
+
+  // An ordinary round takes 16 s.
+  story.run(5);
+  expect(story.damagedPeers).toEqual([]);
+});
+
 test('of two copies that differ neither is overwritten, and the primary says so (VOL-7)', () => {
   const story = new Story(2);
   story.serverOf(story.record.sync).step = () => undefined;
