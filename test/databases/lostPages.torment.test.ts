@@ -1,4 +1,4 @@
-import { statSync, truncateSync } from 'node:fs';
+import { rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { pageCheckMs } from '../../src/apps/runner/postgres/limits.ts';
@@ -7,7 +7,7 @@ import { addOrders, countOrders, DatabaseSystem } from './databaseSystem.ts';
 const churn = `drop table if exists passing; create table passing as select generate_series(1, 5000);
   truncate queue; insert into queue select generate_series(1, 5000)`;
 
-test('PG-18: a standby whose file has shrunk or vanished is copied again, and no other', {
+test('PG-18: a standby whose file has shrunk or vanished is copied again, and such a primary is named', {
   timeout: 600_000,
 }, async () => {
   const apps = new DatabaseSystem();
@@ -59,4 +59,15 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and no
   }
 
   expect((await log()).match(/its file \S+ has lost pages/g)).toEqual(Array(2).fill(`its file ${path} has lost pages`));
+
+  const status = () => expect.poll(() => apps.selfman(['status']).catch(String), { timeout: 3 * pageCheckMs });
+  expect(await apps.selfman(['status']).catch(String)).not.toContain('has lost pages');
+
+  await apps.untilWhole();
+  rmSync(fileOn(third));
+  await status().toContain(`has lost pages of its file ${path} on ${third}`);
+
+  await apps.selfman(['apps', 'promote', 'shop.db', standby]);
+  expect(await apps.sql(`${countOrders} where note <> ''`)).toBe('2000');
+  await status().not.toContain('has lost pages');
 });

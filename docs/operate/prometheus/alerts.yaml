@@ -242,6 +242,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a database accepts only reads for lack of space."
           description: selfman status has the cause. Free some space on that disk.
+      - alert: SelfmanDatabasePrimaryDamaged
+        expr: max by (job, subject, app) (selfman_condition{kind="database-damage"} or (ALERTS{alertname="SelfmanDatabasePrimaryDamaged", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: the primary of a database has lost pages that a standby has."
+          description: selfman status has the cause. Run selfman apps promote {{ $labels.app }} PEER with the peer of that standby. Then check the disk of the former primary.
       - alert: SelfmanDatabaseConnectionsUsed
         expr: max by (job, subject, app) (selfman_condition{kind="connections"} or (ALERTS{alertname="SelfmanDatabaseConnectionsUsed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s

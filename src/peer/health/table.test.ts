@@ -70,6 +70,11 @@ const cases: [string, string, Fault][] = [
     { app: { release: 0, ...rollout('replacing') }, database: { state: 'unavailable' } },
   ],
   ['read-only/shop.db', 'only reads', { database: { isReadOnly: true } }],
+  [
+    'database-damage/shop.db',
+    'standby on b has them',
+    { database: { lostPages: { path: 'base/5/16386', peer: 'b' } } },
+  ],
   ['convertible/shop.db', 'no replicated volume', { database: { isConvertible: true } }],
   ['connections/shop.db', 'are in use', { database: { isCrowded: true } }],
   ['database-risk/shop.db', 'at risk: it has a tablespace', { database: { risk: 'it has a tablespace' } }],

@@ -173,6 +173,8 @@ export interface DatabaseState extends CopyState {
   readonly extensionProblem?: string;
   /** On a primary: something in the database that puts its data at risk, and that only its application can change. */
   readonly risk?: string | undefined;
+  /** On a standby: a file with pages that the primary has lost. */
+  readonly lostByPrimary?: string;
   /** `major` and `owner`: the version and the database of the backup. */
   readonly restored?: RestoreOutcome & { readonly lineage: string; readonly major?: number; readonly owner?: string };
   /** On the archiver: the commits before the running restore are on their way to the backups. */

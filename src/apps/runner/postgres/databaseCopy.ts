@@ -118,6 +118,8 @@ export class DatabaseCopy {
 
   get state(): DatabaseState {
     const { record } = this.#order;
+    const lostByPrimary = this.#lostPages.lossOfPrimary(record.term);
+
     return {
       ...reportOf(this.#phase, record),
       ...(this.#isFallingAsleep && { isOpen: false }),
@@ -127,6 +129,7 @@ export class DatabaseCopy {
       ...(this.#order.spec?.isIdle &&
         this.#phase.kind === 'primary' &&
         this.#clientCount === 0 && { hasNoClients: true }),
+      ...(lostByPrimary && { lostByPrimary }),
       ...(this.#restorer.outcome && { restored: this.#restorer.outcome }),
     };
   }

@@ -50,6 +50,23 @@ export const dataRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'database-damage/APP.NAME',
+    severity: 'critical',
+    alert: { name: 'DatabasePrimaryDamaged', afterMs: 10 * secondMs },
+    when: 'the primary of a database has [lost pages that a standby has](databases.md#damaged-standbys)',
+    nextStep:
+      'Run `selfman apps promote APP.NAME PEER` with the peer of that standby. Then check the disk of the former primary.',
+    source: 'apps',
+    *find(apps) {
+      for (const data of dataOf(apps))
+        if (data.lostPages)
+          yield about(
+            data,
+            `has lost pages of its file ${data.lostPages.path} on ${data.primary}. The standby on ${data.lostPages.peer} has them`,
+          );
+    },
+  }),
+  row({
     id: 'convertible/APP.NAME',
     severity: 'info',
     when: 'a folder is copied file by file, although its peers can mount replicated volumes',

@@ -104,9 +104,14 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
   const backup = stateOf(archiver)?.backup;
   const backupProblem = backup?.problem || archiverProblem(database, snapshot);
   const failed = copies.find(({ state }) => state === 'failed')?.peer;
+  const [lostPages] = copies.flatMap(({ peer }) => {
+    const path = stateOf(peer)?.lostByPrimary;
+    return path === undefined ? [] : { path, peer };
+  });
   const outage = outageOf(database, hosts);
   const problems = [
     outage,
+    lostPages && `its primary has lost pages of the file ${lostPages.path}`,
     own?.isFull && `the disk of ${primary} is nearly full, so it accepts only reads`,
     own?.isCrowded && 'all its connections are in use',
     own?.extensionProblem,
@@ -118,7 +123,7 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
   const outcome = restore?.outcome;
   const progress = outcome === undefined ? 'running' : outcome.problem === '' ? 'done' : 'failed';
   return {
-    state: outage !== '' ? 'unavailable' : sync === '' ? 'exposed' : 'ok',
+    state: outage !== '' ? 'unavailable' : sync === '' || lostPages ? 'exposed' : 'ok',
     problem: problems.find(Boolean) || '',
     standby: sync,
     bytes: own?.figures.bytes ?? 0,
@@ -129,6 +134,7 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
     ...(!hasOpened(database) && { isNew: true }),
     ...(own?.isFull && { isReadOnly: true }),
     ...(own?.isCrowded && { isCrowded: true }),
+    ...(lostPages && { lostPages }),
     ...(database.hasImage && { hasImage: true }),
     ...(database.isConverted && { isConverted: true }),
     ...(own?.risk && { risk: own.risk }),
