@@ -16,7 +16,11 @@ const phases: Readonly<Partial<Record<Rollout['phase'], (app: AppReport, to: num
   preparing: ({ name }, to) => `v${to} runs its release command. To see the output: selfman logs ${name}.prepare`,
   first: (_app, to) => `one instance of v${to} starts`,
   judging: ({ release }, to) => `v${to} gets some of the requests, beside v${release}`,
-  replacing: ({ release }, to) => (release === 0 ? `v${to} starts` : `v${to} replaces v${release}`),
+  replacing: ({ release }, to) => {
+    if (release === to) return `v${to} replaces the unfinished release`;
+
+    return release === 0 ? `v${to} starts` : `v${to} replaces v${release}`;
+  },
 };
 
 /** Says how a release replaces the one before, and ends when it serves. Throws if it was taken back, or does not start. */
