@@ -61,7 +61,9 @@ test.each([['--xattrs'], ['--xattrs --acls']])(
 test('an interrupted put leaves no draft', async () => {
   const kept = mkdtempSync(join(tmpdir(), 'selfman-files-'));
   onTestFinished(() => rmSync(kept, { recursive: true }));
-  const archive = execSync(`tar -czf - -C ${dirname(process.execPath)} ${basename(process.execPath)} | head -c 500000`);
+  const archive = execSync(
+    `tar -czf - -C ${dirname(process.execPath)} ${basename(process.execPath)} 2> /dev/null | head -c 500000`,
+  );
 
   const put = spawn(process.execPath, [main, 'put', '.', 'stopped'], { env: { ...process.env, SELFMAN_FOLDER: kept } });
   await new Promise((resolve) => put.stdin.write(archive, resolve));
