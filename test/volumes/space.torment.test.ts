@@ -87,6 +87,10 @@ test('preallocation, inodes and the limit raise conditions, and small files retu
   await apps.inside('rm data/t/*[12346789]');
   await imageSize().toBeLessThan(80);
 
+  // The volume offers the returned space after its next look at the disk.
+  const freeMegabytes = async () => Number(await apps.inside('df -m --output=avail data/ | tail -1'));
+  await expect.poll(freeMegabytes, patience).toBeGreaterThan(1_201);
+
   await apps.inside('fallocate --length 1200M data/reserved');
   await status().toMatch(/shop.web has preallocated 1\.\d GiB/);
   expect(await apps.selfman(['disk'])).toMatch(/^shop\.web +\w+ +1\.\d GiB +1\.\d GiB +- /m);
