@@ -1,8 +1,9 @@
 import { execFileSync, execSync, spawn, spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readAttributes, writeAttributes } from './attributes.ts';
 import { FileTree } from './fileTree.ts';
@@ -59,11 +60,14 @@ test.each([['--xattrs'], ['--xattrs --acls']])(
 );
 
 test('an interrupted put leaves no draft', async () => {
-  const kept = mkdtempSync(join(tmpdir(), 'selfman-files-'));
-  onTestFinished(() => rmSync(kept, { recursive: true }));
-  const archive = execSync(
-    `tar -czf - -C ${dirname(process.execPath)} ${basename(process.execPath)} 2> /dev/null | head -c 500000`,
-  );
+  const cwd = mkdtempSync(join(tmpdir(), 'selfman-files-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const kept = join(cwd, 'kept');
+  mkdirSync(kept);
+
+  // It breaks off, but only after gzip has filled its buffer.
+  writeFileSync(join(cwd, 'large'), randomBytes(900_000));
+  const archive = execSync('tar -czf - large', { cwd }).subarray(0, 800_000);
 
   const put = spawn(process.execPath, [main, 'put', '.', 'stopped'], { env: { ...process.env, SELFMAN_FOLDER: kept } });
   await new Promise((resolve) => put.stdin.write(archive, resolve));
