@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { featureLevel } from '../../src/foundation/membership/index.ts';
 import { version } from '../../src/management/httpApi/index.ts';
 import { builtCommit } from '../fixtures/builtCommit.ts';
@@ -15,6 +15,7 @@ import { commandMsMax } from '../fixtures/testBed/terminal.ts';
 import type { TestBed } from '../fixtures/testBed/testBed.ts';
 import { expectVersion, upgradeMsMax } from '../maintenance/maintainedBed.ts';
 import { CounterApp, counterFiles } from '../sdk/callables/counterApp.ts';
+import { standInForKernelThread } from './kernelThread.ts';
 
 /* Machines of commit 36fe1ad8 store each kind of data that it released, and continue with `selfman upgrade`. */
 
@@ -74,6 +75,8 @@ async function expectData(machine: Machine, notes: readonly number[], frames: st
     expect(await framesAt(machine)).toBe(frames);
   }, settleMsMax);
 }
+
+beforeAll(standInForKernelThread);
 
 test('the data and the repository of commit 36fe1ad8 outlast an upgrade and a total loss', {
   timeout: 2 * testMsMax,

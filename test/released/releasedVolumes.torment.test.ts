@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { featureLevel } from '../../src/foundation/membership/index.ts';
 import { version } from '../../src/management/httpApi/index.ts';
 import { builtCommit } from '../fixtures/builtCommit.ts';
@@ -16,6 +16,7 @@ import { deployNotes } from '../fixtures/testBed/systemCheck.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
 import { expectNothingLost, expectVersion, upgradeMsMax } from '../maintenance/maintainedBed.ts';
 import { Laptop } from '../team/laptop.ts';
+import { standInForKernelThread } from './kernelThread.ts';
 
 /* Machines of commit 51815f45 store each kind of data that it released. One upgrade is reverted, and the next succeeds. */
 
@@ -49,6 +50,8 @@ const addFile = (machine: Machine, name: number) =>
     'web',
     `set -e; mkdir -p data/own; cd data/own; : > ${name}; for f in *; do echo >> $f; done; sync .; echo *`,
   );
+
+beforeAll(standInForKernelThread);
 
 test('the data of commit 51815f45 outlasts a reverted upgrade and a complete one, under load', {
   timeout: 2 * testMsMax,
