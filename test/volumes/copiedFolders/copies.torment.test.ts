@@ -13,7 +13,7 @@ const mapped = `import mmap, time
 with open('data/mapped', 'r+b') as file, mmap.mmap(file.fileno(), 0) as memory:
     memory[0:1] = b'1'; time.sleep(3); memory[0:1] = b'2'`;
 
-/** Of 4 KB each. More than one round carries, and few enough that a slow machine compares them within the allowed lag. */
+/** Each row takes 4 KB. The small size exceeds one round, and a slow machine still compares it within the allowed lag. */
 const rows = sized({ small: 5_000, large: 20_000 });
 
 /** Commits without a pause, and without a timeout for locks. The sum of all rows stays zero. */

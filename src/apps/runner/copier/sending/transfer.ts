@@ -6,7 +6,7 @@ import type { Known, RemoteCopy } from './remoteCopy.ts';
 const zeros = Buffer.alloc(partBytes);
 let lastId = 0;
 
-/** Returns the only ranges of a part that can differ between the contents with these hashes. Undefined: any can. */
+/** Returns the ranges of a part that can differ between the contents with these hashes; undefined if they are unknown. */
 type ChangeFinder = (before: string | undefined, after: string) => readonly Range[] | undefined;
 
 /** The changes of one file. They may take many rounds to send, and take effect together in the round of `finish`. */
