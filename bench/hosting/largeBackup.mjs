@@ -87,7 +87,7 @@ async function run(apps) {
   const memory = Math.max(first.memory, second.memory);
   return {
     method:
-      'One peer has random data: 4 GB in files of 1 MB, 0.9 GB in PostgreSQL and 0.1 GB in the store. The first 1 % of the files, rows and keys is replaced before the second backup. The repository is on the local disk. Memory is the anonymous and shared memory of all processes of the peer, sampled twice a second. Memory and time include the trial restores.',
+      'One peer has random data: 4 GB in files of 1 MB, 0.9 GB in PostgreSQL and 0.1 GB in the store. The first 1 % of the files, rows and keys is replaced before the second backup. The repository is on the local disk. Memory is the anonymous and shared memory of all processes of the peer, sampled twice a second. Memory and time include the test restores.',
     columns: ['backup', 'MB added to the repository', 'MB of memory added', 'seconds'],
     rows: [
       ['first', first.stored, first.memory, first.seconds],

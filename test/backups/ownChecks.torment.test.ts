@@ -46,7 +46,7 @@ test('a repository that vanishes is reported, and is not created anew', async ()
   await eventually(async () => expect(await conditions()).not.toContain('repository-backup/store'));
 });
 
-test('the trial restore finds a changed bit in data that an earlier backup has stored, and a new path helps', async () => {
+test('the test restore finds a changed bit in data that an earlier backup has stored, and a new path helps', async () => {
   const [pack] = Object.keys(hashesIn(repository)).sort((a, b) => statSync(b).size - statSync(a).size);
   const bytes = readFileSync(pack!);
   bytes[bytes.length >> 1]! ^= 1;

@@ -94,7 +94,7 @@ test('a verified backup replaces one with a date in the future', async () => {
   expect(repository.record).not.toHaveProperty('expired.count');
 });
 
-test('a trial restore beyond the budget waits, except in a requested round', async () => {
+test('a test restore beyond the budget waits, except in a requested round', async () => {
   video.bytes = 2 ** 29;
   await publish();
   await until(() => repository.order!.deferred!.includes('v1'));

@@ -5,7 +5,7 @@ import { DatabaseSystem } from './databaseSystem.ts';
 const defineKey = (value) =>
   `create or replace function key(n int) returns int immutable language plpgsql as 'begin return ${value}; end'`;
 
-test('a trial restore finds an index that disagrees with its table', { timeout: 600_000 }, async () => {
+test('a test restore finds an index that disagrees with its table', { timeout: 600_000 }, async () => {
   const apps = new DatabaseSystem();
   onTestFinished(() => apps.stop());
   await apps.open(1);

@@ -74,7 +74,7 @@ export function bytesIn(folder: string): number {
   return Number.parseInt(execFileSync('du', ['-sb', folder], { encoding: 'utf8' }), 10);
 }
 
-/** Waits for a chain in a backup folder, other than the known ones, whose base backup has passed its trial restore. */
+/** Waits for a chain in a backup folder, other than the known ones, whose base backup has passed its test restore. */
 export function verifiedChain(folder: string, known: readonly string[] = []): Promise<string> {
   const isVerified = (chain: string) => pathsIn(chain, /^base-/).some((base) => existsSync(join(base, 'verified')));
   const find = () => pathsIn(join(folder, 'shop.db'), /\d$/).find((one) => !known.includes(one) && isVerified(one));

@@ -81,7 +81,7 @@ const steps = {
   'taking over': (before: number) => apps.directoriesOn(apps.running[0]).length > before,
 };
 
-/** Waits until the newest chain has passed its trial restore, which also uses a scratch folder. */
+/** Waits until the newest chain has passed its test restore, which also uses a scratch folder. */
 async function untilQuiet(): Promise<void> {
   const { restore } = await apps.data();
   await verifiedChain(

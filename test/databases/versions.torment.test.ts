@@ -109,7 +109,7 @@ test('the manual moves a database in, wholly or not at all', async () => {
   expect(await psql('other', countOrders)).toBe('20000');
 });
 
-test('both versions pass their trial restore, and a restore uses the version of its backup', async () => {
+test('both versions pass their test restore, and a restore uses the version of its backup', async () => {
   await apps.setBackup({ folder: backups, keep: 7 });
   chain = await verifiedChain(backups);
   const notes = () =>

@@ -31,8 +31,8 @@ const masks: readonly (readonly [RegExp, string])[] = [
   [/\d+ (?=PEER 3 of 3)/, 'EPOCH '],
   [/\d+(?=, SIZE nothing)/, 'KEYS'],
   [/postgres \d+/, 'postgres MAJOR'],
-  // Either standby can be the named one.
-  [/(PEER \((?:lag SIZE|following)\)) (PEER \(named, .+?\))/, '$2 $1'],
+  // Either standby can be the synchronous one.
+  [/(PEER \((?:lag SIZE|following)\)) (PEER \(synchronous, .+?\))/, '$2 $1'],
 ];
 
 export function withoutNoise(text: string): string {

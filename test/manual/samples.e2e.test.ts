@@ -51,7 +51,7 @@ test('backups', async () => {
   await reader.run('selfman backups now && selfman backups key > recovery.json');
   await reader.checkEventually('backups');
 
-  // The trial restore of a database would take longer than all samples together.
+  // The test restore of a database would take longer than all samples together.
   await reader.setPolicy({});
 });
 

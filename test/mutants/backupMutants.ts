@@ -30,7 +30,7 @@ export const backupMutants: readonly StoryMutant[] = [
   },
   {
     name: 'all unverified backups stay',
-    about: 'Snapshots pile up while a trial restore fails (BACKUP-9).',
+    about: 'Snapshots pile up while a test restore fails (BACKUP-9).',
     file: 'management/backup/retention.ts',
     find: '...unverified.slice(-retention.keep),',
     replace: '...unverified,',

@@ -42,7 +42,7 @@ export interface Part extends BackupPart {
   sequencer: Sequencer;
   /** Grows with each change. */
   version: number;
-  /** Its trial restores fail. */
+  /** Its test restores fail. */
   isDamaged: boolean;
   last?: Stored;
   /** When its last snapshot was made, on the monotonic clock. */

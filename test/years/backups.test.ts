@@ -55,7 +55,7 @@ test('in two years with wrong clocks, backups go on, keep their time, stay bound
     most.snapshots = Math.max(most.snapshots, model.snapshots.length + removed.length);
     most.pruned = Math.max(most.pruned, model.snapshots.length);
 
-    // BACKUP-8. Backups that have failed their trial restores may go earlier.
+    // BACKUP-8. Backups that have failed their test restores may go earlier.
     const kept = new Set(model.snapshots.map(({ data, series }) => `${data} ${series}`));
     const isEarly = ({ beganMs }: Stored) =>
       clock.elapsedMs - beganMs < (settings.keep - 0.05) * settings.everyMs - stepMs;

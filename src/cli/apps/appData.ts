@@ -25,7 +25,7 @@ function summaryOf(report: DataReport): string {
   const lagText = (lag: number): string => (kind === 'database' ? size(lag) : `${(lag / 1_000).toFixed(1)} s`);
   const others = copies.map(({ peer, state, lag }) => {
     const notes = [
-      peer === standby ? 'named' : '',
+      peer === standby ? 'synchronous' : '',
       state === 'following' && !isVolume ? `lag ${lagText(lag ?? 0)}` : state,
     ];
     return `${peer} (${notes.filter(Boolean).join(', ')})`;

@@ -34,8 +34,10 @@ export async function requestCertificates({
   ...flags
 }: PeerFlags & { readonly email: string; readonly directory?: string }): Promise<void> {
   await put('/certificates', { email, directory }, flags);
-  console.log('The domains of all applications get certificates, which are renewed by themselves.');
-  console.log('The authority must reach a peer at port 80 of each domain. selfman certificate list shows them.');
+  console.log('Selfman now requests and renews certificates for the domains of all applications.');
+  console.log(
+    'The certificate authority must reach each domain on port 80. To see the certificates, run: selfman certificate list',
+  );
 }
 
 export async function listCertificates({ json, ...flags }: PeerFlags & { readonly json?: boolean }): Promise<void> {

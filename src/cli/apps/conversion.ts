@@ -45,7 +45,7 @@ async function convertToDatabase(name: string, flags: PeerFlags): Promise<void> 
   const reader = new PatientReader(flags, 'The start of the database');
   await waitUntilOpen(app, service, reader);
   console.log(`${name} is a managed database. selfman status --wait returns when it has its standbys.`);
-  console.log('Its former volume stays, with any files outside the data directory. selfman apps data lists it.');
+  console.log('The old volume is kept unchanged. To see it, run: selfman apps data');
 
   const apps = await reader.read<readonly AppReport[]>('/apps');
   if (apps.find((one) => one.name === app)?.isStopped) console.log(`${app} is stopped: selfman apps start ${app}`);

@@ -65,7 +65,8 @@ async function replaceDatabase(
   const { restore: id } = await change(app, service, `/restore?${query}`, flags);
 
   const subject = from === name ? name : `${from} as ${name}`;
-  console.log(`Restoring ${subject} to ${at ?? 'the end of its backup'}. It serves until the restored copy is ready.`);
+  const advice = 'Existing data, if any, stays in use until the restored copy is ready.';
+  console.log(`Restoring ${subject} to ${at ?? 'the end of its backup'}. ${advice}`);
 
   const { restore, major } = await whenRestored(name, id, new PatientReader(flags, 'The restore'));
   const end = restore?.endMs === undefined ? '' : `, with the commits up to ${new Date(restore.endMs).toISOString()}`;

@@ -18,7 +18,7 @@ export async function scale(words: readonly string[], flags: PeerFlags): Promise
     const { min, max } = given.instances!;
     const range = min === max ? `${min}` : `${min}-${max}`;
     const limit = range === instances.replace(/\s/g, '') ? '' : ', as many as the policy allows';
-    console.log(`${app}: ${service} gets ${range} instances${limit}, until the number in its file changes.`);
+    console.log(`${app}: ${service} gets ${range} instances${limit}, until you deploy a file with another number.`);
   }
 }
 

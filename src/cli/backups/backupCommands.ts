@@ -23,7 +23,7 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
     .option('--json', 'print JSON')
     .action(async (options) => (await import('./backupList.ts')).listBackups(options));
 
-  add(backups, 'now', 'back up all data, and wait until each backup has passed its trial restore').action(
+  add(backups, 'now', 'back up all data, and wait until each backup has passed its test restore').action(
     async (options) => (await import('./backupNow.ts')).backUpNow(options),
   );
 

@@ -11,7 +11,7 @@ import { Exit } from '../core/exit.ts';
 import { reportText } from './backupList.ts';
 import { problemMsMax, roundPollMs } from './limits.ts';
 
-/** Begins a round of backups, and waits until each has passed its trial restore. */
+/** Begins a round of backups, and waits until each has passed its test restore. */
 export async function backUpNow(flags: PeerFlags): Promise<void> {
   await (await fetchText('/backups', flags)).arrayBuffer();
   const reader = new PatientReader(flags, 'The backup');

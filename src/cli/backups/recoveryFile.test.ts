@@ -7,7 +7,7 @@ const text = JSON.stringify({ format: 'selfman recovery 1', ...file }, undefined
 test.each([
   ['PowerShell', Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ['a note', Buffer.from(`\ufeff\`\`\`json\n${text}\n\`\`\`\n`)],
-  ['a terminal', Buffer.from(`$ selfman backups key\n${text}\nThis opens all backups.`)],
+  ['a terminal', Buffer.from(`$ selfman backups key\n${text}\nThe recovery file decrypts all backups.`)],
   ['a word processor', Buffer.from(text.replaceAll('"', '\u201d').replaceAll('  ', '\u00a0 '))],
 ])('a file is read after it has passed through %s', (_, bytes) => {
   expect(parseRecoveryFile(bytes)).toEqual(file);

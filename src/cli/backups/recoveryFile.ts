@@ -25,7 +25,7 @@ export async function printRecoveryFile(flags: PeerFlags): Promise<void> {
   makeOutputPrivate();
   printJson({ format, system: systemId, address, password });
   console.error(
-    'This opens all backups, with their secrets. Keep it away from these machines, such as in a password manager.',
+    'The recovery file decrypts all backups, including secrets. Store it outside your servers, for example in a password manager.',
   );
 }
 

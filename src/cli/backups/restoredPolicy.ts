@@ -12,7 +12,7 @@ export function policyWithout(record: SystemRecord, groups: readonly string[]): 
   if (used.length === 0) return record;
 
   console.error(
-    `The settings in ${used.join(' and ')} are comments in the restored policy, because the other system may still use them. To turn them on, edit what selfman policy --text prints, and run selfman policy set.`,
+    `The restored policy has ${used.join(' and ')} commented out, because the original system may still be running. In a rehearsal, leave it that way. After a real loss, uncomment these lines in the output of selfman policy --text, and run selfman policy set.`,
   );
   return { ...record, value: codec.encode({ ...policy, text }) };
 }

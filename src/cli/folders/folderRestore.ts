@@ -54,7 +54,7 @@ async function replaceFolder(
   );
 
   const { state, primary, restore } = await whenRestored(name, id, new PatientReader(flags, 'The restore'));
-  console.log(`${name} is restored. Any files that it had stay for a day in stores/replaced on ${primary}.`);
+  console.log(`${name} is restored. Replaced files, if any, are kept for a day in stores/replaced on peer ${primary}.`);
   if (restore?.problem) console.error(`Warning: ${restore.problem}.`);
   if (state === 'unused') console.log(`To use it, deploy ${app} with a service ${service} that has keep.`);
 }

@@ -14,7 +14,7 @@ export interface CheckFlags extends FormatFlags, PeerFlags {
   readonly json?: boolean;
 }
 
-const volumeNeeds = 'Volumes survive a machine if the peers can mount them. deploy warns if they cannot.';
+const volumeNeeds = 'If your servers cannot mount replicated volumes, the deployment will warn you.';
 
 /** Says what a deployment would run. It changes nothing, and needs no running system. */
 export async function checkDeployment(folder: string, flags: CheckFlags): Promise<void> {
@@ -51,7 +51,9 @@ function jsonOf({ name, source, file, files, notes }: DeployedApp): string {
 
 function textOf(app: DeployedApp, packed: Buffer): string {
   const hasContainers = app.file.services.some((one) => kindOf(one) === 'container');
-  const needs = hasContainers ? ['Containers need peers that run as root. The peers check images and free ports.'] : [];
+  const needs = hasContainers
+    ? ['Checked only when you deploy: the images, free ports, and whether the peers can run containers.']
+    : [];
 
   return [
     releaseLine(app, packed),

@@ -3,11 +3,11 @@ import { kindOf, nameOfPort, publicPortsOf, routeOf, type StoredService } from '
 
 /** The effect of the loss of its machine on a service. */
 export const lossTexts = {
-  database: 'a standby takes over, with all commits',
-  store: 'the other peers go on, with all writes',
-  volume: 'it starts on another machine, with all synced writes to its volumes',
-  replicas: 'its other instances go on',
-  restart: 'it starts on another machine',
+  database: 'a standby takes over, and no commit is lost',
+  store: 'the other servers keep serving, and no write is lost',
+  volume: 'the service restarts on another server, and no flushed write to a volume is lost',
+  replicas: 'the other instances keep serving',
+  restart: 'the service restarts on another server',
 } as const;
 
 export interface Outlook {

@@ -42,11 +42,11 @@ export const forgottenMax = 2_000;
 export const changedUploadMs = 50_000;
 /** The time between two uploads of the log of an idle database. Each costs about 30 requests, with its removal. */
 export const idleUploadMs = 2 * 3_600_000;
-/** The period of the budget of trial restores. Each part gets one in this time, whatever that costs. */
+/** The period of the budget of test restores. Each part gets one in this time, whatever that costs. */
 export const trialPeriodMs = 30 * 24 * 3_600_000;
 /** The budget if the policy names none. */
 export const trialBytesDefault = 100 * 2 ** 30;
-/** How far trial restores may be ahead of their budget. So those of a small system are retried at once. */
+/** How far test restores may be ahead of their budget. So those of a small system are retried at once. */
 export const trialAdvanceMsMax = 12 * 3_600_000;
 /** Changes that were uploaded up to this long before a backup of the store count as its continuation, because clocks differ. */
 export const baseMarginMs = 10 * 60_000;

@@ -36,7 +36,7 @@ test('a backup that is not verified replaces none (BACKUP-3)', () => {
 const sequenced = (number: number, fields = {}) => snapshot(number, { sequence: number, runMs: number, ...fields });
 const rounds = Array.from({ length: 20 }, (_, i) => sequenced(100 * (i + 1)));
 
-test('while trial restores fail, the verified backups, the first ones after them and the newest stay', () => {
+test('while test restores fail, the verified backups, the first ones after them and the newest stay', () => {
   const parts = [{ ...database, check: { atMs: 0, series: '2000', problem: 'damaged' } }];
   const keptWith = (trials) => {
     const gone = expiredSnapshots(rounds, parts, { system: 'old', keep: 2, everyMs: 100, trials });

@@ -42,7 +42,7 @@ export function nextRound({ dueMs, runMs = 0 }: RoundTimes, nowMs: number): { du
   return { dueMs: nowMs === dueMs ? nowMs + 1 : nowMs, roundRunMs: runMs };
 }
 
-/** A pruning moves data, which would break a trial restore. So it waits for the end of the round. */
+/** A pruning moves data, which would break a test restore. So it waits for the end of the round. */
 export function isPruningDue({ dueMs, runMs = 0 }: RoundTimes, last: LastPruning, isRoundOver: boolean): boolean {
   const ageMs = runMs - (last.runMs ?? 0);
   const isDue = last.problem !== undefined || last.round !== dueMs || ageMs > pruneMsMax;

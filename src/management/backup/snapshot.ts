@@ -69,7 +69,7 @@ export interface RepositoryState {
   readonly isSpread?: boolean;
   /** Why the last attempt has failed. */
   readonly problem?: string | undefined;
-  /** The last trial restore. It has succeeded unless it has a problem. */
+  /** The last test restore. It has succeeded unless it has a problem. */
   readonly check?: TrialOutcome | undefined;
 }
 

@@ -5,7 +5,7 @@ import { countTrials, deferredTrials } from './trials.ts';
 const hourMs = 3_600_000;
 const gibibyte = 2 ** 30;
 
-/** Returns the number of trial restores in 90 days, of a part that wants one every hour. */
+/** Returns the number of test restores in 90 days, of a part that wants one every hour. */
 function trialsOf(bytes: number, problem?: string): number {
   let accounts = {};
   let count = 0;
@@ -19,7 +19,7 @@ function trialsOf(bytes: number, problem?: string): number {
   return count;
 }
 
-test('trial restores keep to their budget, also if they fail', () => {
+test('test restores keep to their budget, also if they fail', () => {
   expect([trialsOf(50 * gibibyte), trialsOf(50 * gibibyte, 'damaged')]).toEqual([7, 7]);
 });
 
@@ -27,7 +27,7 @@ test('small data never waits, and the largest has one each month', () => {
   expect([trialsOf(gibibyte / 10), trialsOf(9_000 * gibibyte)]).toEqual([90 * 24, 4]);
 });
 
-test('a requested round has one trial restore beyond the budget', () => {
+test('a requested round has one test restore beyond the budget', () => {
   const part = (round: number, checked: number) => {
     return { ...database, bytes: 50 * gibibyte, round, fullMs: round, check: { atMs: 0, series: String(checked) } };
   };

@@ -1,7 +1,7 @@
 import { trialAdvanceMsMax, trialBytesDefault, trialPeriodMs } from './limits.ts';
 import { type BackupPart, beginningOf, type RepositoryState, type TrialOutcome } from './snapshot.ts';
 
-/** The trial restores of one part, as the manager has seen them. */
+/** The test restores of one part, as the manager has seen them. */
 export interface TrialAccount {
   /** Identifies the last one. */
   readonly counted: string;
@@ -18,14 +18,14 @@ export interface TrialAccount {
 /** By the id of the data. */
 export type TrialAccounts = Readonly<Record<string, TrialAccount>>;
 
-/** Whether the last trial restore was that of the last full backup. */
+/** Whether the last test restore was that of the last full backup. */
 export function isChecked({ check, fullMs }: RepositoryState): boolean {
   return check !== undefined && beginningOf(check.series) === fullMs;
 }
 
 /**
- * Returns the accounts of the present parts, with their new trial restores. Each part has a share of the budget by its
- * size, so one trial restore of any part costs the time in which the budget pays for all data.
+ * Returns the accounts of the present parts, with their new test restores. Each part has a share of the budget by its
+ * size, so one test restore of any part costs the time in which the budget pays for all data.
  */
 export function countTrials(
   before: TrialAccounts,
@@ -57,12 +57,12 @@ function accountOf(part: RepositoryState, before: TrialAccount | undefined, runM
   return { counted, verified, round, paidRunMs, waitMs: Math.max(0, paidRunMs - runMs - trialAdvanceMsMax) };
 }
 
-/** Only a trial restore that has failed is repeated for the same series. */
+/** Only a test restore that has failed is repeated for the same series. */
 function identityOf({ series, problem, atMs, runMs }: TrialOutcome): string {
   return `${series} ${problem === undefined ? (runMs ?? '') : atMs}`;
 }
 
-/** Returns the ids of the data whose next trial restore waits for the budget. None waits in a requested round. */
+/** Returns the ids of the data whose next test restore waits for the budget. None waits in a requested round. */
 export function deferredTrials(accounts: TrialAccounts, runMs: number, requestedRound: number | undefined): string[] {
   const mustWait = ({ paidRunMs, round }: TrialAccount): boolean =>
     paidRunMs - runMs > trialAdvanceMsMax && (requestedRound === undefined || round === requestedRound);

@@ -27,9 +27,9 @@ export interface BackupPartReport {
   readonly fullMs?: number | undefined;
   /** The `dueMs` of the round in which it began. Missing if an earlier version has made it. */
   readonly round?: number | undefined;
-  /** The state of its trial restore. `deferred`: that waits for the budget of downloads. */
+  /** The state of its test restore. `deferred`: that waits for the budget of downloads. */
   readonly trial?: 'due' | 'deferred' | 'done';
-  /** How long the budget has made the next trial restore wait after the last one. */
+  /** How long the budget has made the next test restore wait after the last one. */
   readonly trialWaitMs?: number | undefined;
   /** The repository has all that was written before this time. */
   readonly savedMs?: number | undefined;
@@ -37,7 +37,7 @@ export interface BackupPartReport {
   readonly isContinuous?: boolean;
   /** Why the last attempt has failed. */
   readonly problem?: string | undefined;
-  /** The end of the last trial restore. It has succeeded unless it has a problem. */
+  /** The end of the last test restore. It has succeeded unless it has a problem. */
   readonly check?: { readonly atMs: number; readonly problem?: string } | undefined;
   /** The files of its last backup are from different moments. */
   readonly isSpread?: boolean;
@@ -48,7 +48,7 @@ export function neverChanges(kind: BackupPartReport['kind']): boolean {
   return kind === 'video' || kind === 'image';
 }
 
-/** Whether a part has a backup of the round that began at `dueMs`, and no trial restore of it is due. */
+/** Whether a part has a backup of the round that began at `dueMs`, and no test restore of it is due. */
 export function hasFinishedRound({ kind, fullMs, round, trial, check }: BackupPartReport, dueMs: number): boolean {
   if (fullMs === undefined || check === undefined) return false;
 

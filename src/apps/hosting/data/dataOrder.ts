@@ -70,7 +70,7 @@ export interface RepositoryOrder {
   readonly dueMs?: number | undefined;
   /** The running time of the system, by which backups expire. */
   readonly runMs?: number | undefined;
-  /** The ids of the data whose next trial restore waits for the budget of downloads. */
+  /** The ids of the data whose next test restore waits for the budget of downloads. */
   readonly deferred?: readonly string[] | undefined;
 }
 

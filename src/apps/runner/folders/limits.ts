@@ -28,7 +28,7 @@ export const layoutBytesMax = 4_096;
 export const folderSyncMs = 1_000;
 /** The kernel reports a failed write only once, and the next sync succeeds without it. So its problem stays this long. */
 export const diskErrorKeptMs = 3_600_000;
-/** The time in which a trial restore must load its dumps. */
+/** The time in which a test restore must load its dumps. */
 export const trialMsMax = 12 * 3_600_000;
 /** How long it waits for the server of a dump, which may just be starting after a move. */
 export const trialServerMsMax = 120_000;

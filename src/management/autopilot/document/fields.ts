@@ -220,7 +220,7 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
   'backup.trialBytes': {
     name: 'backup.downloads',
     notation: size({ min: sizeLeast, max: copiedMost }),
-    about: 'how much trial restores download from the repository in 30 days; 100 GB if it is missing',
+    about: 'how much test restores download from the repository in 30 days; 100 GB if it is missing',
     alsoCalled: ['verify', 'egress'],
   },
   alertWebhook: {

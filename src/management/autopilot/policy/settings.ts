@@ -63,7 +63,7 @@ export interface BackupPolicy extends Omit<BackupSettings, 'folder'> {
   readonly folder?: string;
   /** The address of a restic repository, with its login. */
   readonly repository?: string;
-  /** The bytes that trial restores may download from the repository in 30 days; missing: the default. */
+  /** The bytes that test restores may download from the repository in 30 days; missing: the default. */
   readonly trialBytes?: number;
 }
 

@@ -68,7 +68,7 @@ export const repositoryRows: readonly Row[] = [
     id: 'backup-check/NAME',
     severity: 'warning',
     alert: { name: 'BackupNotRestorable', afterMs: 30 * secondMs },
-    when: 'the trial restore of a backup has failed, or is overdue',
+    when: 'the test restore of a backup has failed, or is overdue',
     nextStep: 'Run `selfman backups now`. If the repository is damaged, name a new path in the policy.',
     source: 'repository',
     *find(report, { nowMs }) {
@@ -76,7 +76,7 @@ export const repositoryRows: readonly Row[] = [
         const { atMs, problem } = part.check ?? {};
         const isLate = isCheckLate(part, report!, nowMs);
 
-        if (problem !== undefined) yield about(part, `has failed its trial restore: ${problem}`);
+        if (problem !== undefined) yield about(part, `has failed its test restore: ${problem}`);
         else if (isLate) yield about(part, `was last verified at ${timeOf(atMs!)}`);
       }
     },
@@ -143,7 +143,7 @@ export const repositoryRows: readonly Row[] = [
   }),
 ];
 
-/** The budget may put trial restores weeks apart. */
+/** The budget may put test restores weeks apart. */
 function isCheckLate(part: BackupPartReport, report: RepositoryReport, nowMs: number): boolean {
   const { trial, check, fullMs } = part;
   if (trial === 'deferred' || trial === 'done' || isOverdue(part, fullMs, report, nowMs)) return false;

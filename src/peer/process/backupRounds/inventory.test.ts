@@ -28,7 +28,7 @@ test('only a backup of the round itself finishes it, whatever its date (BACKUP-7
   expect([1, 2].map((dueMs) => Object.keys(newChecks(inventory, { dueMs, openedMs: 7 })))).toEqual([['x'], []]);
 });
 
-test('a round does not wait for a trial restore that waits for the budget', () => {
+test('a round does not wait for a test restore that waits for the budget', () => {
   const inventory = inventoryWith({ fullMs: 7, round: 2, check: { atMs: 6, series: '5' } });
   const record = { dueMs: 2, trials: { x: { round: 1, paidRunMs: 10 ** 9 } } };
   const hasFinished = (stored) => hasFinishedRound(partStates(inventory, stored).at(-1), 2);

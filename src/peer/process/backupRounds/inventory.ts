@@ -60,7 +60,7 @@ function stateOf(reported: RepositoryState | undefined, stored: PartState = {}):
   return { fullMs, savedMs, problem, check, round, bytes, ...(isSpread && { isSpread }) };
 }
 
-/** Returns the new trial restores of databases and folders. Stored, they outlast the report of their peer. */
+/** Returns the new test restores of databases and folders. Stored, they outlast the report of their peer. */
 export function newChecks(inventory: Inventory, record: RepositoryRecord | undefined): Record<string, RepositoryState> {
   const isNew = ({ data, check, round }: PartReport): boolean => {
     const known = record?.parts?.[data]?.check;

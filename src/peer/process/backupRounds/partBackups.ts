@@ -11,7 +11,7 @@ export interface LocalPart extends BackupPart {
   readonly version: string;
   /** The change log that continues its backups. */
   readonly chain?: number | undefined;
-  /** How long a trial restore holds; missing: until the next backup. */
+  /** How long a test restore holds; missing: until the next backup. */
   readonly checkMs?: number;
   /** Passes a folder with its files to `save`. */
   provide<T>(save: (directory: string, bytes: number) => Promise<T>): Promise<T>;
@@ -53,7 +53,7 @@ export class PartBackups {
     }
   }
 
-  /** `current`: the backup that lacks only its trial restore. */
+  /** `current`: the backup that lacks only its test restore. */
   #stepsOf(part: LocalPart, order: RepositoryOrder, current: PartState | undefined): BackupSteps<PartState> {
     const { peer, repository } = this.#init;
     const trialOf = ({ fullMs }: PartState) => ({ atMs: Date.now(), runMs: order.runMs ?? 0, series: String(fullMs) });
@@ -124,7 +124,7 @@ function dueStepOf(part: LocalPart, state: PartState, order: RepositoryOrder): '
   const hasFailed = check?.problem !== undefined;
   const isDeferred = deferred.includes(part.data);
 
-  // Each backup gets its trial restore, even if the next one is due.
+  // Each backup gets its test restore, even if the next one is due.
   const series = String(fullMs);
   const isUnchecked = snapshot !== undefined && check?.series !== series && !isDeferred;
   const isOutdated = version !== part.version || (hasFailed && !isOfRound(snapshot, { dueMs: order.dueMs! }));

@@ -86,7 +86,7 @@ export class DatabaseConversions {
     const source = await this.#read(name, service);
     if (!source.ok) return source;
 
-    await printLine(client, 'Trying its image');
+    await printLine(client, 'Testing the image');
     const image = await this.#tryImage(source.value, client);
     if (!image.ok) return image;
 

@@ -95,7 +95,7 @@ export const backupOperations: readonly Operation[] = [
     },
     auditedInput: ['store', 'at', 'as'],
     summary:
-      '[Restores a store](../operate/backup.md#undo-a-mistake), or one component in it, to a time. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
+      '[Restores a store](../operate/backup.md#restore-a-redis-store), or one component in it, to a time. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
     run({ repository, apps }, query, context) {
       const request = parseRestoreRequest(query);
       if (!request.ok) return reply(request.error, 400);

@@ -121,7 +121,7 @@ async function drain({ maintenance, status }: PeerServices): Promise<Response> {
 
   if (outcome === undefined) return reply(`Peer ${name} still hands over its work.`, 503);
   if (outcome.kind === 'drained')
-    return reply(`Peer ${name} is drained and can be switched off. Its next start undoes that.`);
+    return reply(`Peer ${name} is drained and can be switched off. The drain ends when the peer starts again.`);
   return reply(`Do not switch off peer ${name}: ${outcome.reason}.`, 409);
 }
 

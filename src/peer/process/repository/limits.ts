@@ -4,7 +4,7 @@ export const passwordBytes = 32;
 export const repositoryTickMs = 3_000;
 /** How often the manager looks whether the records have changed enough for a backup of their own. */
 export const recordsCheckMs = 20_000;
-/** The least time between two trial restores of a video or an image. Its files never change, and are large. */
+/** The least time between two test restores of a video or an image. Its files never change, and are large. */
 export const unchangedCheckMs = 7 * 24 * 3_600_000;
 /** Expired snapshots that wait longer than this for their removal are a backlog. */
 export const backlogMs = 3_600_000;

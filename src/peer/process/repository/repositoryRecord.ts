@@ -27,12 +27,12 @@ export interface RepositoryRecord extends RoundTimes {
   readonly address?: string | undefined;
   /** When this system began to write there. */
   readonly openedMs?: number;
-  /** The `dueMs` of the last round that an operator has begun. Its trial restores do not wait for the budget. */
+  /** The `dueMs` of the last round that an operator has begun. Its test restores do not wait for the budget. */
   readonly requestedRound?: number | undefined;
   readonly trials?: TrialAccounts | undefined;
   /** Why the repository of the policy cannot be opened. */
   readonly problem?: string | undefined;
-  /** By the id of the data. Of databases and folders it has the last trial restore, and peers report the rest. */
+  /** By the id of the data. Of databases and folders it has the last test restore, and peers report the rest. */
   readonly parts?: Readonly<Record<string, PartState>> | undefined;
   /** Missing until all peers record their changes. */
   readonly changes?: ChangesRecord | undefined;
@@ -49,7 +49,7 @@ export interface RepositoryRecord extends RoundTimes {
   readonly expired?: { readonly count: number; readonly runMs: number } | undefined;
 }
 
-/** Returns the ids of the data whose next trial restore waits for the budget. */
+/** Returns the ids of the data whose next test restore waits for the budget. */
 export function deferredIn({ trials = {}, runMs = 0, dueMs, requestedRound }: RepositoryRecord): readonly string[] {
   return deferredTrials(trials, runMs, requestedRound === dueMs ? dueMs : undefined);
 }

@@ -29,7 +29,7 @@ export const supportMs = 5_000;
 export const toolMsMax = 60_000;
 /** How long a container may take to accept a connection. */
 export const socketConnectMsMax = 10_000;
-/** How often a trial restore asks whether its database serves. */
+/** How often a test restore asks whether its database serves. */
 export const trialProbeMs = 1_000;
 /** How long a database waits until its peer has the files and the secrets of its release. */
 export const serverTaskMsMax = 60_000;

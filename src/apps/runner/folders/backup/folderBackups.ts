@@ -30,7 +30,7 @@ export interface FilesAtRest {
 export interface BackupSource {
   isolation(): Owner['isolation'];
   withFiles<T>(signal: AbortSignal, save: (files: FilesAtRest) => Promise<T>): Promise<T>;
-  /** A further check in a trial restore. It may change the files, and rejects with their defect. */
+  /** A further check in a test restore. It may change the files, and rejects with their defect. */
   check?(files: string, signal: AbortSignal): Promise<void>;
   /** Frees the space that it keeps between backups. */
   removeFiles?(): void;

@@ -73,7 +73,7 @@ export class FolderArchiver {
     const problem = joinProblems(
       this.#folder.whileAnswering.reason?.message ?? streamProblem,
       this.#bases.problem,
-      this.#verifying.problem && `the trial restore has failed, so older backups stay: ${this.#verifying.problem}`,
+      this.#verifying.problem && `the test restore has failed, so older backups stay: ${this.#verifying.problem}`,
     );
     return { atMs: this.#last?.atMs ?? 0, problem: problem ?? '' };
   }
@@ -185,7 +185,7 @@ export class FolderArchiver {
     this.#streaming.reset();
   }
 
-  /** The trial restore comes first, so that a short interval cannot starve it. */
+  /** The test restore comes first, so that a short interval cannot starve it. */
   async #maintainBases(job: BackupJob, stream: LogStream): Promise<void> {
     if (this.#reach === noReach) return;
 

@@ -60,7 +60,7 @@ interface Spool {
 }
 
 /**
- * Backs up one lineage to the repository. The log, base backups and trial restores each have a loop of their own, so the
+ * Backs up one lineage to the repository. The log, base backups and test restores each have a loop of their own, so the
  * log never waits for the other two.
  */
 export class RepositoryArchiver {
@@ -358,7 +358,7 @@ export class RepositoryArchiver {
     return snapshot;
   }
 
-  /** Returns the snapshot whose trial restore is due. */
+  /** Returns the snapshot whose test restore is due. */
   #uncheckedSnapshotOf({ job, current }: Spool): Snapshot | undefined {
     const snapshot = current?.upload?.snapshot;
     if (current?.base === undefined || this.#target.deferred?.includes(job.record.id)) return undefined;

@@ -37,7 +37,7 @@ export const logFolderName = 'wal';
 /** The notes in a chain. */
 export const ownerName = 'owner';
 export const markName = 'mark';
-/** The notes in a base backup: the first segment that it needs from its chain, its place, and the time of its trial restore. */
+/** The notes in a base backup: the first segment that it needs from its chain, its place, and the time of its test restore. */
 export const firstSegmentName = 'first-segment';
 export const placeName = 'place';
 export const verifiedName = 'verified';

@@ -60,7 +60,7 @@ export function convertDirectory(request: ConversionRequest): Promise<void> {
       const directory = home.pathOf('data');
       await scratch.prepare(home.uid);
 
-      say('Copying its files');
+      say('Copying the database files');
       await pipe(request, home, { directory, from: packing, to: 'tar -xf -' });
 
       say('Comparing the SHA-256 of each file');

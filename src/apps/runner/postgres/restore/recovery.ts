@@ -18,7 +18,7 @@ const replaySettings = { autovacuum: 'off', hot_standby: 'off', timezone: 'UTC' 
 /** An application may have allowed these by `ALTER SYSTEM`, whose settings return only after the replay. */
 const superuserSettings = { max_prepared_transactions: 1_000 } as const;
 
-/** A trial restore is thrown away, and must not take the memory of the live database a second time. */
+/** A test restore is thrown away, and must not take the memory of the live database a second time. */
 const trialSettings = { fsync: 'off', shared_buffers: '16MB', maintenance_work_mem: '16MB' } as const;
 
 export interface RecoveryRequest {
