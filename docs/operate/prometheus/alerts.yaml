@@ -560,7 +560,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: the trial restore of a backup has failed, or is overdue."
+          summary: "{{ $labels.subject }}: the test restore of a backup has failed, or is overdue."
           description: selfman status has the cause. Run selfman backups now. If the repository is damaged, name a new path in the policy.
       - alert: SelfmanStorePartlyRestored
         expr: max by (job, subject, app) (selfman_condition{kind="partial-store"} or (ALERTS{alertname="SelfmanStorePartlyRestored", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
