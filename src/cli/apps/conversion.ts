@@ -44,7 +44,7 @@ async function convertToDatabase(name: string, flags: PeerFlags): Promise<void> 
 
   const reader = new PatientReader(flags, 'The start of the database');
   await waitUntilOpen(app, service, reader);
-  console.log(`${name} is a managed database. selfman status --wait returns when it has its standbys.`);
+  console.log(`${name} is now a managed database. To wait for its standbys, run: selfman status --wait`);
   console.log('The old volume is kept unchanged. To see it, run: selfman apps data');
 
   const apps = await reader.read<readonly AppReport[]>('/apps');

@@ -12,7 +12,7 @@ export function policyWithout(record: SystemRecord, groups: readonly string[]): 
   if (used.length === 0) return record;
 
   console.error(
-    `The restored policy has ${used.join(' and ')} commented out, because the original system may still be running. In a rehearsal, leave it that way. After a real loss, uncomment these lines in the output of selfman policy --text, and run selfman policy set.`,
+    `The restored policy has these sections commented out, because the original system may still be running: ${used.join(', ')}. In a rehearsal, leave them that way. After a real loss, save the policy with selfman policy --text > policy.yaml, uncomment the sections, and run: selfman policy set policy.yaml`,
   );
   return { ...record, value: codec.encode({ ...policy, text }) };
 }

@@ -73,7 +73,7 @@ function outlookRows(service: StoredService): readonly Row[] {
 
   return [
     ['reachable', reachableAt.length === 0 ? 'only within the application' : undefined],
-    ['server lost', lossTexts[onLoss]],
+    ['failover', lossTexts[onLoss]],
   ];
 }
 

@@ -135,7 +135,7 @@ class StoreRestore {
 
     // While the application was stopped, nothing but the interrupted restore has changed the store.
     const undoMs = earlier?.wasRunning && !isRunning ? earlier.undoMs : lastTimeUpTo(mark);
-    await say(`To undo this restore: selfman restore --store ${name} --at ${textOf(undoMs)}`);
+    await say(`To undo this restore: selfman backups restore --store ${name} --at ${textOf(undoMs)}`);
     if (earlier !== undefined && earlier.undoMs !== undoMs)
       await say(`An interrupted restore had replaced the state of ${textOf(earlier.undoMs)}.`);
 
@@ -216,7 +216,7 @@ class StoreRestore {
     if (isCopy && hasPresent) await say(`Warning: ${labelOf(to)} had a state of its own, which this has replaced.`);
     for (const text of warningsOf(saved, isCopy)) await say(text);
     await say(
-      `To undo this restore: selfman restore --store ${space.name} --component ${shellWord(`${to.type}/${to.name}`)} --at ${textOf(undoMs)}`,
+      `To undo this restore: selfman backups restore --store ${space.name} --component ${shellWord(`${to.type}/${to.name}`)} --at ${textOf(undoMs)}`,
     );
   }
 
