@@ -137,7 +137,8 @@ async function build() {
   say('Building ...');
   forget('built');
   removeStale();
-  await run('Building', process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b']);
+  // Without --force, tsc would skip a changed file whose time is older than the last build.
+  await run('Building', process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b', '--force']);
   for (const page of ['web', 'web/console', 'web/simulator', 'web/player']) copyPage(page);
   await run('Bundling', process.execPath, [join(root, 'scripts/bundle.mjs')]);
   await run('Building the examples', process.execPath, [join(root, 'scripts/strip-examples.mjs')]);
