@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { EngineView, openDatabase } from '../engine.ts';
 import { Folder, folderFormat } from './folder.ts';
@@ -146,11 +146,19 @@ test('a path that is no folder or is not writable is refused with an error', () 
   writeFileSync(path, 'a file');
   expect(refusal(path)).toContain('is not a folder');
   expect(refusal(join(path, 'below'))).toContain('is not a folder');
-  if (process.getuid?.() === 0) return;
+
   rmSync(path);
   mkdirSync(path);
-  chmodSync(path, 0o500);
-  expect(refusal(path)).toContain('cannot be written');
+  chmodSync(path, 0o555);
+  chmodSync(dirname(path), 0o755);
+
+  // Root may write everywhere.
+  if (process.getuid!() === 0) process.seteuid!(65_534);
+  try {
+    expect(refusal(path)).toContain('cannot be written');
+  } finally {
+    process.seteuid!(process.getuid!());
+  }
 });
 
 test('a folder that cannot be created is refused without endless retries', () => {
