@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { makeCgroup } from '../fixtures/cgroup.ts';
 import { until } from '../fixtures/peers/processes.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
 import { processesIn } from '../fixtures/testBed/namespaceProcesses.ts';
@@ -25,7 +26,7 @@ export class Hardware {
   /** Limits all processes of the machine together to a percentage of one core. */
   limitProcessor(percent: number): void {
     if (isCgroupV2) writeFileSync(join(cgroups.root, 'cgroup.subtree_control'), '+cpu');
-    mkdirSync(this.#cgroup, { recursive: true });
+    makeCgroup(this.#cgroup);
 
     for (const pid of processesIn(this.#namespace)) {
       try {

@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { makeCgroup } from '../fixtures/cgroup.ts';
 import { writeFiles } from '../fixtures/containers/projects.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
@@ -25,7 +26,7 @@ export class LimitedMemory {
   constructor(machine: Machine, megabytes: number) {
     this.#folder = join(version.parent, machine.namespace);
     if (ownCgroup === undefined) writeFileSync(join(root, 'cgroup.subtree_control'), '+memory');
-    mkdirSync(this.#folder);
+    makeCgroup(this.#folder);
     this.resize(megabytes);
 
     const script = `#!/bin/sh -e\n${version.mount}\necho $$ > ${this.#folder}/cgroup.procs\nexec "$@"\n`;

@@ -25,4 +25,14 @@ export const caseReporter: Reporter = {
 
     if (path !== undefined) appendFileSync(path, `${JSON.stringify(result)}\n`);
   },
+
+  /** CI runs the short tiers without `verify`, and Vitest alone accepts a skipped case. */
+  onTestRunEnd(files) {
+    if (!process.env['CI']) return;
+
+    for (const test of files.flatMap((file) => [...file.children.allTests('skipped')])) {
+      console.error(`The case "${test.fullName}" was skipped, which fails a run of CI.`);
+      process.exitCode = 1;
+    }
+  },
 };

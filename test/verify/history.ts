@@ -43,7 +43,9 @@ export function isFixedAfter(commit: string, test: string): boolean {
   // After a rebase only the commit that saved the verdict is known.
   const saving = () => git('log', '--format=%h', `-S${commit}`, '--', verdictsPath)?.split('\n').at(-1);
   const first = isSince(commit, commit) ? commit : saving() || commit;
-  const lines = git('log', '--format=%B', `${first}..HEAD`)?.split('\n') ?? [];
+
+  // A reworded or rebased copy of the commit that failed is no later fix.
+  const lines = git('log', '--format=%B', '--cherry-pick', '--right-only', `${first}...HEAD`)?.split('\n') ?? [];
 
   return lines.includes(`Fixes: ${test}`);
 }

@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { size } from '../fixtures/size.ts';
 import { gateTests } from './gate.ts';
 import { commitsAfter, hasLocalChanges, headCommit, isFixedAfter, isSince, testedCommit } from './history.ts';
+import { lockMachine } from './machineLock.ts';
 import { byUrgency, mayBegin, secondsMaxOf } from './selection.ts';
 import { summaryOf } from './summary.ts';
 import { runTest } from './testRun.ts';
@@ -71,9 +72,10 @@ async function judge(test: string): Promise<Row['verdict']> {
     return row;
   };
 
-  // If this process is killed, that verdict stays.
+  // If this process is killed, that verdict stays, or the failure of a case.
   save({ outcome: 'interrupted' });
-  const run = await runTest(test, secondsMaxOf(size === 'small' ? last : undefined), interrupt.signal);
+  const secondsMax = secondsMaxOf(size === 'small' ? last : undefined);
+  const run = await runTest(test, secondsMax, { interrupt: interrupt.signal, onFailure: save });
   const { verdict, seconds } = save(run);
 
   if (run.outcome === 'passed') console.log(`== ${verdict} in ${seconds} s: ${test}`);
@@ -90,6 +92,8 @@ async function verify(filters: readonly string[], flags: Flags): Promise<void> {
   const due = dueTests(filters, flags);
   if (flags.list)
     return console.log([...due, `${due.length} tests are due.`, summaryOf(all, readVerdicts())].join('\n'));
+
+  await lockMachine();
 
   const counts = { passed: 0, flaky: 0, failed: 0, interrupted: 0 };
   for (const [index, test] of due.entries()) {

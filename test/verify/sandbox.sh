@@ -44,5 +44,7 @@ while kill -0 $sandbox 2> /dev/null; do
   sleep 0.1
 done
 
+# Cgroups belong to no namespace, so tests list the ones that they make.
+xargs --arg-file "$TMPDIR/cgroups" --no-run-if-empty rmdir 2> /dev/null
 rm -rf --one-file-system "$TMPDIR"
 exit $code

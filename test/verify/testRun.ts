@@ -9,18 +9,26 @@ import { tierOf } from './tiers.ts';
 import type { Run } from './verdicts.ts';
 
 const cleanUpMsMax = 60_000;
+const casesPollMs = 1_000;
+
+export interface RunHost {
+  readonly interrupt: AbortSignal;
+  /** Called once, soon after a case has failed, while the other cases still run. */
+  readonly onFailure?: (run: Run) => void;
+}
 
 /** Runs one test with Vitest, whose output goes to the terminal. */
-export async function runTest(test: string, secondsMax: number, interrupt: AbortSignal): Promise<Run> {
+export async function runTest(test: string, secondsMax: number, host: RunHost): Promise<Run> {
   const beganMs = performance.now();
   const cpuBefore = cpuSecondsOfChildren();
-  const { end, cases } = await runVitest(test, secondsMax, interrupt);
+  const { end, cases } = await runVitest(test, secondsMax, host);
 
-  const failed = cases.find(({ state }) => state === 'failed');
-  if (failed !== undefined) return { outcome: 'failed', reason: `"${failed.name}" failed` };
+  const failure = failureIn(cases);
+  if (failure !== undefined) return failure;
   if (end === 'interrupted') return { outcome: 'interrupted' };
   if (end === 'late') return { outcome: 'failed', reason: `it exceeded its limit of ${secondsMax} s` };
   if (end === 'error') return { outcome: 'failed', reason: 'Vitest ended with an error' };
+  if (end === 'unclean') return { outcome: 'failed', reason: 'it has left a process running' };
 
   const skipped = cases.find(({ state }) => state !== 'passed');
   if (skipped !== undefined) return { outcome: 'failed', reason: `"${skipped.name}" was skipped` };
@@ -32,12 +40,24 @@ export async function runTest(test: string, secondsMax: number, interrupt: Abort
   return { outcome: 'passed', times: { seconds, cpu, setUp: Math.max(0, seconds - inCases) } };
 }
 
+function failureIn(cases: readonly CaseResult[]): Run | undefined {
+  const failed = cases.find(({ state }) => state === 'failed');
+
+  return failed && { outcome: 'failed', reason: `"${failed.name}" failed` };
+}
+
+function readCases(path: string): readonly CaseResult[] {
+  const lines = readFileSync(path, 'utf8').split('\n').slice(0, -1);
+
+  return lines.map((line) => JSON.parse(line));
+}
+
 interface VitestRun {
-  readonly end: 'success' | 'error' | 'late' | 'interrupted';
+  readonly end: 'success' | 'error' | 'unclean' | 'late' | 'interrupted';
   readonly cases: readonly CaseResult[];
 }
 
-async function runVitest(test: string, secondsMax: number, interrupt: AbortSignal): Promise<VitestRun> {
+async function runVitest(test: string, secondsMax: number, { interrupt, onFailure }: RunHost): Promise<VitestRun> {
   const folder = mkdtempSync(join(tmpdir(), 'selfman-verify-'));
   const casesPath = join(folder, 'cases');
   writeFileSync(casesPath, '');
@@ -59,17 +79,29 @@ async function runVitest(test: string, secondsMax: number, interrupt: AbortSigna
   const timer = setTimeout(() => kill('late'), secondsMax * 1_000);
   interrupt.addEventListener('abort', onInterrupt);
 
+  const watch = setInterval(() => {
+    const failure = failureIn(readCases(casesPath));
+    if (failure === undefined) return;
+
+    clearInterval(watch);
+    onFailure?.(failure);
+  }, casesPollMs);
+
   const [code] = await once(child, 'exit');
   clearTimeout(timer);
+  clearInterval(watch);
   interrupt.removeEventListener('abort', onInterrupt);
 
   // A sandbox holds this pipe until it has cleaned up.
-  await Promise.race([closed, pause(cleanUpMsMax, undefined, { ref: false })]);
+  const isClean = await Promise.race([closed.then(() => true), pause(cleanUpMsMax, false, { ref: false })]);
   child.stderr.destroy();
 
-  const lines = readFileSync(casesPath, 'utf8').split('\n').slice(0, -1);
+  const cases = readCases(casesPath);
   rmSync(folder, { recursive: true });
-  return { end: killedAs ?? (code === 0 ? 'success' : 'error'), cases: lines.map((line) => JSON.parse(line)) };
+
+  if (killedAs !== undefined) return { end: killedAs, cases };
+  if (code !== 0) return { end: 'error', cases };
+  return { end: isClean ? 'success' : 'unclean', cases };
 }
 
 function commandOf(test: string): readonly string[] {

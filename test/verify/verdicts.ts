@@ -45,12 +45,12 @@ export function readVerdicts(): Verdicts {
   }
 }
 
-/** Replaces one row, and drops those of removed tests. Each has one line, so that git can merge the runs of two machines. */
+/** Replaces one row, and drops those of removed tests. Git can merge changed rows only if a line separates them. */
 export function saveVerdict(test: string, row: Row, all: readonly string[]): void {
   const rows = { ...readVerdicts(), [test]: row };
   const lines = all.filter((name) => name in rows).map((name) => `"${name}": ${JSON.stringify(rows[name])}`);
 
   const draft = `${verdictsPath}.${process.pid}`;
-  writeFileSync(draft, `{\n${lines.join(',\n')}\n}\n`);
+  writeFileSync(draft, `{\n${lines.join(',\n\n')}\n}\n`);
   renameSync(draft, verdictsPath);
 }

@@ -63,17 +63,46 @@ test('a pass after a failure is flaky, until a commit names its fix', async () =
   expect([(await verify()).code, row().verdict]).toEqual([0, 'passed']);
 });
 
+test('rewording the commit on which a test has failed does not fix the test', async () => {
+  commit("test('a', () => {});");
+  commit("test('a', () => { if (process.env.HAS_BUG) throw new Error('a bug'); });", `fix\n\nFixes: ${file}`);
+  await outcomeOf(process.execPath, command, { cwd: folder, env: { ...process.env, HAS_BUG: '1' } });
+  expect(row().verdict).toBe('failed');
+
+  git('commit', '--amend', '-qm', `reworded\n\nFixes: ${file}`);
+  await verify();
+  expect(row().verdict).toBe('flaky');
+});
+
+test('a failure is saved at once, and a second run is refused meanwhile', async () => {
+  commit(`test('a', () => { throw new Error('a bug'); });
+    test('b', () => new Promise(() => {}));`);
+
+  const child = spawn(process.execPath, command, { cwd: folder, stdio: 'ignore' });
+  await expect.poll(() => row().verdict, patience).toBe('failed');
+  expect(await verify()).toMatchObject({ code: 2, errors: expect.stringContaining('Another run of verify') });
+
+  child.kill('SIGKILL');
+  await once(child, 'exit');
+  expect(row().verdict).toBe('failed');
+});
+
 test('a skipped case fails its test', async () => {
   // The skipped case is the input: it is in the sample repository.
   commit("test('a', () => {}); test.skip('b', () => {});");
 
-  expect(await verify()).toMatchObject({ code: 1, out: expect.stringContaining('"b" was skipped') });
+  const withCi = (CI: string) => ({ cwd: folder, env: { ...process.env, CI } });
+  const verified = await outcomeOf(process.execPath, command, withCi(''));
+  expect(verified).toMatchObject({ code: 1, out: expect.stringContaining('"b" was skipped') });
+
+  const direct = await outcomeOf(process.execPath, ['node_modules/vitest/vitest.mjs', 'run', file], withCi('true'));
+  expect(direct).toMatchObject({ code: 1, errors: expect.stringContaining('"b" was skipped') });
 });
 
 test('a test that hangs fails at its limit', async () => {
   commit("test('a', () => { for (;;); });");
   const script = `import { runTest } from './test/verify/testRun.ts';
-    console.log(await runTest('${file}', 3, new AbortController().signal));`;
+    console.log(await runTest('${file}', 3, { interrupt: new AbortController().signal }));`;
 
   const words = [...command.slice(0, 2), '--input-type=module', '--eval', script];
   expect((await outcomeOf(process.execPath, words, { cwd: folder })).out).toMatch(/'failed'.*limit of 3 s/);
