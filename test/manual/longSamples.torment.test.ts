@@ -65,6 +65,7 @@ test('a database', async () => {
 test('videos', async () => {
   await reader.run('ffmpeg -v error -f lavfi -i testsrc=duration=4:size=320x180 -pix_fmt yuv420p talk.mp4');
   await reader.check('long/video');
+  await reader.checkEventually('long/streams');
   await reader.run('selfman tv stop test');
 });
 
