@@ -93,6 +93,6 @@ test('the policy in a file of another system turns no backups on (BACKUP-2)', as
     '--into-filled',
   ]);
 
-  expect([code, errors]).toEqual([0, expect.stringContaining('The settings in backup are comments')]);
+  expect([code, errors]).toEqual([0, expect.stringMatching(/sections commented out, .*: backup\./)]);
   expect(await spare.json('/backups')).toBeNull();
 });
