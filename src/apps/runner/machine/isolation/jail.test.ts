@@ -39,6 +39,18 @@ test('a jail gets the trusted certificates of Debian and Fedora, no private key,
   expect(bound(join(etc, 'cache'))).toEqual(expect.arrayContaining(['npmrc npmrc', 'pip.conf pip.conf']));
 });
 
+test('a further mount hides none of the folders that lie below its target', () => {
+  const data = '/var/tmp/data';
+  const mounts = [{ source: `${data}/home`, target: '/var/tmp' }];
+
+  const words = jailArguments({ release: `${data}/release`, own: `${data}/home`, readOnly: [`${data}/blobs`], mounts });
+  const targets = words.flatMap((word, i) => (/^--(ro-)?bind/.test(word) ? [words[i + 2]] : []));
+
+  expect(targets.slice(targets.indexOf('/var/tmp'))).toEqual(
+    expect.arrayContaining([`${data}/release`, `${data}/home`, `${data}/blobs`]),
+  );
+});
+
 test('a jail that does not start is explained by the error of bwrap', () => {
   expect(jailAdvice(undefined)).toBe('install bubblewrap');
   expect(jailAdvice('bwrap: setting up uid map: Permission denied')).toMatch(

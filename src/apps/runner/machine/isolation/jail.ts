@@ -38,7 +38,7 @@ export interface Places {
   readonly kept?:
     | { readonly source: string; readonly target: string; readonly parts?: readonly KeptPart[] }
     | undefined;
-  /** Further files and folders, with their paths in the jail. */
+  /** Further files and folders, with their paths in the jail. None lies in the release. */
   readonly mounts?: readonly { readonly source: string; readonly target: string }[] | undefined;
   /** For `containerJail`: the path of its network namespace; missing: it has no network. */
   readonly network?: string | undefined;
@@ -155,7 +155,7 @@ function openToAllUsers(words: readonly string[]): readonly string[] {
 
 function viewArguments(places: Places, etc: string): readonly string[] {
   const { release, own, provided, packages, readOnly = [], kept, mounts = [] } = places;
-  const writable = [...(kept === undefined ? [] : [kept, ...(kept.parts ?? [])]), ...mounts];
+  const keptFolders = kept === undefined ? [] : [kept, ...(kept.parts ?? [])];
   const prefix = dirname(dirname(process.execPath));
   const node = prefix.startsWith('/usr') ? [] : ['bin', 'lib', 'include', 'ssl'].map((name) => join(prefix, name));
 
@@ -166,6 +166,8 @@ function viewArguments(places: Places, etc: string): readonly string[] {
     ...['--die-with-parent', '--proc', '/proc', '--dev', '/dev', '--tmpfs', '/tmp', '--ro-bind', '/usr', '/usr'],
     ...['bin', 'sbin', 'lib', 'lib64'].flatMap((name) => ['--symlink', `usr/${name}`, `/${name}`]),
     ...settings.flatMap((name) => bindPublic(join(etc, name))),
+    // A mount such as `/var/tmp` would hide the folders of a peer whose data is below it, so they come later.
+    ...mounts.flatMap(({ source, target }) => ['--bind', source, target]),
     ...[process.execPath, ...node, ...readOnly].filter((path) => !path.startsWith('/usr')).flatMap(bindReadOnly),
     ...(provided === undefined ? [] : bindReadOnly(provided)),
     ...(packages === undefined
@@ -176,7 +178,7 @@ function viewArguments(places: Places, etc: string): readonly string[] {
         ]),
     ...releaseArguments(places),
     ...['--bind', own, own],
-    ...writable.flatMap(({ source, target }) => ['--bind', source, shownPath(places, target)]),
+    ...keptFolders.flatMap(({ source, target }) => ['--bind', source, shownPath(places, target)]),
     ...(kept?.parts ?? []).flatMap(({ hidden }) =>
       hidden === undefined ? [] : ['--tmpfs', shownPath(places, hidden)],
     ),
