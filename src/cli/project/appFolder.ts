@@ -58,7 +58,8 @@ export function appIn(folder: string, givenName?: string): AppFolder {
   if (!existsSync(folder)) throw new Exit(2, `There is no folder ${folder}.`);
 
   const { files, deadLinks } = filesIn(folder);
-  if (files.length === 0) throw new Exit(2, `${resolve(folder)} has no files.`);
+  if (files.length === 0)
+    throw new Exit(2, `${resolve(folder)} has no files. Name the folder of your application: selfman deploy FOLDER`);
 
   const places = placesIn(folder);
   const { file, source, warnings } = planIn(folder, places);

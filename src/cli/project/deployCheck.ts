@@ -14,6 +14,8 @@ export interface CheckFlags extends FormatFlags, PeerFlags {
   readonly json?: boolean;
 }
 
+const failoverNeeds =
+  'The failover lines assume three servers, and a synchronous standby for each database and volume.';
 const volumeNeeds = 'If your servers cannot mount replicated volumes, the deployment will warn you.';
 
 /** Says what a deployment would run. It changes nothing, and needs no running system. */
@@ -59,6 +61,7 @@ function textOf(app: DeployedApp, packed: Buffer): string {
     releaseLine(app, packed),
     ...planLines(app.file),
     ...app.notes,
+    failoverNeeds,
     ...needs,
     ...(app.file.services.some((one) => outlookOf(one).onLoss === 'volume') ? [volumeNeeds] : []),
     'No problems. Nothing was deployed.',
