@@ -13,8 +13,11 @@ export function summaryOf(tests: readonly string[], verdicts: Verdicts): string 
   });
 
   const table = [head, ...body].map((cells) => cells.map((cell) => String(cell).padEnd(12)).join(''));
-  const failures = tests
-    .filter((test) => hasFailed(verdicts[test]))
-    .map((test) => `${verdicts[test]!.verdict}: ${test}`);
+  const failures = tests.flatMap((test) => {
+    const row = verdicts[test];
+
+    return hasFailed(row) ? [row.verdict, test, row.reason].filter(Boolean).join(': ') : [];
+  });
+
   return [...table, ...failures].map((line) => line.trimEnd()).join('\n');
 }

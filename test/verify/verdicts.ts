@@ -6,6 +6,8 @@ export const verdictsPath = 'test/verdicts.json';
 const rowSchema = z.strictObject({
   verdict: z.enum(['passed', 'flaky', 'failed', 'interrupted']),
   commit: z.string().regex(/^[0-9a-f]+$/),
+  /** Why a failed or flaky test has failed. Its output stays behind on the machine that ran it. */
+  reason: z.string().optional(),
   /** The times are those of the last pass. `setUp` is the part outside the cases. */
   seconds: z.number().optional(),
   cpu: z.number().optional(),
@@ -27,11 +29,11 @@ export function hasFailed(row: Row | undefined): row is Row & { verdict: 'failed
 
 /** `isFixed`: a commit since the last run names the test in its message. Nothing else makes a failure forgotten. */
 export function rowAfter(last: Row | undefined, run: Run, commit: string, isFixed: boolean): Row {
-  if (run.outcome === 'passed')
-    return { verdict: hasFailed(last) && !isFixed ? 'flaky' : 'passed', commit, ...run.times };
-  if (run.outcome === 'interrupted' && hasFailed(last)) return last;
+  if (run.outcome === 'failed') return { ...last, verdict: 'failed', commit, reason: run.reason };
+  if (run.outcome === 'interrupted') return hasFailed(last) ? last : { ...last, verdict: 'interrupted', commit };
+  if (hasFailed(last) && !isFixed) return { ...last, verdict: 'flaky', commit, ...run.times };
 
-  return { ...last, verdict: run.outcome, commit };
+  return { verdict: 'passed', commit, ...run.times };
 }
 
 export function readVerdicts(): Verdicts {
