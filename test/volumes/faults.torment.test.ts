@@ -84,6 +84,28 @@ test('a silent standby gives no error, and a paused primary confirms nothing aft
   expect((await apps.app()).instances).toMatchObject([{ peer: holder.name }]);
 });
 
+test('a request that may write waits while the synchronous standby has no link (VOL-19)', async () => {
+  const apps = await deployed(3);
+  const { primary } = await apps.untilWhole();
+  const silent = apps.running.filter(({ name }) => name !== primary).map((peer) => childOf(peer, 'blocks'));
+  for (const pid of silent) process.kill(pid, 'SIGSTOP');
+
+  // A sync returns when the primary has gone on alone, which is at least 2 s after the loss of the link.
+  let isAlone = false;
+  const synced = apps.inside('echo first > data/note; sync data/note').finally(() => (isAlone = true));
+
+  const waitsMs = [];
+  while (!isAlone) {
+    const startMs = performance.now();
+    await apps.inside('true');
+    waitsMs.push(performance.now() - startMs);
+  }
+
+  await synced;
+  for (const pid of silent) process.kill(pid, 'SIGCONT');
+  expect(Math.max(...waitsMs)).toBeGreaterThan(1_000);
+});
+
 test('the last writes of an instance arrive although all peers stop at once', async () => {
   const apps = await FolderSystem.of(3, 'jail', 'volume');
   const save = "() => process.exit(require('fs').writeFileSync('data/note', 'last'))";

@@ -18,7 +18,7 @@ export interface ClaimedFolder {
   /** Returns the path of the files if the claim may use them now. Otherwise it returns the reason. */
   admit(claim: FolderClaim): { readonly files: string } | { readonly reason: string };
   /** Whether a request that may write must still wait for the copies. The time is monotonic. */
-  mustDelay?(arrivedMs: number): boolean;
+  mustDelay(arrivedMs: number): boolean;
   /** Called after the last writer has ended. */
   onRelease(): void;
 }
@@ -98,10 +98,10 @@ export class FolderClaim implements StorageClaim {
     this.#user = { group, onEvict };
   }
 
-  /** KEEP-9: a takeover would lose the writes of requests that run too far ahead of the copies. */
+  /** KEEP-9, VOL-19: a takeover would lose the writes of requests that run too far ahead of the copies. */
   delayWrite(isServing: () => boolean): Promise<void> | undefined {
     const arrivedMs = monotonicMs();
-    const mustDelay = (): boolean => this.#host.folder()?.mustDelay?.(arrivedMs) ?? false;
+    const mustDelay = (): boolean => this.#host.folder()?.mustDelay(arrivedMs) ?? false;
 
     return mustDelay() ? waitWhile(() => isServing() && mustDelay()) : undefined;
   }

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { attempt } from '../../../foundation/base/index.ts';
-import type { RepositoryOrder, VolumeOrder, VolumeState } from '../../hosting/index.ts';
+import { noPeer, type RepositoryOrder, type VolumeOrder, type VolumeState } from '../../hosting/index.ts';
 import { Alarm, msUntilPoll } from '../data/index.ts';
 import { type ClaimedFolder, type FolderClaim, otherKindReason, Workspace } from '../folders/index.ts';
 import { linkRetryMs } from '../links/index.ts';
@@ -81,6 +81,13 @@ export class ReplicatedVolume implements ClaimedFolder {
 
     claim.isOpen = true;
     return { files: mounted.files.path };
+  }
+
+  /** VOL-19: a named standby without a link may have taken over, and would lack what a request writes now. */
+  mustDelay(): boolean {
+    const { id, sync } = this.#order.record;
+
+    return sync !== noPeer && !this.#parts.process.stateOf(id).standbys.includes(sync);
   }
 
   onRelease(): void {
