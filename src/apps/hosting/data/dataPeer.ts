@@ -71,6 +71,8 @@ export class DataPeer {
   #hosts: ReadonlyMap<string, DataHost> = new Map();
   /** A member has missed a report. */
   #hasLateReport = false;
+  /** The records were read after the others could see that this peer leaves. */
+  #isLeavingKnown = false;
   #passes = 0;
   #actions = 0;
   /** The records of the last pass. */
@@ -141,11 +143,17 @@ export class DataPeer {
 
   /** Whether a volume on a peer that stops still needs this one for its last writes. That matters if all peers stop. */
   get hasLastWrites(): boolean {
+    const { name } = this.#host;
     const isNeeded = (set: AnySet): boolean => {
-      const primary = this.#hosts.get(set.primary);
-      if (set.kind !== 'volume' || !primary?.isLeaving || !this.#hosts.has(set.sync)) return false;
+      if (set.kind !== 'volume' || !set.copies.includes(name)) return false;
 
-      return [set.primary, set.sync].includes(this.#host.name) && primary.volumes?.[set.id]?.hasFiles === true;
+      const primary = this.#hosts.get(set.primary);
+      if (!primary?.volumes?.[set.id]?.hasFiles) return false;
+
+      // The primary may just be naming this peer as its standby.
+      if (set.next === name || (this.#hosts.has(name) && !this.#isLeavingKnown)) return true;
+
+      return primary.isLeaving && this.#hosts.has(set.sync) && [set.primary, set.sync].includes(name);
     };
 
     return this.#host.nowMs() - this.#readMs < blindMsMax && this.sets.some(isNeeded);
@@ -176,6 +184,9 @@ export class DataPeer {
         if (reported === undefined) return done(false);
         const all = [...stored, ...reported.values()];
         const specs = this.#host.specs();
+        this.#isLeavingKnown = this.records.some(
+          (one) => one.kind === 'peer' && one.peer === this.#host.name && one.isLeaving,
+        );
         this.#follow(all, specs, true);
         this.#control.followPolicy();
         this.#host.readMembers((members) => this.#commit(this.#decide(all, specs, members, hasFigures), done));

@@ -58,6 +58,14 @@ test('a volume leaves a peer that stops after its instance, and one that cannot 
   expect(next(volume, { a: { state: { mountProblem: 'no' } }, ...others }, 60_000)).toMatchObject({ isMoving: true });
 });
 
+test('a standby that has begun to stop does not replace the named one', () => {
+  const naming = { ...volume, sync: 'b', next: 'c' };
+  const peers = { a: { state: { confirmed: 1 } }, b: { isLeaving: true } };
+
+  expect(next(naming, { ...peers, c: {} })).toMatchObject({ sync: 'c', next: '' });
+  expect(next(naming, { ...peers, c: { isLeaving: true } })).toMatchObject({ sync: 'b', next: '' });
+});
+
 test('a conversion begins only at rest, and when the current copies have everything (VOL-10)', () => {
   const kindWith = (state) =>
     next(folder, { a: { state: { hasData: true, linked: [], ...state } }, b: {}, c: {} })?.kind;
