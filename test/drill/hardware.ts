@@ -48,7 +48,7 @@ export class Hardware {
 
   /** The processes of the machine must have been killed. */
   async remove(): Promise<void> {
-    this.disk.remove();
+    await this.disk.removeWhenUnused();
     if (!existsSync(this.#cgroup)) return;
 
     const isEmpty = async () => readFileSync(join(this.#cgroup, 'cgroup.procs'), 'utf8') === '' || undefined;

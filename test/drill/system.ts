@@ -86,7 +86,7 @@ export class System {
 
     try {
       await Promise.all(hardware.map((one) => one.remove()));
-      this.backupDisk.remove();
+      await this.backupDisk.removeWhenUnused();
     } finally {
       await this.bed.remove();
     }
