@@ -1,8 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Disk } from '../../bench/chaos/disk.mjs';
-import { attempt } from '../../src/foundation/base/index.ts';
-import { until } from '../fixtures/peers/processes.ts';
 
 /** The image is sparse. A database moves only to a disk with more than 2 GB free. */
 const diskBytes = 4 * 1024 ** 3;
@@ -33,15 +31,5 @@ export class FreezableDisk extends Disk {
 
     this.#freezer.stdin!.end();
     await once(this.#freezer, 'exit');
-  }
-
-  /** A killed process leaves its namespace before its files are closed. */
-  async removeWhenUnused(): Promise<void> {
-    const remove = (): true => {
-      this.remove();
-      return true;
-    };
-
-    await until(`the removal of ${this.folder}`, async () => attempt(remove));
   }
 }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeCgroup } from '../fixtures/cgroup.ts';
 import { until } from '../fixtures/peers/processes.ts';
@@ -48,11 +48,17 @@ export class Hardware {
 
   /** The processes of the machine must have been killed. */
   async remove(): Promise<void> {
-    await this.disk.removeWhenUnused();
-    if (!existsSync(this.#cgroup)) return;
-
-    const isEmpty = async () => readFileSync(join(this.#cgroup, 'cgroup.procs'), 'utf8') === '' || undefined;
-    await until(`the end of the processes in ${this.#cgroup}`, isEmpty);
-    rmdirSync(this.#cgroup);
+    this.disk.remove();
+    if (existsSync(this.#cgroup)) await removeCgroup(this.#cgroup);
   }
+}
+
+/** A container that has started on a limited machine has its own cgroup below that of the limit. */
+async function removeCgroup(path: string): Promise<void> {
+  for (const entry of readdirSync(path, { withFileTypes: true }))
+    if (entry.isDirectory()) await removeCgroup(join(path, entry.name));
+
+  const isEmpty = async () => readFileSync(join(path, 'cgroup.procs'), 'utf8') === '' || undefined;
+  await until(`the end of the processes in ${path}`, isEmpty);
+  rmdirSync(path);
 }

@@ -86,7 +86,7 @@ export class System {
 
     try {
       await Promise.all(hardware.map((one) => one.remove()));
-      await this.backupDisk.removeWhenUnused();
+      this.backupDisk.remove();
     } finally {
       await this.bed.remove();
     }
