@@ -336,6 +336,7 @@ export class Peer {
       contacts: () => this.#contacts(),
       status: () => this.status(),
       membership: () => this.#membership(),
+      folderLevel: () => platform.folder.format - 1,
       onExpelled: () => startupStatus.tell(expelledText(this.data), true),
     });
   }

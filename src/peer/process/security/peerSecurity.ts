@@ -50,6 +50,8 @@ export interface SecurityHost {
   status(): Promise<StatusReport>;
   /** The feature level of the system, and the names of the peers that run. */
   membership(): Promise<{ readonly level: number; readonly alive: readonly string[] }>;
+  /** The level for which the folder is marked. The system has at least that one. */
+  folderLevel(): number;
   onExpelled(): void;
 }
 
@@ -209,7 +211,9 @@ export class PeerSecurity {
   }
 
   #signaturesOf(text: string): readonly string[] {
-    if (this.#hasOlderPeers) return [];
+    // The last look at the peers may be from before a new system had its level.
+    if (this.#hasOlderPeers && this.services.host.folderLevel() < levelFor.boundIds) return [];
+
     const sign = ({ key }: Credential): string => createHmac('sha256', key).update(`operation ${text}`).digest('hex');
     return listOf(this.credential.keys).map((authority) => sign(authority).slice(0, signatureDigits));
   }
