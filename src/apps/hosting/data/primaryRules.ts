@@ -79,7 +79,7 @@ function isFollowing(peer: string, set: Replicated, own: CopyState, situation: S
 /** PG-3: the next standby is named after it has confirmed all commits that did not wait for it. */
 function confirmStandby({ set, own, situation }: Primary, version: number): Step<Replicated> | undefined {
   const { next, sync, isAlone } = set;
-  // It may not wait for this role. If all peers stop, the last writes then need the present standby.
+  // A standby that stops may exit before it learns of its role. If all peers stop, the last writes need the named one.
   if (situation.hosts.get(next)?.isLeaving) return { record: { ...set, next: noPeer } };
 
   if (own.confirmed === version) {
