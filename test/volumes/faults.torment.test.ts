@@ -3,9 +3,10 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeF
 import { basename, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { processesOf } from '../../bench/hosting/data/dataSystem.mjs';
+import { isStopped } from '../../src/apps/runner/machine/processTable.ts';
 import { pause } from '../fixtures/peers/processes.ts';
 import { expectCleanFileSystem, imageIn, mountIn, mountsOf } from '../fixtures/testBed/volumeFiles.ts';
-import { childOf, FolderSystem, patience, shellApp } from './copiedFolders/shellApp.ts';
+import { childOf, commandOf, FolderSystem, patience, shellApp } from './copiedFolders/shellApp.ts';
 
 vi.setConfig({ testTimeout: 900_000 });
 
@@ -104,6 +105,23 @@ test('a request that may write waits while the synchronous standby has no link (
   await synced;
   for (const pid of silent) process.kill(pid, 'SIGCONT');
   expect(Math.max(...waitsMs)).toBeGreaterThan(1_000);
+});
+
+test('the service is suspended while its primary may have been replaced, and goes on afterwards (VOL-20)', async () => {
+  const apps = await deployed(3);
+  await apps.inside('while echo x >> data/ticks; do sleep 0.05; done > /dev/null 2>&1 &');
+
+  const holder = await apps.holder();
+  const others = apps.running.filter((peer) => peer !== holder);
+  const server = processesOf(holder).find((pid) => commandOf(pid) === 'node\0server.cjs\0');
+  const isSuspended = () => isStopped(server);
+
+  for (const peer of others) apps.pause(peer, true);
+  await expect.poll(isSuspended, { ...patience, interval: 50 }).toBe(true);
+  for (const peer of others) apps.resume(peer);
+
+  await expect.poll(isSuspended, patience).toBe(false);
+  await expect.poll(() => apps.inside('head -1 data/ticks').catch(String), patience).toBe('x');
 });
 
 test('the last writes of an instance arrive although all peers stop at once', async () => {

@@ -56,6 +56,11 @@ export class FolderClaim implements StorageClaim {
     return this.task.kind === 'command';
   }
 
+  /** Whether it has processes that were not told to stop. */
+  get isRunning(): boolean {
+    return this.#user?.group.isTerminating === false;
+  }
+
   get hasVolumes(): boolean {
     return this.task.isolation === 'container';
   }

@@ -139,6 +139,11 @@ export class ProcessGroup {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
+  /** Whether `end` or `kill` has been called. */
+  get isTerminating(): boolean {
+    return this.#isTerminating;
+  }
+
   /** Whether the first process got a SIGKILL that `end` did not send. */
   get wasKilledUnasked(): boolean {
     return this.#child.signalCode === 'SIGKILL' && !this.#isTerminating;

@@ -13,6 +13,9 @@ export const journalMebibytes = 32;
 /** A file system grows when the disk of its primary is larger by this factor. */
 export const growthFactorMin = 1.2;
 
+/** The users of a volume are suspended after this time without a link to its named standby. Another one is named sooner. */
+export const unlinkedMsMax = 1_500;
+
 /** The pause after a mount has failed. */
 export const mountRetryMs = 3_000;
 /** The time for the check of all metadata, on a copy that may lack checksums. */

@@ -8,6 +8,7 @@ import { retireFormerFolder } from './conversionLeftovers.ts';
 import { FileSystemCheck } from './fileSystemCheck.ts';
 import { mountRetryMs, standbyPollMs } from './limits.ts';
 import { MountedVolume, type VolumeParts } from './mountedVolume.ts';
+import { WriterFence } from './writerFence.ts';
 
 /** The copy of a volume on this machine, as the runner sees it. It is mounted while this peer is its primary. */
 export class ReplicatedVolume implements ClaimedFolder {
@@ -21,6 +22,7 @@ export class ReplicatedVolume implements ClaimedFolder {
   #repository: RepositoryOrder | undefined;
   #check: FileSystemCheck | undefined;
   #mounted: MountedVolume | undefined;
+  #fence: WriterFence | undefined;
   /** The term in which a conversion has copied the files. */
   #copiedTerm: number | undefined;
   #problem: string | undefined;
@@ -83,15 +85,21 @@ export class ReplicatedVolume implements ClaimedFolder {
     return { files: mounted.files.path };
   }
 
-  /** VOL-19: a named standby without a link may have taken over, and would lack what a request writes now. */
+  /** VOL-19: a new primary would lack what a request writes now. */
   mustDelay(): boolean {
-    const { id, sync } = this.#order.record;
-
-    return sync !== noPeer && !this.#parts.process.stateOf(id).standbys.includes(sync);
+    return this.#mayBeReplaced;
   }
 
   onRelease(): void {
     this.#alarm.ring();
+  }
+
+  /** A named standby without a link may have taken over. */
+  get #mayBeReplaced(): boolean {
+    const { id, primary, sync } = this.#order.record;
+    if (primary !== this.#self) return true;
+
+    return sync !== noPeer && !this.#parts.process.stateOf(id).standbys.includes(sync);
   }
 
   get #mayMount(): boolean {
@@ -175,6 +183,10 @@ export class ReplicatedVolume implements ClaimedFolder {
 
     const mounted = new MountedVolume(this.#parts, order);
     this.#mounted = mounted;
+    this.#fence = new WriterFence({
+      mayBeReplaced: () => this.#mayBeReplaced,
+      claims: () => this.#parts.claims.of(this.name),
+    });
     mounted.mount.signal.addEventListener('abort', () => this.#alarm.ring());
 
     await mounted.open(undoFile);
@@ -199,6 +211,7 @@ export class ReplicatedVolume implements ClaimedFolder {
     if (aborted && this.#problem === undefined) this.#log(`The volume is unmounted, because ${reason.message}.`);
 
     await this.#mounted.close();
+    this.#fence?.close();
     this.#mounted = undefined;
     this.#parts.context.changed();
   }
