@@ -255,17 +255,20 @@ class ClientRegistry implements ConnectionHost {
 
     const { world, runId } = this.#commandContext;
     const client = new Client(id, remote, world.clock.monotonicMs(), firstClientIdOf(runId));
+    const connection = new Connection(client, this.#commandContext, this);
     this.#clients.set(id, client);
-    this.#connections.set(id, new Connection(client, this.#commandContext, this));
+    this.#connections.set(id, connection);
     this.#figures.clients = this.#clients.size;
-    this.#awaitLogin(client);
+    this.#awaitLogin(connection);
   }
 
   /** Disconnects a client that does not log in in time, because it occupies a connection slot. */
-  #awaitLogin(client: Client): void {
+  #awaitLogin(connection: Connection): void {
     const { users } = this.#commandContext;
     if (users === undefined) return;
-    this.after(loginMsMax, () => {
+
+    const { client } = connection;
+    connection.after(loginMsMax, () => {
       if (!client.hasEverLoggedIn && rightsOf(client, users) === undefined) this.#disconnect(client);
     });
   }

@@ -99,12 +99,11 @@ export class TcpStreams implements ClientStreams {
     socket.removeAllListeners('data').resume();
 
     // A client that neither reads nor closes would keep its side open forever.
-    const last = setTimeout(() => socket.destroy(), lingerMsMax);
+    destroyAfter(socket, lingerMsMax);
     socket.setTimeout(lingerIdleMs, () => socket.destroy());
 
     // When all replies have left, a client that only keeps sending does not count as active.
-    socket.once('finish', () => setTimeout(() => socket.destroy(), lingerSentMs).unref());
-    socket.once('close', () => clearTimeout(last));
+    socket.once('finish', () => destroyAfter(socket, lingerSentMs));
   }
 
   pause(connection: ConnectionId): void {
@@ -171,4 +170,12 @@ export class TcpStreams implements ClientStreams {
   #report(report: StreamReport): void {
     this.#reports?.tell(report);
   }
+}
+
+/** The timer ends with the socket, because it would keep that in memory. */
+function destroyAfter(socket: Socket, delayMs: number): void {
+  if (socket.destroyed) return;
+
+  const timeout = setTimeout(() => socket.destroy(), delayMs);
+  socket.once('close', () => clearTimeout(timeout));
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { beforeEach, expect, test } from 'vitest';
 import { type TestClient, TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
-import { loginBytesMax } from '../limits.ts';
+import { loginBytesMax, loginMsMax } from '../limits.ts';
 import { newUser } from './user.ts';
 import { UserDirectory } from './userDirectory.ts';
 
@@ -41,6 +41,23 @@ test('a client that has not logged in is disconnected when it sends much', () =>
   const client = gateway.connect();
   client.send(`*2\r\n$4\r\nAUTH\r\n$${2 * loginBytesMax}\r\n${'x'.repeat(loginBytesMax + 100)}`);
   expect(client.isClosed).toBe(true);
+});
+
+test('a client that does not log in in time is disconnected', () => {
+  const client = gateway.connect();
+
+  gateway.pass(loginMsMax);
+  expect([client.isClosed, admin.isClosed]).toEqual([true, false]);
+});
+
+test('no timer keeps a closed connection in memory', () => {
+  const before = gateway.timers;
+  const client = gateway.connect();
+  client.send('AUTH selfman wrong\r\n'.repeat(20));
+  expect(gateway.timers).toBeGreaterThan(before + 1);
+
+  gateway.hangUp(2);
+  expect(gateway.timers).toBe(before);
 });
 
 test('the rules of a user apply as soon as it is created', () => {

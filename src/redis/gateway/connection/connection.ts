@@ -94,6 +94,7 @@ export class Connection {
   /** Bytes of replies that wait for an earlier reply, or for the client to read. */
   #heldBytes = 0;
   readonly #reading: SlowReaderCheck;
+  readonly #timeouts = new Set<Timeout>();
   isClosed = false;
   /** The bytes of requests, and below those of replies, that the gateway has counted for this connection. */
   countedBytes = 0;
@@ -105,7 +106,7 @@ export class Connection {
     this.#host = host;
     this.#patientClock = patientClockOf(commandContext.world);
     const cut = (): void => host.close(this, true);
-    this.#reading = new SlowReaderCheck({ after: (delayMs, then) => host.after(delayMs, then), cut });
+    this.#reading = new SlowReaderCheck({ after: (delayMs, then) => this.after(delayMs, then), cut });
   }
 
   get user(): string {
@@ -143,7 +144,21 @@ export class Connection {
   /** The connection is closed, by either side. */
   onClosed(): void {
     this.isClosed = true;
-    this.#reading.end();
+
+    for (const timeout of this.#timeouts) timeout.cancel();
+    this.#timeouts.clear();
+  }
+
+  /** Calls `then` after the delay, unless the connection is closed before. A timer would keep its buffers in memory. */
+  after(delayMs: number, then: () => void): void {
+    if (this.isClosed) return;
+
+    const timeout = this.#host.after(delayMs, () => {
+      this.#timeouts.delete(timeout);
+      then();
+    });
+
+    this.#timeouts.add(timeout);
   }
 
   get hasEnded(): boolean {
@@ -498,8 +513,7 @@ export class Connection {
     if (delayMs === undefined || delayMs === 0) return this.#run(parsedCommand, replySlot);
 
     replySlot.isReady = false;
-    this.#host.after(delayMs, () => {
-      if (this.isClosed) return;
+    this.after(delayMs, () => {
       replySlot.isReady = parsedCommand.plan.kind !== 'ask';
       this.#run(parsedCommand, replySlot);
     });

@@ -1,9 +1,9 @@
-import type { Timeout } from '../../../foundation/world/index.ts';
 import { deafMsMax, slowestBytesPerMs } from '../limits.ts';
 
 /** The services of the connection that the check needs. */
 interface ReadingHost {
-  after(delayMs: number, then: () => void): Timeout;
+  /** Calls `then` after the delay, unless the connection is closed before. */
+  after(delayMs: number, then: () => void): void;
   /** Disconnects a client that does not read. */
   cut(): void;
 }
@@ -17,7 +17,7 @@ export class SlowReaderCheck {
   waitingBytes = 0;
   /** How often the client has read everything that was written. */
   #drains = 0;
-  #timeout: Timeout | undefined;
+  #isWaiting = false;
 
   constructor(host: ReadingHost) {
     this.#host = host;
@@ -39,17 +39,14 @@ export class SlowReaderCheck {
    * again.
    */
   begin(): void {
-    if (this.#timeout !== undefined || !this.isCongested) return;
+    if (this.#isWaiting || !this.isCongested) return;
+
     const drains = this.#drains;
-    this.#timeout = this.#host.after(deafMsMax + this.waitingBytes / slowestBytesPerMs, () => {
-      this.#timeout = undefined;
+    this.#isWaiting = true;
+    this.#host.after(deafMsMax + this.waitingBytes / slowestBytesPerMs, () => {
+      this.#isWaiting = false;
       if (this.isCongested && drains === this.#drains) this.#host.cut();
       else this.begin();
     });
-  }
-
-  /** The connection is closed. */
-  end(): void {
-    this.#timeout?.cancel();
   }
 }
