@@ -84,6 +84,6 @@ test.each([...Array(rounds).keys()])(
   timeoutMs,
 );
 
-test('these were a million commands', () => {
-  expect(comparison.commandCount).toBeGreaterThanOrEqual(1_000_000);
+test('these were 100,000 commands for each round, which is a million at the large size', () => {
+  expect(comparison.commandCount).toBeGreaterThanOrEqual(rounds * 100_000);
 });
