@@ -8,6 +8,8 @@ export interface CaseResult {
   readonly name: string;
   readonly state: 'passed' | 'failed' | 'skipped' | 'pending';
   readonly ms: number;
+  /** The message of its first error. */
+  readonly error?: string | undefined;
 }
 
 // Tests of mutants start Vitest again, and its failures are not theirs.
@@ -21,6 +23,7 @@ export const caseReporter: Reporter = {
       name: test.fullName,
       state: test.result().state,
       ms: test.diagnostic()?.duration ?? 0,
+      error: test.result().errors?.[0]?.message,
     };
 
     if (path !== undefined) appendFileSync(path, `${JSON.stringify(result)}\n`);

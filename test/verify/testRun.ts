@@ -4,12 +4,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { stripVTControlCharacters } from 'node:util';
 import { type CaseResult, casesVariable } from './caseReporter.ts';
 import { tierOf } from './tiers.ts';
 import type { Run } from './verdicts.ts';
 
 const cleanUpMsMax = 60_000;
 const casesPollMs = 1_000;
+const errorLengthMax = 300;
 
 export interface RunHost {
   readonly interrupt: AbortSignal;
@@ -42,8 +44,10 @@ export async function runTest(test: string, secondsMax: number, host: RunHost): 
 
 function failureIn(cases: readonly CaseResult[]): Run | undefined {
   const failed = cases.find(({ state }) => state === 'failed');
+  if (failed === undefined) return undefined;
 
-  return failed && { outcome: 'failed', reason: `"${failed.name}" failed` };
+  const error = stripVTControlCharacters(failed.error ?? '').replace(/\s+/g, ' ');
+  return { outcome: 'failed', reason: `"${failed.name}" failed: ${error.slice(0, errorLengthMax)}` };
 }
 
 function readCases(path: string): readonly CaseResult[] {

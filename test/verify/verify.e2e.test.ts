@@ -58,7 +58,7 @@ test('a pass after a failure is flaky, until a commit names its fix', async () =
 
   commit("test('a', () => {});");
   expect([(await verify()).code, row().verdict]).toEqual([1, 'flaky']);
-  expect((await verify('--list')).out).toContain(`flaky: ${file}: "a" failed`);
+  expect((await verify('--list')).out).toContain(`flaky: ${file}: "a" failed: a bug`);
 
   commit("test('b', () => {});", `fix\n\nFixes: ${file}`);
   expect([(await verify()).code, row().verdict]).toEqual([0, 'passed']);
