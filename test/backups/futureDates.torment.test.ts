@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { storePart, systemPart } from '../../src/management/backup/index.ts';
+import { changesPart, snapshotsOf, storePart, systemPart } from '../../src/management/backup/index.ts';
 import { Repository } from '../../src/management/backup/repository/index.ts';
 import { snapshot } from '../fixtures/rigs/snapshots.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
@@ -26,6 +26,10 @@ test('snapshots of an earlier version with a date in the future are replaced, pr
   writeFileSync(join(stale, 'nothing'), '');
   const repository = new Repository({ address, password: JSON.parse(recoveryFile).password });
   const { systemId: system } = await production.json('/status');
+  const changes = async () => snapshotsOf((await repository.list()).snapshots, system, changesPart);
+
+  // The series of the change log begins before the future dates appear.
+  await eventually(async () => expect(await changes()).not.toEqual([]), 120_000);
   for (const part of [systemPart, storePart])
     await repository.save(snapshot(Date.now() + 300 * 86_400_000, { ...part, system }), stale);
 
@@ -33,8 +37,14 @@ test('snapshots of an earlier version with a date in the future are replaced, pr
   await production.selfman('backups', 'now');
   await eventually(async () => {
     const { snapshots } = await repository.list();
-    expect(snapshots.map(({ toMs }) => toMs <= Date.now())).toEqual([true, true]);
+    const full = snapshots.filter(({ kind }) => kind !== changesPart.kind);
+    expect(full.map(({ toMs }) => toMs <= Date.now())).toEqual([true, true]);
   }, 120_000);
+
+  // Only the change log has this key.
+  await production.selfman('redis', 'SET', 'later', 'newest');
+  const writtenMs = Date.now();
+  await eventually(async () => expect((await changes()).some(({ toMs }) => toMs > writtenMs)).toBe(true), 180_000);
 
   await heir.selfman('backups', 'restore', key);
   expect(await heir.exported()).toEqual(await production.exported());

@@ -139,8 +139,11 @@ export class BackupRounds {
     if (await reachesLevel(root, levelFor.changeLog)) await this.changes.reconcile(order);
 
     const chain = repository.record?.changes?.chain;
+    const onBegin = (sequence: number) => this.changes.onBaseBegin(sequence);
     const log =
-      chain === undefined ? undefined : { chain, onBase: (origin: Origin) => this.changes.onBase(chain, origin) };
+      chain === undefined
+        ? undefined
+        : { chain, onBegin, onBase: (origin: Origin) => this.changes.onBase(chain, origin) };
     this.#store.follow([localStore(this.#init, order.dueMs, log)], order);
   }
 

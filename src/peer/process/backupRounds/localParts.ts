@@ -29,6 +29,7 @@ interface Writer {
 /** The change log that a backup of the store belongs to. */
 interface Chain {
   readonly chain: number;
+  onBegin(sequence: number): void;
   onBase(origin: Origin): Promise<void>;
 }
 
@@ -43,7 +44,7 @@ export function localStore(writer: Writer, dueMs: number, log: Chain | undefined
   });
 
   const version = log === undefined ? String(dueMs) : `${dueMs} ${log.chain}`;
-  return { ...storePart, version, chain: log?.chain, provide, check: checkStoreFiles };
+  return { ...storePart, version, chain: log?.chain, onBegin: log?.onBegin, provide, check: checkStoreFiles };
 }
 
 export function localSystem(writer: Writer, secrets: SystemSecrets, version: string): LocalPart {

@@ -13,6 +13,8 @@ export interface LocalPart extends BackupPart {
   readonly chain?: number | undefined;
   /** How long a test restore holds; missing: until the next backup. */
   readonly checkMs?: number;
+  /** Gets the sequence number of a backup, before its data is read. */
+  readonly onBegin?: ((sequence: number) => void) | undefined;
   /** Passes a folder with its files to `save`. */
   provide<T>(save: (directory: string, bytes: number) => Promise<T>): Promise<T>;
   /** Throws unless restored files are usable. */
@@ -76,6 +78,7 @@ export class PartBackups {
     const start = startSeries(snapshots, { ...order, dueMs: order.dueMs! }, Date.now());
     const { atMs, sequence, round } = start;
     const former = this.#init.repository.record?.parts?.[part.data]?.snapshot?.id;
+    part.onBegin?.(sequence);
 
     return part.provide(async (directory, bytes) => {
       const { id } = await repository.save(

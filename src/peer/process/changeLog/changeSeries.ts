@@ -61,14 +61,14 @@ export class ChangeSeries {
     this.hasChanges ||= chunk.hasChanges;
   }
 
-  /** Ends the open piece, and makes a snapshot. */
-  async upload(repository: Repository): Promise<void> {
+  /** Ends the open piece, and makes a snapshot whose sequence number is above `baseSequence`. */
+  async upload(repository: Repository, baseSequence: number): Promise<void> {
     const { system, chain, folder } = this.#init;
     const { closedVersion } = this.progress;
     const earlier = this.#last === undefined ? (await repository.list()).snapshots : [this.#last];
 
     // The number stays used after a failure, because the snapshot may exist all the same.
-    const sequence = nextSequence(earlier, Date.now());
+    const sequence = Math.max(nextSequence(earlier, Date.now()), baseSequence + 1);
     const { seriesSequence = sequence } = this.#last ?? {};
     const times = { fromMs: this.#fromMs, toMs: lastTimeUpTo(closedVersion) };
     const place = { series: String(seriesSequence), sequence, seriesSequence, chain, pieces: this.#pieces + 1 };

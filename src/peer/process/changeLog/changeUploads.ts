@@ -34,6 +34,8 @@ export class ChangeUploads {
   #collectedMs = -Infinity;
   #uploadedMs = -Infinity;
   #newChainMs = -Infinity;
+  /** The sequence number of the last backup of the store that this peer has begun. */
+  #baseSequence = 0;
 
   constructor(init: ChangeUploadsInit) {
     this.#init = init;
@@ -55,6 +57,11 @@ export class ChangeUploads {
     const onFailure = (reason: string) =>
       this.#update(chain, () => ({ problem: `on peer ${peer}, ${asClause(reason)}` }));
     this.#backoff.start(`${chain} ${wantedVersion}`, signal, () => this.#save(order, changes, isWanted), onFailure);
+  }
+
+  /** BACKUP-6: later uploads must follow this backup, whose number a wrong clock may have put far ahead. */
+  onBaseBegin(sequence: number): void {
+    this.#baseSequence = sequence;
   }
 
   /** The first backup of the store in a chain says where that begins. */
@@ -88,7 +95,7 @@ export class ChangeUploads {
 
     const isDue = isComplete && (isWanted || beganMs - this.#uploadedMs >= uploadPauseMs(false));
     if (series.hasChanges || isDue) {
-      await series.upload(new Repository(order.access, { cache: order.cache, signal }));
+      await series.upload(new Repository(order.access, { cache: order.cache, signal }), this.#baseSequence);
       this.#uploadedMs = beganMs;
 
       const { ranges, closedVersion } = series.progress;
