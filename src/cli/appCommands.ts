@@ -129,11 +129,12 @@ function addAppsCommand(program: Command, add: Add): void {
     .option('--json', 'print them as JSON')
     .action(async (name, options) => (await import('./apps/appList.ts')).listApps(name, options));
 
-  for (const what of ['start', 'stop'] as const)
-    add(apps, `${what} <name>`, `${what} an application`).action(async (name, options) =>
-      (await import('./apps/apps.ts')).changeApp(what, name, options),
-    );
-
+  add(apps, 'start <name>', 'start an application').action(async (name, options) =>
+    (await import('./apps/apps.ts')).changeApp('start', name, options),
+  );
+  add(apps, 'stop <name>', 'stop an application, and wait until its instances and jobs have ended').action(
+    async (name, options) => (await import('./apps/stop.ts')).stopApp(name, options),
+  );
   add(apps, 'remove <name>', 'stop an application and remove it. Its data stays, unless it is a preview').action(
     async (name, options) => (await import('./apps/apps.ts')).removeApp(name, options),
   );
