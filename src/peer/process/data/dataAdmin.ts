@@ -18,6 +18,7 @@ import {
   type KeptFiles,
   missingExtensions,
   type PostgresOptions,
+  partsOfDataName,
   roomBytesMin,
   servedKindOf,
   surveyMs,
@@ -109,6 +110,20 @@ export class DataAdmin {
     return success(
       [ofDatabases.value, ofFolders, ...keepLimitWarnings(app, services, sets)].filter(Boolean).join('\n'),
     );
+  }
+
+  /** Fails while a database of an application is being restored: that would discard the migration of a new release. */
+  async checkNoRestore(app: string): Promise<Result<undefined, string>> {
+    const snapshot = await this.#read();
+    if (snapshot === undefined) return failure(unreachable);
+
+    // A restore on a lost peer may never end.
+    const isRestoring = ({ restore }: Database): boolean =>
+      restore !== undefined && restore.outcome === undefined && snapshot.hosts.has(restore.peer);
+    const own = snapshot.sets.filter((set) => partsOfDataName(set.name).app === app && isUsed(set, snapshot.specs));
+    const found = own.find((set) => set.kind === 'database' && isRestoring(set));
+
+    return found === undefined ? success(undefined) : failure(`${found.name} is being restored. Try again after that`);
   }
 
   async #allowsVolumes(): Promise<boolean> {

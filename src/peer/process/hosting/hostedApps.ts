@@ -225,16 +225,23 @@ export class HostedApps {
       await printLine(client, line);
     for (const line of exposureWarnings(before ?? newApp(name), deployment.plan)) await printLine(client, line);
 
-    if (build === '') return this.admin.deploy(name, deployment);
+    if (build === '') return this.#release(name, deployment);
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
 
     try {
       const packed = await buildRelease(this.runner, this.#runtime.folder, { ...deployment, app: name, build }, client);
       if (client.left.aborted) return failure('the client has left');
-      return await this.admin.deploy(name, { ...deployment, packed });
+      return await this.#release(name, { ...deployment, packed });
     } catch (error) {
       return failure((error as Error).message);
     }
+  }
+
+  async #release(name: string, deployment: Deployment): Promise<Result<number, string>> {
+    // A repeated `deploy --data-from` takes over the restore that the first attempt has begun.
+    const allowed = deployment.before?.awaitsData ? success(undefined) : await this.#data.admin.checkNoRestore(name);
+
+    return allowed.ok ? this.admin.deploy(name, deployment) : allowed;
   }
 
   /** The data of an application stays, unless it is a preview. */
