@@ -50,3 +50,6 @@ export const trialBytesDefault = 100 * 2 ** 30;
 export const trialAdvanceMsMax = 12 * 3_600_000;
 /** Changes that were uploaded up to this long before a backup of the store count as its continuation, because clocks differ. */
 export const baseMarginMs = 10 * 60_000;
+
+/** The parts of a round usually begin their backups within this time after the store. */
+export const roundBeginMsMax = 10 * 60_000;

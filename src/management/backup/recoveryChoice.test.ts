@@ -25,6 +25,14 @@ test('the time of a round is that of its last part', () => {
   expect(roundTimes([...stores, snapshot(108), snapshot(140), snapshot(199)], 'old')).toEqual([200, 108]);
 });
 
+test('a round has no time if the next one has begun before a part got its first backup', () => {
+  const stores = (...times) => times.map((ms) => snapshot(ms, { kind: 'store', data: 'store' }));
+  const hourMs = 3_600_000;
+
+  expect(roundTimes([...stores(100, 200), snapshot(210)], 'old')).toEqual([210]);
+  expect(roundTimes([...stores(100, hourMs), snapshot(hourMs + 10)], 'old')).toEqual([hourMs + 10, 100]);
+});
+
 test('the time of a round selects the snapshot that has replaced an unloadable dump', () => {
   const folders = [108, 140].map((ms) => snapshot(ms, { kind: 'folder', round: 100 }));
 

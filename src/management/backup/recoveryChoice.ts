@@ -1,3 +1,4 @@
+import { roundBeginMsMax } from './limits.ts';
 import { isSuccessor, newestFirst, sequenceOf } from './sequence.ts';
 import { type BackupPart, currentSnapshots, type Snapshot, snapshotsOf } from './snapshot.ts';
 
@@ -43,15 +44,20 @@ export function roundTimes(snapshots: readonly Snapshot[], system: string): read
   );
   const latestFirst = own.sort((a, b) => b.fromMs - a.fromMs);
   const beginnings = latestFirst.filter(({ kind }) => kind === 'store').map(({ fromMs }) => fromMs);
+  const firstTimes = [...new Map(latestFirst.map(({ data, fromMs }) => [data, fromMs])).values()];
 
-  return beginnings.map((beganMs, i) => {
+  return beginnings.flatMap((beganMs, i) => {
     // Another part may begin the next round shortly before the store does.
     const endMs = (beganMs + (beginnings[i - 1] ?? Infinity)) / 2;
     const within = latestFirst.filter(({ fromMs }) => fromMs >= beganMs && fromMs <= endMs);
     const usable = within.filter((one) => !wasRepeated(one, within));
     const firstByPart = new Map(usable.map(({ data, fromMs }) => [data, fromMs]));
+    const atMs = Math.max(...firstByPart.values());
 
-    return Math.max(...firstByPart.values());
+    // The next round has begun before a part got its first backup, so a recovery to this time would lack that part.
+    const wasCutShort = firstTimes.some((ms) => ms > atMs && ms <= beganMs + roundBeginMsMax);
+
+    return wasCutShort ? [] : [atMs];
   });
 }
 
