@@ -77,7 +77,7 @@ async function replaceDatabase(
 function noDatabaseText(name: string, found: ServiceReport | undefined): string {
   const { app, service } = partsOfDataName(name);
   if (found === undefined)
-    return `There is no database or folder ${name}. Deploy ${app} with the service ${service}: { store: postgres } first.`;
+    return `There is no database or folder ${name}. selfman apps data lists them. For a new one, first deploy ${app} with the service ${service}: { store: postgres }`;
 
   return found.kind === 'store'
     ? `${name} is a Redis store, not a PostgreSQL database. Use --store instead of --database.`

@@ -66,6 +66,7 @@ test.each<[string, string | Buffer, RegExp]>([
 test.each<[string, string | Buffer, RegExp]>([
   ['an export', exported, /is an export, not a backup\..* Run: selfman import '.*some file'$/],
   ['other JSON', '{"fruit":"apple"}', /is JSON, not a backup\..* Run: selfman import /],
+  ['a recovery file', '{\n  "format": "selfman recovery 1"}', /is a recovery file\..* selfman backups restore /],
   ['a compressed backup', gzipSync(backup), /with gzip\..* Run: gunzip < '.*some file' \| selfman restore -$/],
 ])('a restore rejects %s and names the right command', async (_, content, words) => {
   await expect(restore(fileWith(content), { data: folder })).rejects.toThrow(words);

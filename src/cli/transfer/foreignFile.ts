@@ -21,7 +21,9 @@ const compressions = [
 export async function refuseForeign(source: FileSource, command: Command): Promise<void> {
   const head = (await source.head()).toString('latin1', 0, headBytes);
   const foreign =
-    compressed(source, head, command) ?? (command === 'import' ? notForImport : notForRestore)(source, head);
+    compressed(source, head, command) ??
+    recoveryFile(source, head) ??
+    (command === 'import' ? notForImport : notForRestore)(source, head);
   if (foreign !== undefined)
     throw new Exit(1, `${source.name} is ${foreign.is}. Nothing was written. ${foreign.advice}`);
 }
@@ -30,6 +32,12 @@ function compressed(source: FileSource, head: string, command: Command): Foreign
   const found = compressions.find(({ begins }) => head.startsWith(begins));
   if (found === undefined) return undefined;
   return { is: `compressed with ${found.name}`, advice: `Run: ${source.through(found.filter, command)}` };
+}
+
+function recoveryFile(source: FileSource, head: string): Foreign | undefined {
+  if (!/^\s*\{\s*"format": *"selfman recovery /.test(head)) return undefined;
+
+  return { is: 'a recovery file', advice: `To restore a whole system, run: ${source.to('backups restore')}` };
 }
 
 function notForRestore(source: FileSource, head: string): Foreign | undefined {
