@@ -11,6 +11,13 @@ function git(...words: string[]): string | undefined {
   return status === 0 ? stdout.trim() : undefined;
 }
 
+/** Returns why git cannot read this checkout, for example because another user owns it. */
+export function gitRefusal(): string | undefined {
+  const { status, stderr, error } = spawnSync('git', ['rev-parse', 'HEAD'], { encoding: 'utf8' });
+
+  return status === 0 ? undefined : (error?.message ?? stderr.trim());
+}
+
 /** Returns the last commit up to `revision` that changed more than verdicts. */
 export function testedCommit(revision = 'HEAD'): string {
   const commit = git('log', '-1', '--format=%h', '--abbrev=8', '--end-of-options', revision, ...testedFiles);

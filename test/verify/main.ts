@@ -2,7 +2,15 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { size } from '../fixtures/size.ts';
 import { gateTests } from './gate.ts';
-import { commitsAfter, hasLocalChanges, headCommit, isFixedAfter, isSince, testedCommit } from './history.ts';
+import {
+  commitsAfter,
+  gitRefusal,
+  hasLocalChanges,
+  headCommit,
+  isFixedAfter,
+  isSince,
+  testedCommit,
+} from './history.ts';
 import { lockMachine } from './machineLock.ts';
 import { byUrgency, mayBegin, secondsMaxOf } from './selection.ts';
 import { summaryOf } from './summary.ts';
@@ -22,6 +30,12 @@ const all = allTests();
 const interrupt = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort());
 
+const refusal = gitRefusal();
+if (refusal !== undefined) {
+  console.error(`verify needs git and a clone of the repository.\n${refusal}`);
+  process.exit(2);
+}
+
 // The checkout was built once, before this program began.
 const builtCommit = testedCommit();
 const wasClean = !hasLocalChanges();
@@ -39,7 +53,7 @@ function minutesOf(text: string): number {
 
 function matching(filter: string): readonly string[] {
   const ofTier = all.filter((test) => tierOf(test) === filter);
-  const found = ofTier.length > 0 ? ofTier : all.filter((test) => test.includes(filter));
+  const found = ofTier.length > 0 ? ofTier : all.filter((test) => `./${test}`.includes(filter));
   if (found.length === 0) throw new Error(`"${filter}" is neither a tier nor a part of the path of a long test.`);
 
   return found;

@@ -43,7 +43,9 @@ export function readVerdicts(): Verdicts {
     return z.record(z.string(), rowSchema).parse(JSON.parse(readFileSync(verdictsPath, 'utf8')));
   } catch (error) {
     const reason = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
-    throw new Error(`${verdictsPath} is invalid. Correct it, or restore it from git.\n${reason}`);
+    throw new Error(
+      `${verdictsPath} is invalid. Correct it, or restore it from git. After a merge, look for conflict markers.\n${reason}`,
+    );
   }
 }
 
