@@ -246,6 +246,18 @@ test('a job that hangs is shown in apps, why and the metrics', async () => {
   expect(await metrics()).toMatch(/^selfman_app_job_last_success_timestamp_seconds\{app="shop",name="tick"\} \d{10}/m);
 });
 
+test('apps stop returns when the instances have ended, and ends a job that hangs', async () => {
+  const running = () => ['sleep 9999', 'node work.js'].map((words) => processesWith(words).length > 0);
+  expect(running()).toEqual([true, true]);
+
+  expect(await apps.selfman('apps', 'stop', 'shop')).toMatch(/shop is stopped\.\n$/);
+  expect(running()).toEqual([false, false]);
+  expect((await apps.app('shop'))!.runs.findLast(({ id }) => id.startsWith('hang@'))).toMatchObject({
+    state: 'failed',
+    problem: 'its application was stopped',
+  });
+});
+
 test('after Ctrl-C an operator is told that the rollout goes on', async () => {
   const client = spawn(process.execPath, [program, 'secrets', 'set', '--data', apps.processes.folder, 'plain', 'MORE']);
   client.stdin.end('value');

@@ -10,9 +10,8 @@ const withRun = (state) => ({ ...stopped, runs: [{ id: 'nightly', peer: 'a', sta
 /** Each request takes one of the reports. The last one stays. */
 async function peerWith(reports) {
   const server = createServer(({ method }, response) => {
-    if (method === 'POST') return void response.end('{}');
-
-    response.end(JSON.stringify([reports.length > 1 ? reports.shift() : reports[0]]));
+    if (method === 'POST') response.end('{}');
+    else response.end(JSON.stringify([reports.length > 1 ? reports.shift() : reports[0]]));
   });
   onTestFinished(() => void server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -1,5 +1,6 @@
 import { type App, baseOf, releaseOf } from '../app.ts';
 import type { AppPlacements, Run } from '../instance.ts';
+import { preparationOf } from '../rollout/rollout.ts';
 
 /** The status of a job. */
 export interface JobStatus {
@@ -19,6 +20,14 @@ export function isRunOf(job: string, { id }: Pick<Run, 'id'>): boolean {
 
 export function hasEnded({ state }: Run): boolean {
   return state !== 'placed' && state !== 'begun';
+}
+
+/** The problem of a run that `isCancelled`. */
+export const cancelledProblem = 'its application was stopped';
+
+/** Stopping an application ends its jobs, but not its release command, which may be in the middle of a migration. */
+export function isCancelled(app: App | undefined, { id, release }: Run): boolean {
+  return app?.isStopped === true && id !== preparationOf(release);
 }
 
 export function jobStatusesOf(app: App, { runs }: AppPlacements): readonly JobStatus[] {

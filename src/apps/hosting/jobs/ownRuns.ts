@@ -1,6 +1,7 @@
 import type { WriteOutcome } from '../../../store/records/index.ts';
-import type { AppRecords, Stored, StoredApp } from '../appRecords.ts';
-import type { InstanceReport, Run } from '../instance.ts';
+import type { AppRecords, Stored } from '../appRecords.ts';
+import type { InstanceReport } from '../instance.ts';
+import { cancelledProblem, isCancelled } from './jobStatus.ts';
 import { awaitsFolder } from './keeper.ts';
 
 /** One start of a peer. */
@@ -14,8 +15,8 @@ export class OwnRuns {
   readonly #self: Boot;
   readonly #records: AppRecords;
   readonly #changed: () => void;
-  /** The runs that the peer has begun since its start. A stopped one must not begin again. */
-  readonly #begun = new Map<string, 'runs' | 'stopped'>();
+  /** The runs that the peer has begun since its start. One that no longer runs must not begin again. */
+  readonly #begun = new Map<string, 'runs' | 'cancelled' | 'cutOff'>();
   /** The runs with a write in progress. */
   readonly #busy = new Set<string>();
 
@@ -33,7 +34,7 @@ export class OwnRuns {
 
   /** Stops all runs after this peer was cut off, because the others consider them lost. */
   stop(): void {
-    for (const name of this.#begun.keys()) this.#begun.set(name, 'stopped');
+    for (const name of this.#begun.keys()) this.#begun.set(name, 'cutOff');
   }
 
   /** Reconciles the runs with the records and the runner's report. */
@@ -55,7 +56,11 @@ export class OwnRuns {
         going.add(name);
         if (run.life === bootId && !this.#begun.has(name)) this.#begun.set(name, 'runs');
 
-        const problem = this.#endOf(name, stored, run, instances);
+        const report = instances.find((one) => one.app === stored.name && one.id === run.id);
+        const isRunning = this.#begun.get(name) === 'runs' && report?.state !== 'ended';
+        if (isRunning && isCancelled(stored.app, run)) this.#begun.set(name, 'cancelled');
+
+        const problem = this.#endOf(name, report);
         if (problem !== undefined) this.#write(name, (done) => this.#records.end(stored, run, problem, done));
       }
 
@@ -63,14 +68,12 @@ export class OwnRuns {
   }
 
   /** Returns the outcome of a run: empty after a success, undefined while it runs. */
-  #endOf(
-    name: string,
-    { name: app }: StoredApp,
-    { id }: Run,
-    instances: readonly InstanceReport[],
-  ): string | undefined {
-    if (this.#begun.get(name) === 'stopped') return 'its peer was cut off';
-    return instances.find((one) => one.app === app && one.id === id && one.state === 'ended')?.problem;
+  #endOf(name: string, report: InstanceReport | undefined): string | undefined {
+    const state = this.#begun.get(name);
+    if (state === 'cutOff') return 'its peer was cut off';
+    if (state === 'cancelled') return report === undefined ? cancelledProblem : undefined;
+
+    return report?.state === 'ended' ? report.problem : undefined;
   }
 
   /** A refused write is retried in the next pass, not at once: a store without a majority refuses immediately. */

@@ -170,4 +170,7 @@ test('a job follows its folder until that has arrived, and fails if it stays una
   const [moved] = decide(placed, returned, 301_000).runs;
   expect([moved.peer, awaitsFolder('shop', moved, returned)]).toEqual(['a', false]);
   expect(decide(placed, without, 7_200_000).runs[0].problem).toBe('the folder of web was unavailable');
+
+  app.isStopped = true;
+  expect(decide(placed, without, 301_000).runs[0].problem).toBe('its application was stopped');
 });

@@ -5,7 +5,7 @@ import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runStuckMsMin, runsKept } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
 import { preparationOf } from '../rollout/rollout.ts';
-import { hasEnded, isRunOf } from './jobStatus.ts';
+import { cancelledProblem, hasEnded, isCancelled, isRunOf } from './jobStatus.ts';
 import { awaitsFolder, holderFor, keeperFor } from './keeper.ts';
 import { modelOf } from './runModel.ts';
 import { lastDue, parseSchedule } from './schedule.ts';
@@ -99,6 +99,7 @@ function jobs({ app, placed: { runs, jobsUntilMs }, wallMs, ageMs }: AppSnapshot
 /** A run that was only placed on a peer that is gone begins elsewhere. One that has begun there is lost. */
 function follow(run: Run, snapshot: AppSnapshot): Run {
   const { app, hosts, goneMs } = snapshot;
+  if (run.state === 'placed' && isCancelled(app, run)) return { ...run, state: 'failed', problem: cancelledProblem };
   if (run.state === 'placed' && awaitsFolder(app.name, run, hosts)) return followFolder(run, snapshot);
 
   const host = hosts.find(({ peer }) => peer === run.peer);
