@@ -105,7 +105,7 @@ async function judge(test: string): Promise<Row['verdict']> {
 async function verify(filters: readonly string[], flags: Flags): Promise<void> {
   const due = dueTests(filters, flags);
   if (flags.list)
-    return console.log([...due, `${due.length} tests are due.`, summaryOf(all, readVerdicts())].join('\n'));
+    return console.log([...due, `Tests that are due: ${due.length}`, summaryOf(all, readVerdicts())].join('\n'));
 
   await lockMachine();
 
@@ -122,7 +122,7 @@ async function verify(filters: readonly string[], flags: Flags): Promise<void> {
   const left = due.length - passed - flaky - failed;
   console.log(`\nThe last verdicts in ${verdictsPath}:\n${summaryOf(all, readVerdicts())}\n`);
   if (flaky > 0) console.log('A flaky test has found a bug. Fix it in a commit with the line "Fixes: TEST".');
-  if (left > 0) console.log(`${left} tests are still due. Run the command again to continue.`);
+  if (left > 0) console.log(`Tests that are still due: ${left}. Run the command again to continue.`);
   console.log(`This run: ${passed} passed, ${flaky} flaky, ${failed} failed.`);
 
   // The parts of CI judge one commit. An earlier failure is not its fault.
