@@ -21,6 +21,8 @@ export async function setSecrets(name: string, secret: string | undefined, flags
     throw new Exit(2, 'Give only the name here, and the value on standard input. Nothing was changed.');
 
   const values = flags.file === undefined ? { [secret!]: secretIn(readFileSync(0)) } : valuesIn(flags.file);
+  if (secret !== undefined && values[secret] === '') console.error(`Warning: the value of ${secret} is empty.`);
+
   await useSecrets(name, values, `${Object.keys(values).join(', ')} changed.`, flags);
 }
 
