@@ -13,8 +13,7 @@ import {
 import { orderFor } from '../../dist/apps/hosting/order.js';
 import { TrafficHistory } from '../../dist/apps/hosting/scaling/trafficHistory.js';
 import { Random } from '../../dist/foundation/base/index.js';
-import { SimulatedRunner } from '../../dist/simulator/apps/simulatedRunner.js';
-import { Stage } from '../../dist/simulator/apps/stage.js';
+import { SimulatedRunner, Stage } from '../../dist/simulator/models/index.js';
 import { GuardedInstance } from './overload/guardedInstance.mjs';
 
 const peers = ['a', 'b', 'c', 'd'];

@@ -76,7 +76,13 @@ export const layers: Layers = [
   ...runnerLayers,
   ['apps/runner', 'apps/hosting/document'],
 
-  ...below('sdk', [['client/remote'], ['appSdk/core'], ['client'], ['client/layers', 'appSdk'], ['client/node']]),
+  ...below('sdk', [
+    ['client/remote'],
+    ['appSdk/core'],
+    ['client', 'virtualTime'],
+    ['client/layers', 'appSdk'],
+    ['client/node'],
+  ]),
 
   ...below('video', [['stream'], ['swarm'], ['coordinator', 'playback', 'client'], ['server', 'native']]),
 
@@ -85,6 +91,7 @@ export const layers: Layers = [
   ...processLayers,
   ['peer/process'],
 
+  ['simulator/models'],
   ['simulator'],
   ...below('simulator', [['guard'], ['explorer']]),
 
@@ -111,6 +118,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   'sdk/client/layers': 'promises',
   'sdk/client/node': 'node',
   'sdk/appSdk': 'node',
+  'sdk/virtualTime': 'node',
   'foundation/component/async': 'promises',
   'foundation/component/worker': 'node',
   'management/autopilot/document': 'node',

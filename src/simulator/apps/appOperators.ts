@@ -15,11 +15,10 @@ import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
 import type { Answer, Command } from '../../store/command/index.ts';
 import { systemRecords } from '../../store/records/index.ts';
 import type { Reply } from '../../store/router/index.ts';
+import { SimulatedRunner, Stage } from '../models/index.ts';
 import { seededRandom } from '../seededDraw.ts';
 import type { AppMachines } from '../simulatedSystem.ts';
 import { answerIn, type Subject } from '../workloads/actor.ts';
-import { SimulatedRunner } from './simulatedRunner.ts';
-import { Stage } from './stage.ts';
 
 /** A system whose own records operators can reach. */
 interface Operated extends Subject {

@@ -1,6 +1,6 @@
+import { type PostgresHost, PostgresModel } from '../models/index.ts';
 import type { DataMachine, DataServer } from './dataMachine.ts';
 import { DataRun, type Fault } from './dataRun.ts';
-import { type PostgresHost, PostgresModel } from './postgresModel.ts';
 
 /** One run of the scenario `postgres`. */
 export class PostgresRun extends DataRun {

@@ -1,7 +1,6 @@
 import type { Runner } from '../../apps/hosting/index.ts';
 import type { SimulatedHost } from '../../foundation/world/simulated/index.ts';
-import { SimulatedRunner } from '../apps/simulatedRunner.ts';
-import { Stage } from '../apps/stage.ts';
+import { SimulatedRunner, Stage } from '../models/index.ts';
 import type { AppMachines } from '../simulatedSystem.ts';
 import type { Subject } from '../workloads/actor.ts';
 

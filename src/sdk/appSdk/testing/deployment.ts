@@ -1,10 +1,10 @@
 import type { Random } from '../../../foundation/base/index.ts';
+import { type Scheduler, VirtualProcess } from '../../virtualTime/index.ts';
 import type { App } from '../app.ts';
 import type { Turn } from '../core/index.ts';
 import type { OnError } from '../errorLog.ts';
 import type { CommitFault, Faults, HandlerFault } from './faults.ts';
 import { settlingMs } from './limits.ts';
-import { type Scheduler, VirtualProcess } from './scheduler.ts';
 import type { Backend } from './simulatedClient.ts';
 import { SimulatedInstance } from './simulatedInstance.ts';
 import type { Trace } from './trace.ts';

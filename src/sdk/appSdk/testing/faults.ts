@@ -1,6 +1,6 @@
 import type { Random } from '../../../foundation/base/index.ts';
+import type { Scheduler } from '../../virtualTime/index.ts';
 import { faultChances, latencyMsMax, outagePeriodMs, outagesMax, pauseMsMax } from './limits.ts';
-import type { Scheduler } from './scheduler.ts';
 
 const handlerFaults = ['crash', 'pause', 'replace'] as const;
 /** `conflict` runs the handlers again. `lostAnswer` leaves the outcome of the commit unknown. */

@@ -5,19 +5,13 @@ export const faultyInstances = 3;
 export const instancesMax = 32;
 export const seedMax = 2 ** 32 - 1;
 
-/** More events without any time between them are an endless loop. */
-export const eventsPerInstantMax = 2_000_000;
-/** The same for the runs of one timer, which are found much sooner. */
+/** More runs of one timer without any time between them are an endless loop. */
 export const timerRunsPerInstantMax = 10_000;
 /** After an instance has come or gone, heartbeats have work to do for this long, and are not skipped. */
 export const settlingMs = 10_000;
 /** The time in which all instances learn of a new type, and in which they take over from those that have crashed. */
 export const spreadMs = 1_000;
 export const takeoverMs = 4_000;
-/** Skipped heartbeats continue this long before the next event, so that the leases exist again by then. */
-export const warmUpMs = 500;
-/** Real time after which the event loop gets a turn, so that the test runner can report and time out. */
-export const yieldEveryMs = 250;
 /** Real time for which a test may wait for something outside of the simulation. */
 export const outsideWaitMsMax = 3_000;
 

@@ -1,6 +1,6 @@
 import { type AsyncHook, createHook } from 'node:async_hooks';
+import { currentPlace, type Scheduler } from '../../virtualTime/index.ts';
 import { labelOf, type Turn } from '../core/index.ts';
-import { currentPlace, type Scheduler } from './scheduler.ts';
 
 /** Node names its own requests and handles in capitals. */
 const nativeType = /^(?!PROMISE$)[A-Z\d_]+$/;

@@ -1,11 +1,9 @@
+import { currentPlace, real, useVirtualGlobals } from '../../virtualTime/index.ts';
 import { aFunction, between, type Check, isObject, optional, problemIn, textOfThrown } from '../core/index.ts';
 import type { OnError } from '../errorLog.ts';
 import { defaultStartMs, faultyInstances, instancesMax, seedMax } from './limits.ts';
-import { real } from './realTime.ts';
-import { currentPlace } from './scheduler.ts';
 import type { SimulatedApp } from './simulatedApp.ts';
 import { Simulation, type SimulationInit } from './simulation.ts';
-import { useVirtualGlobals } from './virtualGlobals.ts';
 
 /** Options of `simulateApp`. */
 export interface SimulationOptions {

@@ -10,10 +10,9 @@ import {
 import type { Reply } from '../../../store/router/index.ts';
 import type { Bridge } from '../../client/index.ts';
 import type { Channel } from '../../client/remote/index.ts';
+import type { MemoryStore, VirtualProcess } from '../../virtualTime/index.ts';
 import { callablePrefix } from '../core/index.ts';
 import type { CommitFault } from './faults.ts';
-import type { MemoryStore } from './memoryStore.ts';
-import type { VirtualProcess } from './scheduler.ts';
 
 /** The store and the channels that all simulated processes share. They replace a peer. */
 export interface Backend {

@@ -1,9 +1,9 @@
 import { json, Store, textKey } from '../../client/index.ts';
+import { currentPlace, type VirtualProcess } from '../../virtualTime/index.ts';
 import { type App, openAppIn } from '../app.ts';
 import type { Turn } from '../core/index.ts';
 import type { Environment } from '../environment.ts';
 import type { OnError } from '../errorLog.ts';
-import { currentPlace, type VirtualProcess } from './scheduler.ts';
 import { type Backend, type SimulatedClientHost, simulatedClient } from './simulatedClient.ts';
 
 export interface SimulatedInstanceHost extends SimulatedClientHost {

@@ -1,5 +1,6 @@
 import { type Key, Random } from '../../../foundation/base/index.ts';
 import type { Store } from '../../client/index.ts';
+import { areGlobalsHidden, MemoryStore, Scheduler, testProcessName, VirtualProcess } from '../../virtualTime/index.ts';
 import type { App } from '../app.ts';
 import {
   CallError,
@@ -15,15 +16,12 @@ import { appFacade } from './appFacade.ts';
 import { Deployment } from './deployment.ts';
 import { Faults } from './faults.ts';
 import { catchUpMsMax, catchUpStepMs, outsideWaitMsMax, timerRunsPerInstantMax } from './limits.ts';
-import { MemoryStore } from './memoryStore.ts';
 import { RealIo } from './realIo.ts';
-import { Scheduler, VirtualProcess } from './scheduler.ts';
 import type { SimulatedApp } from './simulatedApp.ts';
 import type { Backend } from './simulatedClient.ts';
 import { SimulatedInstance } from './simulatedInstance.ts';
 import { causeOf, Trace } from './trace.ts';
 import { waitingReceiversIn } from './undelivered.ts';
-import { areGlobalsHidden, testProcessName } from './virtualGlobals.ts';
 
 export interface SimulationInit {
   readonly seed: number;

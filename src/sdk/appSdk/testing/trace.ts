@@ -1,8 +1,8 @@
 import { inspect } from 'node:util';
+import type { Scheduler } from '../../virtualTime/index.ts';
 import { values } from '../callable/values.ts';
 import { callablePrefix, labelOf, type Turn } from '../core/index.ts';
 import { traceLinesMax, traceValueLengthMax } from './limits.ts';
-import type { Scheduler } from './scheduler.ts';
 
 interface Line {
   readonly atMs: number;

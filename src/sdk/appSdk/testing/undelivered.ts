@@ -1,7 +1,7 @@
 import { encode, keyAfter } from '../../../foundation/base/index.ts';
 import { command } from '../../../store/command/index.ts';
+import type { MemoryStore } from '../../virtualTime/index.ts';
 import { type Address, callableKeyOf, callablePrefix, decoded, readPage, storedMessage } from '../core/index.ts';
-import type { MemoryStore } from './memoryStore.ts';
 
 /** Returns the receivers of the messages that wait in a store. */
 export function waitingReceiversIn(store: MemoryStore): readonly Address[] {

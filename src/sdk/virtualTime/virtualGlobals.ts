@@ -3,7 +3,7 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers';
 import timerPromises from 'node:timers/promises';
-import type { Random } from '../../../foundation/base/index.ts';
+import type { Random } from '../../foundation/base/index.ts';
 import { currentPlace, type VirtualProcess } from './scheduler.ts';
 import { VirtualTimer } from './virtualTimer.ts';
 

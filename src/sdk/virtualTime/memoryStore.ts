@@ -1,13 +1,4 @@
-import {
-  assert,
-  type Bytes,
-  encode,
-  fullRange,
-  type Key,
-  levelFor,
-  must,
-  parse,
-} from '../../../foundation/base/index.ts';
+import { assert, type Bytes, encode, fullRange, type Key, levelFor, must, parse } from '../../foundation/base/index.ts';
 import {
   type Answer,
   batch,
@@ -15,8 +6,8 @@ import {
   type OperationResult,
   operationGroup,
   operationResult,
-} from '../../../store/command/index.ts';
-import { type CellState, makeState, type RowReader } from '../../../store/state/index.ts';
+} from '../../store/command/index.ts';
+import { type CellState, makeState, type RowReader } from '../../store/state/index.ts';
 
 /** Gets no answer if a reservation blocks the command. */
 type OnAnswer = (answer: Answer | undefined) => void;

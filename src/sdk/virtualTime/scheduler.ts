@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { partitionPoint, type Random } from '../../../foundation/base/index.ts';
-import type { Turn } from '../core/index.ts';
+import { partitionPoint, type Random } from '../../foundation/base/index.ts';
+import type { Turn } from '../appSdk/core/index.ts';
 import { eventsPerInstantMax, warmUpMs, yieldEveryMs } from './limits.ts';
 import { real } from './realTime.ts';
 
