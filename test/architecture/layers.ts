@@ -93,7 +93,7 @@ export const layers: Layers = [
 
   ['simulator/models'],
   ['simulator'],
-  ...below('simulator', [['guard'], ['explorer']]),
+  ...below('simulator', [['guard', 'hosting'], ['explorer']]),
 
   ['web/console', 'web/player', 'web/simulator'],
 
@@ -137,6 +137,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   'peer/installer': 'node',
   'peer/process': 'node',
   'simulator/guard': 'node',
+  'simulator/hosting': 'node',
   'simulator/explorer': 'node',
   cli: 'node',
   'apps/runner': 'node',
@@ -164,7 +165,7 @@ export const bundled: readonly string[] = ['video/client', 'web/player', 'web/co
 /** The two implementations of `world`, and the only packages that may import each. */
 export const onlyFrom: Readonly<Record<string, readonly string[]>> = {
   'foundation/world/real': ['peer/process', ...processLayers.flat()],
-  'foundation/world/simulated': ['simulator'],
+  'foundation/world/simulated': ['simulator', 'simulator/hosting'],
 };
 
 /** Neither limit counts comments or blank lines. */

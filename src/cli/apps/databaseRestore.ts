@@ -3,7 +3,12 @@ import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { partsOfDataName } from '../../apps/hosting/index.ts';
 import { attempt, shellWord } from '../../foundation/base/index.ts';
-import type { AppReport, DataReport, RepositoryReport } from '../../management/httpApi/index.ts';
+import {
+  type AppReport,
+  type DataReport,
+  progressOfRestore,
+  type RepositoryReport,
+} from '../../management/httpApi/index.ts';
 import type { PeerFlags } from '../connection/httpClient.ts';
 import { openRepository } from '../connection/openRepository.ts';
 import { PatientReader } from '../connection/patientReader.ts';
@@ -109,14 +114,9 @@ async function whenRestored(name: string, id: string | undefined, reader: Patien
   const { app, service } = partsOfDataName(name);
   for (; ; await pause(deployPollMs)) {
     const report = await reportOf(app, service, 'database', reader);
-    const { restore, state, problem, copies } = report;
-    if (restore === undefined || restore.id !== id) throw new Exit(1, 'Another restore has replaced this one.');
-    if (restore.state === 'failed') throw new Exit(1, `Nothing was restored: ${restore.problem}.`);
-    if (restore.state === 'running' && copies.some((one) => one.peer === restore.peer && one.state === 'absent'))
-      throw new Exit(1, `Peer ${restore.peer} stopped. It continues the restore when it is back.`);
-    if (state === 'unused' || (restore.state === 'done' && problem.startsWith('it fails')))
-      throw new Exit(1, `${name} does not run. See selfman apps data.`);
-    if (restore.state === 'done' && state !== 'unavailable') return report;
+    const progress = progressOfRestore(report, id);
+    if (!progress.ok) throw new Exit(1, progress.error);
+    if (progress.value === 'done') return report;
   }
 }
 

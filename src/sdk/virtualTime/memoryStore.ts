@@ -1,4 +1,14 @@
-import { assert, type Bytes, encode, fullRange, type Key, levelFor, must, parse } from '../../foundation/base/index.ts';
+import {
+  assert,
+  type Bytes,
+  encode,
+  fullRange,
+  type Key,
+  levelFor,
+  must,
+  parse,
+  type Range,
+} from '../../foundation/base/index.ts';
 import {
   type Answer,
   batch,
@@ -15,9 +25,9 @@ type OnAnswer = (answer: Answer | undefined) => void;
 const noRows = { rows: [], more: false };
 const emptyEngine: RowReader = { get: () => undefined, scan: () => noRows, scanDown: () => noRows };
 
-/** The state of a real cell that holds all keys. It has no replicas and no disk, so each write is an entry at once. */
+/** The state of a real cell. It has no replicas and no disk, so each write is an entry at once. */
 export class MemoryStore {
-  readonly #state: CellState = makeState({ storage: emptyEngine, cell: '1', range: fullRange });
+  readonly #state: CellState;
   readonly #nowMs: () => number;
   /** The watches that wait for a change. */
   #held: { readonly encoded: Bytes; readonly done: OnAnswer }[] = [];
@@ -25,7 +35,8 @@ export class MemoryStore {
   #sessions = 0;
   #sequence = 0;
 
-  constructor(nowMs: () => number) {
+  constructor(nowMs: () => number, range: Range = fullRange) {
+    this.#state = makeState({ storage: emptyEngine, cell: '1', range });
     this.#nowMs = nowMs;
     this.#state.raise({ epoch: 1, index: ++this.#index }, Math.max(...Object.values(levelFor)));
   }
@@ -36,6 +47,11 @@ export class MemoryStore {
 
     done(answerOf(this.#write(encoded)));
     for (const watch of this.#held.splice(0)) this.#read(watch.encoded, watch.done);
+  }
+
+  /** Ends the wait of a watch without calling `done`. */
+  cancel(done: OnAnswer): void {
+    this.#held = this.#held.filter((watch) => watch.done !== done);
   }
 
   keysWith(prefix: Key): readonly Key[] {

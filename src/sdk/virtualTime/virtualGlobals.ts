@@ -24,7 +24,7 @@ let installed = { Date, setTimeout };
 /** Returns the function that ends this use. Simulations may overlap. */
 export function useVirtualGlobals(): () => void {
   if (users++ === 0) {
-    restorers = [...replaceClocks(), ...replaceTimers(), ...replaceRandomness()];
+    restorers = [...replaceClocks(), ...replaceTimers(), ...replaceRandomness(), replaceDigest()];
     installed = { Date, setTimeout };
     syncBuiltinESMExports();
   }
@@ -174,6 +174,15 @@ function replaceRandomness(): (() => void)[] {
     replace(globalThis.crypto, 'randomUUID', randomUuid),
     replace(globalThis.crypto, 'getRandomValues', ({ random }, view: ArrayBufferView) => fill(random, view)),
   ];
+}
+
+/** Node hashes in another thread, whose result cannot arrive in virtual time. */
+function replaceDigest(): () => void {
+  return replace(crypto.webcrypto.subtle, 'digest', (_process, algorithm: unknown, data: unknown) => {
+    if (algorithm !== 'SHA-256' || !(data instanceof Uint8Array)) return useOriginal;
+
+    return Promise.resolve(new Uint8Array(crypto.createHash('sha256').update(data).digest()).buffer);
+  });
 }
 
 function randomUuid({ random }: VirtualProcess): string {

@@ -82,6 +82,15 @@ export class PostgresModel {
     if (isNewTerm && (this.#role !== 'standby' || this.#host.disk?.lineage !== order.record.lineage)) this.stop();
   }
 
+  /** Begins a commit, and returns its entry. Undefined unless it accepts clients. */
+  commit(): number | undefined {
+    if (!this.#isOpen) return undefined;
+
+    const entry = this.#host.newEntry();
+    this.#waiting.push(this.#host.disk!.log.push(entry));
+    return entry;
+  }
+
   /** The server ends, and starts again with the next step. */
   stop(role: 'stopped' | 'failed' = 'stopped'): void {
     this.#role = role;
@@ -193,7 +202,7 @@ export class PostgresModel {
       this.#isOpen = true;
     }
 
-    if (this.#isOpen && this.#waiting.length < 8) this.#waiting.push(log.push(host.newEntry()));
+    if (this.#waiting.length < 8) this.commit();
     while (this.#waiting.length > 0 && this.#names.every((peer) => hasFlushed(peer, this.#waiting[0]!)))
       host.onAcknowledged(this.#leadsIn, log, this.#waiting.shift()!);
   }

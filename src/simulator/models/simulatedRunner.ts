@@ -12,9 +12,18 @@ import type { Stage } from './stage.ts';
 export interface Behaviour {
   /** Why an instance ends soon after its start; undefined: it runs. */
   readonly fault?: (task: Assignment) => string | undefined;
+  /** Carries out a run, instead of letting `runMs` pass. */
+  readonly execute?: (task: Assignment, run: SimulatedRun) => void;
   readonly startMs: number;
   readonly stopMs: number;
   readonly runMs: number;
+}
+
+/** The process of a job or a release command. */
+export interface SimulatedRun {
+  isStopped(): boolean;
+  /** Without a problem the exit code is 0. */
+  exit(problem?: string): void;
 }
 
 interface Instance {
@@ -112,7 +121,10 @@ export class SimulatedRunner implements Runner {
 
     stage.begin(task.app, task.id, peer);
     this.#become(instance, 'ready');
-    this.#after(behaviour.runMs, () => this.#become(instance, 'ended', behaviour.fault?.(task) ?? ''));
+
+    const exit: SimulatedRun['exit'] = (problem) => this.#become(instance, 'ended', problem);
+    if (behaviour.execute === undefined) this.#after(behaviour.runMs, () => exit(behaviour.fault?.(task)));
+    else behaviour.execute(task, { isStopped: () => instance.state === 'stopping', exit });
   }
 
   #start(instance: Instance): void {

@@ -15,5 +15,5 @@ export {
 } from './latency.ts';
 export { type Access, type Nat, type NatAllocation, type NatScope, natTypes, type Reach, reachBetween } from './nat.ts';
 export { type NetworkConditions, SimulatedNetwork } from './network.ts';
-export { parseTraceLine, type Trace, type TraceFilter, type TraceLine, traceLineText } from './trace.ts';
+export { parseTraceLine, Trace, type TraceFilter, type TraceLine, traceLineText } from './trace.ts';
 export { type HostFault, type Moment, Universe, type UniverseOptions } from './universe.ts';

@@ -2,8 +2,16 @@ import { release, totalmem } from 'node:os';
 import type { Apps } from '../../../apps/hosting/index.ts';
 import type { Range } from '../../../foundation/base/index.ts';
 import { levelFor } from '../../../foundation/base/index.ts';
-import { component, type InsideRequired, type Ref, type System } from '../../../foundation/component/index.ts';
+import {
+  type Context,
+  component,
+  type Handle,
+  type InsideRequired,
+  type Ref,
+  type System,
+} from '../../../foundation/component/index.ts';
 import { featureLevel } from '../../../foundation/membership/index.ts';
+import type { World } from '../../../foundation/world/index.ts';
 import type { RealPlatform } from '../../../foundation/world/real/index.ts';
 import type { Loops } from '../../../management/autopilot/index.ts';
 import { version } from '../../../management/httpApi/index.ts';
@@ -17,7 +25,9 @@ import { RecordStore } from './recordStore.ts';
 import type { EndReason } from './startupStatus.ts';
 
 /** Parts and callbacks of the root component. */
-export interface RootInit extends Omit<PeerComponentInit, 'redis' | 'version' | 'makeState' | 'gateway'> {
+export interface RootInit
+  extends Omit<PeerComponentInit, 'redis' | 'version' | 'makeState' | 'gateway'>,
+    LifecycleListener {
   readonly platform: RealPlatform;
   /** Missing in a system without passwords. */
   readonly users?: UserDirectory | undefined;
@@ -26,6 +36,10 @@ export interface RootInit extends Omit<PeerComponentInit, 'redis' | 'version' | 
   readonly changeLog: ChangeLog;
   readonly clientsMax: number;
   readonly figures: Figures;
+}
+
+/** Learns how a peer starts and ends. */
+export interface LifecycleListener {
   readonly joined: (isFounding: boolean) => void;
   readonly ready: () => void;
   readonly startupStatus: (reason: string, isFinal: boolean) => void;
@@ -55,8 +69,16 @@ export interface Root {
   stop(): void;
 }
 
+/** Creates a peer, or a model with its ports. */
+type CreatePeer = (context: Context<None, None>) => Handle<typeof PeerComponent.provides, None>;
+type None = Record<never, never>;
+
 /** Creates and starts the components of one peer on a real machine. */
 export function machineRoot(system: System, init: RootInit): Root {
+  return startRoot(system, init.platform.world, init, (context) => context.create(PeerComponent, peerInit(init)));
+}
+
+export function startRoot(system: System, world: World, listener: LifecycleListener, createPeer: CreatePeer): Root {
   let root: Root;
   const systemId = systemIdReader(
     () => root.state(),
@@ -67,8 +89,7 @@ export function machineRoot(system: System, init: RootInit): Root {
     setup: (context) => {
       let bridge!: PeerBridge;
       let recordBridge!: PeerBridge;
-      const peer = context.create(PeerComponent, peerInit(init));
-      const { world } = init.platform;
+      const peer = createPeer(context);
 
       // A component emits only in its own handlers.
       const tasks = context.ref<() => void>((task) => task());
@@ -91,10 +112,10 @@ export function machineRoot(system: System, init: RootInit): Root {
       const loops = context.attach(peer.provides.loops).emit;
       const apps = context.attach(peer.provides.apps).emit;
       const { on, emit: lifecycle } = context.attach(peer.provides.lifecycle);
-      on.joined(({ isFounding }) => init.joined(isFounding));
-      on.ready(init.ready);
-      on.trouble(({ reason, isFinal }) => init.startupStatus(reason, isFinal));
-      on.ended(({ kind, reason }) => init.endReason(kind === 'left' ? { kind } : { kind, reason }));
+      on.joined(({ isFounding }) => listener.joined(isFounding));
+      on.ready(listener.ready);
+      on.trouble(({ reason, isFinal }) => listener.startupStatus(reason, isFinal));
+      on.ended(({ kind, reason }) => listener.endReason(kind === 'left' ? { kind } : { kind, reason }));
 
       root = {
         bridge,

@@ -10,13 +10,15 @@ import type { Root } from '../core/root.ts';
 import { poll, withTimeLimit } from '../core/timeLimit.ts';
 import type { SystemPolicy } from '../records/index.ts';
 import type { SystemRepository } from '../repository/index.ts';
-import type { AppRuntime } from '../runtime/index.ts';
+import type { AppRuntime, HostRunner } from '../runtime/index.ts';
 import { DataAdmin, newDataId } from './dataAdmin.ts';
 
 export interface HostedDataInit {
   readonly name: string;
   readonly root: Root;
-  readonly runtime: AppRuntime;
+  readonly runtime: Pick<AppRuntime, 'deployKey'> & {
+    readonly runner: Pick<HostRunner, 'data' | 'followData'> | undefined;
+  };
   readonly policy: SystemPolicy;
   readonly repository: SystemRepository;
   readonly network: Pick<PeerNetwork, 'pathTo' | 'jitterMsTo'>;

@@ -8,6 +8,8 @@ import { SecretSeal } from '../core/secretSeal.ts';
 import { HostRunner } from './hostRunner.ts';
 import { ImageUploads } from './imageUploads.ts';
 
+type RuntimeOptions = Pick<CheckedOptions, 'data' | 'hosts' | 'ingress' | 'trustedProxies' | 'listen' | 'advertise'>;
+
 /** The parts of hosting that the components of a peer need at their start: the runner and the users of stores. */
 export class AppRuntime {
   /** Missing if this peer runs no applications. */
@@ -24,7 +26,7 @@ export class AppRuntime {
 
   /** `credential`: undefined in a system without TLS. */
   constructor(
-    { data, hosts, ingress, trustedProxies, listen, advertise }: CheckedOptions,
+    { data, hosts, ingress, trustedProxies, listen, advertise }: RuntimeOptions,
     credential: PeerCredential | undefined,
   ) {
     this.folder = resolve(data, 'apps');

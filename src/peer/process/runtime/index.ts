@@ -5,4 +5,5 @@ export { AppStore } from './appStore.ts';
 export { buildName } from './buildFolders.ts';
 export type { InputOutcome } from './clientCommand.ts';
 export { type Clearance, HostRunner, type SavedImage } from './hostRunner.ts';
+export { RunnerData } from './runnerData.ts';
 export { type Client, printLine } from './runnerProcess.ts';

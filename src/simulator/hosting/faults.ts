@@ -1,0 +1,45 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { HostingWorld } from './hostingWorld.ts';
+import { faultMsMax, faultPauseMsMax, slowShare } from './limits.ts';
+import type { Machine } from './machine.ts';
+
+/** Each resolves when the machine is well again. */
+const faults: Readonly<Record<string, (machine: Machine, ms: number) => Promise<void>>> = {
+  async crash(machine, ms) {
+    machine.crash();
+    await pause(ms);
+    machine.start();
+  },
+  async pause(machine, ms) {
+    machine.pause(ms);
+    await pause(ms);
+  },
+  async cut(machine, ms) {
+    machine.isCut = true;
+    await pause(ms);
+    machine.isCut = false;
+  },
+};
+
+/** Begins faults until `endMs` of the monotonic clock, and resolves when the last one has ended. They may overlap. */
+export async function injectFaults(world: HostingWorld, endMs: number): Promise<void> {
+  const random = world.random.fork();
+  const begun: Promise<void>[] = [];
+  world.records.slowShare = slowShare;
+
+  for (await pause(random.below(faultPauseMsMax)); performance.now() < endMs; ) {
+    const [name, inject] = random.pick(Object.entries(faults));
+    const victims = random.chance(0.1) ? world.machines : [random.pick(world.machines)];
+    const ms = random.below(faultMsMax);
+
+    for (const machine of victims) {
+      world.log.note(machine.name, 'fault', `${name} for ${ms} ms`);
+      begun.push(inject(machine, ms));
+    }
+
+    await pause(random.below(faultPauseMsMax));
+  }
+
+  world.records.slowShare = 0;
+  await Promise.all(begun);
+}

@@ -1,0 +1,89 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { type App, type Database, dataNameOf, idOfSet } from '../../apps/hosting/index.ts';
+import { Random, reservedFrom } from '../../foundation/base/index.ts';
+import type { TraceFilter } from '../../foundation/world/simulated/index.ts';
+import { Scheduler, useVirtualGlobals, VirtualProcess } from '../../sdk/virtualTime/index.ts';
+import { systemRecords } from '../../store/records/index.ts';
+import { Stage } from '../models/index.ts';
+import { BackupModel } from './backupModel.ts';
+import { ConsensusModel } from './consensusModel.ts';
+import { Ledger } from './ledger.ts';
+import { quietMsMax, startMs, stepMs } from './limits.ts';
+import { Machine, type Surroundings } from './machine.ts';
+import { RunLog } from './runLog.ts';
+import { StoreModel } from './storeModel.ts';
+
+/** The one application of the world, and its database. */
+export const appName = 'shop';
+export const databaseName = dataNameOf(appName, 'db');
+
+/** Three machines whose peers run the real hosting code in virtual time. */
+export class HostingWorld implements Surroundings {
+  readonly scheduler = new Scheduler(startMs);
+  readonly stage = new Stage();
+  readonly random: Random;
+  readonly log: RunLog;
+  readonly ledger: Ledger;
+  readonly backups: BackupModel;
+  readonly machines: readonly Machine[];
+  readonly consensus: ConsensusModel;
+  readonly records: StoreModel;
+  readonly keys: StoreModel;
+  /** The process of all that is no machine. */
+  readonly #outside: VirtualProcess;
+
+  constructor(seed: number, trace?: TraceFilter) {
+    this.random = new Random(seed);
+    this.#outside = new VirtualProcess('outside', this.scheduler, this.random.fork());
+    this.log = new RunLog(this.scheduler, trace);
+    this.ledger = new Ledger(this.log);
+    this.backups = new BackupModel(this.ledger);
+
+    this.machines = ['a', 'b', 'c'].map((name) => new Machine(name, this, this.random.fork()));
+    this.consensus = new ConsensusModel(this.machines, this.random.fork(), this.log);
+    this.records = new StoreModel({ from: reservedFrom, to: undefined }, this.#outside, this.consensus);
+    this.keys = new StoreModel({ from: '', to: reservedFrom }, this.#outside, this.consensus);
+  }
+
+  /** The records as they are stored now. */
+  get app(): App | undefined {
+    return this.records.read(systemRecords.apps.at(appName))?.value;
+  }
+
+  get database(): Database | undefined {
+    const record = this.records.read(systemRecords.data.at(idOfSet('database', databaseName)))?.value;
+
+    return record?.kind === 'database' ? record : undefined;
+  }
+
+  /** Starts the machines, and lets time pass until `body` has ended. Call it once. */
+  async run<T>(body: () => Promise<T>): Promise<T> {
+    const restoreGlobals = useVirtualGlobals();
+    try {
+      const result = this.#outside.enter(async () => {
+        for (const machine of this.machines) machine.start();
+        this.consensus.step();
+        setInterval(() => this.consensus.step(), stepMs);
+
+        return body();
+      });
+      const end = (): void => this.scheduler.end();
+      result.then(end, end);
+
+      this.scheduler.beginWait();
+      await this.scheduler.run(() => false);
+      return await result;
+    } finally {
+      this.scheduler.end();
+      restoreGlobals();
+    }
+  }
+
+  /** Returns whether a condition has come true within `quietMsMax`. */
+  async until(holds: () => boolean): Promise<boolean> {
+    for (const endMs = performance.now() + quietMsMax; performance.now() < endMs; await pause(5 * stepMs))
+      if (holds()) return true;
+
+    return false;
+  }
+}

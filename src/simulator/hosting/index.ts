@@ -1,0 +1,3 @@
+/** Runs the real hosting code of three peers in virtual time, under faults and overlapping commands. */
+
+export { type HostingReport, runHostingSeed } from './hostingRun.ts';

@@ -1,0 +1,38 @@
+/** The wall clock at the start of a run. */
+export const startMs = Date.UTC(2030, 0, 1);
+/** Models look at their surroundings this often. */
+export const stepMs = 100;
+
+/** The other peers suspect a silent one within this time, and declare it dead this much later. */
+export const detectionMsMax = 3_500;
+export const suspicionMs = 5_000;
+/** The store has no leader for up to this long after it has lost one. */
+export const electionMsMax = 3_000;
+/** The usual delay of a message to or from the store, and that of a slow one. */
+export const latencyMsMax = 30;
+export const slowMsMax = 10_000;
+/** The share of slow messages while there are faults. */
+export const slowShare = 0.004;
+
+/** The time in which a backup is restored, and for which a restore waits until the backups have its time. */
+export const restoreMsMin = 3_000;
+export const restoreMsMax = 25_000;
+export const archiveWaitMs = 30_000;
+/** The time for which a migration works, and for which it waits for a connection or a commit. */
+export const migrationMsMin = 2_000;
+export const migrationMsMax = 20_000;
+export const commitMsMax = 60_000;
+
+/** The phase with faults and commands. After it, and at the start, the system must settle within `quietMsMax`. */
+export const chaosMs = 150_000;
+export const quietMsMax = 300_000;
+export const faultPauseMsMax = 40_000;
+export const faultMsMax = 30_000;
+
+export const operatorCount = 2;
+export const commandPauseMsMax = 15_000;
+/** An operator reads the progress of a command this often, and presses Ctrl-C within `patienceMsMax`. */
+export const followMs = 500;
+export const patienceMsMax = 90_000;
+/** A restore goes back by up to this time. */
+export const rewindMsMax = 20_000;

@@ -1,0 +1,31 @@
+import { Trace, type TraceFilter } from '../../foundation/world/simulated/index.ts';
+import type { Scheduler } from '../../sdk/virtualTime/index.ts';
+
+/** What has happened in a run, and which invariants it has violated. */
+export class RunLog {
+  readonly trace: Trace;
+  /** One sentence each, which begins with the name of its invariant. */
+  readonly violations = new Set<string>();
+  readonly #scheduler: Scheduler;
+  #events = 0;
+
+  constructor(scheduler: Scheduler, filter: TraceFilter | undefined) {
+    this.#scheduler = scheduler;
+    this.trace = new Trace(filter);
+  }
+
+  note(subject: string, kind: string, text: string): void {
+    const { elapsedMs } = this.#scheduler;
+    this.trace.note(++this.#events, elapsedMs, subject, kind, () => text);
+
+    this.trace.mix(elapsedMs);
+    for (const letter of subject + kind + text) this.trace.mix(letter.charCodeAt(0));
+  }
+
+  violate(text: string): void {
+    if (this.violations.has(text)) return;
+
+    this.violations.add(text);
+    this.note('check', 'violation', text);
+  }
+}

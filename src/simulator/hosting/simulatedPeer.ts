@@ -1,0 +1,82 @@
+import { devNull } from 'node:os';
+import { AssertionError } from '../../foundation/base/index.ts';
+import { System } from '../../foundation/component/index.ts';
+import type { World } from '../../foundation/world/index.ts';
+import { type LifecycleListener, startRoot } from '../../peer/process/core/root.ts';
+import { HostedData } from '../../peer/process/data/index.ts';
+import { HostedApps } from '../../peer/process/hosting/index.ts';
+import { MaintenanceTerm, SystemPolicy } from '../../peer/process/records/index.ts';
+import { SystemRepository } from '../../peer/process/repository/index.ts';
+import { AppRuntime } from '../../peer/process/runtime/index.ts';
+import type { VirtualProcess } from '../../sdk/virtualTime/index.ts';
+import { type Backend, ModelPeer } from './modelPeer.ts';
+import type { RunLog } from './runLog.ts';
+import type { RunnerModel } from './runnerModel.ts';
+import type { Caller } from './storeModel.ts';
+
+/** The real services behind the HTTP API of a peer. */
+export interface SimulatedPeer {
+  readonly apps: HostedApps;
+  readonly data: HostedData;
+  readonly policy: SystemPolicy;
+}
+
+const ignore = (): void => undefined;
+const noListener: LifecycleListener = { joined: ignore, ready: ignore, startupStatus: ignore, endReason: ignore };
+
+/** Builds, certificates and DNS need a real runner. So the commands of operators get a runtime without one. */
+const withoutRunner: ConstructorParameters<typeof AppRuntime>[0] = {
+  data: devNull,
+  hosts: false,
+  ingress: [],
+  trustedProxies: [],
+  listen: { host: '', port: 0 },
+  advertise: undefined,
+};
+
+/** Must be called in the process of the caller. */
+export function startSimulatedPeer(caller: Caller, backend: Backend, runner: RunnerModel, log: RunLog): SimulatedPeer {
+  const { name } = caller.node;
+  const world = worldOf(caller.process, log);
+  const root = startRoot(systemOf(caller.process, log), world, noListener, (context) =>
+    context.create(ModelPeer, { world, caller, backend, runner }),
+  );
+
+  const runtime = new AppRuntime(withoutRunner, undefined);
+  const policy = new SystemPolicy(root, name, {});
+  const { records } = root;
+  const repository = new SystemRepository({
+    records,
+    seal: runtime.seal,
+    folder: devNull,
+    systemId: () => 'simulated',
+  });
+  const network = { pathTo: () => undefined, jitterMsTo: () => 0 };
+
+  const data = new HostedData(
+    { name, root, runtime: { runner, deployKey: 'simulated' }, policy, repository, network },
+    Promise.resolve(),
+  );
+  const apps = new HostedApps(runtime, root, new MaintenanceTerm(root, name), world.log, data);
+
+  return { apps, data, policy };
+}
+
+function systemOf({ name, scheduler, after }: VirtualProcess, log: RunLog): System {
+  return new System({
+    scheduler: { nowMs: () => scheduler.elapsedMs, wake: (run) => void after(0, run), after },
+    onFault: ({ path, error }) => log.violate(`bug: ${path} on ${name} has thrown ${String(error)}`),
+  });
+}
+
+function worldOf({ name, scheduler, random, after }: VirtualProcess, log: RunLog): World {
+  return {
+    clock: { wallMs: () => scheduler.nowMs, monotonicMs: () => scheduler.elapsedMs },
+    timer: { after: (delayMs, notify) => ({ cancel: after(delayMs, () => notify.tell()) }) },
+    entropy: random,
+    log: { note: (_level, topic, text) => log.note(name, topic, text()) },
+    get storage(): never {
+      throw new AssertionError('hosting stores nothing in the journal of its peer');
+    },
+  };
+}
