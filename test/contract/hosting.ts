@@ -1,0 +1,78 @@
+/** What the hosting world assumes of real peers and PostgreSQL. Both pass these cases, one after the other. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { expect } from 'vitest';
+
+/** Three peers with an application whose database has a backup, and the schema 1. */
+export interface HostedSystem {
+  /** Commits a row, and returns its id. */
+  write(): Promise<number>;
+  has(id: number): Promise<boolean>;
+  /** The migrations that were applied, in their order. */
+  schemas(): Promise<readonly number[]>;
+  /** Both return whether the command has succeeded. */
+  deploy(release: { readonly schema: number; readonly isFaulty: boolean }): Promise<boolean>;
+  restore(atMs: number): Promise<boolean>;
+  /** Begins a restore without following it, and returns the peer that carries it out. */
+  beginRestore(atMs: number): Promise<string>;
+  untilRestored(): Promise<void>;
+  /** Waits until the database has a standby and a backup of its lineage, and returns the peer with its primary. */
+  untilWhole(): Promise<string>;
+  /** Crashes a machine, and starts it again after `meanwhile`. */
+  whileDown(peer: string, meanwhile: () => Promise<void>): Promise<void>;
+}
+
+/** Returns a time, with one row before and one after it. */
+async function markTime(system: HostedSystem): Promise<{ atMs: number; rows: readonly number[] }> {
+  await system.untilWhole();
+  const before = await system.write();
+
+  await pause(1_000);
+  const atMs = Date.now();
+  await pause(1_000);
+
+  return { atMs, rows: [before, await system.write()] };
+}
+
+function presenceOf(rows: readonly number[], system: HostedSystem): Promise<readonly boolean[]> {
+  return Promise.all(rows.map((id) => system.has(id)));
+}
+
+export const hostingContract: Readonly<Record<string, (system: HostedSystem) => Promise<void>>> = {
+  async 'a migration is applied once, and stays if its release does not start'(system) {
+    expect(await system.deploy({ schema: 1, isFaulty: false })).toBe(true);
+    expect(await system.deploy({ schema: 2, isFaulty: true })).toBe(false);
+    expect(await system.schemas()).toEqual([1, 2]);
+  },
+
+  async 'a restore to a time before the first backup changes nothing'(system) {
+    const { atMs, rows } = await markTime(system);
+
+    expect(await system.restore(atMs - 3_600_000)).toBe(false);
+    expect(await presenceOf(rows, system)).toEqual([true, true]);
+  },
+
+  async 'a restore keeps the commits up to its time, and drops later ones'(system) {
+    const { atMs, rows } = await markTime(system);
+
+    expect(await system.restore(atMs)).toBe(true);
+    expect(await presenceOf(rows, system)).toEqual([true, false]);
+  },
+
+  async 'a restore continues after a crash of its machine'(system) {
+    const { atMs, rows } = await markTime(system);
+
+    await system.whileDown(await system.beginRestore(atMs), () => pause(1_000));
+    await system.untilRestored();
+    expect(await presenceOf(rows, system)).toEqual([true, false]);
+  },
+
+  async 'the database keeps its commits, and accepts more, without the machine of its primary'(system) {
+    const primary = await system.untilWhole();
+    const before = await system.write();
+
+    await system.whileDown(primary, async () => {
+      const rows = [before, await system.write()];
+      expect(await presenceOf(rows, system)).toEqual([true, true]);
+    });
+  },
+};
