@@ -36,13 +36,14 @@ export class Checks {
 
   /** Returns what must not last after the faults and commands have ended. */
   unfinished(): readonly string[] {
-    const { app, database, stage } = this.#world;
+    const { app, database, runs, stage } = this.#world;
     if (app === undefined || database === undefined) return ['OPS-7: the application or its database does not exist'];
 
     const web = releaseOf(app, app.live)?.services.find(({ name }) => name === 'web');
     const problems = [
       isRollingOut(app) && `OPS-6: the rollout of v${app.rollout!.to} has not ended`,
       database.restore !== undefined && database.restore.outcome === undefined && 'OPS-6: the restore has not ended',
+      runs.some(({ state }) => state === 'placed' || state === 'begun') && 'OPS-6: a run has not ended',
       (web === undefined || stage.ready(appName, web.name) !== wantedOf(app, web)) &&
         'OPS-7: the application has another number of instances than it should have',
       database.sync === '' && 'OPS-7: the database has no standby',

@@ -6,7 +6,7 @@ import { type Changed, isRollingOut, progressOfRestore } from '../../management/
 import { appName, databaseName, type HostingWorld } from './hostingWorld.ts';
 import { followMs } from './limits.ts';
 import { migrationCommand } from './migration.ts';
-import { faultyCommand } from './runnerModel.ts';
+import { faultyCommand, jobCommand } from './runnerModel.ts';
 import type { SimulatedPeer } from './simulatedPeer.ts';
 
 /** `open`: the operator has pressed Ctrl-C, or lost contact. `refused`: a peer has answered the request with an error. */
@@ -46,6 +46,8 @@ services:
   web: { command: ${isFaulty ? faultyCommand : 'serve'}, instances: 2, depends_on: [db], secrets: [LEVEL] }
   db: { store: postgres }
 release: ${migrationCommand(schema)}
+jobs:
+  report: { command: ${jobCommand}, schedule: "* * * * *" }
 `;
     const plan = parseAppFile(text);
     assert(plan.ok, 'the application of a simulation is valid');

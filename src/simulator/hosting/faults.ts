@@ -19,6 +19,11 @@ const faults: Readonly<Record<string, (machine: Machine, ms: number) => Promise<
     await pause(ms);
     machine.isCut = false;
   },
+  async drain(machine, ms) {
+    await machine.request(async (peer) => peer.setDrained(true));
+    await pause(ms);
+    await machine.request(async (peer) => peer.setDrained(false));
+  },
 };
 
 /** Begins faults until `endMs` of the monotonic clock, and resolves when the last one has ended. They may overlap. */

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type App, type Database, dataNameOf, idOfSet } from '../../apps/hosting/index.ts';
+import { type App, type Database, dataNameOf, idOfSet, type Run } from '../../apps/hosting/index.ts';
 import { Random, reservedFrom } from '../../foundation/base/index.ts';
 import type { TraceFilter } from '../../foundation/world/simulated/index.ts';
 import { Scheduler, useVirtualGlobals, VirtualProcess } from '../../sdk/virtualTime/index.ts';
@@ -48,6 +48,10 @@ export class HostingWorld implements Surroundings {
   /** The records as they are stored now. */
   get app(): App | undefined {
     return this.records.read(systemRecords.apps.at(appName))?.value;
+  }
+
+  get runs(): readonly Run[] {
+    return this.records.read(systemRecords.placements.at(appName))?.value.runs ?? [];
   }
 
   get database(): Database | undefined {

@@ -22,6 +22,8 @@ export const archiveWaitMs = 30_000;
 export const migrationMsMin = 2_000;
 export const migrationMsMax = 20_000;
 export const commitMsMax = 60_000;
+/** A job may outlast the minute until its next run. */
+export const jobMsMax = 80_000;
 
 /** The phase with faults and commands. After it, and at the start, the system must settle within `quietMsMax`. */
 export const chaosMs = 150_000;

@@ -80,7 +80,7 @@ export class Machine {
         process,
         stage,
         database,
-        execute: ({ command }, run) => void migrate(command, { ...session, run }),
+        migrate: (command, run) => void migrate(command, { ...session, run }),
       });
       const peer = startSimulatedPeer({ node: this, process }, this.#world, runner, log);
       this.#boot = { process, database, runner, peer, requests: new Set() };

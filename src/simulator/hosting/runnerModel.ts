@@ -4,16 +4,18 @@ import { RunnerData } from '../../peer/process/runtime/index.ts';
 import type { VirtualProcess } from '../../sdk/virtualTime/index.ts';
 import { type SimulatedRun, SimulatedRunner, type Stage } from '../models/index.ts';
 import type { DatabaseModel } from './databaseModel.ts';
-import { stepMs } from './limits.ts';
+import { jobMsMax, stepMs } from './limits.ts';
 
 /** Instances with this command exit soon after their start. */
 export const faultyCommand = 'crash';
+/** Runs with this command only let time pass. */
+export const jobCommand = 'work';
 
 export interface RunnerModelInit {
   readonly process: VirtualProcess;
   readonly stage: Stage;
   readonly database: DatabaseModel;
-  readonly execute: (task: Assignment, run: SimulatedRun) => void;
+  readonly migrate: (command: string, run: SimulatedRun) => void;
 }
 
 const durations = { startMs: 1_500, stopMs: 1_000, runMs: 0 };
@@ -26,9 +28,14 @@ export class RunnerModel implements Runner {
   readonly #database: DatabaseModel;
   #hasBackupFolder = false;
 
-  constructor({ process, stage, database, execute }: RunnerModelInit) {
+  constructor({ process, stage, database, migrate }: RunnerModelInit) {
     const fault = ({ command }: Assignment): string | undefined =>
       command === faultyCommand ? 'exit code 1' : undefined;
+
+    const execute = ({ command }: Assignment, run: SimulatedRun): void => {
+      if (command === jobCommand) process.after(process.random.below(jobMsMax), () => run.exit());
+      else migrate(command, run);
+    };
 
     this.#name = process.name;
     this.#database = database;

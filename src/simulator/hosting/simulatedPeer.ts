@@ -19,6 +19,7 @@ export interface SimulatedPeer {
   readonly apps: HostedApps;
   readonly data: HostedData;
   readonly policy: SystemPolicy;
+  setDrained(isDrained: boolean): void;
 }
 
 const ignore = (): void => undefined;
@@ -59,7 +60,12 @@ export function startSimulatedPeer(caller: Caller, backend: Backend, runner: Run
   );
   const apps = new HostedApps(runtime, root, new MaintenanceTerm(root, name), world.log, data);
 
-  return { apps, data, policy };
+  const setDrained = (isDrained: boolean): void => {
+    root.send(() => root.apps.setDrained({ isDrained }));
+    data.setLeaving(isDrained);
+  };
+
+  return { apps, data, policy, setDrained };
 }
 
 function systemOf({ name, scheduler, after }: VirtualProcess, log: RunLog): System {
