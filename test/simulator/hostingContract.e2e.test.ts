@@ -1,7 +1,7 @@
 /** Real peers and PostgreSQL pass the contract of the hosting world. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { DataSystem, databaseApp, query } from '../../bench/hosting/data/dataSystem.mjs';
 import { type HostedSystem, hostingContract } from '../contract/hosting.ts';
 
@@ -17,14 +17,8 @@ psql -c "insert into migrations (version) select $1 where not exists (select fro
 `;
 
 /** Repeats a statement while the database fails over. */
-async function rowsOf(text: string) {
-  let rows: { version: number }[] | undefined;
-  const run = async () => {
-    rows = await query(await apps.urlAt(apps.running[0]), text);
-  };
-  await expect.poll(() => run().then(() => true), patience).toBe(true);
-
-  return rows!;
+function rowsOf(text: string) {
+  return vi.waitFor(async () => query(await apps.urlAt(apps.running[0]), text), patience);
 }
 
 function succeeds(command: Promise<unknown>): Promise<boolean> {
