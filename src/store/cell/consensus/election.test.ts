@@ -169,3 +169,19 @@ test('an answer that is handled at the end of an own long turn does not hide a l
 
   expect(election.hears('b', 11_000)).toBe(false);
 });
+
+test.each([
+  ['its leader', { n: 1, member: 'a' }, 'a', false],
+  ['a member, while it knows no leader', noBallot, 'a', false],
+  ['a member that does not lead', { n: 1, member: 'a' }, 'd', true],
+])('a new epoch with busy signals from %s', (_, floor, busy, draws) => {
+  const election = new Election('b', 3, floor, 0);
+
+  for (let nowMs = beatMs; nowMs <= 4 * hearingMs; nowMs += beatMs) {
+    election.awaitBusy(busy, nowMs);
+    election.hear('c', { ballot: { n: 0, member: 'c' }, hasQuorum: true, promise: floor }, nowMs);
+    election.endRound(nowMs, true);
+  }
+
+  expect(election.ballot.n > 0).toBe(draws);
+});

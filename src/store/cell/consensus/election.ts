@@ -93,6 +93,15 @@ export class Election {
     heard.atMs = Math.max(heard.atMs, this.#listenedMs(nowMs) + lateMs);
   }
 
+  /**
+   * A member has sent a busy signal. A leader that turns busy early in an epoch has not shown yet that it hears a
+   * majority, so a member that has only begun to listen keeps waiting for it.
+   */
+  awaitBusy(member: PeerId, nowMs: number): void {
+    const mayBeLeader = this.#leader.member === member || sameBallot(this.#leader, noBallot);
+    if (mayBeLeader && nowMs < this.#patientUntilMs) this.#patientUntilMs = nowMs + hearingMs;
+  }
+
   /** A ballot was promised: its holder counts as the leader until it is found to be gone. */
   observe(ballot: Ballot): void {
     if (compareBallots(ballot, this.#leader) > 0) this.#leader = ballot;

@@ -62,9 +62,14 @@ export class HeartbeatRounds {
   /** Answers from this address may be late. */
   onBusy({ address, lateMs }: { readonly address: Address; readonly lateMs: number }): void {
     const nowMs = this.#world.clock.monotonicMs();
+    const hasSignalled = this.#world.busyPeers?.isBusy(address) === true;
+
     for (const { others, election } of this.#replicas.values()) {
       for (const member of others) {
-        if (this.#host.addressOf(member) === address) election?.expectLate(member.id, lateMs, nowMs);
+        if (this.#host.addressOf(member) !== address) continue;
+
+        election?.expectLate(member.id, lateMs, nowMs);
+        if (hasSignalled) election?.awaitBusy(member.id, nowMs);
       }
     }
   }
