@@ -1,4 +1,4 @@
-/** What the hosting world assumes of real peers and PostgreSQL. Both pass these cases, one after the other. */
+/** The contract of the hosting world. Its models and real peers both pass these cases, in this order. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect } from 'vitest';
 

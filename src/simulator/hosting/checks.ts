@@ -2,7 +2,7 @@ import { type App, type Database, isRollingOut, releaseOf, wantedOf } from '../.
 import { appName, type HostingWorld } from './hostingWorld.ts';
 import { slowMsMax } from './limits.ts';
 
-/** Compares each change of the records with what the operators have asked for and were told. */
+/** Checks each change of the records against the commands of the operators and their outcomes. */
 export class Checks {
   readonly #world: HostingWorld;
   /** The restores that have replaced the database: when each was requested, and the lineage that it has ended. */
@@ -34,7 +34,7 @@ export class Checks {
     this.#failedRestores.add(id);
   }
 
-  /** Returns what must not last after the faults and commands have ended. */
+  /** Returns the problems that must not last after the faults and commands have ended. */
   unfinished(): readonly string[] {
     const { app, database, runs, stage } = this.#world;
     if (app === undefined || database === undefined) return ['OPS-7: the application or its database does not exist'];

@@ -19,7 +19,7 @@ export interface Surroundings extends Backend {
   readonly backups: BackupModel;
 }
 
-/** What runs on a machine from its start to its crash. */
+/** The programs of a machine, from its start to its crash. */
 interface Boot {
   readonly process: VirtualProcess;
   readonly database: DatabaseModel;

@@ -1,7 +1,7 @@
 import { Trace, type TraceFilter } from '../../foundation/world/simulated/index.ts';
 import type { Scheduler } from '../../sdk/virtualTime/index.ts';
 
-/** What has happened in a run, and which invariants it has violated. */
+/** The trace of a run, and its violations of invariants. */
 export class RunLog {
   readonly trace: Trace;
   /** One sentence each, which begins with the name of its invariant. */
