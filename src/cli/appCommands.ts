@@ -17,7 +17,10 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     .option('--to <release>', 'number of the release (default: the one before)')
     .action(async (name, options) => (await import('./apps/apps.ts')).rollback(name, options));
   add(program, 'scale', 'Set how many instances a service has.')
-    .argument('<app.service=instances...>', 'a number or a range, such as shop.web=3-10; or shop web=3 api=2')
+    .argument(
+      '<app.service=instances...>',
+      'a number or a range, such as shop.web=3-10; or shop web=3 api=2. 0 pauses a service',
+    )
     .action(async (words, options) => (await import('./apps/scale.ts')).scale(words, options));
   add(program, 'logs', 'Show what the instances and jobs of an application print, also after their end.')
     .argument(
@@ -36,6 +39,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
   );
   addAccessCommands(program, add);
   addAppsCommand(program, add);
+  addOperationsCommand(program, add);
   addFilesCommand(program, add);
   addSecretsCommand(program, add);
   addDomainsCommand(program, add);
@@ -101,7 +105,7 @@ function addAccessCommands(program: Command, add: Add): void {
 
   add(program, 'run', 'Run a command with the files and settings of an application.')
     .argument('<name>', 'the application; APP.SERVICE uses the variables, image and folder of that service')
-    .argument('<command...>', 'the command and its arguments')
+    .argument('[command...]', 'the command and its arguments; without one, APP.JOB runs that job now')
     .option('--service <name>', 'the service, if the name has none (default: the first one)')
     .addOption(noTerminal)
     .passThroughOptions()
@@ -129,12 +133,14 @@ function addAppsCommand(program: Command, add: Add): void {
     .option('--json', 'print them as JSON')
     .action(async (name, options) => (await import('./apps/appList.ts')).listApps(name, options));
 
-  add(apps, 'start <name>', 'start an application').action(async (name, options) =>
-    (await import('./apps/apps.ts')).changeApp('start', name, options),
+  add(apps, 'start <name>', 'start an application, or a paused APP.SERVICE').action(async (name, options) =>
+    (await import('./apps/stop.ts')).startApp(name, options),
   );
-  add(apps, 'stop <name>', 'stop an application, and wait until its instances and jobs have ended').action(
-    async (name, options) => (await import('./apps/stop.ts')).stopApp(name, options),
-  );
+  add(
+    apps,
+    'stop <name>',
+    'stop an application or pause APP.SERVICE, and wait until its instances and runs have ended',
+  ).action(async (name, options) => (await import('./apps/stop.ts')).stopApp(name, options));
   add(apps, 'remove <name>', 'stop an application and remove it. Its data stays, unless it is a preview').action(
     async (name, options) => (await import('./apps/apps.ts')).removeApp(name, options),
   );
@@ -184,6 +190,23 @@ function addPromoteCommand(apps: Command, add: Add): void {
       const { promote } = await import('./apps/appData.ts');
       return peer === undefined ? promote(name, second, options) : promote(`${name}.${second}`, peer, options);
     });
+}
+
+function addOperationsCommand(program: Command, add: Add): void {
+  const named = 'its ID, or an application with one operation in progress';
+  const operations = add(program, 'operations', 'Show the deployments, restores, conversions and jobs in progress.')
+    .argument('[app]', 'show only those of this application')
+    .option('--all', 'also show the last that have ended')
+    .option('--json', 'print them as JSON')
+    .action(async (app, options) => (await import('./apps/operations.ts')).listOperations(app, options));
+
+  add(operations, 'follow', 'show the steps and the output of an operation until it ends')
+    .argument('<operation>', named)
+    .action(async (name, options) => (await import('./apps/operations.ts')).follow(name, options));
+  add(operations, 'cancel', 'end an operation or the run of a job, and undo what can be undone')
+    .argument('<operation>', named)
+    .option('--abandon', 'also end one that is replacing data, and leave that data incomplete')
+    .action(async (name, options) => (await import('./apps/operations.ts')).cancel(name, options));
 }
 
 function addFilesCommand(program: Command, add: Add): void {

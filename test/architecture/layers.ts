@@ -16,12 +16,13 @@ const runnerLayers = below('apps/runner', [
 
 const processLayers = below('peer/process', [
   ['core', 'disk'],
-  ['loops', 'network', 'records', 'repository', 'threads'],
+  ['loops', 'network', 'records', 'repository', 'threads', 'workflows'],
   ['backups', 'changeLog', 'dns', 'runtime'],
   ['certificates', 'data', 'previews', 'security', 'video'],
   ['hosting', 'status'],
   ['alerts', 'monitor', 'storeRestore'],
   ['backupRounds', 'metrics'],
+  ['longOperations'],
   ['health'],
   ['maintenance'],
   ['http'],

@@ -97,7 +97,7 @@ test('one component returns to a time: a running handler is fenced, and no messa
   expect(await call('/cat')).toBe(70);
 });
 
-test('an application does not start or run a command while its store is restored (BACKUP-14)', () =>
+test('an application does not start or run a command while its store is restored (OPS-10)', () =>
   withCache('other', async (redis) => {
     // The restore waits for the end of this lease.
     const lease = Buffer.from(leaseKey('outside'), 'latin1');
@@ -106,13 +106,15 @@ test('an application does not start or run a command while its store is restored
     const restoring = system.selfman('restore', '--store', 'other.cache', '--at', at);
 
     await expect.poll(() => system.selfman('apps', 'other'), { timeout: 60_000 }).toContain('stopped');
-    await Promise.all([
-      expect(system.selfman('apps', 'start', 'other')).rejects.toThrow('is being restored'),
-      expect(system.selfman('run', 'other', '--', 'true')).rejects.toThrow('is being restored'),
-    ]);
+    const starting = system.selfman('apps', 'start', 'other');
+    await expect(system.selfman('run', 'other', '--', 'true')).rejects.toThrow(
+      'the restore of other.cache is in progress',
+    );
+    expect(await system.selfman('status')).toMatch(/restore of other.cache .* saves the present state/);
 
     await redis.del(lease);
     expect(await restoring).toContain('other starts again');
+    expect(await starting).toContain('Waiting for the restore of other.cache');
   }));
 
 test.each([

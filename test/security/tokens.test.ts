@@ -83,8 +83,17 @@ test('TOKEN-1: no operation lets a token read, enter or change another applicati
     }
   }
 
-  const lists = ['GET /app-data', 'GET /apps', 'GET /certificates', 'GET /domains', 'GET /status'];
+  const lists = [
+    'GET /app-data',
+    'GET /apps',
+    'GET /certificates',
+    'GET /domains',
+    'GET /operations',
+    'GET /status',
+    'POST /operations/cancel',
+  ];
   expect([...new Set(answered)].sort()).toEqual(lists);
+  expect((await send(token, 'POST', `/operations/cancel?id=${other}.v1`)).status).toBe(404);
   expect(await stateOf()).toEqual(before);
   expect(await jsonAt(token, '/apps')).toMatchObject([{ name: 'shop' }]);
   expect(await jsonAt(token, '/domains')).toMatchObject([{ address: 'shop.example.org' }]);

@@ -568,8 +568,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: the restore of a store to a time runs, or was interrupted in the last week."
-          description: selfman status has the cause. If none runs, repeat selfman restore --store NAME with its time.
+          summary: "{{ $labels.subject }}: the restore of a store to a time runs, or was abandoned in the last week."
+          description: selfman status has the cause. If selfman operations shows none, repeat selfman restore --store NAME with its time.
       - alert: SelfmanFirstBackupMissing
         expr: max by (job, subject, app) (selfman_condition{kind="first-backup"} or (ALERTS{alertname="SelfmanFirstBackupMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 2700s
@@ -666,6 +666,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a peer cannot store its copy of a video file."
           description: selfman status has the cause. Check the disk of that peer.
+      - alert: SelfmanOperationStuck
+        expr: max by (job, subject, app) (selfman_condition{kind="operation"} or (ALERTS{alertname="SelfmanOperationStuck", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 60s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.subject }}: a step of an operation fails past its point of no return, and is repeated."
+          description: selfman status has the cause. Remove the cause. selfman operations cancel NAME --abandon gives up, and leaves its data incomplete.
       - alert: SelfmanUpgradeReverting
         expr: max by (job, subject, app) (selfman_condition{kind="upgrade-reverting"} or (ALERTS{alertname="SelfmanUpgradeReverting", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 300s

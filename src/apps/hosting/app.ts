@@ -2,6 +2,7 @@ import type { Commit, Remembered } from '../../management/httpApi/index.ts';
 import type { Claim } from './domains/owners.ts';
 import { type Count, hasInstances, type StoredService } from './service/index.ts';
 import type { Sleep } from './sleep/sleepers.ts';
+import type { Stop } from './stops.ts';
 
 /** A command that runs by a schedule. */
 export interface Job {
@@ -67,6 +68,10 @@ export interface Rollout {
   readonly beganMs: number;
   /** Why it went back, or fails. */
   readonly reason: string;
+  /** The requester of a new release. Missing if an older peer has made it. */
+  readonly by?: string | undefined;
+  /** The unfinished releases that it has replaced, and whose files it has. */
+  readonly includes?: readonly number[] | undefined;
   /** The requester, if it is a rollback. */
   readonly rolledBackBy?: string;
   /** The live release that the system has taken back by this rollout. */
@@ -93,6 +98,10 @@ export interface App {
   /** Written by the manager; missing until it has seen the application. */
   readonly allowed?: Allowance;
   readonly isStopped: boolean;
+  /** Read them with `stopsOf`. */
+  readonly stops?: readonly Stop[] | undefined;
+  /** The services that an operator has paused. */
+  readonly paused?: readonly string[] | undefined;
   /** Counts the restarts that operators requested: instances of an earlier one are replaced. */
   readonly restarts: number;
   /** The same for single services. */
@@ -194,9 +203,14 @@ export function isAsleep({ sleep }: Pick<App, 'sleep'>): boolean {
   return sleep?.phase === 'asleep';
 }
 
+/** Whether a service has instances while its application runs. */
+export function isActiveIn({ paused = [] }: App, service: StoredService): boolean {
+  return hasInstances(service) && !paused.includes(service.name);
+}
+
 /** How many instances of a service should run now. */
 export function wantedOf(app: App, service: StoredService): number {
-  if (app.isStopped || isAsleep(app) || !hasInstances(service)) return 0;
+  if (app.isStopped || isAsleep(app) || !isActiveIn(app, service)) return 0;
   const { min, max } = countOf(app, service);
   return Math.min(max, Math.max(min, entryOf(app.chosen, service.name) ?? min));
 }

@@ -256,6 +256,8 @@ export class AppController {
 
     let chosen = app.chosen;
     for (const service of release.services) {
+      if (app.paused?.includes(service.name)) continue;
+
       const running = wantedOf(app, service);
       const choice =
         scalingOf(service).kind === 'latency'

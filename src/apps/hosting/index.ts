@@ -67,6 +67,7 @@ export {
   withVolumeFolders,
 } from './containers/volumeFolders.ts';
 export { commonBuildOf } from './data/commonBuild.ts';
+export { withFailedConversion } from './data/conversionRules.ts';
 export { canHoldVolumes, canRun, hasRoomFor as hasRoomForCopy } from './data/copyPlacement.ts';
 export {
   type DatabaseOrder,
@@ -100,6 +101,7 @@ export {
   hasOpened,
   idOfRecord,
   idOfSet,
+  isClosing,
   isDataSet,
   isOnlyCopy,
   isReadyWith,
@@ -109,6 +111,7 @@ export {
   noPeer,
   type Replicated,
   type Restore,
+  type RestoreOrigin,
   type RestoreOutcome,
   type RestoreSource,
   servedKindOf,
@@ -134,6 +137,7 @@ export {
   volumesMax,
 } from './data/limits.ts';
 export { bestForBackups, ownBackupsOf, sourceOfRestore } from './data/restoreRules.ts';
+export { withFailedRestore } from './data/restoreWatch.ts';
 export type { DataMember } from './data/situation.ts';
 export { emptyVolume, wantsVolume } from './data/volumeRules.ts';
 export {
@@ -168,9 +172,10 @@ export {
   type Run,
   type Traffic,
 } from './instance.ts';
-export { type JobStatus, jobStatusesOf } from './jobs/jobStatus.ts';
+export { hasEnded, isPreparation, type JobStatus, jobStatusesOf } from './jobs/jobStatus.ts';
 export { keeperFor } from './jobs/keeper.ts';
 export { modelOf } from './jobs/runModel.ts';
+export { manualRunOf, withCancelledRuns } from './jobs/runRequests.ts';
 export { isNeverDue, parseSchedule } from './jobs/schedule.ts';
 export {
   appsMax,
@@ -216,6 +221,7 @@ export { RemoteRefusals } from './overload/remoteRefusals.ts';
 export type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 export { type SlowClient, SlowClients, type Transfer } from './overload/slowClients.ts';
 export type { Ticket } from './overload/ticket.ts';
+export { withPause } from './pauses.ts';
 export { hostsIn, isAlive } from './peerReports.ts';
 export { Apps, type ServiceFigures } from './port.ts';
 export { asTemplate, expand, type LookUp, referencesIn, releaseValuePrefix } from './references.ts';
@@ -225,6 +231,7 @@ export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { PathWatch, type Regression } from './rollout/pathWatch.ts';
 export { migrationIn, regressionOf, textOfRegression } from './rollout/regression.ts';
 export { withRestartOf } from './rollout/restarts.ts';
+export { preparationOf, withEndedRollout } from './rollout/rollout.ts';
 export type { InstanceStanding } from './rollout/standing.ts';
 export { type RouteLogin, servicesOpenedBy } from './routeLogins.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
@@ -261,6 +268,7 @@ export {
 } from './service/index.ts';
 export { previewSleepAfterMs, wakeMsMax } from './sleep/limits.ts';
 export { type AppUse, type Sleeper, sleepWarningOf } from './sleep/sleepers.ts';
+export { operatorStop, type Stop, stopsOf, withData, withoutStop, withoutStops, withStop } from './stops.ts';
 export {
   type AddressPart,
   addressPartsOf,

@@ -36,6 +36,10 @@ export interface Run {
   readonly problem: string;
   /** Later runs of its job that were left out because it had not ended; missing: none. */
   readonly skipped?: number;
+  /** The requester of a run outside the schedule. */
+  readonly by?: string;
+  /** An operator has requested its end. This becomes its problem. */
+  readonly cancellation?: string;
 }
 
 /** The instances and runs of an application, as its record has them. */

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { DataReport } from '../../management/httpApi/index.ts';
 import { isDegraded, preallocatedBytesMin } from '../../peer/health/index.ts';
-import { deployKeyIn } from '../connection/deployKey.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { type ChangeRequest, sendChange } from '../connection/changeRequest.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
 import { printJson, size, table } from '../core/format.ts';
@@ -78,7 +78,7 @@ export async function listData({ json, ...flags }: PeerFlags & { readonly json?:
 
 export async function deleteData(name: string, separateService: string | undefined, flags: PeerFlags): Promise<void> {
   const { app, service } = parseServiceName(name, separateService);
-  const { kind } = await change(app, service, '', flags, 'DELETE');
+  const { kind } = await change(app, service, '', flags, { method: 'DELETE' });
   console.log(`The ${kind} ${app}.${service} is deleted.${kind === 'database' ? ' Its backups stay.' : ''}`);
 }
 
@@ -100,17 +100,21 @@ export async function promote(
   throw new Exit(1, `${peer} does not serve as the primary after ${leadMsMax / 1_000} s. selfman apps shows why.`);
 }
 
+interface DataChanged {
+  readonly kind: DataReport['kind'];
+  readonly restore?: string;
+  readonly operation?: string;
+}
+
 /** Sends a request that changes a database or a folder. `rest` follows its path. */
-export async function change(
+export function change(
   app: string,
   service: string,
   rest: string,
   flags: PeerFlags,
-  method: 'POST' | 'DELETE' = 'POST',
-) {
-  const path = `/app-data/${encodeURIComponent(app)}/${encodeURIComponent(service)}${rest}`;
-  const response = await fetchText(path, flags, method, undefined, deployKeyIn(flags.data));
-  return (await response.json()) as { readonly kind: DataReport['kind']; readonly restore?: string };
+  request?: ChangeRequest,
+): Promise<DataChanged> {
+  return sendChange(`/app-data/${encodeURIComponent(app)}/${encodeURIComponent(service)}${rest}`, flags, request);
 }
 
 export async function reportOf(

@@ -4,6 +4,7 @@ import {
   isRollingOut,
   type StatusReport,
   severityLabels,
+  stoppedText,
   textOfCondition,
 } from '../../management/httpApi/index.ts';
 import { emptySources } from '../../peer/health/index.ts';
@@ -64,6 +65,9 @@ export function appsText(apps: readonly AppReport[], conditions: readonly Condit
   const rows = apps.flatMap((app) => rowsOf(app, problems));
   const lines = [
     ...problems.map((one) => `${severityLabels[one.severity]}: ${textOfCondition(one)}`),
+    ...apps.flatMap((app) =>
+      app.stops?.some(({ by }) => by !== undefined) ? `${app.name} is ${stoppedText(app)}.` : [],
+    ),
     ...apps.flatMap(previewLines),
   ];
 
@@ -105,8 +109,9 @@ function serviceRows(app: AppReport, service: Service, problems: readonly Condit
   const count = `${ready === wanted ? wanted : `${ready} of ${wanted}`}${min === max ? '' : ` (${min}-${max})`}`;
   const rate = requestsPerSecond === 0 ? '' : String(Number(requestsPerSecond.toPrecision(2)));
   const ending = service.failure === undefined ? 'completed' : 'failed';
+  const state = service.isPaused ? 'paused' : service.isDone ? ending : stateOf(app, problems);
 
-  const row = [name, count, rate, msText(latencyMs), msText(goalMs), service.isDone ? ending : stateOf(app, problems)];
+  const row = [name, count, rate, msText(latencyMs), msText(goalMs), state];
   return data === undefined
     ? [row]
     : [row, [name, data.isVolume ? 'volume' : 'folder', '', '', '', dataStateText(data)]];
@@ -124,8 +129,11 @@ function msText(ms: number): string {
   return ms === 0 ? '' : `${Math.round(ms)} ms`;
 }
 
-function instanceRows({ name, instances }: AppReport): string[][] {
-  return instances.map(({ id, peer, release, state, restarts, isolation, problem }) => [
+function instanceRows({ name, instances, runs }: AppReport): string[][] {
+  const ofRuns = runs
+    .filter(({ state }) => state === 'begun')
+    .map(({ id, peer }) => [`${name} ${id}`, peer, '', 'running', '', '', '']);
+  const ofInstances = instances.map(({ id, peer, release, state, restarts, isolation, problem }) => [
     `${name} ${id}`,
     peer,
     `v${release}`,
@@ -134,6 +142,8 @@ function instanceRows({ name, instances }: AppReport): string[][] {
     isolation,
     problem,
   ]);
+
+  return [...ofInstances, ...ofRuns];
 }
 
 function releaseRows({ name, releases, release: live }: AppReport): string[][] {

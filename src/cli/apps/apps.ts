@@ -2,22 +2,25 @@ import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LogFilter } from '../../management/httpApi/client/index.ts';
 import type { AppReport, Changed, DataReport } from '../../management/httpApi/index.ts';
-import { deployKeyIn } from '../connection/deployKey.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { sendChange } from '../connection/changeRequest.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
 import { logLinesDefault, logPollMs } from '../core/limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { AppLogs, sinceMsOf } from './appLogs.ts';
-import { followRollout } from './rollout.ts';
+import { followRollout, waitingText } from './rollout.ts';
 import { parseAppName } from './serviceName.ts';
 
 const done = { start: 'starts', stop: 'stops', restart: 'restarts, one instance after the other' } as const;
 
 /** Sends a change to the system, and returns what came of it. */
-export async function change(path: string, flags: PeerFlags, body?: string, method: 'POST' | 'DELETE' = 'POST') {
-  const bytes = body === undefined ? undefined : new TextEncoder().encode(body);
-  const text = await fetchText(path, flags, method, bytes, deployKeyIn(flags.data));
-  return (await text.json()) as Changed;
+export function change(
+  path: string,
+  flags: PeerFlags,
+  body?: string,
+  method: 'POST' | 'DELETE' = 'POST',
+): Promise<Changed> {
+  return sendChange<Changed>(path, flags, { method, body });
 }
 
 export async function changeApp(what: keyof typeof done, name: string, flags: PeerFlags): Promise<void> {
@@ -44,12 +47,14 @@ export async function removeApp(name: string, flags: PeerFlags): Promise<void> {
 /** Back to an earlier release. */
 export async function rollback(name: string, { to, ...flags }: PeerFlags & { readonly to?: string }): Promise<void> {
   const query = to === undefined ? '' : `?to=${to.replace(/^v/, '')}`;
-  const { release = 0, opened = [], dropped } = await change(`/apps/${name}/rollback${query}`, flags);
+  const changed = await change(`/apps/${name}/rollback${query}`, flags);
+  const { waitingRelease, release = waitingRelease ?? 0, opened = [], dropped } = changed;
   if (dropped !== undefined) console.log(`Warning: with v${release} ${name} no longer serves ${dropped.join(', ')}.`);
   for (const service of opened)
     console.error(`Warning: v${release} has no basic_auth for ${service}, so everyone will reach that service.`);
 
-  await followRollout(name, release, flags);
+  if (waitingRelease === undefined) await followRollout(name, release, flags);
+  else console.log(waitingText(name, waitingRelease));
 }
 
 export async function appNamed(name: string, flags: PeerFlags): Promise<AppReport> {

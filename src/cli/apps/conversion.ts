@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type AppReport, atParameter } from '../../management/httpApi/index.ts';
-import { followLines } from '../connection/deployLines.ts';
+import { atParameter } from '../../management/httpApi/index.ts';
 import type { PeerFlags } from '../connection/httpClient.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { holderOf } from '../connection/remoteCommand.ts';
 import { Exit } from '../core/exit.ts';
 import { deployPollMs, leadMsMax } from '../core/limits.ts';
 import { change, reportOf } from './appData.ts';
+import { goesOnText, runWorkflow, withInterruptNote } from './operationFollower.ts';
 import { parseServiceName } from './serviceName.ts';
 
 /** Converts the folder of a service, and waits for the result. `name`: `APP.SERVICE`. */
@@ -19,10 +19,16 @@ export function convert(
 
 async function convertToVolume(name: string, flags: PeerFlags): Promise<void> {
   const { app, service } = parseServiceName(name);
-  await change(app, service, '/convert', flags);
+  const { operation = name } = await change(app, service, '/convert', flags);
   console.log(`${name} stops while its files are copied and verified.`);
 
+  await withInterruptNote(goesOnText('The conversion', operation), () => whenConverted(name, flags));
+}
+
+async function whenConverted(name: string, flags: PeerFlags): Promise<void> {
+  const { app, service } = parseServiceName(name);
   const reader = new PatientReader(flags, 'The conversion');
+
   for (; ; await pause(deployPollMs)) {
     const { isConverting, isVolume, conversionProblem } = await reportOf(app, service, 'folder', reader);
     if (isConverting) continue;
@@ -38,17 +44,12 @@ async function convertToDatabase(name: string, flags: PeerFlags): Promise<void> 
   const query = new URLSearchParams(holder === undefined ? {} : { [atParameter]: holder });
   const path = `/app-data/${encodeURIComponent(app)}/${encodeURIComponent(service)}/convert-database?${query}`;
 
-  const afterBreak = `no data is lost, but ${app} may be stopped. Unless selfman apps data shows the database, run this again. Then: selfman apps start ${app}`;
-  const ended = await followLines(path, 'POST', flags, undefined, { afterBreak });
-  if (ended.kind === 'error') throw new Exit(1, `${name} was not converted: ${ended.error}.`);
+  await runWorkflow(path, 'The conversion', `${name} was not converted`, flags);
 
   const reader = new PatientReader(flags, 'The start of the database');
   await waitUntilOpen(app, service, reader);
   console.log(`${name} is now a managed database. To wait for its standbys, run: selfman status --wait`);
   console.log('The old volume is kept unchanged. To see it, run: selfman apps data');
-
-  const apps = await reader.read<readonly AppReport[]>('/apps');
-  if (apps.find((one) => one.name === app)?.isStopped) console.log(`${app} is stopped: selfman apps start ${app}`);
 }
 
 async function waitUntilOpen(app: string, service: string, reader: PatientReader): Promise<void> {

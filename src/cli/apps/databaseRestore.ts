@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { partsOfDataName } from '../../apps/hosting/index.ts';
+import { partsOfDataName, preparationOf } from '../../apps/hosting/index.ts';
 import { attempt, shellWord } from '../../foundation/base/index.ts';
 import {
   type AppReport,
@@ -16,6 +16,7 @@ import { Exit } from '../core/exit.ts';
 import { deployPollMs, newDatabaseMsMax } from '../core/limits.ts';
 import { change, reportOf } from './appData.ts';
 import { sinceMsOf } from './appLogs.ts';
+import { goesOnText, restorePatience, withInterruptNote } from './operationFollower.ts';
 import { parseServiceName } from './serviceName.ts';
 
 export interface DatabaseRestoreFlags extends PeerFlags {
@@ -25,8 +26,6 @@ export interface DatabaseRestoreFlags extends PeerFlags {
   /** The database, or the directory on this machine, that gets the data instead. */
   readonly as?: string | undefined;
   readonly to?: string | undefined;
-  /** No password of the backup stays. */
-  readonly hasNewPasswords?: boolean;
 }
 
 type ServiceReport = AppReport['services'][number];
@@ -65,18 +64,36 @@ async function replaceDatabase(
 
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
   const query = new URLSearchParams({ at: at ?? 'end', ...(snapshot && { snapshot }), ...(from !== name && { from }) });
-  if (flags.hasNewPasswords) query.set('new-passwords', '');
 
-  const { restore: id } = await change(app, service, `/restore?${query}`, flags);
+  const { restore: id } = await change(app, service, `/restore?${query}`, flags, {
+    mayWait: restorePatience(app, flags),
+  });
 
   const subject = from === name ? name : `${from} as ${name}`;
   const advice = 'Existing data, if any, stays in use until the restored copy is ready.';
   console.log(`Restoring ${subject} to ${at ?? 'the end of its backup'}. ${advice}`);
 
-  const { restore, major } = await whenRestored(name, id, new PatientReader(flags, 'The restore'));
+  const follower = new PatientReader(flags, 'The restore');
+  const { restore, major } = await withInterruptNote(goesOnText('The restore', id ?? name), () =>
+    whenRestored(name, id, follower),
+  );
   const end = restore?.endMs === undefined ? '' : `, with the commits up to ${new Date(restore.endMs).toISOString()}`;
   console.log(`${name} is restored${end}.`);
   if (major !== report.major) console.log(`It now runs PostgreSQL ${major}, the version of its backup.`);
+  if (restore?.undoMs !== undefined)
+    console.log(
+      `To undo this restore: selfman backups restore --database ${name} --at ${new Date(restore.undoMs).toISOString()}`,
+    );
+
+  const apps = atMs === undefined || from !== name ? [] : await follower.read<readonly AppReport[]>('/apps');
+  for (const own of apps.filter((one) => one.name === app && hasMigratedAfter(one, atMs!)))
+    console.error(
+      `Warning: v${own.release} ran its release command after that time, so the database lacks its changes. Run selfman rollback ${app}, or deploy again.`,
+    );
+}
+
+function hasMigratedAfter({ release, runs }: AppReport, atMs: number): boolean {
+  return runs.some((run) => run.id === preparationOf(release) && run.state === 'done' && run.atMs > atMs);
 }
 
 function noDatabaseText(name: string, found: ServiceReport | undefined): string {

@@ -8,6 +8,7 @@ import { attach, type CommandStreams, runRemotely } from '../connection/remoteCo
 import { Exit } from '../core/exit.ts';
 import { deployPollMs } from '../core/limits.ts';
 import { appNamed, change } from './apps.ts';
+import { runJob } from './jobRun.ts';
 import { parseAppName } from './serviceName.ts';
 
 interface CommandFlags extends PeerFlags {
@@ -27,6 +28,8 @@ export async function run(
 ): Promise<void> {
   const { app, part: service } = parseAppName(name, flags.service);
   const words = withoutDashes(given);
+  if (words.length === 0) return runJob(name, flags);
+
   const command = words.length === 1 ? words[0]! : words.map(shellWord).join(' ');
 
   await runRemotely({ app, command, service, ...ownStreams(flags) }, flags);

@@ -1,19 +1,21 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { predecessorOf } from '../../apps/hosting/index.ts';
-import type { AppReport } from '../../management/httpApi/index.ts';
+import { predecessorOf, preparationOf } from '../../apps/hosting/index.ts';
+import { type AppReport, isRollingOut, stoppedText } from '../../management/httpApi/index.ts';
 import type { PeerFlags } from '../connection/httpClient.ts';
 import { PatientReader } from '../connection/patientReader.ts';
-import { Exit, interruptedCode } from '../core/exit.ts';
+import { Exit } from '../core/exit.ts';
 import { timeText } from '../core/format.ts';
 import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs } from '../core/limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
+import { withInterruptNote } from './operationFollower.ts';
+import { RunOutput } from './runOutput.ts';
 import { awaitReturn, liveWarnings } from './servingState.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;
 
 /** A description of each rollout phase that takes time. */
 const phases: Readonly<Partial<Record<Rollout['phase'], (app: AppReport, to: number) => string>>> = {
-  preparing: ({ name }, to) => `v${to} runs its release command. To see the output: selfman logs ${name}.prepare`,
+  preparing: (_app, to) => `v${to} runs its release command`,
   first: (_app, to) => `one instance of v${to} starts`,
   judging: ({ release }, to) => `v${to} gets some of the requests, beside v${release}`,
   replacing: ({ release }, to) => {
@@ -23,21 +25,21 @@ const phases: Readonly<Partial<Record<Rollout['phase'], (app: AppReport, to: num
   },
 };
 
+export function waitingText(name: string, release: number): string {
+  return `${name} is stopped. It gets v${release} when you run: selfman apps start ${name}`;
+}
+
 /** Says how a release replaces the one before, and ends when it serves. Throws if it was taken back, or does not start. */
-export async function followRollout(name: string, release: number, flags: PeerFlags): Promise<void> {
-  const onInterrupt = (): void => {
-    console.error(
-      `\nv${release} is still being rolled out. selfman apps shows it, and selfman rollback ${name} takes it back.`,
-    );
-    process.exit(interruptedCode);
-  };
-  process.once('SIGINT', onInterrupt);
-  await waitUntilLive(name, release, flags).finally(() => process.off('SIGINT', onInterrupt));
+export function followRollout(name: string, release: number, flags: PeerFlags): Promise<void> {
+  const note = `v${release} is still being rolled out. selfman operations follow ${name} follows it, and selfman rollback ${name} takes it back.`;
+
+  return withInterruptNote(note, () => waitUntilLive(name, release, flags));
 }
 
 async function waitUntilLive(name: string, release: number, flags: PeerFlags): Promise<void> {
   const endMs = performance.now() + deployMsMax;
   const reader = new PatientReader(flags, `The rollout of v${release}`);
+  const showOutput = outputOf(name, release, flags);
   const delays = new Map<string, number>();
   let said = '';
   let punctualMs = performance.now();
@@ -45,13 +47,17 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
   for (; performance.now() < endMs; await pause(deployPollMs)) {
     const app = await readApp(name, reader);
     const { rollout } = app;
-    if (rollout === undefined || rollout.to !== release) throw new Exit(1, `v${rollout?.to} was deployed meanwhile.`);
+    if (said !== '' || rollout?.phase !== 'preparing') await showOutput(app);
+    if (rollout?.to !== release) return followSuccessor(app, release, flags);
 
     if (app.awaitsData)
       throw new Exit(
         1,
         `${name} waits for its data. Deploy it with --data-from ${app.dataFrom}, or run: selfman apps start ${name}`,
       );
+
+    if (app.isStopped && isRollingOut(app) && !isPreparing(app, release))
+      throw new Exit(1, `${name} is ${stoppedText(app)}. The rollout of v${release} goes on when it is started.`);
 
     const text = phases[rollout.phase]?.(app, release);
     if (said === '' && hasNoCanary(app, rollout))
@@ -78,6 +84,40 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
     1,
     `v${release} is not live after ${deployMsMax / 60_000} minutes. The rollout continues, and selfman apps shows it.`,
   );
+}
+
+/** Returns a function that prints the new output of the release command, if that belongs to this rollout. */
+function outputOf(name: string, release: number, flags: PeerFlags): (app: AppReport) => Promise<void> {
+  let output: RunOutput | undefined;
+  let isComplete = false;
+
+  return async ({ runs, rollout }) => {
+    const run = runs.find(({ id }) => id === preparationOf(release));
+    if (run === undefined || isComplete) return;
+
+    isComplete = run.state !== 'placed' && run.state !== 'begun';
+    if (isComplete && output === undefined && rollout?.rolledBackBy !== undefined) return;
+
+    output ??= new RunOutput(name, run.id, flags, run.atMs);
+    await output.show(isComplete);
+  };
+}
+
+/** The rollout fails when its cancelled release command has ended. */
+function isPreparing({ runs, rollout }: AppReport, release: number): boolean {
+  return (
+    rollout?.phase === 'preparing' && runs.some(({ id, state }) => id === preparationOf(release) && state !== 'done')
+  );
+}
+
+/** A release with other secrets or domains carries on the one that it replaces. */
+function followSuccessor({ name, rollout }: AppReport, release: number, flags: PeerFlags): Promise<void> {
+  if (rollout?.rolledBackBy !== undefined)
+    throw new Exit(1, `v${release} is not live: ${rollout.rolledBackBy} rolled back to v${rollout.to}.`);
+  if (!rollout?.includes?.includes(release)) throw new Exit(1, `v${rollout?.to} was deployed meanwhile.`);
+
+  console.log(`v${rollout.to} takes the place of v${release}, with its files and newer settings`);
+  return waitUntilLive(name, rollout.to, flags);
 }
 
 async function readApp(name: string, reader: PatientReader): Promise<AppReport> {

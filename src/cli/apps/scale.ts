@@ -1,6 +1,7 @@
 import type { PeerFlags } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
 import { change } from './apps.ts';
+import { setPaused } from './pause.ts';
 import { parseServiceName } from './serviceName.ts';
 
 interface Scaling {
@@ -10,9 +11,14 @@ interface Scaling {
   readonly instances: string;
 }
 
-/** Sets the numbers of instances of services. */
+/** Sets the numbers of instances of services. 0 pauses one. */
 export async function scale(words: readonly string[], flags: PeerFlags): Promise<void> {
   for (const { app, service, instances } of parseScalings(words)) {
+    if (instances === '0') {
+      await setPaused(`${app}.${service}`, true, flags);
+      continue;
+    }
+
     const given = await change(`/apps/${app}/scale?${new URLSearchParams({ service, instances })}`, flags);
 
     const { min, max } = given.instances!;

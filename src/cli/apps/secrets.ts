@@ -7,7 +7,7 @@ import { textOf } from '../core/utf8.ts';
 import { textIn } from '../project/appFolder.ts';
 import { parseEnvFile } from '../project/envFile.ts';
 import { appNamed, change } from './apps.ts';
-import { followRollout } from './rollout.ts';
+import { followRollout, waitingText } from './rollout.ts';
 
 interface SecretFlags extends PeerFlags {
   readonly file?: string;
@@ -47,6 +47,7 @@ async function useSecrets(
 ): Promise<void> {
   const {
     release,
+    waitingRelease,
     unused = [],
     overridden = [],
   } = await change(`/apps/${name}/secrets`, flags, JSON.stringify(values));
@@ -57,6 +58,7 @@ async function useSecrets(
   if (unexplained.length > 0) console.log(unusedText(unexplained));
 
   if (release !== undefined) await followRollout(name, release, flags);
+  else if (waitingRelease !== undefined) console.log(waitingText(name, waitingRelease));
   else if (!(await hasRelease(name, flags)))
     console.log(`No application ${name} was deployed yet. Its first deployment gets these secrets.`);
 }

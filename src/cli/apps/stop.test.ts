@@ -3,14 +3,14 @@ import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
 import { stopApp } from './stop.ts';
 
-const stopped = { name: 'shop', isStopped: true, instances: [], runs: [] };
+const stopped = { name: 'shop', isStopped: true, services: [], instances: [], runs: [] };
 const withInstance = (state) => ({ ...stopped, instances: [{ id: 'web.1', peer: 'a', state }] });
 const withRun = (state) => ({ ...stopped, runs: [{ id: 'nightly', peer: 'a', state }] });
 
 /** Each request takes one of the reports. The last one stays. */
 async function peerWith(reports) {
-  const server = createServer(({ method }, response) => {
-    if (method === 'POST') response.end('{}');
+  const server = createServer(({ url }, response) => {
+    if (url !== '/apps') response.end('{}');
     else response.end(JSON.stringify([reports.length > 1 ? reports.shift() : reports[0]]));
   });
   onTestFinished(() => void server.close());

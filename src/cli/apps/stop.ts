@@ -5,10 +5,13 @@ import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
 import { delayShownMs, deployMsMax, deployPollMs, peersFollowMs } from '../core/limits.ts';
 import { changeApp } from './apps.ts';
+import { setPaused } from './pause.ts';
+import { parseAppName } from './serviceName.ts';
 
 /** Stops an application, and returns when its instances and jobs have ended, so that it writes no more data. */
 export async function stopApp(name: string, flags: PeerFlags): Promise<void> {
-  await changeApp('stop', name, flags);
+  const { app: appName, part } = parseAppName(name);
+  await (part === undefined ? changeApp('stop', name, flags) : setPaused(name, true, flags));
 
   const reader = new PatientReader(flags, `The stop of ${name}`);
   const beganMs = performance.now();
@@ -17,11 +20,11 @@ export async function stopApp(name: string, flags: PeerFlags): Promise<void> {
 
   // An instance that has just started is not in the reports yet.
   for (; performance.now() - busyMs < peersFollowMs; await pause(deployPollMs)) {
-    const app = (await reader.read<readonly AppReport[]>('/apps')).find((one) => one.name === name);
+    const app = (await reader.read<readonly AppReport[]>('/apps')).find((one) => one.name === appName);
     if (app === undefined) throw new Exit(1, `${name} was removed meanwhile.`);
-    if (!app.isStopped) throw new Exit(1, `${name} was started again meanwhile.`);
+    if (!isStoppedIn(app, part)) throw new Exit(1, `${name} was started again meanwhile.`);
 
-    const running = runningIn(app).join(', ');
+    const running = runningIn(app, part).join(', ');
     if (running === '') continue;
 
     busyMs = performance.now();
@@ -37,10 +40,18 @@ export async function stopApp(name: string, flags: PeerFlags): Promise<void> {
   console.log(`${name} is stopped.`);
 }
 
-function runningIn({ instances, runs }: AppReport): readonly string[] {
+export async function startApp(name: string, flags: PeerFlags): Promise<void> {
+  await (parseAppName(name).part === undefined ? changeApp('start', name, flags) : setPaused(name, false, flags));
+}
+
+function isStoppedIn({ isStopped, services }: AppReport, service: string | undefined): boolean {
+  return isStopped || services.some(({ name, isPaused }) => name === service && isPaused);
+}
+
+function runningIn({ instances, runs }: AppReport, service: string | undefined): readonly string[] {
   const running = [
-    ...instances.filter(({ state }) => state !== 'ended'),
-    ...runs.filter(({ state }) => state === 'placed' || state === 'begun'),
+    ...instances.filter((one) => one.state !== 'ended' && one.service === (service ?? one.service)),
+    ...runs.filter(({ state }) => service === undefined && (state === 'placed' || state === 'begun')),
   ];
 
   return running.map(({ id, peer }) => `${id} on ${peer}`);

@@ -1,13 +1,10 @@
 import { sinceMsOf } from '../apps/appLogs.ts';
-import { followLines } from '../connection/deployLines.ts';
+import { runWorkflow } from '../apps/operationFollower.ts';
 import type { PeerFlags } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
 import type { PartFlags } from './partOptions.ts';
 
-const afterBreak =
-  'the store may have only some of its keys, and its application may be stopped. Run the command again';
-
-/** Lets a peer restore a store, or one component in it. `store`: `APP.SERVICE`. */
+/** Lets the peers restore a store, or one component in it. `store`: `APP.SERVICE`. */
 export async function restoreStore(store: string, flags: PartFlags & PeerFlags): Promise<void> {
   const { at, component, as, snapshot, to } = flags;
   if ((snapshot ?? to) !== undefined) throw new Exit(2, '--snapshot and --to are for databases and folders.');
@@ -18,6 +15,5 @@ export async function restoreStore(store: string, flags: PartFlags & PeerFlags):
   if (component !== undefined) query.set('component', component);
   if (as !== undefined) query.set('as', as);
 
-  const end = await followLines(`/backups/store?${query}`, 'POST', flags, undefined, { afterBreak });
-  if (end.kind === 'error') throw new Exit(1, `${end.error}.`);
+  await runWorkflow(`/backups/store?${query}`, 'The restore', 'Nothing was restored', flags);
 }

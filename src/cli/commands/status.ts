@@ -1,13 +1,16 @@
 import {
   allCells,
   type HealthReport,
+  isInProgress,
+  type OperationReport,
   type PeerReport,
   type StatusReport,
   severityLabels,
   textOfCondition,
 } from '../../management/httpApi/index.ts';
 import { toleranceOfCells, toleranceText } from '../../peer/health/index.ts';
-import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { operationsTable } from '../apps/operations.ts';
+import { fetchFirst, fetchJson, lastAnswering, type PeerFlags } from '../connection/httpClient.ts';
 import { majorityAdvice } from '../connection/silence.ts';
 import { healthOf } from '../connection/systemHealth.ts';
 import { keyRange, size, table } from '../core/format.ts';
@@ -23,12 +26,27 @@ interface StatusFlags extends PeerFlags {
 export async function status(flags: StatusFlags): Promise<void> {
   const path = flags.all ? '/status?all' : '/status';
   const report = flags.wait ? await whole(flags, path) : await fetchJson<StatusReport>(path, flags);
-  const health = await healthOf(report);
+  const [health, operations] = await Promise.all([healthOf(report), operationsOf(report)]);
 
-  console.log(flags.json ? JSON.stringify({ ...report, health }, undefined, 2) : describe(report, health));
+  if (flags.json) console.log(JSON.stringify({ ...report, health, operations }, undefined, 2));
+  else console.log(describe(report, health, operations));
 }
 
-function describe(report: StatusReport, { survives, conditions }: HealthReport): string {
+/** Returns those in progress; none if the peer cannot list them. */
+async function operationsOf(report: StatusReport): Promise<readonly OperationReport[]> {
+  const url =
+    report.reservedCell === undefined || report.reservedCell.survivesFailuresNow < 0 ? undefined : lastAnswering();
+  const response = url === undefined ? undefined : await fetchFirst([url], '/operations');
+  const all = response?.ok ? ((await response.json().catch(() => [])) as readonly OperationReport[]) : [];
+
+  return all.filter(isInProgress);
+}
+
+function describe(
+  report: StatusReport,
+  { survives, conditions }: HealthReport,
+  operations: readonly OperationReport[],
+): string {
   const { self } = report;
   const system = report.systemId === '' ? 'no system yet' : `system ${report.systemId}`;
   const parts = [`${system}, as peer ${self.name} sees it; survives now: ${toleranceText(survives)}`];
@@ -44,6 +62,7 @@ function describe(report: StatusReport, { survives, conditions }: HealthReport):
   // A peer that still waits for its system has nothing to list.
   if (report.systemId === '' && report.peers.length === 0) return parts.join('\n');
 
+  if (operations.length > 0) parts.push('', operationsTable(operations));
   parts.push('', peersTable(report), ...hiddenText(report), '', cellsTable(report), '');
   parts.push(...adviceText(report));
   return parts.join('\n');

@@ -3,6 +3,7 @@ import { refusalIn } from '../../management/httpApi/client/index.ts';
 import type { DeployLine } from '../../management/httpApi/index.ts';
 import { Exit } from '../core/exit.ts';
 import { heartbeatMsMax } from '../core/limits.ts';
+import { openAdvice, openCode } from './changeRequest.ts';
 import { deployKeyIn } from './deployKey.ts';
 import { candidates, type PeerFlags, unreachable } from './httpClient.ts';
 import { fetchPeer } from './peerLogin.ts';
@@ -17,13 +18,13 @@ export interface Form {
 export type Begun = Extract<DeployLine, { readonly kind: 'begun' }>;
 
 interface FollowOptions {
-  /** Called when a command accepts input, with the URL of its peer. */
+  /** Called when a command accepts input or an operation has begun, with the URL of its peer. */
   readonly begun?: (line: Begun, url: string) => void;
   readonly output?: Writable;
   /** Breaks the response off. */
   readonly stopped?: AbortSignal;
-  /** The advice if the response breaks off. */
-  readonly afterBreak: string;
+  /** The advice if the response breaks off. Missing: the change may have been made. */
+  readonly afterBreak?: string;
 }
 
 /** Sends a request that may take minutes, and prints the output in its response. Returns the last line. */
@@ -38,6 +39,8 @@ export async function followLines(
   if (!response.ok) throw new Exit(response.status === 400 ? 2 : 1, await refusalIn(response));
 
   for await (const line of linesOf(response, heartbeatMsMax, stopped)) {
+    stopped?.throwIfAborted();
+
     if (line.kind === 'text') process.stdout.write(line.text);
     else if (line.kind === 'output')
       await write(line.isError ? process.stderr : output, Buffer.from(line.bytes, 'base64'));
@@ -46,7 +49,9 @@ export async function followLines(
   }
 
   stopped?.throwIfAborted();
-  throw new Exit(1, `The peer stopped before it was done: ${afterBreak}.`);
+  throw afterBreak === undefined
+    ? new Exit(openCode, `The peer stopped before it was done. ${openAdvice}.`)
+    : new Exit(1, `The peer stopped before it was done: ${afterBreak}.`);
 }
 
 function write(stream: Writable, bytes: Buffer): Promise<unknown> {

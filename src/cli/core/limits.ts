@@ -75,6 +75,10 @@ export const contactsMax = 3;
 /** How often a deployment checks whether it is done, and for how long. */
 export const deployPollMs = 300;
 export const deployMsMax = 7_200_000;
+/** The pause before a change that waits for another operation is sent again. */
+export const changeRetryMs = 1_000;
+/** The output of a run is shown although the clock of its peer is behind by this much. */
+export const clockDifferenceMsMax = 10_000;
 /** A peer that has sent heartbeats during a build or a command counts as dead after this time without any. */
 export const heartbeatMsMax = 120_000;
 /** Maximum size of the list of files that git prints. */

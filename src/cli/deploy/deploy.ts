@@ -1,8 +1,9 @@
 import { dataKindOf, hasRequestLimits, needsContainerLevel, needsNetworkLevel } from '../../apps/hosting/index.ts';
 import { levelFor } from '../../foundation/base/index.ts';
 import { previewSecondsMax } from '../../management/httpApi/index.ts';
+import { exitFor, followOperation } from '../apps/operationFollower.ts';
 import { followRollout } from '../apps/rollout.ts';
-import { type Form, followLines } from '../connection/deployLines.ts';
+import { type Begun, type Form, followLines } from '../connection/deployLines.ts';
 import { checkLevel } from '../connection/levelCheck.ts';
 import { durationMsOf } from '../core/duration.ts';
 import { Exit } from '../core/exit.ts';
@@ -13,7 +14,6 @@ import { type CheckFlags, checkDeployment } from '../project/deployCheck.ts';
 import { archivesOf, uploadArchive } from '../project/imageArchives.ts';
 import { writeAppFile } from '../project/initialFile.ts';
 import { packedRelease, releaseLine } from '../project/packedFiles.ts';
-import { copyData } from './dataCopy.ts';
 
 interface DeployFlags extends CheckFlags {
   /** Say what would run, and deploy nothing. */
@@ -61,8 +61,8 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (file.services.some(({ keepLimitBytes }) => keepLimitBytes))
     await checkLevel('keep_limit', levelFor.volumeLimits, 'the current version', flags);
 
-  if (flags.expires !== undefined || flags.dataFrom !== undefined)
-    await checkLevel('--expires or --data-from', levelFor.previews, 'the current version', flags);
+  if (flags.expires !== undefined) await checkLevel('--expires', levelFor.previews, 'the current version', flags);
+  if (flags.dataFrom !== undefined) await checkLevel('--data-from', levelFor.workflows, 'the current version', flags);
 
   const files = await packedRelease(app);
   for (const line of [releaseLine(app, files), ...app.notes]) console.log(line);
@@ -72,13 +72,23 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   const named = await withNames(app, flags, host);
   for (const path of archivesOf(file)) await uploadArchive(name, app.folder, path, flags);
 
-  const form = await formOf(named, files);
-  const path = `/apps/${name}${query.size > 0 ? `?${query}` : ''}`;
-  const done = await followLines(path, 'PUT', flags, form, { afterBreak: 'run the same command again' });
-  if (done.kind !== 'release')
-    throw new Exit(1, `Nothing was deployed: ${done.kind === 'error' ? done.error : done.code}.`);
+  await send(name, query, await formOf(named, files), flags);
+}
 
-  if (flags.env !== undefined || flags.dataFrom !== undefined) await copyData(name, flags);
+async function send(name: string, query: URLSearchParams, form: Form, flags: DeployFlags): Promise<void> {
+  let copy: string | undefined;
+  const begun = ({ id }: Begun): void => {
+    copy = id;
+  };
+
+  const path = `/apps/${name}${query.size > 0 ? `?${query}` : ''}`;
+  const done = await followLines(path, 'PUT', flags, form, { begun });
+  if (done.kind !== 'release')
+    throw exitFor(done.kind === 'error' ? done.error : String(done.code), 'Nothing was deployed');
+
+  const copied = copy === undefined ? undefined : await followOperation(copy, 'The copy of the data', flags);
+  if (copied !== undefined && copied.state !== 'done') throw new Exit(1, `The data was not copied: ${copied.problem}.`);
+
   await followRollout(name, done.release, flags);
 }
 
@@ -90,11 +100,12 @@ function previewSecondsIn(text: string): number {
   return seconds;
 }
 
-function queryOf({ leaveData, expires, dataFrom, withJobs }: DeployFlags): URLSearchParams {
+function queryOf({ leaveData, expires, dataFrom, withJobs, env }: DeployFlags): URLSearchParams {
   return new URLSearchParams({
     ...(leaveData && { 'leave-data': '' }),
     ...(expires !== undefined && { expires: String(previewSecondsIn(expires)) }),
     ...(dataFrom !== undefined && { 'data-from': dataFrom }),
+    ...((env ?? dataFrom) !== undefined && { 'copy-data': '' }),
     ...(withJobs && { 'with-jobs': '' }),
   });
 }

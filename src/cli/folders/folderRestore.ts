@@ -2,9 +2,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { chooseFolderBackup } from '../../apps/hosting/index.ts';
 import type { DataReport } from '../../management/httpApi/index.ts';
 import { sinceMsOf } from '../apps/appLogs.ts';
+import { goesOnText, restorePatience, withInterruptNote } from '../apps/operationFollower.ts';
 import { parseServiceName } from '../apps/serviceName.ts';
-import { deployKeyIn } from '../connection/deployKey.ts';
-import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { sendChange } from '../connection/changeRequest.ts';
+import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { openRepository } from '../connection/openRepository.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
@@ -19,6 +20,12 @@ export interface FolderRestoreFlags extends PeerFlags {
   /** The folder, or the directory on this machine, that gets the files instead. */
   readonly as?: string | undefined;
   readonly to?: string | undefined;
+}
+
+/** The id of a restore, and the time of its backup. */
+interface Begun {
+  readonly restore: string;
+  readonly atMs: number;
 }
 
 /** Restores a kept folder, and waits until the verified files are in place. `name`: `APP.SERVICE`. */
@@ -47,20 +54,20 @@ async function replaceFolder(
   if (flags.snapshot !== undefined) query.set('snapshot', flags.snapshot);
 
   const path = `/app-data/${app}/${service}/restore-folder?${query}`;
-  const response = await fetchText(path, flags, 'POST', undefined, deployKeyIn(flags.data));
-  const { restore: id, atMs: savedMs } = (await response.json()) as { readonly restore: string; readonly atMs: number };
+  const { restore: id, atMs: savedMs } = await sendChange<Begun>(path, flags, { mayWait: restorePatience(app, flags) });
   console.log(
     `Restoring ${from === name ? name : `${from} as ${name}`} from the backup of ${new Date(savedMs).toISOString()}.`,
   );
 
-  const { state, primary, restore } = await whenRestored(name, id, new PatientReader(flags, 'The restore'));
+  const follow = () => whenRestored(name, id, new PatientReader(flags, 'The restore'));
+  const { state, primary, restore } = await withInterruptNote(goesOnText('The restore', id), follow);
   console.log(`${name} is restored. Replaced files, if any, are kept for a day in stores/replaced on peer ${primary}.`);
   if (restore?.problem) console.error(`Warning: ${restore.problem}.`);
   if (state === 'unused') console.log(`To use it, deploy ${app} with a service ${service} that has keep.`);
 }
 
 async function whenRestored(name: string, id: string, reader: PatientReader): Promise<DataReport> {
-  for (; ; await pause(deployPollMs)) {
+  for (let said: string | undefined; ; await pause(deployPollMs)) {
     const report = folderIn(await reader.read<readonly DataReport[]>('/app-data'), name);
     if (report === undefined) throw new Exit(1, `${name} was deleted meanwhile.`);
 
@@ -68,8 +75,10 @@ async function whenRestored(name: string, id: string, reader: PatientReader): Pr
     if (restore?.id !== id) throw new Exit(1, 'Another restore has replaced this one.');
     if (restore.state === 'done') return report;
     if (restore.state === 'failed') throw new Exit(1, `Nothing was restored: ${restore.problem}.`);
-    if (restore.problem !== '')
-      throw new Exit(1, `The restore is interrupted: ${restore.problem}. It continues when the folder is available.`);
+
+    if (restore.problem !== '' && restore.problem !== said)
+      console.log(`The restore is interrupted: ${restore.problem}.`);
+    said = restore.problem;
   }
 }
 

@@ -105,4 +105,6 @@ export const levelFor = {
   volumeLimits: 15,
   /** `selfman files` keeps extended attributes, ACLs and hard links. */
   fileAttributes: 15,
+  /** Stored workflows, cancelled runs, paused services, and restores that move to another peer. */
+  workflows: 15,
 } as const;

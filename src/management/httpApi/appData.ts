@@ -94,18 +94,18 @@ export interface DataReport {
     readonly state: 'running' | 'done' | 'failed';
     readonly problem: string;
     readonly endMs?: number;
+    /** A restore to this time brings back all commits of the replaced database. */
+    readonly undoMs?: number | undefined;
   };
 }
 
 /** Judges the restore of a database for the operator who has begun it. An error ends the command. */
 export function progressOfRestore(report: DataReport, id: string | undefined): Result<'running' | 'done', string> {
-  const { app, service, restore, state, problem, copies } = report;
+  const { app, service, restore, state, problem } = report;
   if (restore === undefined || restore.id !== id) return failure('Another restore has replaced this one.');
   if (restore.state === 'failed') return failure(`Nothing was restored: ${restore.problem}.`);
-  if (restore.state === 'running' && copies.some((one) => one.peer === restore.peer && one.state === 'absent'))
-    return failure(`Peer ${restore.peer} stopped. It continues the restore when it is back.`);
-  if (state === 'unused' || (restore.state === 'done' && problem.startsWith('it fails')))
-    return failure(`${app}.${service} does not run. See selfman apps data.`);
+  if (restore.state === 'done' && (state === 'unused' || problem.startsWith('it fails')))
+    return failure(`${app}.${service} is restored, but does not run. See selfman apps data.`);
 
   return success(restore.state === 'done' && state !== 'unavailable' ? 'done' : 'running');
 }

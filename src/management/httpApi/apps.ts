@@ -7,6 +7,12 @@ import type { StreamReport } from './streams.ts';
 export interface AppReport {
   readonly name: string;
   readonly isStopped: boolean;
+  /** Who has stopped it, when, and why unless by `apps stop`. Missing from older peers. */
+  readonly stops?: readonly {
+    readonly by?: string | undefined;
+    readonly atMs?: number | undefined;
+    readonly reason?: string | undefined;
+  }[];
   /** Missing while it is awake. */
   readonly sleep?: 'asleep' | 'waking' | undefined;
   /** Its problems, the most severe first. Missing before version 0.5.0. */
@@ -20,6 +26,10 @@ export interface AppReport {
     readonly phase: 'preparing' | 'first' | 'judging' | 'replacing' | 'live' | 'back' | 'failing';
     /** Its `release` command has not succeeded, so none of its instances and jobs starts. */
     readonly isUnprepared?: boolean;
+    /** The requester, if it is a rollback. */
+    readonly rolledBackBy?: string | undefined;
+    /** The unfinished releases that it has replaced, and whose files it has. */
+    readonly includes?: readonly number[] | undefined;
     readonly tookMs: number;
     /** Why it went back, or fails. */
     readonly reason: string;
@@ -73,6 +83,8 @@ export interface AppReport {
     readonly hasOneInstance?: true;
     /** Commands run in its image unless they name another service. */
     readonly isDefaultForRuns?: boolean;
+    /** An operator has paused it. */
+    readonly isPaused?: true;
     /** Its container has completed. */
     readonly isDone?: boolean;
     /** How that container has failed, with `restart: "no"`. */
@@ -252,7 +264,7 @@ export type DeployLine =
   | { readonly kind: 'text'; readonly text: string }
   /** Output of a command, which may be binary. `bytes`: in base64. */
   | { readonly kind: 'output'; readonly bytes: string; readonly isError: boolean }
-  /** The command with this ID accepts input from now on. */
+  /** The command with this ID accepts input from now on, or the operation with this ID has begun. */
   | { readonly kind: 'begun'; readonly id: string; readonly hasTerminal?: true }
   | { readonly kind: 'release'; readonly release: number }
   | { readonly kind: 'stream'; readonly stream: StreamReport }
@@ -263,12 +275,21 @@ export function isRollingOut({ rollout }: AppReport): boolean {
   return rollout !== undefined && !['live', 'back', 'failing'].includes(rollout.phase);
 }
 
+/** Returns words such as `stopped by user ann`. */
+export function stoppedText({ stops = [], awaitsData }: AppReport): string {
+  const causes = stops.flatMap(
+    ({ by, reason }) => [by && `by ${by}`, reason && `because ${reason}`].filter(Boolean).join(', ') || [],
+  );
+
+  return ['stopped', [...causes, ...(awaitsData ? ['until it has its data'] : [])].join(', and ')].join(' ').trimEnd();
+}
+
 /** Returns the worst condition of an application, or else its state in a few words. */
 export function stateOfApp(app: AppReport): Finding {
   const worst = app.conditions?.find(({ severity }) => severity !== 'info');
   if (worst !== undefined) return { severity: findingOf(worst).severity, text: worst.cause };
 
-  if (app.isStopped) return { severity: 'warn', text: 'stopped' };
+  if (app.isStopped) return { severity: 'warn', text: stoppedText(app) };
   if (isRollingOut(app)) return { severity: 'warn', text: `v${app.rollout!.to} is being rolled out` };
   if (app.sleep !== undefined) return { severity: 'good', text: app.sleep };
 
@@ -282,6 +303,10 @@ export const terminalTypePattern: RegExp = /^[\w.+-]{1,64}$/;
 export interface Changed {
   /** A new release, which begins to replace the other one. */
   readonly release?: number;
+  /** A new release that waits, because the application is stopped. */
+  readonly waitingRelease?: number;
+  /** The operation that has begun. */
+  readonly operation?: string;
   /** How many instances a service may have now. */
   readonly instances?: { readonly min: number; readonly max: number };
   /** The secrets that were just set and reach no service and no job. */

@@ -16,7 +16,14 @@ export type {
   Remembered,
   TunnelReport,
 } from './apps.ts';
-export { isRollingOut, previewSecondsMax, stateOfApp, terminalSilenceMsMax, terminalTypePattern } from './apps.ts';
+export {
+  isRollingOut,
+  previewSecondsMax,
+  stateOfApp,
+  stoppedText,
+  terminalSilenceMsMax,
+  terminalTypePattern,
+} from './apps.ts';
 export { type AuditReport, auditShownMax, type RotationReport } from './audit.ts';
 export {
   type BackupPartReport,
@@ -73,6 +80,16 @@ export {
   pathTextOf,
   roundTripTextOf,
 } from './network.ts';
+export {
+  isInProgress,
+  mustWaitFor,
+  mustWaitStatus,
+  type OperationReport,
+  originOf,
+  outcomeIsOpen,
+  restoreWaitMsMax,
+  type WorkflowKind,
+} from './operations.ts';
 export type { CellGroup, Finding, OverviewApp, OverviewPeer, OverviewReport, Severity } from './overview.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
 export { size } from './size.ts';

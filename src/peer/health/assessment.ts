@@ -16,6 +16,7 @@ const sourceNames: Readonly<Record<keyof StoredSources, string>> = {
   streams: 'video streams',
   components: 'components',
   quarantines: 'quarantines',
+  workflows: 'operations',
 };
 
 /** Returns the health of the system. */

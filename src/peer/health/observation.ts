@@ -5,6 +5,7 @@ import type {
   BackupReport,
   CertificateReport,
   Condition,
+  OperationReport,
   RepositoryReport,
   StatusReport,
   StreamReport,
@@ -99,6 +100,8 @@ export interface StoredSources {
   readonly components: ReadonlyMap<string, number>;
   /** The active ones, with the names of their peers. */
   readonly quarantines: readonly Quarantine[];
+  /** Those in progress. */
+  readonly workflows: readonly OperationReport[];
 }
 
 /** The inputs of the table. Each row reads one. */
@@ -122,6 +125,7 @@ export const unknownSources: StoredObservation = {
   streams: undefined,
   components: undefined,
   quarantines: undefined,
+  workflows: undefined,
 };
 
 /** The sources of a system that has stored none. */
@@ -134,6 +138,7 @@ export const emptySources: StoredObservation = {
   streams: [],
   components: new Map(),
   quarantines: [],
+  workflows: [],
 };
 
 /** The facts that all rows may use. */

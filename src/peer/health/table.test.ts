@@ -162,6 +162,11 @@ const cases: [string, string, Fault][] = [
   ['repository-backup/store', 'is from', { part: { kind: 'store', name: 'store', fullMs: nowMs + 3 * dayMs } }],
   ['backup-check/shop.db', 'damaged index', { part: { check: { atMs: nowMs, problem: 'damaged index' } } }],
   ['backup-check/shop.db', 'last verified', { part: { check: { atMs: nowMs - 3 * dayMs } } }],
+  [
+    'operation/1a',
+    'The restore of local cannot finish: no room',
+    { sources: { workflows: [{ id: '1a', title: 'the restore of local', problem: 'no room' }] } },
+  ],
   ['partial-store/shop.cache', 'only some of its keys', { repository: { partialStores: ['shop.cache'] } }],
   ['first-backup', 'the database shop.db', { part: { check: undefined } }],
   ['recovery-file', 'No recovery file', { repository: { isKeySaved: false } }],

@@ -20,6 +20,12 @@ test.for([
   ['a', 'passing', 'is exposed', { database: { state: 'exposed' } }],
   ['b', 'passing', 'on c is not current', { database: copies('following', 'copying') }],
   ['c', 'passing', 'being restored', { folder: { restore: { state: 'running' } } }],
+  [
+    'b',
+    'passing',
+    'the restore of local runs on b',
+    { sources: { workflows: [{ title: 'the restore of local', peer: 'b' }] } },
+  ],
   ['a', 'passing', 'rolled out', { app: { rollout: { phase: 'judging' } } }],
   ['a', 'passing', 'it is held', { sources: { restraint: 'it is held' } }],
   ['a', 'lasting', 'to run shop.web', { sources: { unplaceableWithout: () => ['shop.web'] } }],

@@ -14,6 +14,7 @@ export function obstaclesTo(peer: string, system: SystemSnapshot): readonly Obst
     ...system.cells.flatMap((cell) => obstacleOfCell(peer, cell) ?? []),
     ...dataIn(system).flatMap((data) => obstacleOfData(peer, data) ?? []),
     ...obstaclesOfInstances(peer, system),
+    ...system.workflows.flatMap((one) => (one.peer === peer ? passing(`${one.title} runs on ${peer}`) : [])),
     ...system.streams.flatMap((stream) => obstacleOfStream(peer, stream) ?? []),
     ...(system.health.survives.forwarders.includes(peer)
       ? [lasting(`other peers reach each other through ${peer}`)]

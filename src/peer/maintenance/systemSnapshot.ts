@@ -1,4 +1,11 @@
-import type { AppReport, CellReport, DataReport, HealthReport, StreamReport } from '../../management/httpApi/index.ts';
+import type {
+  AppReport,
+  CellReport,
+  DataReport,
+  HealthReport,
+  OperationReport,
+  StreamReport,
+} from '../../management/httpApi/index.ts';
 
 /** The input of the decisions about planned work. */
 export interface SystemSnapshot {
@@ -7,6 +14,8 @@ export interface SystemSnapshot {
   /** Without the stopped ones. */
   readonly apps: readonly AppReport[];
   readonly streams: readonly StreamReport[];
+  /** Those in progress. */
+  readonly workflows: readonly OperationReport[];
   readonly health: Pick<HealthReport, 'conditions' | 'survives'>;
   /** `resolved`: the peers whose addresses visitors may still get from DNS. `problem`: why those cannot change. */
   readonly dns?: { readonly resolved: readonly string[]; readonly problem?: string | undefined };

@@ -31,6 +31,7 @@ import { DiskSurvey } from './disk/index.ts';
 import { HealthService } from './health/index.ts';
 import { HostedApps } from './hosting/index.ts';
 import type { PeerServices } from './http/index.ts';
+import { LongOperations } from './longOperations/index.ts';
 import { AppLoops, AppStores, AppTimers, LoopAdmin } from './loops/index.ts';
 import type { ProgramHost } from './maintenance/index.ts';
 import { Maintenance } from './maintenance/index.ts';
@@ -62,6 +63,7 @@ export class Peer {
   readonly #repository: RepositoryService;
   readonly #apps: HostedApps;
   readonly #data: HostedData;
+  readonly #longOperations: LongOperations;
   readonly #streams: HostedStreams;
   readonly #health: HealthService;
   readonly #fetch: PeerFetch;
@@ -122,6 +124,7 @@ export class Peer {
       parts.startupStatus.joined,
     );
     this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
+    this.#longOperations = this.#createLongOperations();
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
     this.#maintenance = this.#createMaintenance();
 
@@ -196,6 +199,7 @@ export class Peer {
       store: peer.store,
       policy: peer.#policy,
       apps: peer.#apps,
+      longOperations: peer.#longOperations,
       streams: peer.#streams,
       status: peer.#status,
       maintenance: peer.#maintenance,
@@ -351,6 +355,16 @@ export class Peer {
     runtime.runner?.routeCommands(isPublic ? await port.open().catch(() => undefined) : undefined);
   }
 
+  #createLongOperations(): LongOperations {
+    const { root, runtime, options } = this.#parts;
+    const hosted = { apps: this.#apps, data: this.#data, backups: this.#repository.storeBackups };
+    const all = new LongOperations({ peer: this.name, root, seal: runtime.seal, runner: runtime.runner, ...hosted });
+
+    // A peer without data may be part of any program, and end at any time.
+    if (options.holds) all.workflows.start();
+    return all;
+  }
+
   #createMaintenance(): Maintenance {
     const { root, platform } = this.#parts;
 
@@ -396,6 +410,7 @@ export class Peer {
     this.#announceStop();
     root.send(root.loops.announceStop);
     this.#backupStatus.stop();
+    this.#longOperations.workflows.stop();
     this.#repository.stop();
     this.#maintenance.stop();
     this.#health.stop();

@@ -84,7 +84,7 @@ export class Checks {
     if (restore?.lineage !== lineage) return log.violate('OPS-1: the database was replaced without a restore');
 
     this.#switches.push({ beganMs: restore.beganMs!, ended: before.lineage });
-    if (this.#failedRestores.has(lineage))
+    if (this.#failedRestores.has(restore.id!))
       log.violate('OPS-2: a restore has replaced the database after its command had failed');
   }
 }

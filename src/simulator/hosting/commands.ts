@@ -2,7 +2,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseAppFile } from '../../apps/hosting/document/index.ts';
 import { assert, failure, type Result, success } from '../../foundation/base/index.ts';
 import { parsePolicy } from '../../management/autopilot/document/index.ts';
-import { type Changed, isRollingOut, progressOfRestore } from '../../management/httpApi/index.ts';
+import {
+  type Changed,
+  isRollingOut,
+  mustWaitFor,
+  outcomeIsOpen,
+  progressOfRestore,
+} from '../../management/httpApi/index.ts';
 import { appName, databaseName, type HostingWorld } from './hostingWorld.ts';
 import { followMs } from './limits.ts';
 import { migrationCommand } from './migration.ts';
@@ -19,6 +25,8 @@ export interface Release {
   readonly schema: number;
   readonly isFaulty: boolean;
 }
+
+const by = 'an operator';
 
 type Progress = Result<'running' | 'done', string>;
 
@@ -53,7 +61,10 @@ jobs:
     assert(plan.ok, 'the application of a simulation is valid');
 
     const deployment = { plan: plan.value, packed: Buffer.from(text), build: '', mayLeaveData: false };
-    const client = { print: async () => undefined, left: new AbortController().signal };
+    const left = new AbortController();
+    const client = { print: async () => undefined, left: left.signal };
+    setTimeout(() => left.abort(), this.#endMs - performance.now());
+
     return this.#send(
       ({ apps }) => apps.deploy(appName, deployment, client),
       (release) => this.#followRollout({ release }),
@@ -65,11 +76,13 @@ jobs:
   }
 
   rollback(): Promise<Outcome> {
-    return this.#change(({ apps }) => apps.admin.rollback(appName, undefined, 'an operator', true));
+    return this.#change(({ apps }) => apps.admin.rollback(appName, undefined, by, true));
   }
 
   change(what: 'start' | 'stop' | 'restart'): Promise<Outcome> {
-    return this.#change(({ apps }) => apps.admin.change(appName, what));
+    return this.#change(({ apps: { lifecycle } }) =>
+      what === 'stop' ? lifecycle.stop(appName, by) : lifecycle[what](appName),
+    );
   }
 
   scale(count: number): Promise<Outcome> {
@@ -79,10 +92,10 @@ jobs:
   /** `atMs`: in milliseconds since 1970. `onBegun` gets the id of the restore. */
   restore(atMs: number, onBegun: (id: string) => void): Promise<Outcome> {
     return this.#send(
-      ({ data }) => data.admin.restore(databaseName, { atMs }),
+      ({ data }) => data.admin.restore(databaseName, { atMs }, { by }),
       (set) => {
         assert(set.kind === 'database', 'the application has a database');
-        const id = set.restore!.lineage;
+        const id = set.restore!.id!;
         onBegun(id);
 
         return this.#follow(async ({ data }) => {
@@ -113,8 +126,13 @@ jobs:
     request: (peer: SimulatedPeer) => Promise<Result<T, string>>,
     follow?: (response: T) => Promise<Outcome>,
   ): Promise<Outcome> {
-    const response = await this.#ask(request);
-    if (response === undefined) return { kind: 'open' };
+    let response = await this.#ask(request);
+    for (; response?.ok === false && response.error.startsWith(mustWaitFor); response = await this.#ask(request)) {
+      if (performance.now() > this.#endMs) break;
+      await pause(followMs);
+    }
+
+    if (response === undefined || (!response.ok && response.error.startsWith(outcomeIsOpen))) return { kind: 'open' };
     if (!response.ok) return { kind: 'refused', reason: response.error };
 
     return follow?.(response.value) ?? { kind: 'done' };

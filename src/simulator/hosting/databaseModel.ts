@@ -1,4 +1,4 @@
-import type { DatabaseOrder, DatabaseState, Restore } from '../../apps/hosting/index.ts';
+import { type DatabaseOrder, type DatabaseState, isClosing, type Restore } from '../../apps/hosting/index.ts';
 import { type Disk, type PostgresHost, PostgresModel } from '../models/index.ts';
 import type { BackupModel } from './backupModel.ts';
 import { archiveWaitMs, restoreMsMax, restoreMsMin } from './limits.ts';
@@ -23,6 +23,7 @@ export class DatabaseModel {
   readonly #backups: BackupModel;
   #order: DatabaseOrder | undefined;
   #work: RestoreWork | undefined;
+  #closedMs: number | undefined;
 
   constructor(host: DatabaseHost, backups: BackupModel) {
     this.server = new PostgresModel(host);
@@ -39,7 +40,17 @@ export class DatabaseModel {
     const backup = { atMs: this.#backups.beganMsOf(lineage) ?? 0, problem: '' };
     const restored = this.#outcome;
 
-    return { [id]: { ...state, ...(archiver === this.#host.name && { backup }), ...(restored && { restored }) } };
+    const closedMs = this.#closedMs;
+    const saved = archiver === this.#host.name && { backup, ...this.#caughtUp };
+
+    return { [id]: { ...state, ...saved, ...(restored && { restored }), ...(closedMs && { closedMs }) } };
+  }
+
+  get #caughtUp(): Pick<DatabaseState, 'caughtUp'> {
+    const { record } = this.#order!;
+    const closedMs = isClosing(record) ? record.restore?.closedMs : undefined;
+
+    return closedMs === undefined ? {} : { caughtUp: { closedMs, isSaved: true } };
   }
 
   get #outcome(): DatabaseState['restored'] {
@@ -57,6 +68,8 @@ export class DatabaseModel {
     const { lineage, restore } = order.record;
     this.#order = order;
     this.server.follow(order);
+    this.#closedMs =
+      isClosing(order.record) && order.record.primary === host.name ? (this.#closedMs ?? Date.now()) : undefined;
 
     if (host.restored?.lineage === lineage) {
       host.disk = host.restored;

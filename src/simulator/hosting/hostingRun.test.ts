@@ -9,8 +9,6 @@ import { deployFirst, runHostingSeed } from './hostingRun.ts';
 import { HostingWorld } from './hostingWorld.ts';
 import { commandNames } from './operators.ts';
 
-/** The product still violates these. Remove each one with its fix. */
-const openFaults = ['OPS-2', 'OPS-3', 'OPS-4', 'OPS-5'];
 const seedsMax = 300;
 const timeout = 900_000;
 
@@ -35,13 +33,11 @@ async function expectViolation(invariant) {
   expect([...invariants]).toContain(invariant);
 }
 
-test('the seeds find the open faults and no others, and overlap each pair of commands', { timeout }, async () => {
+test('the seeds keep the invariants, and overlap each pair of commands', { timeout }, async () => {
   const pairs = (commandNames.length * (commandNames.length + 1)) / 2;
-  const { invariants, overlaps } = await search(
-    (found) => found.overlaps.size === pairs && openFaults.every((name) => found.invariants.has(name)),
-  );
+  const { invariants, overlaps } = await search((found) => found.overlaps.size === pairs);
 
-  expect([...invariants].sort()).toEqual(openFaults);
+  expect([...invariants]).toEqual([]);
   expect(overlaps.size).toBe(pairs);
 });
 

@@ -77,6 +77,11 @@ export class RecordFamily<T> implements RecordRange<T> {
     return new RecordRef(this.prefix + id, this.codec);
   }
 
+  /** Returns the records whose ids have a prefix. Their ids there lack it. */
+  below(prefix: string): RecordFamily<T> {
+    return new RecordFamily(this.prefix + prefix, this.codec);
+  }
+
   /** Returns the records whose ids sort before this one. */
   before(id: string): RecordRange<T> {
     return {

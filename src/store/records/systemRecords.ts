@@ -81,7 +81,11 @@ const rows = {
   backups: { name: 'backups', type: 'json', isSaved: false },
   /** The repository that backups use, with its password. */
   repository: { name: 'hosting/repository', type: 'json', isSaved: false },
-  /** The restore of a store that is running. It expires unless its peer renews it. */
+  /** The workflows in progress, the leases of their owners, and the last ones that have ended. */
+  workflows: { name: 'hosting/workflow/active/', type: 'json', isSaved: false },
+  workflowLeases: { name: 'hosting/workflow/lease/', type: 'json', isSaved: false },
+  endedWorkflows: { name: 'hosting/workflow/ended/', type: 'json', isSaved: false },
+  /** The restore of a store that a peer below `levelFor.workflows` runs. It expires unless that peer renews it. */
   storeRestore: { name: 'hosting/store-restore', type: 'json', isSaved: false },
   /** The peer that orders certificates and writes regular backups. */
   maintenanceManager: { name: 'hosting/maintenance', type: 'json', isSaved: false },

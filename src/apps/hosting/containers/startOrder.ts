@@ -1,6 +1,6 @@
-import { type App, isSameIn, type Release } from '../app.ts';
+import { type App, isActiveIn, isSameIn, type Release } from '../app.ts';
 import { type AppPlacements, type Host, type InstanceReport, isHealthy } from '../instance.ts';
-import { hasInstances, type StartCondition, type StoredService } from '../service/index.ts';
+import type { StartCondition, StoredService } from '../service/index.ts';
 
 interface Situation {
   readonly app: App;
@@ -49,7 +49,7 @@ export function awaitedPortsIn(
 
 function isMet({ service, until }: StartCondition, release: Release, { app, placed, hosts }: Situation): boolean {
   const awaited = release.services.find(({ name }) => name === service);
-  if (awaited === undefined || !hasInstances(awaited)) return true;
+  if (awaited === undefined || !isActiveIn(app, awaited)) return true;
 
   const own = placed.instances.filter(
     (one) => one.service === service && isSameIn(app, service, one.release, release.number),

@@ -18,7 +18,7 @@ export function beginConversion(folder: Folder, situation: Situation): Step<Volu
 }
 
 /** Ends a conversion with the volume, or with the former folder. */
-export function endConversion(volume: Volume, former: Folder, situation: Situation): Step<KeptFiles> | undefined {
+export function endConversion(volume: Volume, situation: Situation): Step<KeptFiles> | undefined {
   const { self } = situation;
   const { primary: peer, term } = volume;
   const own = self.volumes?.[volume.id];
@@ -32,9 +32,16 @@ export function endConversion(volume: Volume, former: Folder, situation: Situati
   if (conversionProblem === undefined) return undefined;
 
   return {
-    record: { ...former, term: term + 1, openFor: '', isConverting: undefined, conversionProblem },
+    record: withFailedConversion(volume, conversionProblem),
     note: { change: 'hold', peer, reason: `its conversion has failed: ${conversionProblem}` },
   };
+}
+
+/** Returns the folder as it was before its conversion. */
+export function withFailedConversion(set: KeptFiles, conversionProblem: string): Folder {
+  const folder = set.kind === 'folder' ? set : { ...set.former!, term: set.term + 1, openFor: '' };
+
+  return { ...folder, isConverting: undefined, conversionProblem };
 }
 
 function problemOf({ id, primary }: Volume, { self, hosts, hasLasted }: Situation): string | undefined {

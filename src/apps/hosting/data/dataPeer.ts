@@ -273,6 +273,7 @@ export class DataPeer {
       self,
       hosts,
       upkeepCount,
+      wallMs: this.#host.wallMs(),
       newId: () => this.#host.newId(),
       mayHeal: (set, note) => {
         if (hasFigures && note !== undefined) this.#control.advise(actionOf(set, note));

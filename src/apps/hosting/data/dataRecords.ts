@@ -79,18 +79,34 @@ export interface Database extends SynchronousSet {
 }
 
 /** The last restore of a database. */
-export interface Restore {
+export interface Restore extends RestoreOrigin {
+  /** It stays when another peer takes over. Missing below `levelFor.workflows`, where the lineage is the id. */
+  readonly id?: string;
   readonly lineage: string;
   readonly peer: string;
   /** The target, in milliseconds since 1970. */
   readonly atMs: number;
-  /** The target is the end of the backup instead. Earlier versions write none of these three fields. */
+  /** The target is the end of the backup instead. Earlier versions write neither this nor `source`. */
   readonly isToEnd?: boolean;
-  readonly beganMs?: number;
   readonly source?: RestoreSource;
   /** No password of the backup stays. */
   readonly hasNewPasswords?: boolean;
+  /** The restored copy is ready, so the primary refuses clients. `closedMs`: since when, by its clock (PG-19). */
+  readonly isClosing?: true | undefined;
+  readonly closedMs?: number | undefined;
+  /** The backups have all commits of the replaced database, up to this time. */
+  readonly undoMs?: number | undefined;
   readonly outcome?: RestoreOutcome;
+}
+
+/** Earlier versions write none of these. The times are in milliseconds since 1970. */
+export interface RestoreOrigin {
+  readonly by?: string | undefined;
+  readonly beganMs?: number;
+  /** When a peer last worked on it (OPS-2). */
+  readonly aliveMs?: number;
+  /** The workflow that it is a part of. Its application is stopped, so a break discards nothing. */
+  readonly workflow?: string | undefined;
 }
 
 /** The backups that the restore of a database may take (PG-7). */
@@ -134,7 +150,7 @@ export interface Folder extends DataSet {
 }
 
 /** The last restore of a folder. The folder serves while its primary is `fetching` and verifying the files. */
-export interface FolderRestore {
+export interface FolderRestore extends RestoreOrigin {
   readonly id: string;
   readonly snapshot: Pick<Snapshot, 'id' | 'data' | 'toMs' | 'bytes'>;
   readonly phase: 'fetching' | 'installing' | 'done' | 'failed';
@@ -179,6 +195,10 @@ export interface DatabaseState extends CopyState {
   readonly restored?: RestoreOutcome & { readonly lineage: string; readonly major?: number; readonly owner?: string };
   /** On the archiver: the commits before the running restore are on their way to the backups. */
   readonly isCatchingUp?: true;
+  /** On the archiver: the `closedMs` of that restore once it has caught up, and whether it has any working backups. */
+  readonly caughtUp?: { readonly closedMs: number; readonly isSaved: boolean };
+  /** On a primary: when it has closed its clients for that restore. */
+  readonly closedMs?: number;
   /** While its application sleeps. On a primary: no client is connected. On the archiver: the backups need nothing. */
   readonly hasNoClients?: true;
   readonly isSaved?: true;
@@ -368,6 +388,11 @@ export function copyOn(machine: MachineData | undefined, { kind, id }: Replicate
 /** Returns what a machine reports about the backups of some data in the repository. */
 export function backupStateOn({ databases, folders, volumes }: MachineData, id: string): RepositoryState | undefined {
   return (databases[id] ?? folders[id] ?? volumes?.[id])?.repository;
+}
+
+/** PG-19: whether a restored copy is about to replace the database. */
+export function isClosing({ restore }: Database): boolean {
+  return restore?.isClosing === true && restore.outcome === undefined;
 }
 
 export function hasNamedStandby({ sync }: Database): boolean {

@@ -7,6 +7,7 @@ import { decideFolder, newFolder } from './folderRules.ts';
 import { assertFolderStep, assertReplicatedStep } from './invariants.ts';
 import { decideAsPrimary } from './primaryRules.ts';
 import { finishRestore } from './restoreRules.ts';
+import { watchRestore } from './restoreWatch.ts';
 import { fallAsleep, wakeUp } from './restRules.ts';
 import type { Situation, Step } from './situation.ts';
 import { decideAboutFiles, newVolume } from './volumeRules.ts';
@@ -29,6 +30,9 @@ export function decide(
   spec: DataSpec | undefined,
   situation: Situation,
 ): Step<AnySet> | undefined {
+  const watched = watchRestore(set, spec !== undefined, situation);
+  if (watched !== undefined) return watched;
+
   if (set.kind === 'folder') return beginConversion(set, situation) ?? decideCopiedFolder(set, situation);
   if (!set.copies.includes(situation.self.peer)) return undefined;
   if (set.kind === 'volume') return decideVolume(set, version, situation);
@@ -51,7 +55,7 @@ function decideVolume(volume: Volume, version: number, situation: Situation): St
   const { former, primary } = volume;
   if (former === undefined) return decideAboutFiles(volume, situation) ?? decideReplicated(volume, version, situation);
 
-  const ended = endConversion(volume, former, situation);
+  const ended = endConversion(volume, situation);
   return ended ?? (primary === situation.self.peer ? decideReplicated(volume, version, situation) : undefined);
 }
 

@@ -48,6 +48,13 @@ export const roomBytesMin = 1024 * 1024 * 1024;
 export const restoreReserveBytes = roomBytesMin / 2;
 /** How long a restored database waits for the backup of the one that it replaces. */
 export const catchUpMsMax = 60_000;
+/** The same for its last commits, while it refuses clients. */
+export const closingMsMax = 30_000;
+/** A running restore notes this often that it goes on. It fails after a break of the second time. */
+export const restoreAliveMs = 15_000;
+export const restoreBreakMsMax = 60_000;
+/** Another peer takes over the restore of a database after its peer was absent for this long. */
+export const restorerAbsentMs = 5_000;
 /** The number of databases that a record remembers as the sources of its restores. */
 export const ancestorsMax = 8;
 

@@ -1,5 +1,5 @@
-import { type Database, type MachineData, type RestoreSource, withPrimary } from './dataRecords.ts';
-import { ancestorsMax, catchUpMsMax } from './limits.ts';
+import { type Database, type MachineData, type Restore, type RestoreSource, withPrimary } from './dataRecords.ts';
+import { ancestorsMax, catchUpMsMax, closingMsMax, primaryDownMs } from './limits.ts';
 import type { Situation, Step } from './situation.ts';
 
 /** Returns the backups that a database may take without naming one (PG-7). */
@@ -26,23 +26,48 @@ export function bestForBackups<Host extends MachineData>(hosts: readonly Host[])
 }
 
 /** The decision of the peer that restores a backup. The database changes only after the restore has succeeded. */
-export function finishRestore(database: Database, { self, hosts, hasLasted }: Situation): Step<Database> | undefined {
+export function finishRestore(database: Database, situation: Situation): Step<Database> | undefined {
+  const { self, hosts, hasLasted } = situation;
   const { id, restore, archiver } = database;
   const restored = self.databases[id]?.restored;
   if (restore?.peer !== self.peer || restore.outcome !== undefined || restored?.lineage !== restore.lineage)
     return undefined;
 
   const { lineage, major = database.major, owner = id, ...outcome } = restored;
-  const ended = { ...database, restore: { ...restore, outcome } };
-  if (outcome.problem !== '') return { record: ended };
+  if (outcome.problem !== '') return { record: { ...database, restore: { ...restore, outcome } } };
 
   // An undo needs the commits before the restore in the backups.
-  const isCatchingUp = hosts.get(archiver)?.databases[id]?.isCatchingUp === true;
-  if (isCatchingUp && !hasLasted('catching up', true, catchUpMsMax)) return undefined;
+  const { isCatchingUp = false, caughtUp } = hosts.get(archiver)?.databases[id] ?? {};
+  if (!restore.isClosing && isCatchingUp && !hasLasted('catching up', true, catchUpMsMax)) return undefined;
 
+  const closing = restore.id === undefined ? 'ended' : advanceClosing(database, restore, situation);
+  if (closing === 'waiting') return undefined;
+  if (closing !== 'ended') return { record: { ...database, restore: closing } };
+
+  const undoMs = caughtUp?.isSaved && caughtUp.closedMs === restore.closedMs ? restore.closedMs : undefined;
+  const ended = { ...database, restore: { ...restore, outcome, undoMs } };
   const ancestors = [...new Set([owner, ...(database.ancestors ?? [])])]
     .filter((one) => one !== id)
     .slice(0, ancestorsMax);
   const note = { change: 'lead', peer: self.peer, reason: 'a backup was restored there' } as const;
+
   return { record: { ...withPrimary(ended, self.peer), lineage, origin: '', major, ancestors }, note };
+}
+
+/** PG-19: the primary stops taking writes, and the backups get the rest of its log. A failed database delays nothing. */
+function advanceClosing(
+  { id, primary, archiver }: Database,
+  restore: Restore,
+  { hosts, hasLasted }: Situation,
+): Restore | 'waiting' | 'ended' {
+  const served = hosts.get(primary)?.databases[id];
+  if (hasLasted('no primary to close', served?.role !== 'primary', primaryDownMs)) return 'ended';
+  if (!restore.isClosing) return { ...restore, isClosing: true };
+  if (hasLasted('closing', true, closingMsMax)) return 'ended';
+
+  if (restore.closedMs === undefined)
+    return served?.closedMs === undefined ? 'waiting' : { ...restore, closedMs: served.closedMs };
+
+  const saver = hosts.get(archiver);
+  return saver === undefined || saver.databases[id]?.caughtUp?.closedMs === restore.closedMs ? 'ended' : 'waiting';
 }

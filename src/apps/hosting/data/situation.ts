@@ -25,6 +25,8 @@ export interface Situation {
   /** Whether a condition holds, and has held in each pass for this long. `key` names the condition. */
   hasLasted(key: string, holds: boolean, ms: number): boolean;
   newId(): string;
+  /** Milliseconds since 1970. */
+  readonly wallMs: number;
   /** The number of databases that run although their applications sleep. */
   readonly upkeepCount?: number;
 }

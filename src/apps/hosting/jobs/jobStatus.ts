@@ -22,12 +22,9 @@ export function hasEnded({ state }: Run): boolean {
   return state !== 'placed' && state !== 'begun';
 }
 
-/** The problem of a run that `isCancelled`. */
-export const cancelledProblem = 'its application was stopped';
-
-/** Stopping an application ends its jobs, but not its release command, which may be in the middle of a migration. */
-export function isCancelled(app: App | undefined, { id, release }: Run): boolean {
-  return app?.isStopped === true && id !== preparationOf(release);
+/** Whether it is the release command. */
+export function isPreparation({ id, release }: Run): boolean {
+  return id === preparationOf(release);
 }
 
 export function jobStatusesOf(app: App, { runs }: AppPlacements): readonly JobStatus[] {

@@ -7,39 +7,45 @@ function peerRunning(id) {
   const outcomes = [];
   const records = { end: (_stored, _run, problem) => outcomes.push(problem) };
   const runs = new OwnRuns({ peer: 'a', bootId: 'boot' }, records, () => undefined);
-  const placed = { runs: [{ id, release: 1, peer: 'a', state: 'begun', life: 'boot' }] };
+  const run = { id, release: 1, peer: 'a', state: 'begun', life: 'boot' };
 
-  const pass = (isStopped, state) => {
-    const apps = [{ name: 'shop', app: { ...newApp('shop'), isStopped }, placed }];
+  const pass = (isCancelled, state) => {
+    const placed = { runs: [isCancelled ? { ...run, cancellation: 'ann cancelled it' } : run] };
+    const apps = [{ name: 'shop', app: newApp('shop'), placed }];
     runs.follow({ apps, hosts: [] }, state === undefined ? [] : [{ app: 'shop', id, state, problem: '' }]);
   };
 
   return { runs, outcomes, pass };
 }
 
-test('a job of a stopped application fails once its process is gone, even if that exits with 0', () => {
+test('a cancelled run fails once its process is gone, even if that exits with 0', () => {
   const { runs, outcomes, pass } = peerRunning('nightly@1');
   pass(false, 'ready');
   expect([...runs.names]).toEqual(['shop nightly@1']);
 
   pass(true, 'ready');
-  pass(false, 'ended');
+  pass(true, 'ended');
   expect([[...runs.names], outcomes]).toEqual([[], []]);
 
-  pass(false, undefined);
-  expect(outcomes).toEqual(['its application was stopped']);
+  pass(true, undefined);
+  expect(outcomes).toEqual(['ann cancelled it']);
 });
 
-test('a job that has ended before the stop keeps its outcome', () => {
+test('a job that has ended before its cancellation keeps its outcome', () => {
   const { outcomes, pass } = peerRunning('nightly@1');
   pass(true, 'ended');
 
   expect(outcomes).toEqual(['']);
 });
 
-test('a stop does not interrupt a release command', () => {
-  const { runs, pass } = peerRunning('prepare@v1');
-  pass(true, 'ready');
+test('OPS-3: a run on a peer that was cut off counts as running until its process is gone', () => {
+  const { runs, outcomes, pass } = peerRunning('prepare@v1');
+  pass(false, 'ready');
+  runs.stop();
 
-  expect([...runs.names]).toEqual(['shop prepare@v1']);
+  pass(false, 'stopping');
+  expect(outcomes).toEqual([]);
+
+  pass(false, undefined);
+  expect(outcomes).toEqual(['its peer was cut off']);
 });

@@ -1,7 +1,6 @@
 import type { WriteOutcome } from '../../../store/records/index.ts';
 import type { AppRecords, Stored } from '../appRecords.ts';
-import type { InstanceReport } from '../instance.ts';
-import { cancelledProblem, isCancelled } from './jobStatus.ts';
+import type { InstanceReport, Run } from '../instance.ts';
 import { awaitsFolder } from './keeper.ts';
 
 /** One start of a peer. */
@@ -49,7 +48,12 @@ export class OwnRuns {
         if (run.peer !== peer) continue;
 
         const name = `${stored.name} ${run.id}`;
-        if (run.state === 'placed' && isKnown && !awaitsFolder(stored.name, run, hosts))
+        if (
+          run.state === 'placed' &&
+          isKnown &&
+          run.cancellation === undefined &&
+          !awaitsFolder(stored.name, run, hosts)
+        )
           this.#write(name, (done) => this.#records.begin(stored, run, bootId, done));
         if (run.state !== 'begun') continue;
 
@@ -58,20 +62,20 @@ export class OwnRuns {
 
         const report = instances.find((one) => one.app === stored.name && one.id === run.id);
         const isRunning = this.#begun.get(name) === 'runs' && report?.state !== 'ended';
-        if (isRunning && isCancelled(stored.app, run)) this.#begun.set(name, 'cancelled');
+        if (isRunning && run.cancellation !== undefined) this.#begun.set(name, 'cancelled');
 
-        const problem = this.#endOf(name, report);
+        const problem = this.#endOf(name, run, report);
         if (problem !== undefined) this.#write(name, (done) => this.#records.end(stored, run, problem, done));
       }
 
     for (const name of this.#begun.keys()) if (!going.has(name)) this.#begun.delete(name);
   }
 
-  /** Returns the outcome of a run: empty after a success, undefined while it runs. */
-  #endOf(name: string, report: InstanceReport | undefined): string | undefined {
+  /** Returns the outcome of a run: empty after a success, undefined while its process may exist (OPS-3). */
+  #endOf(name: string, run: Run, report: InstanceReport | undefined): string | undefined {
     const state = this.#begun.get(name);
-    if (state === 'cutOff') return 'its peer was cut off';
-    if (state === 'cancelled') return report === undefined ? cancelledProblem : undefined;
+    if (state === 'cutOff') return report === undefined ? 'its peer was cut off' : undefined;
+    if (state === 'cancelled') return report === undefined ? run.cancellation : undefined;
 
     return report?.state === 'ended' ? report.problem : undefined;
   }

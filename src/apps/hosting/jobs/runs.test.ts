@@ -4,6 +4,7 @@ import { minuteText } from '../../../foundation/base/index.ts';
 import type { Job } from '../app.ts';
 import { jobStatusesOf } from './jobStatus.ts';
 import { awaitsFolder } from './keeper.ts';
+import { withCancelledRuns } from './runRequests.ts';
 import { placeRuns } from './runs.ts';
 import { lastDue, parseSchedule } from './schedule.ts';
 
@@ -171,6 +172,6 @@ test('a job follows its folder until that has arrived, and fails if it stays una
   expect([moved.peer, awaitsFolder('shop', moved, returned)]).toEqual(['a', false]);
   expect(decide(placed, without, 7_200_000).runs[0].problem).toBe('the folder of web was unavailable');
 
-  app.isStopped = true;
-  expect(decide(placed, without, 301_000).runs[0].problem).toBe('its application was stopped');
+  const cancelled = withCancelledRuns(placed, 'ann cancelled it', () => true);
+  expect(decide(cancelled, without, 301_000).runs[0].problem).toBe('ann cancelled it');
 });

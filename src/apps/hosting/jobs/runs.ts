@@ -5,7 +5,7 @@ import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runStuckMsMin, runsKept } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
 import { preparationOf } from '../rollout/rollout.ts';
-import { cancelledProblem, hasEnded, isCancelled, isRunOf } from './jobStatus.ts';
+import { hasEnded, isPreparation, isRunOf } from './jobStatus.ts';
 import { awaitsFolder, holderFor, keeperFor } from './keeper.ts';
 import { modelOf } from './runModel.ts';
 import { lastDue, parseSchedule } from './schedule.ts';
@@ -16,11 +16,11 @@ import { lastDue, parseSchedule } from './schedule.ts';
  */
 export function placeRuns(snapshot: AppSnapshot): AppPlacements {
   const { placed, app, wallMs } = snapshot;
-  const due = hostFor(snapshot) === undefined ? [] : [...preparation(app), ...jobs(snapshot)];
+  const due = hostFor(snapshot) === undefined ? [] : [...preparation(snapshot), ...jobs(snapshot)];
   const known = placed.runs.map((run) => {
     if (hasEnded(run)) return run;
 
-    const isBlocking = due.some(({ id, blockedBy }) => blockedBy === run && id !== run.id);
+    const isBlocking = due.some(({ id, isJob, blockedBy }) => isJob && blockedBy === run && id !== run.id);
     const isStuck = ageOf(run, snapshot) >= runStuckMsMin && isBlocking;
     return follow(isStuck ? { ...run, skipped: (run.skipped ?? 0) + 1 } : run, snapshot);
   });
@@ -63,16 +63,18 @@ const fresh = { state: 'placed', life: '', problem: '' } as const;
 interface Due extends Pick<Run, 'id' | 'release' | 'command'> {
   readonly isJob: boolean;
   readonly keeper: string | undefined;
-  /** The run before, if it has not ended yet. Then this one is left out. */
+  /** The run before, if it has not ended yet. Then a job is left out, and a release command waits (OPS-3). */
   readonly blockedBy?: Run | undefined;
 }
 
-function preparation(app: App): readonly Due[] {
+function preparation({ app, placed }: AppSnapshot): readonly Due[] {
   if (app.isStopped || app.rollout === null || !isUnprepared(app.rollout)) return [];
 
   const release = releaseOf(app, app.rollout.to)!;
   const { number, prepare: command } = release;
-  return [{ id: preparationOf(number), release: number, command, keeper: keeperFor(release), isJob: false }];
+  const blockedBy = placed.runs.find((run) => isPreparation(run) && !hasEnded(run));
+
+  return [{ id: preparationOf(number), release: number, command, keeper: keeperFor(release), isJob: false, blockedBy }];
 }
 
 function jobs({ app, placed: { runs, jobsUntilMs }, wallMs, ageMs }: AppSnapshot): readonly Due[] {
@@ -99,19 +101,26 @@ function jobs({ app, placed: { runs, jobsUntilMs }, wallMs, ageMs }: AppSnapshot
 /** A run that was only placed on a peer that is gone begins elsewhere. One that has begun there is lost. */
 function follow(run: Run, snapshot: AppSnapshot): Run {
   const { app, hosts, goneMs } = snapshot;
-  if (run.state === 'placed' && isCancelled(app, run)) return { ...run, state: 'failed', problem: cancelledProblem };
+  if (run.state === 'placed' && run.cancellation !== undefined)
+    return { ...run, state: 'failed', problem: run.cancellation };
   if (run.state === 'placed' && awaitsFolder(app.name, run, hosts)) return followFolder(run, snapshot);
 
   const host = hosts.find(({ peer }) => peer === run.peer);
   const isBegun = run.state === 'begun';
-  // A peer that is cut off stops its runs before this time.
   const isGone =
-    host === undefined ? goneMs(run.peer) > (isBegun ? onceStartMs : 0) : isBegun && host.life !== run.life;
+    host === undefined ? goneMs(run.peer) > (isBegun ? fencingMsOf(app, run) : 0) : isBegun && host.life !== run.life;
   if (!isGone) return run;
   if (isBegun) return { ...run, state: 'lost', problem: 'its peer stopped' };
 
   const other = hostFor(snapshot, run.keeper, run.release);
   return other === undefined ? run : { ...run, peer: other.peer };
+}
+
+/** A peer that is cut off has stopped a run after this time, also one that ignores the first signal. */
+function fencingMsOf(app: App, run: Run): number {
+  const release = releaseOf(app, run.release);
+
+  return onceStartMs + ((release && modelOf(release, run.keeper))?.stopMs ?? 0);
 }
 
 function followFolder(run: Run, snapshot: AppSnapshot): Run {

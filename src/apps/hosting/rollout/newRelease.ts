@@ -1,4 +1,4 @@
-import { type App, predecessorOf, type Release } from '../app.ts';
+import { type App, predecessorOf, type Release, type Rollout } from '../app.ts';
 import { releasesKept } from '../limits.ts';
 import { isOnceIn } from '../placement.ts';
 import type { StoredService } from '../service/index.ts';
@@ -7,8 +7,13 @@ import { withAllSecrets } from '../variables.ts';
 /** The content of a new release. `isPrepared`: its prepare command has succeeded with the same files and secrets. */
 export type ReleaseContent = Omit<Release, 'number' | 'atMs' | 'wasLive'> & { readonly isPrepared?: boolean };
 
-/** The application with a new release, which begins to replace the one that serves. */
-export function withRelease(app: App, { isPrepared, ...content }: ReleaseContent, nowMs: number): App {
+/** The application with a new release, which replaces the one that serves. A stopped application stays stopped. */
+export function withRelease(
+  app: App,
+  { isPrepared, ...content }: ReleaseContent,
+  nowMs: number,
+  origin: Pick<Rollout, 'by' | 'includes'> = {},
+): App {
   const number = Math.max(0, ...app.releases.map((release) => release.number)) + 1;
   const release = {
     ...withAllSecrets(content, Object.keys(content.secrets)),
@@ -19,8 +24,8 @@ export function withRelease(app: App, { isPrepared, ...content }: ReleaseContent
   };
   const phase =
     content.prepare !== '' && !isPrepared ? 'preparing' : canHaveCanary(app, content) ? 'first' : 'replacing';
-  const rollout = { to: number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
-  return { ...app, isStopped: app.awaitsData ?? false, rollout, releases: kept([...app.releases, release], app.live) };
+  const rollout = { to: number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '', ...origin } as const;
+  return { ...app, rollout, releases: kept([...app.releases, release], app.live) };
 }
 
 /** A canary could wait for ever for a container that starts only when the old one has ended. */

@@ -1,5 +1,6 @@
 import {
   type App,
+  isActiveIn,
   isRollingOut,
   isUnprepared,
   type Release,
@@ -15,7 +16,7 @@ import { claimedBytes, needOf } from '../memory/need.ts';
 import { type AppSnapshot, isOnceIn } from '../placement.ts';
 import { quantile } from '../scaling/latency.ts';
 import { added, type Figures, noFigures, type TrafficHistory } from '../scaling/trafficHistory.ts';
-import { hasInstances, isPublic, type StoredService } from '../service/index.ts';
+import { isPublic, type StoredService } from '../service/index.ts';
 import { canPromote, faultOf, isSlower } from './canary.ts';
 import { canHaveCanary } from './newRelease.ts';
 
@@ -27,30 +28,31 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
   const { app, wallMs } = snapshot;
   const { rollout } = app;
   const release = rollout === null ? undefined : releaseOf(app, rollout.to);
-  if (rollout === null || release === undefined || app.isStopped || !isRollingOut(app)) return app;
+  if (rollout === null || release === undefined || !isRollingOut(app)) return app;
 
   const fault = rollout.phase === 'failing' ? undefined : startFault(snapshot, release);
-  if (fault !== undefined) return end(app, rollout, fault, wallMs);
+  if (fault !== undefined) return withEndedRollout(app, fault, wallMs);
+  if (app.isStopped) return app;
 
   const to = (phase: RolloutPhase): App => enter(app, rollout, phase, wallMs);
   if (isUnprepared(rollout)) return afterPreparation(snapshot, release, to);
 
   switch (rollout.phase) {
-    case 'first':
-      if (
-        !release.services.every((one) => isOnceIn(release, one) || readyOf(snapshot, release, one.name) >= needed(one))
-      )
-        return app;
+    case 'first': {
       // Services that must not run twice have no canary.
-      return to(release.services.some((one) => needed(one) > 0 && !isOnceIn(release, one)) ? 'judging' : 'replacing');
+      const tried = release.services.filter((one) => isActiveIn(app, one) && !isOnceIn(release, one));
+      if (tried.some(({ name }) => readyOf(snapshot, release, name) === 0)) return app;
+
+      return to(tried.length > 0 ? 'judging' : 'replacing');
+    }
     case 'judging': {
       const verdict = analyseCanary(snapshot, traffic, slow);
       if (verdict.kind === 'undecided') return app;
-      return verdict.kind === 'passed' ? to('replacing') : end(app, rollout, verdict.fault, wallMs);
+      return verdict.kind === 'passed' ? to('replacing') : withEndedRollout(app, verdict.fault, wallMs);
     }
     default: {
       const bad = app.live === 0 ? undefined : faultOf(comparison(snapshot, traffic));
-      if (bad !== undefined) return end(app, rollout, bad, wallMs);
+      if (bad !== undefined) return withEndedRollout(app, bad, wallMs);
       return isWhole(snapshot, release) ? live(app, release, wallMs) : app;
     }
   }
@@ -63,16 +65,13 @@ function phaseAgeMs({ app, ageMs }: AppSnapshot): number {
   return ageMs(`rollout ${to} ${phase} ${sinceMs}`);
 }
 
-function needed(service: StoredService): number {
-  return hasInstances(service) ? 1 : 0;
-}
-
 function enter(app: App, rollout: Rollout, phase: RolloutPhase, sinceMs: number, reason = rollout.reason): App {
   return { ...app, rollout: { ...rollout, phase, sinceMs, reason } };
 }
 
 /** Rolls back to the release before. Without one, the new one stays, but its prepare command is not repeated. */
-function end(app: App, rollout: Rollout, reason: string, wallMs: number): App {
+export function withEndedRollout(app: App, reason: string, wallMs: number): App {
+  const rollout = app.rollout!;
   if (app.live !== 0) return enter(app, rollout, 'back', wallMs, reason);
   return enter(app, { ...rollout, isUnprepared: isUnprepared(rollout) }, 'failing', wallMs, reason);
 }
@@ -113,6 +112,8 @@ function instancesOf({ hosts, app, placed }: AppSnapshot, { number }: Release): 
 function startFault(snapshot: AppSnapshot, release: Release): string | undefined {
   const run = snapshot.placed.runs.find(({ id }) => id === preparationOf(release.number));
   if (run?.state === 'failed' || run?.state === 'lost') return `its preparation ended: ${run.problem}`;
+  if (snapshot.app.isStopped) return undefined;
+
   const room = capacityFault(snapshot, release);
   if (room !== undefined) return room;
 
@@ -146,7 +147,7 @@ function capacityFault(snapshot: AppSnapshot, { services, number }: Release): st
     placed.instances.some(({ service, release }) => service === name && release === number);
   const without = services.find(
     (service) =>
-      hasInstances(service) &&
+      isActiveIn(snapshot.app, service) &&
       !isPlaced(service) &&
       !hosts.some((host) => canRunOn(service, host) && memory.canSoonTake(host, needOf(snapshot, service))),
   );
@@ -168,9 +169,11 @@ function readyOf(snapshot: AppSnapshot, release: Release, service: string): numb
   return [...ready, ...done].filter((one) => one.service === service).length;
 }
 
-/** Whether all instances of the release are ready, and none of another one is left. */
+/** Whether all instances of the release are ready, and neither an instance of another one is left nor a cancelled run. */
 function isWhole(snapshot: AppSnapshot, release: Release): boolean {
-  const others = snapshot.placed.instances.some((one) => one.release !== release.number);
+  const { instances, runs } = snapshot.placed;
+  const isEnding = runs.some(({ state, cancellation }) => state === 'begun' && cancellation !== undefined);
+  const others = isEnding || instances.some((one) => one.release !== release.number);
   return (
     !others && release.services.every((one) => readyOf(snapshot, release, one.name) >= wantedOf(snapshot.app, one))
   );

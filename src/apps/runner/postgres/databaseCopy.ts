@@ -12,6 +12,7 @@ import {
   type DataOrder,
   drainSessionsMs,
   hasNamedStandby,
+  isClosing,
   isResting,
   namesOf,
 } from '../../hosting/index.ts';
@@ -100,6 +101,8 @@ export class DatabaseCopy {
   #isOver = false;
   /** The server shuts down for a sleep, and would answer a client with an error. */
   #isFallingAsleep = false;
+  /** When it has closed its clients, because a restored copy is about to replace it (PG-19). */
+  #closedMs: number | undefined;
 
   constructor(parts: DatabaseParts, order: DatabaseOrder, { self }: DataOrder) {
     this.#parts = parts;
@@ -130,6 +133,7 @@ export class DatabaseCopy {
         this.#phase.kind === 'primary' &&
         this.#clientCount === 0 && { hasNoClients: true }),
       ...(lostByPrimary && { lostByPrimary }),
+      ...(this.#closedMs !== undefined && { closedMs: this.#closedMs }),
       ...(this.#restorer.outcome && { restored: this.#restorer.outcome }),
     };
   }
@@ -145,6 +149,18 @@ export class DatabaseCopy {
     if (hasNewRole || order.version !== before.version || isResting(order) !== isResting(before)) this.#alarm.ring();
 
     this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined);
+    this.#followClosing(record);
+  }
+
+  #followClosing(record: Database): void {
+    if (!isClosing(record) || record.primary !== this.#self) this.#closedMs = undefined;
+    else if (this.#closedMs === undefined) {
+      this.#closeClients();
+
+      // The last commit may lie in this very millisecond.
+      this.#closedMs = Date.now() + 1;
+      this.#parts.context.changed();
+    }
   }
 
   async stop(): Promise<void> {
@@ -167,7 +183,7 @@ export class DatabaseCopy {
 
     // PG-6: standbys connect before clients, because their confirmation opens the database.
     const acceptsClients = phase.control.state.isOpen && !record.isMoving && !this.#isCutOff(phase.control);
-    if (purpose === 'client' && (!acceptsClients || this.#isFallingAsleep)) return undefined;
+    if (purpose === 'client' && (!acceptsClients || this.#isFallingAsleep || isClosing(record))) return undefined;
 
     // The pool of a superuser would also take the reserved connections, without which this copy cannot lead.
     if (purpose === 'client' && record.hasImage && this.#clientCount >= phase.control.sessionsMax)

@@ -3,6 +3,18 @@ import { type Row, row } from '../row.ts';
 
 export const maintenanceRows: readonly Row[] = [
   row({
+    id: 'operation/NAME',
+    severity: 'critical',
+    alert: { name: 'OperationStuck', afterMs: minuteMs },
+    when: 'a step of an operation fails past its point of no return, and is repeated',
+    nextStep: 'Remove the cause. `selfman operations cancel NAME --abandon` gives up, and leaves its data incomplete.',
+    source: 'workflows',
+    *find(workflows) {
+      for (const { id, title, problem } of workflows)
+        if (problem !== undefined) yield { name: id, cause: `T${title.slice(1)} cannot finish: ${problem}` };
+    },
+  }),
+  row({
     id: 'drained/PEER',
     severity: 'info',
     when: 'a peer is [drained](../operate/maintain.md#drain-a-peer), or hands over its work',

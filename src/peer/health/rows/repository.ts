@@ -85,8 +85,8 @@ export const repositoryRows: readonly Row[] = [
     id: 'partial-store/NAME',
     severity: 'warning',
     alert: { name: 'StorePartlyRestored', afterMs: 10 * minuteMs },
-    when: 'the restore of a store to a time runs, or was interrupted in the last week',
-    nextStep: 'If none runs, repeat `selfman restore --store NAME` with its time.',
+    when: 'the restore of a store to a time runs, or was abandoned in the last week',
+    nextStep: 'If `selfman operations` shows none, repeat `selfman restore --store NAME` with its time.',
     source: 'repository',
     *find(report) {
       for (const name of report?.partialStores ?? [])

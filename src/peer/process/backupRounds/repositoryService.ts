@@ -22,8 +22,7 @@ import {
   unfinishedIn,
 } from '../repository/index.ts';
 import type { SavedImage } from '../runtime/index.ts';
-import type { RestoreRequest } from '../storeRestore/index.ts';
-import { restoreStore, type StoreRestoreInit } from '../storeRestore/index.ts';
+import { RepositoryBackups, type StoreBackups } from '../storeRestore/index.ts';
 import type { StoredVideo } from '../video/index.ts';
 import { BackupRounds, type BackupRoundsInit } from './backupRounds.ts';
 import { type PartReport, partStates, readInventory } from './inventory.ts';
@@ -45,9 +44,9 @@ export interface RepositoryServiceInit
 export class RepositoryService {
   readonly repository: SystemRepository;
   readonly recovery: Recovery;
+  readonly storeBackups: StoreBackups;
   readonly #init: RepositoryServiceInit;
   readonly #stopping = new AbortController();
-  readonly #scratch: Scratch;
   readonly #rounds: BackupRounds;
   readonly #storedParts: PartBackups;
   readonly #tidying = new Backoff();
@@ -60,7 +59,7 @@ export class RepositoryService {
 
     const scratch = new Scratch(join(init.folder, 'scratch'));
     const parts = { ...init, repository: this.repository, scratch, signal: this.#stopping.signal };
-    this.#scratch = scratch;
+    this.storeBackups = new RepositoryBackups(parts);
     this.recovery = new Recovery(parts);
     this.#rounds = new BackupRounds(parts);
     this.#storedParts = new PartBackups(parts);
@@ -88,16 +87,6 @@ export class RepositoryService {
   /** Yields the changes that this peer has after some places, as frames. */
   async *changesAfter(ranges: readonly RangeProgress[]): AsyncGenerator<Uint8Array> {
     for await (const chunk of this.#init.spool.chunksAfter(new LogProgress(ranges))) yield frameOfChunk(chunk);
-  }
-
-  restoreStore(request: RestoreRequest, parts: Pick<StoreRestoreInit, 'apps' | 'say'>): Promise<void> {
-    const own = {
-      root: this.#init.root,
-      repository: this.repository,
-      scratch: this.#scratch,
-      signal: this.#stopping.signal,
-    };
-    return restoreStore({ ...own, ...parts }, request);
   }
 
   /** Returns the address and the password. `isSaved`: they go into a recovery file. */

@@ -230,6 +230,12 @@ export const orphanSweepMs = 3_600_000;
 export const orphanPageRows = 1_000;
 /** The time in which a container must end for its conversion, beyond its own grace period. */
 export const conversionStopMsMax = 120_000;
+/** A conversion is undone after its folder had no peer for this long, so that its application can start again. */
+export const conversionBreakMsMax = 180_000;
+/** How long the copy of an application waits until one of its databases exists. */
+export const newDatabaseMsMax = 180_000;
+/** How long the request of a change waits for another operation. The CLI gives up a request after 40 s. */
+export const changeWaitMsMax = 30_000;
 /** Timeout for the body of an HTTP request. */
 export const httpBodyMsMax = 300_000;
 /** The tokens of a system, the applications of one, and its longest life: five years. */

@@ -1,4 +1,5 @@
 import { failure, type Result, reservedFrom, success } from '../../../foundation/base/index.ts';
+import { outcomeIsOpen } from '../../../management/httpApi/index.ts';
 import {
   type Bridge,
   bytes,
@@ -91,7 +92,7 @@ export class RecordStore {
       const isFenced = fence !== undefined && (await tx.get(fence.record))?.term !== fence.term;
       return isFenced ? failure('another peer is the manager now') : success(await body(tx));
     });
-    return done.ok ? done.value : failure(done.error.message);
+    return done.ok ? done.value : failure(reasonOf(done.error));
   }
 }
 
@@ -139,5 +140,9 @@ export function recordClientOf(bridge: Bridge): RecordClient {
 }
 
 function withReason<T>(result: Result<T, StoreError>): Result<T, string> {
-  return result.ok ? result : failure(result.error.message);
+  return result.ok ? result : failure(reasonOf(result.error));
+}
+
+function reasonOf({ kind, message }: StoreError): string {
+  return kind === 'unknown' ? `${outcomeIsOpen}, because the store has not confirmed the change in time` : message;
 }

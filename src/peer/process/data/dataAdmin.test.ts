@@ -1,15 +1,14 @@
 import { expect, test } from 'vitest';
-import { newApp } from '../../../apps/hosting/index.ts';
 import { levelFor, success } from '../../../foundation/base/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { DataAdmin } from './dataAdmin.ts';
 
 /** `reportsAfter` returns the reports that the store has after a number of surveys. */
-function adminOf(members, reportsAfter, apps = []) {
+function adminOf(members, reportsAfter) {
   let surveys = 0;
   const records = {
     put: async () => surveys++,
-    list: async (family) => success(new Map(family === systemRecords.data ? reportsAfter(surveys) : apps.entries())),
+    list: async (family) => success(new Map(family === systemRecords.data ? reportsAfter(surveys) : [])),
   };
 
   return new DataAdmin({
@@ -47,20 +46,4 @@ test.each([
 
   const warning = await admin.check('shop', { services: [{ name: 'db', kind: 'store', engine: 'postgres' }] });
   expect(warning).toEqual(success(`The database gets only 2 of 3 copies. For another one, ${need}.`));
-});
-
-test.each([
-  ['is running', 'shop', { peer: 'a' }, 'shop.db is being restored. Try again after that'],
-  ['has ended', 'shop', { peer: 'a', outcome: { problem: '' } }, undefined],
-  ['waits for a lost peer', 'shop', { peer: 'b' }, undefined],
-  ['is that of another application', 'blog', { peer: 'a' }, undefined],
-])('a deployment while a restore %s', async (_, app, restore, error) => {
-  const services = [{ name: 'db', kind: 'store', engine: 'postgres' }];
-  const shop = { ...newApp('shop'), live: 1, releases: [{ number: 1, services }] };
-  const records = [
-    ['peer/a', { kind: 'peer', peer: 'a' }],
-    ['db', { kind: 'database', name: 'shop.db', restore }],
-  ];
-
-  expect((await adminOf(['a'], () => records, [shop]).checkNoRestore(app)).error).toBe(error);
 });

@@ -18,7 +18,6 @@ import {
   type KeptFiles,
   missingExtensions,
   type PostgresOptions,
-  partsOfDataName,
   roomBytesMin,
   servedKindOf,
   surveyMs,
@@ -38,6 +37,7 @@ import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
 import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';
 import { imageProblem, optionsProblem } from './postgresCheck.ts';
 import { promoted } from './promotion.ts';
+import { claimProblemOf, isBegunBy, type Requester, restoreOriginOf } from './requester.ts';
 import { converting, keepLimitWarnings, newFolderWarning, volumeLevelProblem } from './volumeChecks.ts';
 
 export interface DataAdminHost {
@@ -52,6 +52,12 @@ export interface DataAdminHost {
 }
 
 type Change = (set: AnySet, snapshot: DataSnapshot) => Result<AnySet | undefined, string>;
+
+interface ChangeOptions {
+  readonly prefersUsed?: boolean;
+  /** The change needs the claim on the application. */
+  readonly claimant?: Requester;
+}
 
 export function newDataId(): string {
   return randomBytes(6).toString('hex');
@@ -110,20 +116,6 @@ export class DataAdmin {
     return success(
       [ofDatabases.value, ofFolders, ...keepLimitWarnings(app, services, sets)].filter(Boolean).join('\n'),
     );
-  }
-
-  /** Fails while a database of an application is being restored: that would discard the migration of a new release. */
-  async checkNoRestore(app: string): Promise<Result<undefined, string>> {
-    const snapshot = await this.#read();
-    if (snapshot === undefined) return failure(unreachable);
-
-    // A restore on a lost peer may never end.
-    const isRestoring = ({ restore }: Database): boolean =>
-      restore !== undefined && restore.outcome === undefined && snapshot.hosts.has(restore.peer);
-    const own = snapshot.sets.filter((set) => partsOfDataName(set.name).app === app && isUsed(set, snapshot.specs));
-    const found = own.find((set) => set.kind === 'database' && isRestoring(set));
-
-    return found === undefined ? success(undefined) : failure(`${found.name} is being restored. Try again after that`);
   }
 
   async #allowsVolumes(): Promise<boolean> {
@@ -211,7 +203,7 @@ export class DataAdmin {
   }
 
   /** Begins to restore a database. It serves until the restored copy is ready. */
-  async restore(name: string, request: DatabaseRestoreRequest): Promise<Result<AnySet, string>> {
+  async restore(name: string, request: DatabaseRestoreRequest, requester: Requester): Promise<Result<AnySet, string>> {
     const { root } = this.#host;
     const isPlain = request.atMs !== undefined && (request.snapshot ?? request.from) === undefined;
     if (!isPlain && !(await reachesLevel(root, levelFor.repository)))
@@ -220,16 +212,23 @@ export class DataAdmin {
     const repository = await root.records.get(systemRecords.repository);
     if (!repository.ok) return repository;
 
-    const known = { lineage: newDataId(), hasRepository: repository.value?.address !== undefined };
-    return this.#change(name, (set, snapshot) =>
-      set.kind === 'database'
-        ? beginRestore(set, { ...request, ...known }, snapshot)
-        : failure(`${name} is a folder. Use --folder`),
-    );
+    const origin = await restoreOriginOf(root, requester);
+    const known = { lineage: newDataId(), hasRepository: repository.value?.address !== undefined, origin };
+    const begin: Change = (set, snapshot) => {
+      if (set.kind !== 'database') return failure(`${name} is a folder. Use --folder`);
+
+      return isBegunBy(set, requester) ? success(set) : beginRestore(set, { ...request, ...known }, snapshot);
+    };
+
+    return this.#change(name, begin, { claimant: requester });
   }
 
   /** Begins to restore a folder. It serves until the restored files are verified. */
-  async restoreFolder(name: string, request: FolderRestoreRequest): Promise<Result<KeptFiles, string>> {
+  async restoreFolder(
+    name: string,
+    request: FolderRestoreRequest,
+    requester: Requester,
+  ): Promise<Result<KeptFiles, string>> {
     const host = {
       ...this.#host,
       read: () => this.#read(),
@@ -237,15 +236,15 @@ export class DataAdmin {
       newId: newDataId,
       allowsVolumes: () => this.#allowsVolumes(),
     };
-    const begun = await beginFolderRestore(host, name, request);
+    const begun = await beginFolderRestore(host, name, request, requester);
     this.#host.changed();
 
     return begun;
   }
 
   /** Begins to convert a copied folder to a volume. Its services stop until that has ended. */
-  async convert(name: string): Promise<Result<AnySet, string>> {
-    return (await this.#allowsVolumes()) ? this.#change(name, converting) : failure(volumeLevelProblem);
+  async convert(name: string, claimant: Requester): Promise<Result<AnySet, string>> {
+    return (await this.#allowsVolumes()) ? this.#change(name, converting, { claimant }) : failure(volumeLevelProblem);
   }
 
   /** Deletes data that no application has, on all peers. Backups stay. */
@@ -254,12 +253,16 @@ export class DataAdmin {
     return this.#change(
       name,
       (set, { specs }) => (isUsed(set, specs) ? failure(`${name} is in use. ${advice}`) : success(undefined)),
-      false,
+      { prefersUsed: false },
     );
   }
 
   /** Returns the changed record, or the deleted one. A name may have a database and a folder, of which one is in use. */
-  async #change(name: string, change: Change, prefersUsed = true): Promise<Result<AnySet, string>> {
+  async #change(
+    name: string,
+    change: Change,
+    { prefersUsed = true, claimant }: ChangeOptions = {},
+  ): Promise<Result<AnySet, string>> {
     const snapshot = await this.#read();
     if (snapshot === undefined) return failure(unreachable);
 
@@ -275,6 +278,9 @@ export class DataAdmin {
     const done = await this.#host.root.records.transact(async (tx) => {
       const set = (await tx.get(record)) as AnySet | undefined;
       if (set === undefined) return unknown;
+
+      const obstacle = claimant && (await claimProblemOf(tx, name, claimant));
+      if (obstacle !== undefined) return failure(obstacle);
 
       const specs = [...(await tx.list(systemRecords.apps)).values()].flatMap(dataSpecsOf);
       const changed = change(set, { ...snapshot, specs });

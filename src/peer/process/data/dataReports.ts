@@ -19,6 +19,7 @@ import {
   type Volume,
 } from '../../../apps/hosting/index.ts';
 import type { DataReport } from '../../../management/httpApi/index.ts';
+import { idOfRestore } from '../workflows/index.ts';
 import { findingsOf } from './volumeFindings.ts';
 
 /** The records of all data, with the reports of the peers that are alive. */
@@ -140,7 +141,16 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
     ...(own?.risk && { risk: own.risk }),
     ...(backupProblem && { backupProblem }),
     ...(backup?.atMs && { backupAtMs: backup.atMs }),
-    ...(restore && { restore: { id: restore.lineage, peer: restore.peer, state: progress, problem: '', ...outcome } }),
+    ...(restore && {
+      restore: {
+        id: idOfRestore(database)!,
+        peer: restore.peer,
+        state: progress,
+        problem: '',
+        ...outcome,
+        undoMs: restore.undoMs,
+      },
+    }),
   };
 }
 

@@ -3,6 +3,7 @@ import {
   type Database,
   hasOpened,
   ownBackupsOf,
+  type RestoreOrigin,
   type RestoreSource,
   restoreReserveBytes,
 } from '../../../apps/hosting/index.ts';
@@ -22,12 +23,16 @@ export interface DatabaseRestoreRequest {
 /** Returns the record with which the restore of a database into a new lineage begins. */
 export function beginRestore(
   database: Database,
-  request: DatabaseRestoreRequest & { readonly lineage: string; readonly hasRepository: boolean },
+  request: DatabaseRestoreRequest & {
+    readonly lineage: string;
+    readonly hasRepository: boolean;
+    readonly origin: RestoreOrigin;
+  },
   { sets, hosts, specs, backupFolder }: DataSnapshot,
 ): Result<Database, string> {
   const { name, copies } = database;
   const beganMs = Date.now();
-  const { atMs = beganMs, snapshot, from = name, lineage, hasRepository } = request;
+  const { atMs = beganMs, snapshot, from = name, lineage, hasRepository, origin } = request;
   if (!isUsed(database, specs) || !hasOpened(database))
     return failure(`${name} does not run. Deploy its application first`);
   if (backupFolder === undefined && !hasRepository)
@@ -53,6 +58,8 @@ export function beginRestore(
   const own = original === undefined ? { name: from, owners: [], ancestors: [] } : ownBackupsOf(original);
   const source: RestoreSource = { ...own, snapshot, hasRepository };
   const restore = {
+    ...origin,
+    ...(origin.aliveMs !== undefined && { id: lineage }),
     lineage,
     peer: restorer.peer,
     atMs,

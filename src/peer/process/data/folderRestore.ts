@@ -19,6 +19,7 @@ import { unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import type { SystemRepository } from '../repository/index.ts';
 import type { DataSnapshot } from './dataReports.ts';
+import { claimProblemOf, isBegunBy, type Requester, restoreOriginOf } from './requester.ts';
 
 export interface FolderRestoreHost {
   readonly root: Root;
@@ -40,6 +41,7 @@ export async function beginFolderRestore(
   host: FolderRestoreHost,
   name: string,
   request: FolderRestoreRequest,
+  requester: Requester,
 ): Promise<Result<KeptFiles, string>> {
   if (!(await reachesLevel(host.root, levelFor.repository)))
     return failure('this restore needs version 0.5.0 on all peers. Upgrade them first');
@@ -58,15 +60,23 @@ export async function beginFolderRestore(
   if (!chosen.ok) return chosen;
 
   const means = { allowsVolumes: await host.allowsVolumes(), lineage: host.newId() };
+  const origin = await restoreOriginOf(host.root, requester);
   const record = systemRecords.data.at(idOfSet('folder', name));
   const done = await host.root.records.transact(async (tx) => {
     const present = (await tx.get(record)) as KeptFiles | undefined;
+    const obstacle = await claimProblemOf(tx, name, requester);
+    if (obstacle !== undefined) return failure(obstacle);
+    if (present !== undefined && isBegunBy(present, requester)) return success(present);
+
     const target = targetOf(present ?? emptyFolder(name, host.newId()), chosen.value, { ...data, ...means });
     if (!target.ok) return target;
 
     const { id, data: owner, toMs, bytes } = chosen.value;
     const snapshot = { id, data: owner, toMs, bytes };
-    const folder: KeptFiles = { ...target.value, restore: { id: host.newId(), snapshot, phase: 'fetching' } };
+    const folder: KeptFiles = {
+      ...target.value,
+      restore: { ...origin, id: host.newId(), snapshot, phase: 'fetching' },
+    };
     tx.put(record, folder);
 
     return success(folder);
@@ -87,18 +97,13 @@ function targetOf(
   { hosts, allowsVolumes, lineage }: DataSnapshot & { readonly allowsVolumes: boolean; readonly lineage: string },
 ): Result<KeptFiles, string> {
   const { name, id, term, primary, copies } = folder;
-  if (folder.kind === 'folder' ? folder.isConverting : folder.former) return failure(`${name} is being converted`);
-
   const own = hosts.get(primary)?.volumes?.[id];
   const isWiped = own?.role === 'failed' && own.term === term && own.lacksData;
   // The damaged copies go to the replaced files.
   const isDamaged = own?.defect === 'rejected' && own.term === term;
   if (own?.mountProblem !== undefined && !isDamaged)
     return failure(`${name} cannot be mounted: ${own.mountProblem}. Restore it --as another folder`);
-  if (hosts.has(primary) && !isWiped && !isDamaged)
-    return folder.restore?.phase === 'installing'
-      ? failure(`another restore of ${name} is about to end`)
-      : success(folder);
+  if (hosts.has(primary) && !isWiped && !isDamaged) return success(folder);
 
   if (!isDamaged && copies.some((peer) => hasUsableCopy(hosts.get(peer), folder)))
     return failure(`${primary}, which holds ${name}, does not answer. selfman apps data shows how to go on`);

@@ -124,6 +124,11 @@ export class HostedData {
     this.#watch.follow(false, 0);
   }
 
+  /** Makes this peer read the records at once. */
+  changed(): void {
+    this.#onNews();
+  }
+
   #onNews(): void {
     this.#watch.noteNews();
     this.#reconcile();

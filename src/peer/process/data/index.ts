@@ -3,3 +3,4 @@
 export { DataAdmin, newDataId } from './dataAdmin.ts';
 export type { FolderRestoreRequest } from './folderRestore.ts';
 export { HostedData } from './hostedData.ts';
+export type { Requester } from './requester.ts';

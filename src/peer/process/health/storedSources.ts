@@ -5,6 +5,7 @@ import type { RepositoryService } from '../backupRounds/index.ts';
 import type { BackupStatus } from '../backups/index.ts';
 import { withTimeLimit } from '../core/timeLimit.ts';
 import type { HostedApps } from '../hosting/index.ts';
+import type { LongOperations } from '../longOperations/index.ts';
 import type { AppLoops, LoopAdmin } from '../loops/index.ts';
 import type { CachedReport } from '../status/index.ts';
 import type { HostedStreams } from '../video/index.ts';
@@ -19,6 +20,7 @@ export interface RecordReaders {
   readonly streams: HostedStreams;
   readonly appLoops: AppLoops;
   readonly loops: LoopAdmin;
+  readonly longOperations: LongOperations;
 }
 
 /** Reads the sources of the health table that are in the store. Concurrent callers share one read. */
@@ -54,21 +56,23 @@ export class StoredSources {
     if (reservedCell === undefined || reservedCell.survivesFailuresNow < 0)
       return { ...unknownSources, backups: lastBackups };
 
-    const [apps, backups, repository, certificates, dns, streams, components, quarantines] = await Promise.all([
-      valueIn(peer.apps.list()),
-      withTimeLimit(peer.backups.read(), storedSourceMsMax),
-      valueIn(peer.repository.report()),
-      withTimeLimit(peer.apps.certificates.list(true), storedSourceMsMax),
-      valueIn(peer.apps.readDns()),
-      valueIn(peer.streams.admin.list()),
-      valueIn(peer.appLoops.countFailing()),
-      valueIn(peer.loops.quarantines()),
-    ]);
+    const [apps, backups, repository, certificates, dns, streams, components, quarantines, workflows] =
+      await Promise.all([
+        valueIn(peer.apps.list()),
+        withTimeLimit(peer.backups.read(), storedSourceMsMax),
+        valueIn(peer.repository.report()),
+        withTimeLimit(peer.apps.certificates.list(true), storedSourceMsMax),
+        valueIn(peer.apps.readDns()),
+        valueIn(peer.streams.admin.list()),
+        valueIn(peer.appLoops.countFailing()),
+        valueIn(peer.loops.quarantines()),
+        valueIn(peer.longOperations.listWorkflows()),
+      ]);
 
     // The cached status must not contradict this read.
     if (JSON.stringify(peer.backups.report) !== JSON.stringify(lastBackups)) peer.status.clear();
 
-    return { apps, backups, repository, certificates, dns, streams, components, quarantines };
+    return { apps, backups, repository, certificates, dns, streams, components, quarantines, workflows };
   }
 }
 

@@ -159,7 +159,7 @@ test('DOMAIN-4: a change of domains repeats no migration, and neither a slow nor
   };
 
   await expect.poll(async () => (await deploy()).ok).toBe(true);
-  expect((await add()).error).toContain('v1 of news is being deployed');
+  expect((await add()).error).toContain('must wait for the rollout of news v1');
 
   const before = await settleOn(1);
   await add();
@@ -186,14 +186,7 @@ test('DOMAIN-4: neither a deployment nor a secret drops an address that another 
   expect((await deploy([], before)).error).toContain('blog got blog.example.org during this deployment');
 
   const domains = ['blog.example.org', 'www.blog.example.org'];
-  const storeSecrets = admin.storeSecrets.bind(admin);
-  admin.storeSecrets = async (...input) => {
-    const stored = await storeSecrets(...input);
-    await deploy(domains, await blog());
-    return stored;
-  };
-
-  await admin.setSecrets('blog', { KEY: 'value' });
+  await Promise.all([admin.setSecrets('blog', { KEY: 'value' }), deploy(domains, await blog())]);
   expect((await blog()).releases.at(-1)).toMatchObject({
     services: [{ domains }],
     secrets: { KEY: expect.anything() },

@@ -20,27 +20,33 @@ import {
   keeperFor,
   newApp,
   noPlacements,
+  operatorStop,
   type PlacedApp,
   predecessorOf,
+  type Release,
   type ReleaseContent,
   releaseBytesMax,
   releaseOf,
+  releasesKept,
   releaseValuePrefix,
   requestedOf,
   runOf,
   servicesOpenedBy,
   unusedSecrets,
+  withCancelledRuns,
+  withoutStop,
   withRelease,
-  withRestartOf,
   withUnchanged,
 } from '../../../apps/hosting/index.ts';
 import { authSecretsOf, hasInstances, runsCode, type StoredService } from '../../../apps/hosting/service/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { size } from '../../../management/autopilot/index.ts';
-import type { Changed } from '../../../management/httpApi/index.ts';
+import { type Changed, mustWaitFor, outcomeIsOpen } from '../../../management/httpApi/index.ts';
 import { unreachable } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
-import type { AppStore } from '../runtime/index.ts';
+import type { AppStore, Update } from '../runtime/index.ts';
+import { type AppState, claimAgainst, pastReturnText, waitProblemOf } from '../workflows/index.ts';
+import { unknownApp } from './appLifecycle.ts';
 import { unnamedLosses, wouldUndoDomains } from './appSetup.ts';
 import { withSecretsAsVariables } from './releaseVariables.ts';
 
@@ -61,21 +67,30 @@ export interface Deployment {
   readonly values?: Readonly<Record<string, string>>;
   /** The application when the plan was completed. */
   readonly before?: App | undefined;
+  /** The requester. */
+  readonly by?: string | undefined;
 }
 
 /** Values by their names; undefined removes a secret. */
 export type SecretChanges = Readonly<Record<string, string | undefined>>;
 
-export type AppChange = 'start' | 'stop' | 'restart';
+/** A new release. `make` may throw a sentence. */
+interface ReleaseRequest {
+  readonly by: string | undefined;
+  /** It may name new domains. */
+  readonly hasDomains: boolean;
+  /** It has new files, and starts an application that an operator has stopped. */
+  readonly isDeployment?: true;
+  /** Changes the application first. */
+  prepare?(app: App): App;
+  /** Returns undefined if no release is needed. */
+  make(app: App, all: readonly App[]): ReleaseContent | undefined;
+}
 
 const { subtle } = webcrypto;
 const idBytes = 4;
-const unknown = (name: string): string =>
-  name.includes('.')
-    ? `${name} names a service, but this command acts on a whole application. Use ${name.split('.')[0]}`
-    : `there is no application ${name}. selfman apps lists them`;
 
-/** The operations of operators on applications. */
+/** The operations of operators on the releases and settings of applications. */
 export class AppAdmin {
   readonly #store: AppStore;
   readonly #seal: SecretSeal;
@@ -89,7 +104,7 @@ export class AppAdmin {
   }
 
   /** Stores the files before the release, so that its instances find them. Returns its number. */
-  async deploy(name: string, { plan, packed, values = {}, before }: Deployment): Promise<Result<number, string>> {
+  async deploy(name: string, { plan, packed, values = {}, before, by }: Deployment): Promise<Result<number, string>> {
     if (packed.length > releaseBytesMax)
       return failure(`the files are larger than ${releaseBytesMax / 1_048_576} MB when they are packed`);
 
@@ -118,8 +133,18 @@ export class AppAdmin {
       return { ...plan, files, bytes: packed.length, secrets: { ...app.secrets, ...sealed }, hasStrictChecks: true };
     };
 
-    const released = saved.ok ? await this.#release(name, addressesIn(plan).length > 0, contentFor) : saved;
-    if (!released.ok) void this.#store.removeFiles([files]);
+    if (!saved.ok) {
+      void this.#store.removeFiles([files]);
+      return failure(saved.error.startsWith(outcomeIsOpen) ? unreachable : saved.error);
+    }
+
+    const request = { by, hasDomains: addressesIn(plan).length > 0, isDeployment: true, make: contentFor } as const;
+    const released = await this.#release(name, request);
+    if (released.ok) return success(released.value!.rollout!.to);
+
+    // A release that may still be stored needs its files, and so does the next attempt of one that waits.
+    const mayNeedFiles = [outcomeIsOpen, mustWaitFor].some((start) => released.error.startsWith(start));
+    if (!mayNeedFiles) void this.#store.removeFiles([files]);
     return released;
   }
 
@@ -159,38 +184,51 @@ export class AppAdmin {
     return open && `${onlyForAdmins}, because ${open.name} keeps a folder and has isolation: none`;
   }
 
-  /** Adds a release, and begins to replace the one that serves. Returns its number. `hasDomains`: it may name new ones. */
-  async #release(
-    name: string,
-    hasDomains: boolean,
-    make: (app: App, all: readonly App[]) => ReleaseContent,
-  ): Promise<Result<number, string>> {
-    let dropped: readonly string[] = [];
-    const onChange = (known: App | undefined, all: readonly App[]): App => {
-      const app = known ?? newApp(name);
+  /** Fails while a new release would have to wait. That is cheaper than an attempt to deploy. */
+  async checkFree(name: string): Promise<Result<undefined, string>> {
+    const state = await this.#store.stateOf(name);
+    const problem = state.ok ? waitProblemOf(state.value, 'release') : state.error;
+
+    return problem === undefined ? success(undefined) : failure(problem);
+  }
+
+  /** Adds a release, and begins to replace the one that serves. Returns the application if it has got one. */
+  async #release(name: string, request: ReleaseRequest): Promise<Result<App | undefined, string>> {
+    const { by, hasDomains, isDeployment, prepare = (app) => app, make } = request;
+    let dropped: readonly string[] | undefined;
+
+    const onChange = (state: AppState, all: readonly App[]): Update => {
+      const app = prepare(state.app ?? newApp(name));
       const content = make(app, all);
-      const problem = addressProblem(name, content, all);
+      dropped = undefined;
+      if (content === undefined) return { app };
+
+      const problem = addressProblem(name, content, all) ?? waitProblemOf(state, 'release');
       if (problem !== undefined) throw new Error(problem);
 
       const services = withUnchanged(content, releaseOf(app, app.live), (a, b) => this.#seal.isSame(a, b));
-      const next = withRelease(app, { ...content, services }, Date.now());
+      const includes = isDeployment ? undefined : unfinishedReleasesOf(app);
+      const next = withRelease(app, { ...content, services }, Date.now(), { by, includes });
       const files = new Set(next.releases.map((release) => release.files));
       dropped = app.releases.map((release) => release.files).filter((one) => !files.has(one));
-      return next;
+
+      return { app: isDeployment ? withoutStop(next, operatorStop) : next };
     };
 
     // Only a release with a domain depends on other applications, whose changes would make it try again.
-    const done = hasDomains
-      ? await this.#store.changeAmongAll(name, onChange)
-      : await this.#store.change(name, (known) => onChange(known, []));
+    const done = await this.#store.changeInState(name, onChange, hasDomains);
     if (!done.ok) return done;
+    if (dropped === undefined) return success(undefined);
 
     this.#changed();
     if (dropped.length > 0) void this.#store.removeFiles(dropped);
-    return success(done.value!.rollout!.to);
+    return done;
   }
 
-  /** Returns to an earlier release, with its files, settings and secrets. `rolledBackBy`: the requester. */
+  /**
+   * Returns to an earlier release, with its files, settings and secrets, and ends the runs of other releases. It never
+   * waits. `rolledBackBy`: the requester.
+   */
   async rollback(
     name: string,
     to: number | undefined,
@@ -198,8 +236,9 @@ export class AppAdmin {
     isAdmin: boolean,
   ): Promise<Result<Changed, string>> {
     let dropped: readonly string[] = [];
-    const done = await this.#store.change(name, (app) => {
-      if (app === undefined) throw new Error(unknown(name));
+    const done = await this.#store.changeInState(name, (state) => {
+      const { app, placed } = state;
+      if (app === undefined) throw new Error(unknownApp(name));
 
       // During a rollout the release before is the one that still serves.
       const earlier = isRollingOut(app) ? releaseOf(app, app.live) : predecessorOf(app.releases, app.live);
@@ -215,9 +254,16 @@ export class AppAdmin {
 
       const nowMs = Date.now();
       const phase = target.wasLive || target.prepare === '' ? 'replacing' : 'preparing';
+      refuseBesideData(state, phase === 'preparing');
+
       const rollout = { to: target.number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
       const secrets = { ...generatedSecretsOf(app), ...secretsOf(target, 'application') };
-      return { ...app, rollout: { ...rollout, rolledBackBy }, secrets };
+      const reason = `${rolledBackBy} rolled back to v${target.number}`;
+
+      return {
+        app: { ...app, rollout: { ...rollout, rolledBackBy }, secrets },
+        placed: withCancelledRuns(placed, reason, (run) => run.release !== target.number),
+      };
     });
     this.#changed();
     if (!done.ok) return done;
@@ -225,7 +271,7 @@ export class AppAdmin {
     const app = done.value!;
     const opened = servicesOpenedBy(app, app.rollout!.to);
     return success({
-      release: app.rollout!.to,
+      ...releaseIn(app),
       ...(opened.length > 0 && { opened }),
       ...(dropped.length > 0 && { dropped }),
     });
@@ -236,24 +282,21 @@ export class AppAdmin {
     name: string,
     change: (plan: RoutedPlan) => Result<RoutedPlan, string>,
     isAdmin: boolean,
+    by?: string,
   ): Promise<Result<Changed, string>> {
     let dropped: readonly string[] = [];
-    let isUnchanged = false;
-    const released = await this.#release(name, true, (app, all) => {
+    const make: ReleaseRequest['make'] = (app, all) => {
       const current = currentRelease(app);
-      if (current === undefined) throw new Error(unknown(name));
+      if (current === undefined) throw new Error(unknownApp(name));
       if (app.isStopped) throw new Error(`${name} is stopped. Run: selfman apps start ${name}`);
       if (!isAdmin) refuseOpen(current);
 
       if (isRollingOut(app) && app.rollout!.phase !== 'failing')
-        throw new Error(`v${current.number} of ${name} is being deployed. Try again when it is live`);
+        throw new Error(`${mustWaitFor}the rollout of ${name} v${current.number}. selfman operations shows it`);
 
       const changed = change(current);
       if (!changed.ok) throw new Error(changed.error);
-
-      // Only an error ends the transaction without a release.
-      isUnchanged = changed.value === current;
-      if (isUnchanged) throw new Error(`${name} has these domains already`);
+      if (changed.value === current) return undefined;
 
       const content = { ...current, ...changed.value, isPrepared: current.wasLive };
       const problem = addressProblem(name, content, all, 'Choose another domain');
@@ -261,24 +304,12 @@ export class AppAdmin {
 
       dropped = droppedAddresses(app, changed.value);
       return content;
-    });
-    if (isUnchanged) return success({});
+    };
 
-    return released.ok ? success({ release: released.value, ...(dropped.length > 0 && { dropped }) }) : released;
-  }
+    const released = await this.#release(name, { by, hasDomains: true, make });
+    if (!released.ok) return released;
 
-  change(name: string, what: AppChange): Promise<Result<Changed, string>> {
-    return this.#change(name, (app) => {
-      if (what === 'restart') return { ...app, restarts: app.restarts + 1 };
-      if (what === 'stop') return { ...app, isStopped: true, sleep: undefined };
-
-      const sleep = app.sleep && ({ phase: 'waking', sinceMs: Date.now() } as const);
-      return { ...app, isStopped: false, awaitsData: undefined, sleep };
-    });
-  }
-
-  restartService(name: string, service: string): Promise<Result<Changed, string>> {
-    return this.#change(name, (app) => withRestartOf(app, service));
+    return success(released.value ? { ...releaseIn(released.value), ...(dropped.length > 0 && { dropped }) } : {});
   }
 
   /** How many instances a service has until the number in its file changes, as far as the policy allows it. */
@@ -286,118 +317,92 @@ export class AppAdmin {
     const hosts = (await this.#store.hosts()) ?? [];
     const placed = (await this.#store.placements())?.get(name) ?? noPlacements;
     let allowed = count;
-    const done = await this.#change(name, (app) => {
+    const done = await this.#store.change(name, (app) => {
+      if (app === undefined) throw new Error(unknownApp(name));
+
       const services = releaseOf(app, app.live || (app.rollout?.to ?? 0))?.services ?? [];
       const found = services.find((one) => one.name === service && hasInstances(one));
       if (found === undefined)
         throw new Error(`${name} has no service ${service}. There are ${services.map((one) => one.name).join(', ')}`);
       if (isStepIn({ services }, found)) throw new Error(`${service} runs to its end, so it has one instance`);
-      if (found.keep !== undefined) throw new Error(`${service} keeps a folder, so it has one instance`);
+      const isResumed = count.max === 1 && app.paused?.includes(service);
+      if (found.keep !== undefined && !isResumed) throw new Error(`${service} keeps a folder, so it has one instance`);
 
-      const next = { ...app, overrides: { ...app.overrides, [service]: { count, instead: found.instances } } };
+      const overrides = { ...app.overrides, [service]: { count, instead: found.instances } };
+      const next = { ...app, overrides, paused: app.paused?.filter((one) => one !== service) };
       const problem = problemWith({ app: next, placed }, found, hosts);
       if (problem !== undefined) throw new Error(problem);
 
       allowed = countOf(next, found);
       return next;
     });
+
+    this.#changed();
     return done.ok ? success({ instances: allowed }) : done;
   }
 
   /** Gives secrets values for the next release, or removes those without one. */
   storeSecrets(name: string, values: SecretChanges, isAdmin: boolean): Promise<Result<App | undefined, string>> {
-    const changed = (app: App): App['secrets'] => {
-      const sealed = Object.entries(values).map(([secret, value]) => [secret, value && this.#seal.seal(value)]);
-      const all = { ...app.secrets, ...Object.fromEntries(sealed) };
-      return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as App['secrets'];
-    };
-
-    return this.#store.change(name, (known) => {
-      const app = known ?? newApp(name);
-      if (!isAdmin) for (const release of [currentRelease(app), releaseOf(app, app.live)]) refuseOpen(release);
-
-      const last = app.releases.at(-1);
-      const used = last === undefined || last.hasAllSecrets ? [] : listedSecrets(last);
-      const secrets = changed(app);
-      const lost = used.find((secret) => entryOf(secrets, secret) === undefined);
-      if (lost !== undefined) throw new Error(`${name} uses the secret ${lost}. Deploy it without that first`);
-      return { ...app, secrets };
-    });
+    return this.#store.change(name, (known) => this.#withSecrets(known ?? newApp(name), values, isAdmin));
   }
 
-  /** Like `storeSecrets`, but a running application gets a new release with them. */
-  async setSecrets(name: string, values: SecretChanges, isAdmin = true): Promise<Result<Changed, string>> {
-    const done = await this.storeSecrets(name, values, isAdmin);
-    if (!done.ok) return done;
+  #withSecrets(app: App, values: SecretChanges, isAdmin: boolean): App {
+    if (!isAdmin) for (const release of [currentRelease(app), releaseOf(app, app.live)]) refuseOpen(release);
 
-    // A release that does not start may be waiting for just this secret.
-    const known = currentRelease(done.value!);
-    if (known === undefined) return success({});
+    const sealed = Object.entries(values).map(([secret, value]) => [secret, value && this.#seal.seal(value)]);
+    const all = Object.entries({ ...app.secrets, ...Object.fromEntries(sealed) });
+    const secrets = Object.fromEntries(all.filter(([, value]) => value !== undefined)) as App['secrets'];
 
-    let last = known;
-    const released = await this.#release(name, false, (app) => {
-      // Another command may have changed or replaced the release since.
+    const last = app.releases.at(-1);
+    const used = last === undefined || last.hasAllSecrets ? [] : listedSecrets(last);
+    const lost = used.find((secret) => entryOf(secrets, secret) === undefined);
+    if (lost !== undefined) throw new Error(`${app.name} uses the secret ${lost}. Deploy it without that first`);
+
+    return { ...app, secrets };
+  }
+
+  /** Like `storeSecrets`, but a deployed application gets a new release with them. A stopped one stays stopped. */
+  async setSecrets(name: string, values: SecretChanges, isAdmin = true, by?: string): Promise<Result<Changed, string>> {
+    const make = (app: App): ReleaseContent | undefined => {
+      // A release that does not start may be waiting for just this secret.
       const current = currentRelease(app);
-      if (current === undefined) throw new Error(unknown(name));
-      if (!isAdmin) refuseOpen(current);
-      last = current;
+      if (current === undefined) return undefined;
 
       const { number: _number, atMs: _at, wasLive: _was, ...same } = current;
       const variables = withSecretsAsVariables(current, values, this.#seal).values;
+      last = current;
+
       return { ...same, secrets: { ...app.secrets, ...secretsOf(current, 'release'), ...variables } };
-    });
+    };
+
+    let last!: Release;
+    const prepare = (app: App): App => this.#withSecrets(app, values, isAdmin);
+    const released = await this.#release(name, { by, hasDomains: false, prepare, make });
     if (!released.ok) return released;
+    if (released.value === undefined) return success({});
 
     const { overridden } = withSecretsAsVariables(last, values, this.#seal);
     const applied = overridden.filter(({ isApplied }) => isApplied).map((one) => one.name);
     const given = Object.keys(values).filter((secret) => values[secret] !== undefined && !applied.includes(secret));
     const unused = unusedSecrets(last, given);
     return success({
-      release: released.value,
+      ...releaseIn(released.value),
       ...(unused.length > 0 && { unused }),
       ...(overridden.length > 0 && { overridden }),
     });
   }
 
-  async #change(name: string, change: (app: App) => App): Promise<Result<Changed, string>> {
-    const done = await this.#store.change(name, (app) => {
-      if (app === undefined) throw new Error(unknown(name));
-      return change(app);
-    });
-    this.#changed();
-    return done.ok ? success({}) : done;
-  }
-
-  async remove(name: string): Promise<Result<Changed, string>> {
-    let files: readonly string[] = [];
-    const done = await this.#store.change(name, (app) => {
-      if (app === undefined) throw new Error(unknown(name));
-      files = app.releases.map((release) => release.files);
-
-      const secrets = generatedSecretsOf(app);
-      const mustKeep =
-        app.releases.some(({ remembered }) => remembered?.followsHints) && Object.keys(secrets).length > 0;
-      return mustKeep ? { ...newApp(name), secrets } : undefined;
-    });
-
-    this.#changed();
-    if (!done.ok) return done;
-
-    void this.#store.removeFiles(files);
-    return success(done.value === undefined ? {} : { hasKeptSecrets: true });
-  }
-
   /** A command with the files and settings of the release that serves, or of a first one that fails. */
   async commandFor(name: string, { command, service, files }: CommandRequest): Promise<Result<Assignment, string>> {
-    const apps = await this.#store.apps();
-    if (apps === undefined) return failure(unreachable);
+    const state = await this.#store.stateOf(name);
+    if (!state.ok) return failure(unreachable);
 
-    const app = apps.find((one) => one.name === name);
+    const { app } = state.value;
     const release = app && releaseOf(app, app.rollout?.phase === 'failing' ? app.rollout.to : app.live);
     if (app === undefined || release === undefined)
-      return failure(app === undefined ? unknown(name) : `${name} does not run`);
+      return failure(app === undefined ? unknownApp(name) : `${name} does not run`);
 
-    const problem = await this.#store.restoreProblemOf(app);
+    const problem = commandProblemOf(state.value);
     if (problem !== undefined) return failure(problem);
 
     const keeper = keeperFor(release, [], service);
@@ -419,6 +424,33 @@ export class AppAdmin {
 /** The release that serves, or the one that is replacing it. */
 function currentRelease(app: App): ReturnType<typeof releaseOf> {
   return releaseOf(app, isRollingOut(app) ? app.rollout!.to : app.live);
+}
+
+function unfinishedReleasesOf(app: App): readonly number[] | undefined {
+  return isRollingOut(app) ? [...(app.rollout!.includes ?? []), app.rollout!.to].slice(-releasesKept) : undefined;
+}
+
+/** A client of an earlier version would follow a `release` for ever while its application is stopped. */
+function releaseIn({ isStopped, rollout }: App): Changed {
+  return isStopped ? { waitingRelease: rollout!.to } : { release: rollout!.to };
+}
+
+/** A rollback goes beside an operation on data, unless that is changing the data now, or the rollback would. */
+function refuseBesideData(state: AppState, isMigrating: boolean): void {
+  const claim = claimAgainst(state, 'start');
+  if (claim?.isPastReturn) throw new Error(pastReturnText(claim));
+  if (claim !== undefined && isMigrating)
+    throw new Error(
+      `its release command must not run during ${claim.title}. To end that: selfman operations cancel ${claim.id}`,
+    );
+}
+
+/** OPS-10: no code runs while a workflow has stopped an application to change its data. */
+function commandProblemOf(state: AppState): string | undefined {
+  const claim = state.app?.isStopped ? claimAgainst(state, 'start') : undefined;
+  const isExclusive = claim?.kind === 'store-restore' || claim?.kind === 'database-conversion';
+
+  return isExclusive ? `${claim.title} is in progress. Try again after that` : undefined;
 }
 
 /** The start of each problem that is a lack of rights. */

@@ -22,6 +22,7 @@ import {
   needOf,
   noPlacements,
   type PlacedApp,
+  type Rollout,
   recipientsOf,
   regressionOf,
   releaseOf,
@@ -29,6 +30,7 @@ import {
   servedBy,
   shortagesIn,
   starvedServicesOf,
+  stopsOf,
   textOfAddress,
   textOfRegression,
   wantedOf,
@@ -72,19 +74,11 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
     return {
       name,
       isStopped,
+      ...(isStopped && { stops: stopsOf(app).map(({ by, atMs, reason }) => ({ by, atMs, reason })) }),
       sleep: app.sleep?.phase === 'closing' ? undefined : app.sleep?.phase,
       release: live,
       deployedAtMs: release?.atMs ?? 0,
-      ...(rollout !== null && {
-        rollout: {
-          to: rollout.to,
-          phase: rollout.phase,
-          tookMs: tookMs(rollout),
-          reason: rollout.reason,
-          ...(rollout.undone && { undone: rollout.undone }),
-          ...(isUnprepared(rollout) && { isUnprepared: true }),
-        },
-      }),
+      ...(rollout !== null && { rollout: rolloutReport(rollout) }),
       ...regressionIn(app, hosts),
       releases: releases.map(releaseReport),
       ...previewReport(app),
@@ -128,6 +122,21 @@ function roomReporter(all: readonly PlacedApp[], hosts: readonly Host[]) {
   };
 }
 
+function rolloutReport(rollout: Rollout): NonNullable<AppReport['rollout']> {
+  const { to, phase, rolledBackBy, includes, reason, undone } = rollout;
+
+  return {
+    to,
+    phase,
+    rolledBackBy,
+    includes,
+    tookMs: tookMs(rollout),
+    reason,
+    ...(undone && { undone }),
+    ...(isUnprepared(rollout) && { isUnprepared: true }),
+  };
+}
+
 function releaseReport({
   number,
   atMs,
@@ -148,7 +157,7 @@ function jobReport({ name, schedule }: Job, statuses: readonly JobStatus[]): App
   return { name, schedule, ...(succeededAtMs && { succeededAtMs }), ...(stuck && { stuck }) };
 }
 
-function tookMs({ phase, sinceMs, beganMs }: NonNullable<App['rollout']>): number {
+function tookMs({ phase, sinceMs, beganMs }: Rollout): number {
   return Math.max(0, (['live', 'back'].includes(phase) ? sinceMs : Date.now()) - beganMs);
 }
 
@@ -205,6 +214,7 @@ function serviceReport(app: App, service: Service, figures: readonly ServiceFigu
     path,
     domains,
     variables: [...Object.keys(service.environment), ...service.secrets],
+    ...(app.paused?.includes(name) && { isPaused: true }),
     wanted: wantedOf(app, service),
     min,
     max,

@@ -33,10 +33,11 @@ import { PreviewRemoval, type PreviewRequest, Previews } from '../previews/index
 import type { MaintenanceTerm } from '../records/index.ts';
 import type { AppRuntime, HostRunner } from '../runtime/index.ts';
 import { AppStore, type Client, printLine } from '../runtime/index.ts';
+import { whenFree } from '../workflows/index.ts';
 import { AppAdmin, type CommandRequest, type Deployment, type SecretChanges } from './appAdmin.ts';
+import { AppLifecycle } from './appLifecycle.ts';
 import { appReports } from './appReports.ts';
 import { setupOf } from './appSetup.ts';
-import { DatabaseConversions } from './databaseConversions.ts';
 import { DomainAdmin } from './domainAdmin.ts';
 import { GeneratedSecrets } from './generatedSecrets.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
@@ -58,13 +59,13 @@ export interface DeployOptions {
 /** The applications, as one peer runs them and shows them to operators. */
 export class HostedApps {
   readonly admin: AppAdmin;
+  readonly lifecycle: AppLifecycle;
   readonly domains: DomainAdmin;
   readonly generated: GeneratedSecrets;
   readonly tunnels: ServiceTunnels;
   readonly certificates: CertificateRecords;
   /** Missing if this peer runs no applications. */
   readonly runner: HostRunner | undefined;
-  readonly conversions: DatabaseConversions | undefined;
   readonly #previews: Previews;
   readonly #previewRemoval: PreviewRemoval;
   readonly #previewTimer: NodeJS.Timeout;
@@ -87,6 +88,7 @@ export class HostedApps {
     this.#store = new AppStore(root.records, async () => (await root.state()).view);
     const onChange = (): void => root.send(root.apps.reconcile);
     this.admin = new AppAdmin(this.#store, seal, onChange);
+    this.lifecycle = new AppLifecycle(this.#store, onChange);
     this.domains = new DomainAdmin(this.#store, onChange);
     this.generated = new GeneratedSecrets(this.#store, seal);
     this.tunnels = new ServiceTunnels(this.#store, runtime);
@@ -99,7 +101,6 @@ export class HostedApps {
     }, previewSweepMs).unref();
     if (runner === undefined) return;
 
-    this.conversions = new DatabaseConversions({ root, runner, seal, admin: this.admin, changed: onChange });
     runner.open(this.#store, log);
     void this.#learnKey();
 
@@ -225,23 +226,25 @@ export class HostedApps {
       await printLine(client, line);
     for (const line of exposureWarnings(before ?? newApp(name), deployment.plan)) await printLine(client, line);
 
-    if (build === '') return this.#release(name, deployment);
+    if (build === '') return this.#release(name, deployment, client);
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
 
     try {
       const packed = await buildRelease(this.runner, this.#runtime.folder, { ...deployment, app: name, build }, client);
       if (client.left.aborted) return failure('the client has left');
-      return await this.#release(name, { ...deployment, packed });
+      return await this.#release(name, { ...deployment, packed }, client);
     } catch (error) {
       return failure((error as Error).message);
     }
   }
 
-  async #release(name: string, deployment: Deployment): Promise<Result<number, string>> {
-    // A repeated `deploy --data-from` takes over the restore that the first attempt has begun.
-    const allowed = deployment.before?.awaitsData ? success(undefined) : await this.#data.admin.checkNoRestore(name);
+  #release(name: string, deployment: Deployment, client: Client): Promise<Result<number, string>> {
+    const attempt = async (): Promise<Result<number, string>> => {
+      const free = await this.admin.checkFree(name);
+      return free.ok ? this.admin.deploy(name, deployment) : free;
+    };
 
-    return allowed.ok ? this.admin.deploy(name, deployment) : allowed;
+    return whenFree(attempt, { left: client.left, say: (text) => printLine(client, text), mayWait: () => true });
   }
 
   /** The data of an application stays, unless it is a preview. */
@@ -252,24 +255,30 @@ export class HostedApps {
     const ended = await this.#previewRemoval.end(name);
     if (!ended.ok) return ended;
 
-    const removed = ended.value ? success<Changed>({ wasPreview: true }) : await this.admin.remove(name);
+    const removed = ended.value ? success<Changed>({ wasPreview: true }) : await this.lifecycle.remove(name);
     return removed.ok && dropped.length > 0 ? success({ ...removed.value, dropped }) : removed;
   }
 
   /** Restarts one service, or without a name all. */
   async restart(name: string, service: string | undefined): Promise<Result<Changed, string>> {
-    if (service === undefined) return this.admin.change(name, 'restart');
+    if (service === undefined) return this.lifecycle.restart(name);
 
     return (await reachesLevel(this.#root, levelFor.serviceRestarts))
-      ? this.admin.restartService(name, service)
+      ? this.lifecycle.restart(name, service)
       : failure('the restart of one service needs the current version on all peers. Upgrade them first');
+  }
+
+  /** Pauses one service, or lets it run again. */
+  async setPaused(name: string, service: string, isPaused: boolean): Promise<Result<Changed, string>> {
+    return (await reachesLevel(this.#root, levelFor.workflows))
+      ? this.lifecycle.setPaused(name, service, isPaused)
+      : failure('the pause of one service needs the current version on all peers. Upgrade them first');
   }
 
   /** Runs the command that `admin.commandFor` has made of a request. Returns its exit code. */
   async run(assignment: Assignment, request: CommandRequest, client: Client): Promise<Result<number, string>> {
     const { app: name, keeper } = assignment;
     if (this.runner === undefined) return failure('this peer runs no applications: ask another one');
-    if (this.conversions?.isConverting(name)) return failure(`a conversion of ${name} is in progress`);
 
     const lacksFolder = keeper !== undefined && this.runner.data.folders?.[dataNameOf(name, keeper)] !== 'primary';
     if (lacksFolder) {

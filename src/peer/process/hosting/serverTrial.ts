@@ -13,7 +13,7 @@ export interface TrialRequest {
 
 /** Finds out whether an image can run a managed database with the command of a container. */
 export async function tryServer(
-  runner: HostRunner,
+  runner: Pick<HostRunner, 'runJob'>,
   { app, container: { source, command = [] }, pinned, secretOf }: TrialRequest,
   left: AbortSignal,
 ): Promise<Result<ImageTrial, string>> {

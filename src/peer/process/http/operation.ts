@@ -13,6 +13,7 @@ import type { HostedData } from '../data/index.ts';
 import type { DiskSurvey } from '../disk/index.ts';
 import type { HealthService } from '../health/index.ts';
 import type { HostedApps } from '../hosting/index.ts';
+import type { LongOperations } from '../longOperations/index.ts';
 import type { AppLoops, AppStores, LoopAdmin } from '../loops/index.ts';
 import type { Maintenance } from '../maintenance/index.ts';
 import type { Monitor } from '../monitor/index.ts';
@@ -35,6 +36,7 @@ export interface PeerServices {
   readonly appLoops: AppLoops;
   readonly apps: HostedApps;
   readonly data: HostedData;
+  readonly longOperations: LongOperations;
   readonly streams: HostedStreams;
   readonly backups: BackupStatus;
   readonly repository: RepositoryService;

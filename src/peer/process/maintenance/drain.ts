@@ -14,6 +14,8 @@ export interface DrainHost {
   readonly name: string;
   readonly lock: DrainLock;
   observe(): Promise<Result<SystemSnapshot, string>>;
+  /** The commands of operators that run on this peer. */
+  commands(): readonly { readonly app: string }[];
   /** Makes all parts of the peer hand over their work, or accept work again. */
   setDrained(isDrained: boolean): void;
 }
@@ -103,7 +105,7 @@ export class Drain {
     accepted: readonly Obstacle['kind'][],
     signal: AbortSignal,
   ): Promise<Result<SystemSnapshot, string>> {
-    const endMs = performance.now() + obstacleMsMax;
+    const beganMs = performance.now();
 
     for (;;) {
       const system = await this.#observe();
@@ -113,9 +115,12 @@ export class Drain {
       const lasting = obstacles.find(({ kind }) => kind === 'lasting');
       if (lasting !== undefined) return failure(lasting.text);
 
-      this.progress = system.ok ? obstacles[0]?.text : system.error;
+      const command = accepted.includes('passing') ? undefined : this.#commandText;
+      this.progress = system.ok ? (obstacles[0]?.text ?? command) : system.error;
       if (this.progress === undefined) return system;
-      if (signal.aborted || performance.now() > endMs) return failure(this.progress);
+
+      const patienceMs = this.progress === command ? drainMsMax : obstacleMsMax;
+      if (signal.aborted || performance.now() - beganMs > patienceMs) return failure(this.progress);
 
       await pause(busyPollMs);
     }
@@ -131,7 +136,7 @@ export class Drain {
       const crashed = now.ok ? crashedSuccessorIn(name, before, now.value) : undefined;
       if (crashed !== undefined) return { kind: 'undone', reason: crashed };
 
-      this.progress = now.ok ? pendingIn(name, before, now.value) : now.error;
+      this.progress = now.ok ? (pendingIn(name, before, now.value) ?? this.#commandText) : now.error;
       const nowMs = performance.now();
       if (this.progress !== undefined && nowMs > endMs)
         return { kind: 'undone', reason: `after ${drainMsMax / 60_000} minutes, ${this.progress}` };
@@ -143,6 +148,13 @@ export class Drain {
     }
 
     return cancelled;
+  }
+
+  /** A hand-over would take the folder of such a command away, and the stop of the peer would end it. */
+  get #commandText(): string | undefined {
+    const [command] = this.#host.commands();
+
+    return command && `a command of ${command.app} still runs on ${this.#host.name}`;
   }
 
   /** The lock comes first: without it, another peer could be drained after the observation. */

@@ -31,7 +31,12 @@ export class Maintenance {
     this.#folder = new ProgramFolder(host.data);
 
     const lock = new DrainLock(peer.root.records, host.name);
-    this.drain = new Drain({ ...host, lock, observe: () => observeSystem(peer) });
+    this.drain = new Drain({
+      ...host,
+      lock,
+      observe: () => observeSystem(peer),
+      commands: () => peer.apps.runner?.commands ?? [],
+    });
     this.upgrades = new UpgradeAdmin(peer);
     this.packages = new PackageStore(peer, this.#folder);
   }

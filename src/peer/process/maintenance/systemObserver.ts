@@ -21,16 +21,16 @@ export interface SystemAccess {
   readonly fetch: PeerFetch;
 }
 
-type Observed = Pick<SystemSnapshot, 'apps' | 'streams' | 'health'>;
+type Observed = Pick<SystemSnapshot, 'apps' | 'streams' | 'workflows' | 'health'>;
 
 /** Reads the state of applications and streams, and the conditions. */
 export async function observeHealth({ health }: SystemAccess): Promise<Result<Observed, string>> {
   const stored = await health.readStored('current');
-  const { apps, streams } = stored;
-  if (apps === undefined || streams === undefined) return failure(unreachable);
+  const { apps, streams, workflows } = stored;
+  if (apps === undefined || streams === undefined || workflows === undefined) return failure(unreachable);
 
   const report = assess(await health.observe(stored));
-  return success({ apps: apps.filter(({ isStopped }) => !isStopped), streams, health: report });
+  return success({ apps: apps.filter(({ isStopped }) => !isStopped), streams, workflows, health: report });
 }
 
 /** Returns the faults of this peer that its version may have caused. */

@@ -1,18 +1,20 @@
 import type { Context } from 'hono';
 import { type AnySet, dataNameOf, partsOfDataName, servedKindOf } from '../../../apps/hosting/index.ts';
-import type { Output } from '../../../apps/runner/index.ts';
-import { failure, type Result } from '../../../foundation/base/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import {
   flag,
   jsonOr,
-  lines,
   type Operation,
   ofUsableApps,
   operation,
   optional,
   refusalOfApp,
+  requesterOf,
   required,
 } from '../http/index.ts';
+import { idOfRestore } from '../workflows/index.ts';
+import { changeResponse, waitingResponse } from './changeResponse.ts';
+import { workflowLines } from './longOperationRoutes.ts';
 
 /** These can drop data, like a command in the application. */
 const change = { role: 'operate', needsDeployKey: true, keys: 'all' } as const;
@@ -56,31 +58,32 @@ export const appDataOperations: readonly Operation[] = [
         return replyTo(failure(`${from} is no name such as shop.db`));
 
       const refusal = from === undefined ? undefined : refusalOfApp(context, partsOfDataName(from).app);
-      return refusal ?? replyTo(await data.admin.restore(nameOf(context), { atMs, snapshot, from, hasNewPasswords }));
+      const request = { atMs, snapshot, from, hasNewPasswords };
+      const restore = () => data.admin.restore(nameOf(context), request, { by: requesterOf(context) }).then(summaryOf);
+
+      return refusal ?? waitingResponse(context, restore);
     },
   }),
   operation({
     ...change,
     route: 'POST /app-data/:name/:service/convert',
     summary: 'Begins to convert a copied folder to a replicated volume',
-    run: async ({ data }, _, context) => replyTo(await data.admin.convert(nameOf(context))),
+    run: ({ data }, _, context) =>
+      waitingResponse(context, () => data.admin.convert(nameOf(context), { by: requesterOf(context) }).then(summaryOf)),
   }),
   operation({
     ...change,
     route: 'POST /app-data/:name/:service/convert-database',
     isForwardable: true,
     summary:
-      'Converts a container of PostgreSQL whose folder this peer holds to a managed database. The response has lines of JSON (type `DeployLine`)',
-    run: ({ apps }, _, context) =>
-      lines(context, async (say, left) => {
-        const { name, service } = context.req.param();
-        const print = (output: Output): Promise<void> => say({ kind: 'output', ...output });
+      'Converts a container of PostgreSQL to a managed database. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
+    run({ longOperations }, _, context) {
+      const { name, service } = context.req.param();
 
-        const done =
-          (await apps.conversions?.convert(name!, service!, { print, left })) ??
-          failure('this peer runs no applications');
-        await say(done.ok ? { kind: 'exit', code: 0 } : { kind: 'error', error: done.error });
-      }),
+      return workflowLines(context, longOperations, '', (client) =>
+        longOperations.convertDatabase(name!, service!, client),
+      );
+    },
   }),
   operation({
     ...change,
@@ -96,10 +99,15 @@ function nameOf({ req }: Context): string {
 }
 
 function replyTo(result: Result<AnySet, string>): Response {
-  if (!result.ok) return jsonOr('Nothing has changed', result, 400);
-  const { value } = result;
-  return Response.json({
-    kind: servedKindOf(value),
-    restore: value.kind === 'database' ? value.restore?.lineage : undefined,
-  });
+  return changeResponse(summaryOf(result));
+}
+
+function summaryOf(result: Result<AnySet, string>): Result<object, string> {
+  if (!result.ok) return result;
+
+  const set = result.value;
+  const isConverting = set.kind === 'folder' && set.isConverting;
+  const restore = set.kind === 'database' ? idOfRestore(set) : undefined;
+
+  return success({ kind: servedKindOf(set), restore, operation: isConverting ? set.id : undefined });
 }

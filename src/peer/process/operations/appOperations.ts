@@ -10,27 +10,23 @@ import {
 import { addressesIn, archivePartBytes, releaseBytesMax, releaseValuePrefix } from '../../../apps/hosting/index.ts';
 import type { Output } from '../../../apps/runner/index.ts';
 import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
-import { type Changed, previewSecondsMax } from '../../../management/httpApi/index.ts';
+import { type Changed, type DeployLine, previewSecondsMax } from '../../../management/httpApi/index.ts';
 import { appSetupMsMax, secretsBytesMax } from '../core/limits.ts';
 import { unreachable } from '../core/recordStore.ts';
-import {
-  type AppAdmin,
-  type DeployOptions,
-  type HostedApps,
-  onlyForAdmins,
-  type SecretChanges,
-} from '../hosting/index.ts';
+import type { AppAdmin, DeployOptions, SecretChanges } from '../hosting/index.ts';
 import {
   checked,
   flag,
   isAdmin,
   jsonOr,
   lines,
+  mayUseApp,
   nameOf,
   type Operation,
   ofUsableApps,
   operation,
   optional,
+  type PeerServices,
   refusalOfApp,
   reply,
   reportOrEvents,
@@ -40,6 +36,7 @@ import {
   tokenOf,
   uploadFormIn,
 } from '../http/index.ts';
+import { changeResponse, waitingResponse } from './changeResponse.ts';
 
 /** Applications can read more than most clients of this port, so changes need the deploy key. */
 const change = { role: 'operate', needsDeployKey: true, forTokens: 'app' } as const;
@@ -93,19 +90,25 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'PUT /apps/:name',
-    input: { 'leave-data': flag, expires: lifeSeconds, 'data-from': optional('APP'), 'with-jobs': flag },
+    input: {
+      'leave-data': flag,
+      expires: lifeSeconds,
+      'data-from': optional('APP'),
+      'with-jobs': flag,
+      'copy-data': flag,
+    },
     auditedInput: ['expires', 'data-from'],
     bodyBytesMax: releaseBytesMax + 1024 * 1024,
     summary:
-      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`. The response has lines of JSON (type `DeployLine`)',
-    run({ apps }, input, context) {
+      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`, or until the operation that `copy-data` begins has copied that data. The response has lines of JSON (type `DeployLine`)',
+    run(peer, input, context) {
       const { expires, 'data-from': dataFrom, 'with-jobs': runsJobs, 'leave-data': mayLeaveData } = input;
       const preview = { lifeMs: expires && expires * 1_000, dataFrom, runsJobs };
       const refusal =
         dataFrom === undefined ? undefined : refusalOfApp(context, dataFrom, `use --data-from ${dataFrom}`);
       const keepsPriority = tokenOf(context) !== undefined;
 
-      return refusal ?? deploy(apps, { mayLeaveData, preview, keepsPriority }, context);
+      return refusal ?? deploy(peer, { mayLeaveData, preview, keepsPriority, copiesData: input['copy-data'] }, context);
     },
   }),
   operation({
@@ -131,14 +134,36 @@ export const appOperations: readonly Operation[] = [
     summary: 'Removes an application. A preview loses its data too',
     run: ({ apps }, _, context) => replyTo(apps.remove(nameOf(context))),
   }),
-  ...(['start', 'stop'] as const).map((action) =>
+  operation({
+    ...change,
+    route: 'POST /apps/:name/start',
+    summary: 'Starts its instances',
+    run: ({ apps }, _, context) => waitingResponse(context, () => apps.lifecycle.start(nameOf(context))),
+  }),
+  operation({
+    ...change,
+    route: 'POST /apps/:name/stop',
+    summary: 'Stops its instances, and ends its jobs and its release command',
+    run: ({ apps }, _, context) => replyTo(apps.lifecycle.stop(nameOf(context), requesterOf(context))),
+  }),
+  ...(['pause', 'resume'] as const).map((action) =>
     operation({
       ...change,
       route: `POST /apps/:name/${action}`,
-      summary: `${action[0]!.toUpperCase()}${action.slice(1)}s its instances`,
-      run: ({ apps }, _, context) => replyTo(apps.admin.change(nameOf(context), action)),
+      input: { service: required('NAME') },
+      auditedInput: ['service'],
+      summary: action === 'pause' ? 'Stops the instances of one service, also in later releases' : 'Ends that pause',
+      run: ({ apps }, { service }, context) => replyTo(apps.setPaused(nameOf(context), service, action === 'pause')),
     }),
   ),
+  operation({
+    ...change,
+    route: 'POST /apps/:name/run-job',
+    input: { job: required('NAME') },
+    auditedInput: ['job'],
+    summary: 'Runs a job now. JSON: `operation` has the id of the run',
+    run: ({ apps }, { job }, context) => replyTo(apps.lifecycle.runJob(nameOf(context), job, requesterOf(context))),
+  }),
   operation({
     ...change,
     route: 'POST /apps/:name/restart',
@@ -150,7 +175,8 @@ export const appOperations: readonly Operation[] = [
     ...codeChange,
     route: 'POST /apps/:name/rollback',
     input: { to: optional('NUMBER') },
-    summary: 'Returns to the release that served before, or to the one with this number',
+    summary:
+      'Returns to the release that served before, or to the one with this number. It ends the runs of other releases',
     run: ({ apps }, { to }, context) =>
       replyTo(
         apps.admin.rollback(nameOf(context), to ? Number(to) : undefined, requesterOf(context), isAdmin(context)),
@@ -172,7 +198,7 @@ export const appOperations: readonly Operation[] = [
     route: 'POST /apps/:name/secrets',
     bodyBytesMax: secretsBytesMax,
     summary: 'Sets secrets from JSON with names and values. null removes one',
-    run: ({ apps }, _, context) => replyTo(setSecrets(apps.admin, context)),
+    run: ({ apps }, _, context) => setSecrets(apps.admin, context),
   }),
   operation({
     ...codeChange,
@@ -209,16 +235,16 @@ export const appOperations: readonly Operation[] = [
 ];
 
 export async function replyTo(result: Result<Changed, string> | Promise<Result<Changed, string>>): Promise<Response> {
-  const done = await result;
-  const isForbidden = !done.ok && done.error.startsWith(onlyForAdmins);
-
-  return jsonOr('Nothing has changed', done, isForbidden ? 403 : 400);
+  return changeResponse(await result);
 }
 
-async function setSecrets(admin: AppAdmin, context: Context): Promise<Result<Changed, string>> {
+async function setSecrets(admin: AppAdmin, context: Context): Promise<Response> {
   const values = secretsIn(await context.req.text());
+  if (!values.ok) return changeResponse(values);
 
-  return values.ok ? admin.setSecrets(nameOf(context), values.value, isAdmin(context)) : values;
+  return waitingResponse(context, () =>
+    admin.setSecrets(nameOf(context), values.value, isAdmin(context), requesterOf(context)),
+  );
 }
 
 function secretsIn(json: string): Result<SecretChanges, string> {
@@ -240,7 +266,14 @@ function valueIn(text: unknown): unknown {
   return attempt(() => JSON.parse(String(text)));
 }
 
-async function deploy(apps: HostedApps, options: Omit<DeployOptions, 'build'>, context: Context): Promise<Response> {
+type DeployRequest = Omit<DeployOptions, 'build'> & { readonly copiesData: boolean };
+
+async function deploy(
+  peer: PeerServices,
+  { copiesData, ...options }: DeployRequest,
+  context: Context,
+): Promise<Response> {
+  const { apps } = peer;
   const name = nameOf(context);
   const form = await uploadFormIn(context.req.raw);
   if (!appNamePattern.test(name))
@@ -284,9 +317,22 @@ async function deploy(apps: HostedApps, options: Omit<DeployOptions, 'build'>, c
       say({ kind: 'text', text: decoder.decode(Buffer.from(bytes, 'base64'), { stream: true }) });
     const done = await apps.deploy(
       name,
-      { plan: parsed.data, build, packed, values, secrets, ...options },
+      { plan: parsed.data, build, packed, values, secrets, by: requesterOf(context), ...options },
       { print, left },
     );
+    if (done.ok && copiesData) for (const line of await beginCopy(peer, context)) await say(line);
     await say(done.ok ? { kind: 'release', release: done.value } : { kind: 'error', error: done.error });
   });
+}
+
+/** Returns the line that names the operation, or its problem; none if the application needs no data. */
+async function beginCopy({ longOperations }: PeerServices, context: Context): Promise<readonly DeployLine[]> {
+  const name = nameOf(context);
+  const source = await longOperations.awaitedSourceOf(name);
+  if (source === undefined || !mayUseApp(context, source)) return [];
+
+  const begun = await longOperations.copyData(source, name, requesterOf(context));
+  return [
+    begun.ok ? { kind: 'begun', id: begun.value } : { kind: 'text', text: `Cannot copy the data: ${begun.error}.\n` },
+  ];
 }

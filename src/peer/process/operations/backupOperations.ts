@@ -17,7 +17,8 @@ import {
   textOrEmpty,
 } from '../http/index.ts';
 import { recoveryBytesMax } from '../repository/index.ts';
-import { PartialRestore, parseRestoreRequest } from '../storeRestore/index.ts';
+import { parseRestoreRequest } from '../storeRestore/index.ts';
+import { workflowLines } from './longOperationRoutes.ts';
 import { sitesSchema, srtAddressSchema } from './streamInput.ts';
 import { isLoopbackPort } from './streamOperations.ts';
 
@@ -96,25 +97,13 @@ export const backupOperations: readonly Operation[] = [
     auditedInput: ['store', 'at', 'as'],
     summary:
       '[Restores a store](../operate/backup.md#restore-a-redis-store), or one component in it, to a time. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
-    run({ repository, apps }, query, context) {
+    run({ longOperations }, query, context) {
       const request = parseRestoreRequest(query);
       if (!request.ok) return reply(request.error, 400);
 
-      return lines(context, async (say) => {
-        try {
-          await repository.restoreStore(request.value, {
-            apps,
-            say: (text) => say({ kind: 'text', text: `${text}\n` }),
-          });
-          await say({ kind: 'exit', code: 0 });
-        } catch (error) {
-          const { message } = error as Error;
-          await say({
-            kind: 'error',
-            error: error instanceof PartialRestore ? message : `Nothing was restored: ${message}`,
-          });
-        }
-      });
+      return workflowLines(context, longOperations, 'Nothing was restored: ', (client) =>
+        longOperations.restoreStore(request.value, client),
+      );
     },
   }),
   operation({

@@ -18,10 +18,12 @@ import {
   operation,
   optional,
   reply,
+  requesterOf,
   required,
   tokenOf,
 } from '../http/index.ts';
-import { codeChange, replyTo } from './appOperations.ts';
+import { codeChange } from './appOperations.ts';
+import { waitingResponse } from './changeResponse.ts';
 
 /** The ingresses of earlier versions do not know owners. */
 const ownersVersion = '0.6.0';
@@ -75,7 +77,9 @@ export const domainOperations: readonly Operation[] = [
       if (taken !== undefined) return reply(`A token may not add this: ${taken}.`, 403);
 
       const change = (plan: RoutedPlan) => withAddedDomain(plan, domain.value, input.service);
-      return replyTo(apps.admin.changeDomains(name, change, isAdmin(context)));
+      return waitingResponse(context, () =>
+        apps.admin.changeDomains(name, change, isAdmin(context), requesterOf(context)),
+      );
     },
   }),
   operation({
@@ -89,7 +93,9 @@ export const domainOperations: readonly Operation[] = [
       if (!domain.ok) return reply(domain.error, 400);
 
       const change = (plan: RoutedPlan) => withoutDomain(plan, domain.value);
-      return replyTo(apps.admin.changeDomains(nameOf(context), change, isAdmin(context)));
+      return waitingResponse(context, () =>
+        apps.admin.changeDomains(nameOf(context), change, isAdmin(context), requesterOf(context)),
+      );
     },
   }),
 ];

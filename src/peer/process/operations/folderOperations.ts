@@ -2,7 +2,8 @@ import { appNamePattern } from '../../../apps/hosting/document/index.ts';
 import { dataNameOf, partsOfDataName } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { FolderRestoreRequest } from '../data/index.ts';
-import { isAdmin, jsonOr, type Operation, operation, optional, refusalOfApp } from '../http/index.ts';
+import { isAdmin, jsonOr, type Operation, operation, optional, refusalOfApp, requesterOf } from '../http/index.ts';
+import { changeResponse, waitingResponse } from './changeResponse.ts';
 
 export const folderOperations: readonly Operation[] = [
   operation({
@@ -26,11 +27,15 @@ export const folderOperations: readonly Operation[] = [
       if (problem !== undefined) return jsonOr('Nothing has changed', failure(problem), 403);
 
       const request = requestOf(name, input);
-      const begun = request.ok ? await data.admin.restoreFolder(name, request.value) : request;
-      if (!begun.ok) return jsonOr('Nothing has changed', begun, 400);
+      if (!request.ok) return changeResponse(request);
 
-      const { id, snapshot } = begun.value.restore!;
-      return Response.json({ restore: id, atMs: snapshot.toMs });
+      return waitingResponse(context, async () => {
+        const begun = await data.admin.restoreFolder(name, request.value, { by: requesterOf(context) });
+        if (!begun.ok) return begun;
+
+        const { id, snapshot } = begun.value.restore!;
+        return success({ restore: id, atMs: snapshot.toMs });
+      });
     },
   }),
 ];

@@ -11,6 +11,7 @@ import { domainOperations } from './domainOperations.ts';
 import { folderOperations } from './folderOperations.ts';
 import { healthOperations } from './healthOperations.ts';
 import { instanceOperations } from './instanceOperations.ts';
+import { longOperationRoutes } from './longOperationRoutes.ts';
 import { loopOperations } from './loopOperations.ts';
 import { maintenanceOperations } from './maintenanceOperations.ts';
 import { peerOperations } from './peerOperations.ts';
@@ -32,6 +33,7 @@ export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Loops: loopOperations,
   Security: [...securityOperations, ...tokenOperations],
   Applications: appOperations,
+  'Long operations': longOperationRoutes,
   'Commands and connections': instanceOperations,
   'Callable components': callableOperations,
   'Databases and folders': [...appDataOperations, ...folderOperations],

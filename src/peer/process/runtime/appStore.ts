@@ -5,14 +5,19 @@ import type { View } from '../../../foundation/membership/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { filesPauseMs } from '../core/limits.ts';
 import type { RecordStore, RecordTransaction } from '../core/recordStore.ts';
+import { type AppState, readAppState } from '../workflows/index.ts';
 
-const { apps, deployKey, files, hostReports, placements, storeRestore } = systemRecords;
+const { apps, deployKey, files, hostReports, placements } = systemRecords;
 const deployKeyBytes = 24;
 const partDigits = 6;
 
-const beingRestored = (name: string): string => `a store of ${name} is being restored. Try again after that`;
-
 type Changed = Result<App | undefined, string>;
+
+/** The new records of an application. Without `app` it is removed, and without `placed` its runs stay as they are. */
+export interface Update {
+  readonly app: App | undefined;
+  readonly placed?: AppPlacements | undefined;
+}
 
 /** The records of applications, for operators. */
 export class AppStore {
@@ -54,35 +59,50 @@ export class AppStore {
     return found.ok ? hostsIn([...found.value.values()], view) : undefined;
   }
 
-  /** Says why no code of a stopped application may run, if its store is being restored (BACKUP-14). */
-  async restoreProblemOf({ name, isStopped }: App): Promise<string | undefined> {
-    const found = isStopped ? await this.#records.transact((tx) => tx.get(storeRestore)) : undefined;
-    return found?.ok && found.value?.app === name ? beingRestored(name) : undefined;
+  stateOf(name: string): Promise<Result<AppState, string>> {
+    return this.#records.transact((tx) => readAppState(tx, name));
   }
 
   /** Changes an application in one transaction with reading it. `change` may throw a sentence. */
   change(name: string, change: (app: App | undefined) => App | undefined): Promise<Changed> {
-    return this.#change(name, async () => change);
+    return this.#change(name, async (_, known) => () => ({ app: change(known) }));
   }
 
   /** The same for a change that depends on the other applications. */
   changeAmongAll(name: string, change: (app: App | undefined, all: readonly App[]) => App): Promise<Changed> {
-    return this.#change(name, async (tx) => {
+    return this.#change(name, async (tx, known) => {
       const all = [...(await tx.list(apps)).values()];
-      return (app) => change(app, all);
+      return () => ({ app: change(known, all) });
+    });
+  }
+
+  /** The same for a change that depends on its operations. `all` is empty without `needsAll`. */
+  changeInState(
+    name: string,
+    change: (state: AppState, all: readonly App[]) => Update,
+    needsAll = false,
+  ): Promise<Changed> {
+    return this.#change(name, async (tx) => {
+      const [state, all] = await Promise.all([readAppState(tx, name), needsAll ? tx.list(apps) : new Map()]);
+
+      return () => {
+        const { app, placed } = change(state, [...all.values()]);
+        return { app, placed: placed === state.placed ? undefined : placed };
+      };
     });
   }
 
   async #change(
     name: string,
-    prepare: (tx: RecordTransaction) => Promise<(app: App | undefined) => App | undefined>,
+    prepare: (tx: RecordTransaction, known: App | undefined) => Promise<() => Update>,
   ): Promise<Changed> {
     const record = apps.at(name);
     const done = await this.#records.transact(async (tx) => {
-      const [known, change] = await Promise.all([tx.get(record), prepare(tx)]);
-      let app: App | undefined;
+      const known = await tx.get(record);
+      const change = await prepare(tx, known);
+      let update: Update;
       try {
-        app = change(known);
+        update = change();
       } catch (error) {
         return failure((error as Error).message);
       }
@@ -90,11 +110,11 @@ export class AppStore {
       if (known === undefined && (await tx.list(apps)).size >= appsMax)
         return failure(`a system has at most ${appsMax} applications. Remove one first`);
 
-      const isStarted = known?.isStopped && app?.isStopped === false;
-      if (isStarted && (await tx.get(storeRestore))?.app === name) return failure(beingRestored(name));
-
+      const { app, placed } = update;
+      if (placed !== undefined) tx.put(placements.at(name), placed);
       if (app === undefined) tx.delete(record);
       else tx.put(record, app);
+
       return success(app);
     });
     return done.ok ? done.value : done;

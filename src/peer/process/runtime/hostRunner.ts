@@ -42,7 +42,7 @@ import { withOpenedLogins } from './openedLogins.ts';
 import { ReleaseArchives } from './releaseArchives.ts';
 import { RunnerData } from './runnerData.ts';
 import type { RunnerHeartbeats } from './runnerHeartbeats.ts';
-import { type Client, printLine, RunnerProcess } from './runnerProcess.ts';
+import { type Client, RunnerProcess } from './runnerProcess.ts';
 import { commandTaskOf, type LocalValues, taskOf } from './tasks.ts';
 
 const idle: StateReport = {
@@ -329,6 +329,11 @@ export class HostRunner implements Runner {
     return this.#withFiles(assignment, (local) => this.#running().run(commandTaskOf(assignment, local), client));
   }
 
+  /** The commands of operators that run on this peer. */
+  get commands(): readonly Pick<Assignment, 'app' | 'id'>[] {
+    return [...this.#commands];
+  }
+
   hasCommandOf(app: string): boolean {
     return [...this.#commands].some((command) => command.app === app);
   }
@@ -339,7 +344,13 @@ export class HostRunner implements Runner {
   }
 
   /** Runs a `ConversionJob`. Both assignments are of one release. */
-  convertDatabase(source: Assignment, server: Assignment, record: Database, client: Client): Promise<JobOutcome> {
+  convertDatabase(
+    source: Assignment,
+    server: Assignment,
+    record: Database,
+    say: (line: string) => void,
+    left: AbortSignal,
+  ): Promise<JobOutcome> {
     const convert = (local: LocalValues): Promise<JobOutcome> => {
       const tasks = {
         source: commandTaskOf(source, local),
@@ -347,7 +358,7 @@ export class HostRunner implements Runner {
       };
       const job = { kind: 'conversion', id: source.id, record, ...tasks } as const;
 
-      return this.runJob(job, (line) => printLine(client, line), client.left);
+      return this.runJob(job, say, left);
     };
 
     return this.#withFiles(source, convert).catch(({ message }: Error) => failure(message));

@@ -1,7 +1,7 @@
 /** The runner of this machine, and the files that it gets. */
 
 export { AppRuntime } from './appRuntime.ts';
-export { AppStore } from './appStore.ts';
+export { AppStore, type Update } from './appStore.ts';
 export { buildName } from './buildFolders.ts';
 export type { InputOutcome } from './clientCommand.ts';
 export { type Clearance, HostRunner, type SavedImage } from './hostRunner.ts';

@@ -1,4 +1,13 @@
 /** Restores of the store from the repository. */
 
+export { componentRestore } from './componentRestore.ts';
 export { parseRestoreRequest, type RestoreRequest } from './restoreRequest.ts';
-export { PartialRestore, restoreStore, type StoreRestoreInit } from './storeRestore.ts';
+export {
+  type Attempt,
+  RepositoryBackups,
+  type SavedKeys,
+  type SavedKeysQuery,
+  type StoreBackups,
+} from './storeBackups.ts';
+export { storeRestore } from './storeRestore.ts';
+export { appOfStore } from './storeUser.ts';

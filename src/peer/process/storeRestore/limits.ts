@@ -1,6 +1,10 @@
-/** The record of a running restore expires after this time, unless it is renewed. */
-export const lockMs = 20_000;
-export const lockRenewalMs = lockMs / 8;
+/** A restore that has changed no key yet fails after this long without a peer, because it would discard newer writes. */
+export const breakMsMax = 60_000;
+/** The fence of an abandoned restore is removed after this time. */
+export const fenceKeptMs = 7 * 86_400_000;
+/** An application counts as stopped after it has had no instance for the first time. The second is the pause after a failed read. */
+export const quietMs = 1_500;
+export const reportRetryMs = 500;
 /** How long the instances of an application get to stop, and their leases to end. */
 export const stopMsMax = 5 * 60_000;
 export const leaseWaitMsMax = 15_000;

@@ -8,9 +8,9 @@ import {
   repeatedStreamWrite,
   storedKeyOf,
 } from '../../../management/backup/lines/index.ts';
-import { errorsOfRequests, programOfRequests } from '../../../redis/gateway/index.ts';
+import type { SimpleCommand } from '../../../store/command/index.ts';
 import { writtenBytesMax, writtenKeysMax } from './limits.ts';
-import type { StoreSpace } from './storeSpace.ts';
+import { putOf, type StoreSpace } from './storeSpace.ts';
 
 /** Writes rows into an empty store: those of one key in their order, and many keys at once. Returns the number of keys. */
 export async function writeRows(space: StoreSpace, rows: AsyncIterable<Row>): Promise<number> {
@@ -19,11 +19,15 @@ export async function writeRows(space: StoreSpace, rows: AsyncIterable<Row>): Pr
   let keys = 0;
 
   const flush = async (): Promise<void> => {
-    const writing = [...waiting.values()].map(async (ofKey) => {
-      for (const row of ofKey) await writeRow(space, row);
-    });
+    const batches = [...waiting.values()];
     waiting.clear();
     bytes = 0;
+
+    const puts = batches.flat().flatMap(putsOf);
+    const writing = batches.map(async (ofKey) => {
+      for (const row of ofKey) if ('of' in row) await writeCollection(space, row);
+    });
+    if (puts.length > 0) writing.push(space.write(puts));
 
     // No write may be under way after a failure.
     await Promise.allSettled(writing);
@@ -31,39 +35,31 @@ export async function writeRows(space: StoreSpace, rows: AsyncIterable<Row>): Pr
   };
 
   for await (const row of rows) {
+    if (waiting.size >= writtenKeysMax || bytes + bytesOfRow(row) > writtenBytesMax) await flush();
+
     const key = storedKeyOf(row);
     waiting.set(key, [...(waiting.get(key) ?? []), row]);
     bytes += bytesOfRow(row);
     if (isFirst(row)) keys++;
-
-    if (waiting.size >= writtenKeysMax || bytes >= writtenBytesMax) await flush();
   }
 
   await flush();
   return keys;
 }
 
-async function writeRow(space: StoreSpace, row: Row): Promise<void> {
-  const key = storedKeyOf(row);
-  if (!('of' in row)) {
-    const expiry =
-      row.expiresAtMs === undefined ? ({ kind: 'never' } as const) : ({ kind: 'at', atMs: row.expiresAtMs } as const);
-    await space.askStored({
-      kind: 'put',
-      key,
-      value: row.value,
-      when: { kind: 'always' },
-      expiry,
-      returnPrevious: false,
-    });
-    return;
-  }
+function putsOf(row: Row): readonly SimpleCommand[] {
+  if ('of' in row) return [];
 
+  const put = putOf(storedKeyOf(row), row.value);
+  return [row.expiresAtMs === undefined ? put : { ...put, expiry: { kind: 'at', atMs: row.expiresAtMs } }];
+}
+
+async function writeCollection(space: StoreSpace, row: Extract<Row, { readonly of: unknown }>): Promise<void> {
   for (const part of partsOf(row)) {
     const requests = commandsOf(part).map((words) => words.map((word) => word.toString('latin1')));
-    const answer = await space.askStored(programOfRequests(key, row.database ?? 0, requests));
+    const errors = await space.execute(storedKeyOf(row), row.database ?? 0, requests);
 
-    const error = errorsOfRequests(answer).find((text) => !repeatedStreamWrite.test(text));
+    const error = errors.find((text) => !repeatedStreamWrite.test(text));
     if (error !== undefined)
       throw new Error(`the key ${JSON.stringify(row.key.toString().slice(0, 200))} is refused: ${error}`);
   }

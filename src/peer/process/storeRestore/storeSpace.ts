@@ -1,6 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { contains, type Key, keyAfter, prefixRange, type Range } from '../../../foundation/base/index.ts';
+import { type Bytes, contains, type Key, keyAfter, prefixRange, type Range } from '../../../foundation/base/index.ts';
 import { localApp } from '../../../management/httpApi/index.ts';
+import { errorsOfRequests, programOfRequests } from '../../../redis/gateway/index.ts';
+import { restoreFenceKey } from '../../../sdk/appSdk/core/index.ts';
 import { ask, type Bridge } from '../../../sdk/client/index.ts';
 import {
   type Answer,
@@ -9,22 +11,25 @@ import {
   databaseOfKey,
   prefixOfDatabase,
   type RowAnswer,
+  type SimpleCommand,
+  type Work,
   withPrefix,
 } from '../../../store/command/index.ts';
 import { appStoresRange, storePrefixOf } from '../../../store/records/index.ts';
-import { commandMsMax, commandPauseMs, deletedBytesMax, deletedKeysMax } from './limits.ts';
+import { commandMsMax, commandPauseMs, deletedBytesMax, deletedKeysMax, fenceKeptMs } from './limits.ts';
 
 /** The keys of one store in all Redis databases: `APP.SERVICE`, or `local` for those of no application. */
 export class StoreSpace {
   readonly name: string;
   readonly prefix: Key;
   readonly #bridge: Bridge;
-  readonly #requireLock: () => void;
+  readonly #requireLease: () => void;
+  #fence: Work['checks'] = [];
 
-  /** `requireLock` throws if no command may be sent any more. */
-  constructor(bridge: Bridge, name: string, requireLock: () => void) {
+  /** `requireLease` throws if no command may be sent any more. */
+  constructor(bridge: Bridge, name: string, requireLease: () => void) {
     this.#bridge = bridge;
-    this.#requireLock = requireLock;
+    this.#requireLease = requireLease;
     this.name = name;
     this.prefix = name === localApp ? '' : storePrefixOf(name);
   }
@@ -43,13 +48,42 @@ export class StoreSpace {
   /** The same with stored keys. Throws if the store refuses it. */
   async askStored(command: Command): Promise<Answer> {
     for (const endMs = performance.now() + commandMsMax; ; await pause(commandPauseMs)) {
-      this.#requireLock();
+      this.#requireLease();
       const answer = await ask(this.#bridge, command);
       if (answer.ok) return answer.value;
 
       if (answer.error.kind === 'invalid' || this.#bridge.isOver || performance.now() > endMs)
         throw new Error(answer.error.message);
     }
+  }
+
+  /**
+   * OPS-9: runs `work` with a key in the store that each write checks. The next owner of the restore replaces that key,
+   * so a write of this one fails then, however late it arrives.
+   */
+  async whileFenced<T>(work: () => Promise<T>): Promise<T> {
+    const key = this.prefix + restoreFenceKey;
+    const expiry = { kind: 'after', afterMs: fenceKeptMs } as const;
+    const written = await this.askStored({ ...putOf(key, new Uint8Array()), expiry });
+    this.#fence = [{ key, version: written.kind === 'ok' ? written.version : 0 }];
+
+    const result = await work();
+    await this.write([{ kind: 'delete', keys: [key] }]);
+    return result;
+  }
+
+  /** Executes commands with stored keys in one transaction. They must be safe to repeat. */
+  async write(commands: readonly SimpleCommand[]): Promise<void> {
+    const answer = await this.askStored({ kind: 'transaction', checks: this.#fence, ranges: [], commands });
+    if (answer.kind !== 'executed') throw new Error(`another peer has written to ${this.name} for this restore`);
+
+    const refusal = answer.answers.find((one) => one.kind === 'error');
+    if (refusal?.kind === 'error') throw new Error(refusal.text);
+  }
+
+  /** The same for Redis commands with one stored key. Returns their errors. */
+  async execute(key: Key, database: number, requests: readonly (readonly Key[])[]): Promise<readonly string[]> {
+    return errorsOfRequests(await this.askStored(programOfRequests(key, database, requests, this.#fence)));
   }
 
   /** Returns some rows of database 0, without the prefix of the store. */
@@ -62,7 +96,8 @@ export class StoreSpace {
   async clear(stays: (key: Key) => boolean): Promise<void> {
     for (let database = 0; database < databaseCount; database++) {
       const range = prefixRange(prefixOfDatabase(database) + this.prefix);
-      await this.delete(range, (key) => this.has(key) && !(database === 0 && stays(key.slice(this.prefix.length))));
+      const isKept = (key: Key): boolean => database === 0 && (key === restoreFenceKey || stays(key));
+      await this.delete(range, (key) => this.has(key) && !isKept(key.slice(this.prefix.length)));
     }
   }
 
@@ -74,9 +109,13 @@ export class StoreSpace {
       const page = await this.askStored({ kind: 'range', from: next, to, ...limits, isDown: false, withValues: false });
       const found = page.kind === 'rows' ? page.rows.map(({ key }) => key) : [];
       const keys = found.filter(selects);
-      if (keys.length > 0) await this.askStored({ kind: 'delete', keys });
+      if (keys.length > 0) await this.write([{ kind: 'delete', keys }]);
 
       next = page.kind === 'rows' && page.more ? keyAfter(found.at(-1)!) : undefined;
     }
   }
+}
+
+export function putOf(key: Key, value: Bytes): Extract<SimpleCommand, { readonly kind: 'put' }> {
+  return { kind: 'put', key, value, when: { kind: 'always' }, expiry: { kind: 'never' }, returnPrevious: false };
 }

@@ -1,32 +1,36 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { partsOfDataName } from '../../../apps/hosting/index.ts';
 import { type AppReport, localApp } from '../../../management/httpApi/index.ts';
 import { leaseKey, memberKey, readAll } from '../../../sdk/appSdk/core/index.ts';
 import { poll } from '../core/timeLimit.ts';
 import type { HostedApps } from '../hosting/index.ts';
-import { leaseWaitMsMax, stopMsMax } from './limits.ts';
+import { leaseWaitMsMax, quietMs, reportRetryMs, stopMsMax } from './limits.ts';
 import type { StoreSpace } from './storeSpace.ts';
 
-/** Undefined for the keys of no application. */
-export function appOfStore(name: string): string | undefined {
-  return name === localApp ? undefined : partsOfDataName(name).app;
+/** Returns the name under which a restore takes its claim. No application has the name of the store `local`. */
+export function appOfStore(name: string): string {
+  return name === localApp ? `(${localApp})` : partsOfDataName(name).app;
 }
 
 /** The application that uses a store. It must not see the store while only some keys are restored. */
 export class StoreUser {
-  readonly app: string | undefined;
-  readonly #apps: HostedApps;
+  readonly #app: string;
+  readonly #apps: Pick<HostedApps, 'list'>;
   readonly #space: StoreSpace;
+  readonly #signal: AbortSignal;
 
-  constructor(apps: HostedApps, space: StoreSpace) {
+  constructor(apps: Pick<HostedApps, 'list'>, space: StoreSpace, signal: AbortSignal) {
     this.#apps = apps;
     this.#space = space;
-    this.app = appOfStore(space.name);
+    this.#signal = signal;
+    this.#app = appOfStore(space.name);
   }
 
   async hasStore(): Promise<boolean> {
-    const report = await this.#report();
+    const { name, prefix } = this.#space;
+
     return (
-      this.app === undefined || (report?.services.some(({ keyPrefix }) => keyPrefix === this.#space.prefix) ?? false)
+      name === localApp || ((await this.#report())?.services.some(({ keyPrefix }) => keyPrefix === prefix) ?? false)
     );
   }
 
@@ -35,19 +39,19 @@ export class StoreUser {
     return (await this.#report())?.releases.some((one) => one.number === 1 && one.atMs > atMs) ?? false;
   }
 
-  async isRunning(): Promise<boolean> {
-    return (await this.#report())?.isStopped === false;
-  }
-
-  async change(what: 'stop' | 'start'): Promise<void> {
-    const changed = await this.#apps.admin.change(this.app!, what);
-    if (!changed.ok) throw new Error(`${this.app} does not ${what}: ${changed.error}`);
-  }
-
-  /** Throws if instances go on, or programs with loops or components that the system has not started. */
+  /** Throws if instances or runs go on, or programs with loops or components that the system has not started. */
   async whenUnused(): Promise<void> {
-    const hasEnded = async () => ((await this.#report())?.instances.length ? undefined : true);
-    if (!(await poll(hasEnded, stopMsMax))) throw new Error(`the instances of ${this.app} do not stop`);
+    let busyMs = performance.now();
+
+    // An instance that has just started is not in the reports yet.
+    const hasEnded = async () => {
+      const app = await this.#report();
+      const isBusy = app !== undefined && (app.instances.length > 0 || app.runs.some(({ state }) => state === 'begun'));
+      if (isBusy) busyMs = performance.now();
+
+      return app === undefined || performance.now() - busyMs > quietMs || undefined;
+    };
+    if (!(await poll(hasEnded, stopMsMax))) throw new Error(`the instances of ${this.#app} do not stop`);
 
     const hasNoLease = async () => {
       const leases = await Promise.all(
@@ -59,11 +63,13 @@ export class StoreUser {
       throw new Error(`a program runs loops or components in ${this.#space.name}. Stop it first`);
   }
 
+  /** While the store is unreachable it waits, until the lease of its workflow ends. */
   async #report(): Promise<AppReport | undefined> {
-    if (this.app === undefined) return undefined;
+    for (; ; await pause(reportRetryMs)) {
+      this.#signal.throwIfAborted();
 
-    const reports = await this.#apps.list();
-    if (!reports.ok) throw new Error(reports.error);
-    return reports.value.find(({ name }) => name === this.app);
+      const reports = await this.#apps.list();
+      if (reports.ok) return reports.value.find(({ name }) => name === this.#app);
+    }
   }
 }

@@ -1,15 +1,20 @@
 import { encode, type Key, keyOfBytes } from '../../../foundation/base/index.ts';
 import type { Answer, Command } from '../../../store/command/index.ts';
 import { defaultUser } from '../access/userDirectory.ts';
-import { program, programResultOf } from './program.ts';
+import { type Program, program, programResultOf } from './program.ts';
 
 const errorMark = '-'.charCodeAt(0);
 
 /**
  * Returns the store command that executes Redis commands atomically, without a connection and with all permissions.
- * `storedKey` is their key, with the prefix of its database.
+ * `storedKey` is their key, with the prefix of its database. Nothing is executed if one of the `checks` fails.
  */
-export function programOfRequests(storedKey: Key, database: number, requests: readonly (readonly Key[])[]): Command {
+export function programOfRequests(
+  storedKey: Key,
+  database: number,
+  requests: readonly (readonly Key[])[],
+  checks: Program['checks'],
+): Command {
   const steps = requests.map((words) => ({ kind: 'request', database, words }) as const);
   const bytes = encode(program, {
     user: defaultUser,
@@ -17,11 +22,11 @@ export function programOfRequests(storedKey: Key, database: number, requests: re
     space: '',
     protocol: 2,
     seed: 0,
-    checks: [],
+    checks,
     steps,
   });
 
-  return { kind: 'script', keys: [storedKey], program: bytes, sources: [] };
+  return { kind: 'script', keys: [storedKey, ...checks.map(({ key }) => key)], program: bytes, sources: [] };
 }
 
 /** Returns the errors among the replies to such a command. */

@@ -41,6 +41,7 @@ export {
   isRestorable,
   outlastsRestore,
   restoredValue,
+  restoreFenceKey,
   restoringWork,
   stampOfRestore,
 } from './callable/restoredRecords.ts';

@@ -2,6 +2,7 @@ import {
   type DatabaseOrder,
   type DatabaseState,
   type DataOrder,
+  isClosing,
   type MachineData,
   type RepositoryOrder,
   sourceOfRestore,
@@ -26,6 +27,8 @@ export class DatabaseBackups {
   readonly #toRepository: Archivers<RepositoryArchiver> = new Map();
   /** The ids of the databases with this archiver whose applications sleep. */
   #idle: readonly string[] = [];
+  /** By id: since when a database with this archiver refuses clients for a restore (PG-19). */
+  #closed: ReadonlyMap<string, number> = new Map();
 
   constructor(partsOf: (name: string) => DatabaseParts) {
     this.#partsOf = partsOf;
@@ -48,9 +51,18 @@ export class DatabaseBackups {
     for (const [id, { archiver }] of this.#toRepository) add(id, { repository: archiver.state }, archiver.isCatchingUp);
 
     for (const id of this.#idle) {
-      const archivers = [this.#toFolder, this.#toRepository].flatMap((all) => all.get(id)?.archiver ?? []);
-      if (archivers.every(({ isSaved }) => isSaved)) add(id, { isSaved: true }, false);
+      if (this.#archiversOf(id).every(({ isSaved }) => isSaved)) add(id, { isSaved: true }, false);
     }
+
+    for (const [id, closedMs] of this.#closed) {
+      const archivers = this.#archiversOf(id);
+      const isSaved = archivers.some(({ state }) => !state.problem);
+      if (!archivers.some(({ isCatchingUp }) => isCatchingUp)) add(id, { caughtUp: { closedMs, isSaved } }, false);
+    }
+  }
+
+  #archiversOf(id: string): readonly (FolderArchiver | RepositoryArchiver)[] {
+    return [this.#toFolder, this.#toRepository].flatMap((all) => all.get(id)?.archiver ?? []);
   }
 
   follow({ self, databases, backup, repository }: DataOrder): void {
@@ -67,6 +79,12 @@ export class DatabaseBackups {
       .map((order) => ({ ...order, wantedMs: wantedMsOf(order, databases) }));
 
     this.#idle = orders.flatMap(({ record, spec }) => (spec?.isIdle ? record.id : []));
+    this.#closed = new Map(
+      databases.flatMap(({ record }) => {
+        const closedMs = record.archiver === self && isClosing(record) ? record.restore?.closedMs : undefined;
+        return closedMs === undefined ? [] : [[record.id, closedMs]];
+      }),
+    );
 
     if (backup === undefined) stopAll(this.#toFolder);
     else this.#followFolder(orders, backup);
@@ -127,6 +145,8 @@ function wantedMsOf({ record: { name } }: DatabaseOrder, all: readonly DatabaseO
   const times = all.flatMap(({ record }) => {
     const { restore } = record;
     if (restore === undefined || restore.outcome !== undefined) return [];
+    if (record.name === name && restore.closedMs !== undefined) return restore.closedMs;
+
     return [record.name, sourceOfRestore(record).name].includes(name) ? (restore.beganMs ?? restore.atMs) : [];
   });
   return Math.max(...times);

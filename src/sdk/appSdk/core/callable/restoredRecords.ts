@@ -24,6 +24,9 @@ import {
   storedEvents,
 } from './storedValues.ts';
 
+/** It exists while a restore replaces the keys of its store, and is never restored itself. */
+export const restoreFenceKey: Key = `${recordPrefix}restore`;
+
 /** The tokens of loops must never go back, and their history stays true. */
 export function outlastsRestore(key: Key): boolean {
   return key.startsWith(componentKey('')) || key.startsWith(decisionPrefix);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { notesOn, partsToCopy } from './dataCopy.ts';
+import { notesOn, partsToCopy } from './copiedParts.ts';
 
 const onVolume = (name, imageName) => ({ name, kind: 'program', imageName, data: { kind: 'folder', service: name } });
 const managed = { name: 'db', kind: 'store', engine: 'postgres', data: { kind: 'database', service: 'db' } };

@@ -1,0 +1,115 @@
+import {
+  type App,
+  generatedSecretsOf,
+  manualRunOf,
+  newApp,
+  operatorStop,
+  withCancelledRuns,
+  withoutStops,
+  withPause,
+  withRestartOf,
+  withStop,
+} from '../../../apps/hosting/index.ts';
+import { type Result, success } from '../../../foundation/base/index.ts';
+import type { Changed } from '../../../management/httpApi/index.ts';
+import type { AppStore, Update } from '../runtime/index.ts';
+import { type AppState, claimAgainst, idOfRun, pastReturnText, waitProblemOf } from '../workflows/index.ts';
+
+type Outcome = Promise<Result<Changed, string>>;
+
+export function unknownApp(name: string): string {
+  return name.includes('.')
+    ? `${name} names a service, but this command acts on a whole application. Use ${name.split('.')[0]}`
+    : `there is no application ${name}. selfman apps lists them`;
+}
+
+/** Starts, stops and removes applications, and their services and jobs. `by` is always the requester. */
+export class AppLifecycle {
+  readonly #store: AppStore;
+  readonly #changed: () => void;
+
+  /** `changed` makes the peer reconcile the applications at once. */
+  constructor(store: AppStore, changed: () => void) {
+    this.#store = store;
+    this.#changed = changed;
+  }
+
+  /** Ends all stops, also one that an abandoned workflow has left. It waits for operations on data (OPS-10). */
+  start(name: string): Outcome {
+    return this.#change(name, (app, state) => {
+      const problem = app.isStopped ? waitProblemOf(state, 'start') : undefined;
+      if (problem !== undefined) throw new Error(problem);
+
+      const sleep = app.sleep && ({ phase: 'waking', sinceMs: Date.now() } as const);
+      return { app: { ...withoutStops(app), sleep } };
+    });
+  }
+
+  /** It never waits, and ends all runs. The stop outlasts an operation in progress. */
+  stop(name: string, by: string): Outcome {
+    return this.#change(name, (app, { placed }) => ({
+      app: withStop(app, { owner: operatorStop, by, atMs: Date.now() }),
+      placed: withCancelledRuns(placed, `${by} stopped its application`, () => true),
+    }));
+  }
+
+  /** Restarts one service, or without a name all. */
+  restart(name: string, service?: string): Outcome {
+    return this.#change(name, (app) => ({
+      app: service === undefined ? { ...app, restarts: app.restarts + 1 } : withRestartOf(app, service),
+    }));
+  }
+
+  setPaused(name: string, service: string, isPaused: boolean): Outcome {
+    return this.#change(name, (app) => ({ app: withPause(app, service, isPaused) }));
+  }
+
+  /** Runs a job outside its schedule, also one that is held. */
+  async runJob(name: string, job: string, by: string): Outcome {
+    let operation = '';
+    const done = await this.#change(name, (app, { placed }) => {
+      const run = manualRunOf(app, placed, job, by, Date.now());
+      operation = idOfRun(name, run);
+
+      return { app, placed: { ...placed, runs: [...placed.runs, run] } };
+    });
+
+    return done.ok ? success({ operation }) : done;
+  }
+
+  async remove(name: string): Outcome {
+    let files: readonly string[] = [];
+    let hasKeptSecrets = false;
+
+    const done = await this.#change(name, (app, state) => {
+      refuseDuringData(state);
+      files = app.releases.map((release) => release.files);
+
+      const secrets = generatedSecretsOf(app);
+      hasKeptSecrets =
+        app.releases.some(({ remembered }) => remembered?.followsHints) && Object.keys(secrets).length > 0;
+      return { app: hasKeptSecrets ? { ...newApp(name), secrets } : undefined };
+    });
+    if (!done.ok) return done;
+
+    void this.#store.removeFiles(files);
+    return success(hasKeptSecrets ? { hasKeptSecrets: true } : {});
+  }
+
+  async #change(name: string, change: (app: App, state: AppState) => Update): Outcome {
+    const done = await this.#store.changeInState(name, (state) => {
+      if (state.app === undefined) throw new Error(unknownApp(name));
+      return change(state.app, state);
+    });
+
+    this.#changed();
+    return done.ok ? success({}) : done;
+  }
+}
+
+function refuseDuringData(state: AppState): void {
+  const claim = claimAgainst(state, 'start');
+  if (claim?.isPastReturn) throw new Error(pastReturnText(claim));
+  if (claim !== undefined)
+    throw new Error(`${claim.title} is in progress. To end that: selfman operations cancel ${claim.id}`);
+}

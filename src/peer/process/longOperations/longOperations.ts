@@ -1,0 +1,199 @@
+import { type AnySet, isDataSet, noPlacements, partsOfDataName } from '../../../apps/hosting/index.ts';
+import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import {
+  isInProgress,
+  isUnderWay,
+  type OperationReport,
+  restoreWaitMsMax,
+  type UpgradeReport,
+} from '../../../management/httpApi/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
+import { unreachable } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
+import type { HostedData } from '../data/index.ts';
+import type { HostedApps } from '../hosting/index.ts';
+import {
+  appOfStore,
+  componentRestore,
+  type RestoreRequest,
+  type StoreBackups,
+  storeRestore,
+} from '../storeRestore/index.ts';
+import {
+  type Cancellation,
+  operationsOn,
+  readAppState,
+  reportOfWorkflow,
+  type Waiter,
+  Workflows,
+  waitProblemOf,
+  whenFree,
+} from '../workflows/index.ts';
+import { cancelRecorded } from './cancellation.ts';
+import { readSource } from './conversionSource.ts';
+import { type ConversionRunner, databaseConversion } from './databaseConversion.ts';
+import { dataCopy } from './dataCopy.ts';
+
+export interface LongOperationsInit {
+  readonly peer: string;
+  readonly root: Root;
+  readonly apps: HostedApps;
+  readonly data: HostedData;
+  readonly seal: SecretSeal;
+  readonly backups: StoreBackups;
+  readonly runner: ConversionRunner | undefined;
+}
+
+/** The client of a request that begins a workflow. `by`: the requester. */
+export interface Submitter extends Omit<Waiter, 'mayWait'> {
+  readonly by: string;
+}
+
+type Begun = Promise<Result<string, string>>;
+
+const { apps, data, endedWorkflows, placements, upgrade, workflows } = systemRecords;
+
+/** All workflows. The generic test takes each of them through its faults. */
+function definitionsOf({ root, apps: hosted, data: { admin }, seal, backups, runner }: LongOperationsInit) {
+  const ofStores = { bridge: root.bridge, apps: hosted, backups };
+
+  return {
+    storeRestore: storeRestore(ofStores),
+    componentRestore: componentRestore(ofStores),
+    databaseConversion: databaseConversion({ records: root.records, seal, runner }),
+    dataCopy: dataCopy({ apps: hosted, data: admin }),
+  };
+}
+
+/** Begins workflows, and lists and cancels the long operations of all kinds. The methods that begin one return its id. */
+export class LongOperations {
+  readonly workflows: Workflows;
+  readonly #init: LongOperationsInit;
+  readonly #definitions: ReturnType<typeof definitionsOf>;
+
+  constructor(init: LongOperationsInit) {
+    this.#init = init;
+    this.#definitions = definitionsOf(init);
+
+    const all = Object.values(this.#definitions);
+    this.workflows = new Workflows({ peer: init.peer, root: init.root, all, changed: () => this.#changed() });
+  }
+
+  restoreStore({ store, atMs, target }: RestoreRequest, { by, ...client }: Submitter): Begun {
+    const { storeRestore: whole, componentRestore: one } = this.#definitions;
+    const begin = (): Begun =>
+      'store' in target
+        ? this.workflows.begin(whole, { from: store, to: target.store, atMs }, by)
+        : this.workflows.begin(one, { store, ...target, atMs }, by);
+
+    const isStopped = async (): Promise<boolean> => {
+      const app = await this.#init.root.records.get(apps.at(appOfStore('store' in target ? target.store : store)));
+      return app.ok && app.value?.isStopped === true;
+    };
+
+    return whenFree(begin, { ...client, mayWait: (waitedMs) => waitedMs < restoreWaitMsMax || isStopped() });
+  }
+
+  convertDatabase(app: string, service: string, { by, ...client }: Submitter): Begun {
+    const begin = async (): Begun => {
+      const read = await this.#init.root.records.transact(async (tx) => {
+        const problem = waitProblemOf(await readAppState(tx, app), 'data');
+        return problem === undefined ? readSource(tx, app, service) : failure(problem);
+      });
+      const source = read.ok ? read.value : failure(unreachable);
+      if (!source.ok) return source;
+
+      const input = { app, service, folder: source.value.folder.name };
+      return this.workflows.begin(this.#definitions.databaseConversion, input, by);
+    };
+
+    return whenFree(begin, { ...client, mayWait: () => true });
+  }
+
+  /** Returns the application whose data a new one still waits for. */
+  async awaitedSourceOf(name: string): Promise<string | undefined> {
+    const app = await this.#init.root.records.get(apps.at(name));
+
+    return app.ok && app.value?.awaitsData ? app.value.dataFrom : undefined;
+  }
+
+  copyData(from: string, to: string, by: string): Begun {
+    return this.workflows.begin(this.#definitions.dataCopy, { from, to }, by);
+  }
+
+  async listWorkflows(): Promise<Result<readonly OperationReport[], string>> {
+    const found = await this.#init.root.records.list(workflows);
+
+    return found.ok ? success([...found.value.values()].map(reportOfWorkflow)) : found;
+  }
+
+  /** Returns those in progress and the last that have ended, the oldest first. */
+  async list(): Promise<Result<readonly OperationReport[], string>> {
+    const { records } = this.#init.root;
+
+    // In this order, a workflow that ends meanwhile is in one of the two lists.
+    const active = await records.list(workflows);
+    const [ended, known, placed, stored, upgrading] = await Promise.all([
+      ...([records.list(endedWorkflows), records.list(apps), records.list(placements)] as const),
+      ...([records.list(data), records.get(upgrade)] as const),
+    ]);
+    if (!active.ok || !ended.ok || !known.ok || !placed.ok || !stored.ok || !upgrading.ok) return failure(unreachable);
+
+    const sets = [...stored.value.values()].filter(isDataSet);
+    const appOf = ({ name }: AnySet): string => partsOfDataName(name).app;
+    const ofApps = [...new Set([...known.value.keys(), ...sets.map(appOf)])].flatMap((name) => {
+      const own = { app: known.value.get(name), placed: placed.value.get(name) ?? noPlacements };
+      return operationsOn({ name, ...own, sets: sets.filter((set) => appOf(set) === name), workflows: [] });
+    });
+
+    const running = [...active.value.values()].filter(({ id }) => !ended.value.has(id)).map(reportOfWorkflow);
+    const all = [
+      ...ofApps,
+      ...running,
+      ...ended.value.values(),
+      ...(upgrading.value ? [reportOfUpgrade(upgrading.value)] : []),
+    ];
+    return success(all.sort((a, b) => (a.beganMs ?? 0) - (b.beganMs ?? 0)));
+  }
+
+  /** It takes effect at once, and waits for no peer. */
+  async cancel({ id, app, kind }: OperationReport, request: Cancellation): Promise<Result<undefined, string>> {
+    const { root } = this.#init;
+    if (app === undefined) return failure('an upgrade is cancelled with selfman upgrade --cancel');
+
+    const endsRun = kind === 'run' || kind === 'deployment';
+    if (endsRun && !(await reachesLevel(root, levelFor.workflows)))
+      return failure('some peers run an earlier version. Upgrade them first');
+
+    const done = await root.records.transact(async (tx) => {
+      const state = await readAppState(tx, app);
+      const workflow = state.workflows.find((one) => one.id === id);
+      if (workflow !== undefined) return this.workflows.cancel(tx, workflow, request);
+
+      const operation = operationsOn(state).find((one) => one.id === id && isInProgress(one));
+      return operation === undefined ? 'it has ended already' : cancelRecorded(tx, state, operation, request);
+    });
+    this.#changed();
+
+    if (!done.ok) return done;
+    return done.value === undefined ? success(undefined) : failure(done.value);
+  }
+
+  #changed(): void {
+    const { root, data: hosted } = this.#init;
+
+    root.send(root.apps.reconcile);
+    hosted.changed();
+  }
+}
+
+function reportOfUpgrade(record: UpgradeReport): OperationReport {
+  const { id, version, startedAtMs: beganMs, phase, reason: problem, peers } = record;
+  const origin = { id, kind: 'upgrade', title: `the upgrade to ${version}`, beganMs, problem } as const;
+  if (!isUnderWay(record)) return { ...origin, state: phase === 'done' ? 'done' : 'failed' };
+
+  const step = phase === 'reverting' ? 'returns to the old version' : 'restarts the peers';
+  return { ...origin, state: 'running', step, peer: peers.find(({ state }) => state === 'restarting')?.name };
+}

@@ -1,0 +1,126 @@
+import { once } from 'node:events';
+import type { Key } from '../../../foundation/base/index.ts';
+import type { Row } from '../../../management/backup/lines/index.ts';
+import { Repository } from '../../../management/backup/repository/index.ts';
+import { lastTimeUpTo, lastVersionAt } from '../../../store/state/index.ts';
+import { type Damage, type FetchedStore, readStoreFiles, StoreRefusal } from '../../backupFiles/index.ts';
+import { saveChangesNow } from '../changeLog/index.ts';
+import type { Root } from '../core/root.ts';
+import { closedVersionOf, newChain, noRepository, type Scratch, type SystemRepository } from '../repository/index.ts';
+import type { RunContext } from '../workflows/index.ts';
+import { fetchSavedStore } from './savedStore.ts';
+
+/** One attempt of a restore. */
+export type Attempt = Pick<RunContext<unknown, unknown>, 'signal' | 'say'>;
+
+export interface SavedKeysQuery {
+  /** The name of their store, for messages. */
+  readonly store: string;
+  /** Milliseconds since 1970. */
+  readonly atMs: number;
+  selects(key: Key): boolean;
+}
+
+/** Some keys of a past time. They can be read until their attempt ends. */
+export interface SavedKeys {
+  rows(): AsyncGenerator<Row>;
+  /** BACKUP-13: throws unless the backups will have the state that a restore replaces. */
+  requireUndo(): Promise<void>;
+}
+
+/** The backups of the store, as a restore uses them. Each method throws a sentence if it fails. */
+export interface StoreBackups {
+  fetch(query: SavedKeysQuery, attempt: Attempt): Promise<SavedKeys>;
+  /** Saves all changes up to now. Returns their last version. */
+  saveNow(signal: AbortSignal): Promise<number>;
+}
+
+export interface RepositoryBackupsInit {
+  readonly root: Root;
+  readonly repository: SystemRepository;
+  readonly scratch: Scratch;
+}
+
+/** The snapshots and the change log in the repository. */
+export class RepositoryBackups implements StoreBackups {
+  readonly #init: RepositoryBackupsInit;
+
+  constructor(init: RepositoryBackupsInit) {
+    this.#init = init;
+  }
+
+  saveNow(signal: AbortSignal): Promise<number> {
+    return saveChangesNow(this.#init.root, this.#init.repository, signal);
+  }
+
+  async fetch(query: SavedKeysQuery, attempt: Attempt): Promise<SavedKeys> {
+    const { repository } = this.#init;
+    const { store, atMs } = query;
+    await repository.read();
+
+    const isSaved = (version: number): boolean => lastVersionAt(atMs) <= version;
+    if (!isSaved(closedVersionOf(repository.record?.changes)) && !isSaved(await this.saveNow(attempt.signal)))
+      throw new Error(`${textOf(atMs)} is in the future`);
+
+    await attempt.say(`Reading the backups of ${store} up to ${textOf(atMs)}.`);
+    const outcome = await this.#read(query, attempt.signal);
+    if (outcome.damage !== undefined) await this.#onDamage(outcome.damage, attempt);
+    if (outcome instanceof StoreRefusal) throw outcome;
+
+    return {
+      rows: () => readStoreFiles(outcome.directory),
+      requireUndo: () => this.#requireUndo(outcome.damage !== undefined, attempt.signal),
+    };
+  }
+
+  /** The files stay until the signal aborts. */
+  #read({ atMs, selects }: Omit<SavedKeysQuery, 'store'>, signal: AbortSignal): Promise<FetchedStore | StoreRefusal> {
+    const { repository, scratch } = this.#init;
+    const { order } = repository;
+    if (order?.dueMs === undefined) throw new Error(noRepository);
+
+    const fetchInto = (folder: string) =>
+      fetchSavedStore({
+        repository: new Repository(order.access, { cache: order.cache, signal }),
+        system: order.system,
+        atMs,
+        scratch: folder,
+        beforeWrite: (bytes) => scratch.requireRoom(bytes).then(() => signal.throwIfAborted()),
+        selects,
+      });
+
+    return new Promise((resolve, reject) => {
+      const keep = async (folder: string): Promise<void> => {
+        resolve(await fetchInto(folder));
+        if (!signal.aborted) await once(signal, 'abort');
+      };
+
+      scratch.use(0, keep).catch(reject);
+    });
+  }
+
+  /** No later time of its chain could be restored, so the present chain ends there. */
+  async #onDamage({ text, chain }: Damage, { say }: Attempt): Promise<void> {
+    const { repository } = this.#init;
+    const isPresent = repository.record?.changes?.chain === chain;
+    if (!isPresent) return say(`Warning: ${text}.`);
+
+    await say(`Warning: ${text}. The whole store is saved again.`);
+    await repository.update(({ changes }) => (changes?.chain === chain ? { changes: newChain(changes) } : {}));
+  }
+
+  /** After damage the present state is read as a test, because restic does not upload again what its index lists. */
+  async #requireUndo(hasMetDamage: boolean, signal: AbortSignal): Promise<void> {
+    const atMs = lastTimeUpTo(await this.saveNow(signal));
+    const outcome = hasMetDamage ? await this.#read({ atMs, selects: () => false }, signal) : undefined;
+
+    if (outcome instanceof StoreRefusal && outcome.damage !== undefined)
+      throw new Error(
+        `the present state cannot be saved first: ${outcome.damage.text}. Delete the files that restic check --read-data names, and run restic rebuild-index and selfman backups now`,
+      );
+  }
+}
+
+export function textOf(atMs: number): string {
+  return new Date(atMs).toISOString();
+}

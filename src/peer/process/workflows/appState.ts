@@ -1,0 +1,58 @@
+import {
+  type AnySet,
+  type App,
+  type AppPlacements,
+  idOfSet,
+  isDataSet,
+  noPlacements,
+} from '../../../apps/hosting/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import type { RecordTransaction } from '../core/recordStore.ts';
+import type { WorkflowRecord } from './workflowRecord.ts';
+
+/** The records that show all operations on one application. */
+export interface AppState {
+  readonly name: string;
+  /** Missing if only data is left of it, or nothing. */
+  readonly app: App | undefined;
+  readonly placed: AppPlacements;
+  readonly sets: readonly AnySet[];
+  readonly workflows: readonly WorkflowRecord[];
+  readonly olderRestore?: OlderRestore | undefined;
+}
+
+/** The restore of a store that a peer below `levelFor.workflows` runs from its memory. */
+interface OlderRestore {
+  readonly id: string;
+  readonly store: string;
+  readonly app: string | undefined;
+}
+
+const { apps, data, placements, storeRestore, workflows } = systemRecords;
+
+export async function readAppState(tx: RecordTransaction, name: string): Promise<AppState> {
+  const setsOf = (kind: 'database' | 'folder') => tx.list(data.below(idOfSet(kind, `${name}.`)));
+  const [app, placed = noPlacements, databases, folders, all, older] = await Promise.all([
+    tx.get(apps.at(name)),
+    tx.get(placements.at(name)),
+    setsOf('database'),
+    setsOf('folder'),
+    tx.list(workflows),
+    tx.get(storeRestore),
+  ]);
+
+  return {
+    name,
+    app,
+    placed,
+    sets: [...databases.values(), ...folders.values()].filter(isDataSet),
+    workflows: [...all.values()].filter((one) => one.app === name),
+    olderRestore: older?.app === name ? older : undefined,
+  };
+}
+
+declare module '../../../store/records/index.ts' {
+  interface RecordValues {
+    storeRestore: OlderRestore;
+  }
+}

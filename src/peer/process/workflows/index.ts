@@ -1,0 +1,10 @@
+/** Stored workflows, and the claim that all long operations on an application share. */
+
+export { cancelledBy, idOfRestore, idOfRun, operationsOn } from './appOperations.ts';
+export { type AppState, readAppState } from './appState.ts';
+export { type ChangeKind, claimAgainst, type Waiter, waitProblemOf, whenFree } from './claims.ts';
+export { waitPollMs } from './limits.ts';
+export type { CommitContext, RunContext, Workflow } from './workflow.ts';
+export { reportOfWorkflow } from './workflowRecord.ts';
+export { addStop, removeStop } from './workflowStops.ts';
+export { type Cancellation, pastReturnText, Workflows } from './workflows.ts';

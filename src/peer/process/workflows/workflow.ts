@@ -1,0 +1,53 @@
+/** The definition of a workflow (docs/internals/workflows.md). */
+import type { WorkflowKind } from '../../../management/httpApi/index.ts';
+import type { RecordTransaction } from '../core/recordStore.ts';
+
+/** `Input` and `State` are stored as JSON. Secrets in them must be sealed. */
+export interface Workflow<Input = unknown, State = unknown> {
+  readonly kind: WorkflowKind;
+  /** A peer runs only records of its own version. Raise it when steps, input or state change their meaning. */
+  readonly version: number;
+  /** Only an administrator may cancel it. */
+  readonly isForAdmins?: true;
+  /** Before its point of no return it fails after this long without an owner. Missing: it waits. */
+  readonly breakMsMax?: number;
+  readonly steps: readonly Step<Input, State>[];
+  /** Returns the application that it claims, and words such as `the restore of shop.cache`. */
+  describe(input: Input): { readonly app: string; readonly title: string };
+  /** Missing: any peer can own it. */
+  canRunHere?(input: Input): boolean;
+}
+
+/** A step throws a sentence if it fails. Both functions may return additions to the state. */
+export interface Step<Input, State> {
+  /** Such as `reads the backups`. */
+  readonly text: string;
+  /** From its start on nothing is undone, and a step that fails is repeated. */
+  readonly isPointOfNoReturn?: true;
+  /** The work outside the records. It may run again, also on another peer. */
+  run?(context: RunContext<Input, State>): Promise<Partial<State>> | Promise<void>;
+  /** The changes of records, in the transaction that ends the step. So they happen exactly once. */
+  commit?(tx: RecordTransaction, context: CommitContext<Input, State>): Promise<Partial<State>> | Promise<void>;
+  /** Takes back all effects of the step, which may have run only in part. Any peer may call it. */
+  undo?(tx: RecordTransaction, context: CommitContext<Input, State>): Promise<void>;
+}
+
+export interface CommitContext<Input, State> {
+  readonly id: string;
+  /** The requester. */
+  readonly by: string;
+  readonly input: Input;
+  readonly state: Partial<State>;
+  /** Shows the operator a sentence. A repeated one is shown once. */
+  say(text: string): void;
+}
+
+export interface RunContext<Input, State> extends Omit<CommitContext<Input, State>, 'say'> {
+  /** Aborts when this attempt ends: at a failure, a cancellation, the loss of the lease, or after the last step. */
+  readonly signal: AbortSignal;
+  say(text: string): Promise<void>;
+  /** Stores additions to the state now. Throws unless this peer is still the owner. */
+  save(state: Partial<State>): Promise<void>;
+  /** Throws once another peer may have taken over. */
+  requireLease(): void;
+}
