@@ -1,11 +1,13 @@
 /** A copy of production's databases has neither its passwords nor its connections to other servers. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { shellWord } from '../../src/foundation/base/index.ts';
-import { setUpBackups, startWithImages } from '../fixtures/containers/containerBed.ts';
+import { recoverFromTotalLoss, setUpBackups, startWithImages } from '../fixtures/containers/containerBed.ts';
 import { writeFiles } from '../fixtures/containers/projects.ts';
-import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
+
+vi.setConfig({ testTimeout: 2 * testMsMax });
 
 const files = {
   'shop/compose.yaml': `services:
@@ -21,23 +23,35 @@ secrets: { db: { file: db.txt } }`,
   'shop/.env.pr': 'PASSWORD=other',
   'shop/db.txt': 'top\n',
   'shop/db.txt.pr': 'other\n',
+  'clock/compose.yaml': `services:
+  db:
+    image: postgres:15
+    command: postgres -c shared_preload_libraries=pg_cron
+    environment: { POSTGRES_PASSWORD: top }`,
 };
 
-// Both lead to a socket that does not exist.
+// Both lead to a socket that does not exist. The owner of the subscription is no superuser, so it needs a password.
 const reachOutside = `create extension postgres_fdw;
   create server erp foreign data wrapper postgres_fdw options (host '/nowhere');
   create user mapping for postgres server erp options (user 'erp', password 'secret');
   create subscription orders connection 'host=/nowhere password=secret' publication orders with (connect = false);
+  create role clerk;
+  alter subscription orders owner to clerk;
   alter subscription orders enable`;
 const listOutside = 'select subenabled, subslotname, subconninfo, umoptions from pg_subscription, pg_user_mapping';
+const attached = 't|orders|host=/nowhere password=secret|{user=erp,password=secret}';
+const detached = 'f|||{user=erp}';
+const listJobs = 'select active from cron.job';
 
-test('a copy has its own passwords, and reaches no server of production', { timeout: 2 * testMsMax }, async () => {
-  const bed = bedForTest({ machines: 1 });
-  const selfman = async (words) => (await bed.first.selfman(`${words} < /dev/null`, commandMsMax)).trim();
-  const psql = (app, text) => selfman(`exec ${app}.db psql -XqAtwc ${shellWord(text)}`);
+const bed = bedForFile({ machines: 1 });
+
+const selfman = async (words) => (await bed.first.selfman(`${words} < /dev/null`, commandMsMax)).trim();
+const psql = (app, text) => selfman(`exec ${app}.db psql -XqAtwc ${shellWord(text)}`);
+
+test('a copy has its own passwords, and reaches no server of production', async () => {
   const mariadb = (app, login, text) => selfman(`exec ${app}.blog mariadb -N ${login} blog -e ${shellWord(text)}`);
 
-  await startWithImages(bed, { mariadb: 'mariadb', 'pgvector/pgvector:pg17': 'pgvector' });
+  await startWithImages(bed, { mariadb: 'mariadb', 'pgvector/pgvector:pg17': 'pgvector', 'postgres:15': 'postgres' });
   await setUpBackups(bed);
   writeFiles(bed.first.home, files);
   await selfman('deploy ./shop');
@@ -51,12 +65,41 @@ test('a copy has its own passwords, and reaches no server of production', { time
   await expect(mariadb('shop-pr', '-ublog -ptop', 'do 1')).rejects.toThrow('Access denied');
   expect(await mariadb('shop-pr', '-uroot -pother', "select user from mysql.user where user = 'clerk'")).toBe('');
 
-  expect(await psql('shop-pr', listOutside)).toBe('f|||{user=erp}');
-  expect(await psql('shop', listOutside)).toBe('t|orders|host=/nowhere password=secret|{user=erp,password=secret}');
+  expect(await psql('shop-pr', listOutside)).toBe(detached);
+  expect(await psql('shop', listOutside)).toBe(attached);
 
   await expect(bed.first.run('timeout 20 env SELFMAN_DATA=./a selfman proxy shop-pr.db')).rejects.toThrow(
     '//postgres:other@',
   );
   expect(await selfman("exec --user mysql shop.blog sh -c 'id -un; id -gn'")).toBe('mysql\nmysql');
   await expect(selfman('exec --user ada shop.blog id')).rejects.toThrow('its image has no user ada');
+});
+
+test('a restore to another name disables the jobs of pg_cron, and one in place keeps them', async () => {
+  for (const name of ['clock', 'spare']) await selfman(`deploy ./clock --name ${name}`);
+  await psql('clock', "create extension pg_cron; select cron.schedule('* * * * *', 'select 1')");
+  await selfman('backups now');
+
+  expect(await selfman('backups restore --database clock.db --as spare.db')).toMatch(/spare.db, .*: 1 pg_cron job\./);
+  expect(await psql('spare', listJobs)).toBe('f');
+
+  expect(await selfman('backups restore --database clock.db --at 0s')).not.toContain('Disabled');
+  expect(await psql('clock', listJobs)).toBe('t');
+
+  await selfman('apps remove spare');
+  await selfman('backups now');
+});
+
+test('a rehearsal disables subscriptions and jobs, also in a later restore, and a takeover keeps them', async () => {
+  const readOutside = async () => [await psql('shop', listOutside), await psql('clock', listJobs)];
+
+  expect(await recoverFromTotalLoss(bed, '')).toMatch(/shop.db, .*: 1 subscription, 1 foreign server password\./);
+  expect(await readOutside()).toEqual([detached, 'f']);
+
+  const { snapshots } = JSON.parse(await selfman('backups --key recovery.json --json'));
+  const { id } = snapshots.find(({ kind, name }) => kind === 'database' && name === 'clock.db');
+  expect(await selfman(`backups restore --database clock.db --snapshot ${id}`)).toContain('1 pg_cron job');
+
+  expect(await recoverFromTotalLoss(bed)).not.toContain('Disabled');
+  expect(await readOutside()).toEqual([attached, 't']);
 });

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { partsOfDataName, preparationOf } from '../../apps/hosting/index.ts';
-import { attempt, shellWord } from '../../foundation/base/index.ts';
+import { attempt, levelFor, shellWord } from '../../foundation/base/index.ts';
 import {
   type AppReport,
   type DataReport,
@@ -10,6 +10,7 @@ import {
   type RepositoryReport,
 } from '../../management/httpApi/index.ts';
 import type { PeerFlags } from '../connection/httpClient.ts';
+import { checkLevel } from '../connection/levelCheck.ts';
 import { openRepository } from '../connection/openRepository.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
@@ -17,6 +18,7 @@ import { deployPollMs, newDatabaseMsMax } from '../core/limits.ts';
 import { change, reportOf } from './appData.ts';
 import { sinceMsOf } from './appLogs.ts';
 import { goesOnText, restorePatience, withInterruptNote } from './operationFollower.ts';
+import { disabledLines } from './disabledAccess.ts';
 import { parseServiceName } from './serviceName.ts';
 
 export interface DatabaseRestoreFlags extends PeerFlags {
@@ -61,6 +63,14 @@ async function replaceDatabase(
   // A peer of an earlier version would ignore the new parameters, and restore another backup.
   if ((snapshot !== undefined || from !== name) && report.backupOwners === undefined)
     throw new Exit(1, '--snapshot and --as need version 0.5.0 on all peers. Upgrade them first.');
+  if (report.hasImage && from !== name && !flags.hasNewPasswords)
+    await checkLevel(
+      '--as for a database from an image',
+      levelFor.detachedCopies,
+      'the current version',
+      flags,
+      'restored',
+    );
 
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
   const query = new URLSearchParams({ at: at ?? 'end', ...(snapshot && { snapshot }), ...(from !== name && { from }) });
@@ -79,6 +89,7 @@ async function replaceDatabase(
   );
   const end = restore?.endMs === undefined ? '' : `, with the commits up to ${new Date(restore.endMs).toISOString()}`;
   console.log(`${name} is restored${end}.`);
+  for (const line of disabledLines(name, restore?.disabled)) console.log(line);
   if (major !== report.major) console.log(`It now runs PostgreSQL ${major}, the version of its backup.`);
   if (restore?.undoMs !== undefined)
     console.log(
@@ -166,7 +177,7 @@ async function writeDirectory(
     console.log(`${directory} has ${name} as of ${new Date(copy.atMs).toISOString()}.`);
     if (copy.hasImage)
       console.log(
-        'Its application could write any file in it. Use a container of its image, and name its libraries in shared_preload_libraries.',
+        'Its application could write any file in it. Use a container of its image, and name its libraries in shared_preload_libraries. Its postgresql.conf turns subscriptions and the jobs of pg_cron off.',
       );
     console.log(`Open it with PostgreSQL ${copy.major}, as its owner, which must not be root:`);
     console.log(`  pg_ctl -D ${path} -l ${path}/log start`);

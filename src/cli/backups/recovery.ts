@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { partsOfDataName } from '../../apps/hosting/index.ts';
+import { levelFor } from '../../foundation/base/index.ts';
 import { type SystemRecord, storePart, systemPart } from '../../management/backup/index.ts';
 import { type AppReport, type LoginReport, partText, type RecoveryPhase } from '../../management/httpApi/index.ts';
 import { readRecords, readStoreFiles, type SavedSystem } from '../../peer/backupFiles/index.ts';
@@ -13,6 +14,7 @@ import { restoreDatabase } from '../apps/databaseRestore.ts';
 import { deployKeyIn } from '../connection/deployKey.ts';
 import { followLines } from '../connection/deployLines.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
+import { reachesLevel } from '../connection/levelCheck.ts';
 import { Exit, interruptedCode } from '../core/exit.ts';
 import { counted } from '../core/format.ts';
 import { deployPollMs } from '../core/limits.ts';
@@ -58,7 +60,8 @@ export async function recover(
     scratch: scratchFolder(),
   });
 
-  let phase = await announce('?check', file, plan, peer);
+  const request = { file, plan, isTakeover: takeOver ?? false, peer };
+  let phase = await announce('?check', request);
   const keys = phase === 'new' ? await countKeys(peer) : 0;
   if (keys > 0)
     throw new Exit(
@@ -66,15 +69,16 @@ export async function recover(
       `Nothing was restored: this system has ${counted(keys, 'key')}. Start a new system with empty folders for it.`,
     );
 
-  const recovery = { file, atMs, plan, saved: await plan.verify(), isTakeover: takeOver ?? false, peer };
+  const recovery = { ...request, atMs, saved: await plan.verify() };
+  await checkRehearsal(recovery);
   for await (const records of batchesOf(plan)) await sendRecords(records, peer, true);
-  phase = await announce('', file, plan, peer);
+  phase = await announce('', recovery);
 
   try {
     // The repository may have later changes by now, which the keys of the first attempt lack.
     if (phase === 'interrupted' && plan.hasChanges) await clearKeys(peer);
     if (phase !== 'serving') await restoreData(recovery);
-    await announce('?restored', file, plan, peer);
+    await announce('?restored', recovery);
     await finish(recovery);
   } catch (error) {
     throw error instanceof Exit ? new Exit(error.code, `${error.message.trim()}\n${again}`) : error;
@@ -104,13 +108,22 @@ function scratchFolder(): string {
 
 async function announce(
   query: string,
-  file: RecoveryFile,
-  { id }: RecoveryPlan,
-  peer: PeerFlags,
+  { file: { address, password }, plan: { id }, isTakeover, peer }: Omit<Recovery, 'atMs' | 'saved'>,
 ): Promise<RecoveryPhase> {
-  const body = Buffer.from(JSON.stringify({ id, address: file.address, password: file.password }));
+  const body = Buffer.from(JSON.stringify({ id, address, password, isRehearsal: !isTakeover }));
   const response = await fetchText(`/backups/recovery${query}`, peer, 'PUT', body, deployKeyIn(peer.data));
   return (await response.json()) as RecoveryPhase;
+}
+
+/** A peer of an earlier version would start the subscriptions and jobs in a database. */
+async function checkRehearsal({ plan, isTakeover, peer }: Recovery): Promise<void> {
+  if (isTakeover || plan.verified.every(({ kind }) => kind !== 'database')) return;
+
+  if (!(await reachesLevel(levelFor.detachedCopies, peer)))
+    throw new Exit(
+      1,
+      'Nothing was restored: a rehearsal with databases needs the current version on all peers. Upgrade them first.',
+    );
 }
 
 async function restoreData(recovery: Recovery): Promise<void> {

@@ -13,10 +13,16 @@ export async function checkLevel(
   flags: PeerFlags,
   action = 'deployed',
 ): Promise<void> {
+  if (!(await reachesLevel(level, flags)))
+    throw new Exit(1, `Nothing was ${action}: ${field} needs ${version} on all peers. Upgrade them, or remove it.`);
+}
+
+/** Whether the system has a feature level. */
+export async function reachesLevel(level: number, flags: PeerFlags): Promise<boolean> {
   const reader = new PatientReader(flags);
 
   // A new system reaches the level a moment after its start.
   for (const endMs = performance.now() + featureLevelMsMax; performance.now() < endMs; await pause(deployPollMs))
-    if (((await reader.read<StatusReport>('/status')).featureLevel ?? 0) >= level) return;
-  throw new Exit(1, `Nothing was ${action}: ${field} needs ${version} on all peers. Upgrade them, or remove it.`);
+    if (((await reader.read<StatusReport>('/status')).featureLevel ?? 0) >= level) return true;
+  return false;
 }

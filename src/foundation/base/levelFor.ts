@@ -107,4 +107,6 @@ export const levelFor = {
   fileAttributes: 15,
   /** Stored workflows, cancelled runs, paused services, and restores that move to another peer. */
   workflows: 15,
+  /** Each restore of a database to another name or in a rehearsal disables its access to other servers. */
+  detachedCopies: 15,
 } as const;

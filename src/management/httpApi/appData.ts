@@ -96,7 +96,16 @@ export interface DataReport {
     readonly endMs?: number;
     /** A restore to this time brings back all commits of the replaced database. */
     readonly undoMs?: number | undefined;
+    readonly disabled?: DisabledAccess;
   };
+}
+
+/** The numbers of the things that a restore has disabled in a copy of a database from an image. */
+export interface DisabledAccess {
+  readonly subscriptions: number;
+  readonly cronJobs: number;
+  /** The user mappings of foreign servers that have lost their password. */
+  readonly userMappings: number;
 }
 
 /** Judges the restore of a database for the operator who has begun it. An error ends the command. */

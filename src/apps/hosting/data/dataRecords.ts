@@ -1,4 +1,5 @@
 import type { RepositoryState, Snapshot } from '../../../management/backup/index.ts';
+import type { DisabledAccess } from '../../../management/httpApi/index.ts';
 import type { ContainerSupport } from '../containers/requirements.ts';
 import type { DatabaseOwner, InstalledExtensions } from '../service/index.ts';
 
@@ -96,6 +97,8 @@ export interface Restore extends RestoreOrigin {
   readonly closedMs?: number | undefined;
   /** The backups have all commits of the replaced database, up to this time. */
   readonly undoMs?: number | undefined;
+  /** The system is a rehearsal, so the original of the database may still run. */
+  readonly isRehearsal?: boolean;
   readonly outcome?: RestoreOutcome;
 }
 
@@ -124,6 +127,8 @@ export interface RestoreSource {
 export interface RestoreOutcome {
   readonly problem: string;
   readonly endMs?: number;
+  /** Missing unless the result is a copy of a database from an image. Earlier versions write none. */
+  readonly disabled?: DisabledAccess;
 }
 
 /** A folder that outlives the instances of a service. */

@@ -101,6 +101,7 @@ export class BackupRounds {
       otherWriter: undefined,
       trials: undefined,
       expired: undefined,
+      isRehearsal: undefined,
     };
     await repository.update((stored) => {
       const round = nextRound(stored, Date.now());

@@ -11,6 +11,12 @@ import { readInventory } from './inventory.ts';
 
 type RecoveryInit = Pick<BackupRoundsInit, 'records' | 'seal' | 'repository' | 'scratch' | 'signal'>;
 
+/** `id` names the snapshots of the recovery. `isRehearsal`: the original system may still run. */
+export interface RecoveryRequest extends RepositoryAccess {
+  readonly id: string;
+  readonly isRehearsal?: boolean | undefined;
+}
+
 const advice = 'Start a new system with empty folders for it';
 
 /** The steps of `selfman backups restore` that only a peer can take. */
@@ -22,14 +28,17 @@ export class Recovery {
   }
 
   /** Fails unless the system is new, or was interrupted in this same recovery. */
-  async check(id: string): Promise<Result<RecoveryPhase, string>> {
+  async check({ id, isRehearsal }: RecoveryRequest): Promise<Result<RecoveryPhase, string>> {
     const [found, inventory] = await Promise.all([this.#init.repository.read(), readInventory(this.#init.records)]);
     if (!found.ok) return found;
     if (!inventory.ok) return inventory;
 
     const { recovery, dueMs } = found.value ?? {};
     const { apps, data, streams } = inventory.value;
-    if (recovery?.id === id && recovery.hasData) return success('serving');
+
+    // A takeover restores the data of a rehearsal again, because that has lost its subscriptions and jobs.
+    const endsRehearsal = found.value?.isRehearsal === true && isRehearsal === false;
+    if (recovery?.id === id && recovery.hasData && !endsRehearsal) return success('serving');
     if (dueMs !== undefined) return failure(`this system has backups of its own. ${advice}`);
     if (apps.some(({ isStopped }) => !isStopped)) return failure(`this system runs applications. ${advice}`);
     if (recovery?.id === id) return success('interrupted');
@@ -40,13 +49,10 @@ export class Recovery {
   }
 
   /** Lets the peers read a repository. They write to it only when the policy names it (BACKUP-2). */
-  async begin(
-    id: string,
-    { address, password }: RepositoryAccess,
-    hasData: boolean,
-  ): Promise<Result<RecoveryPhase, string>> {
+  async begin(request: RecoveryRequest, hasData: boolean): Promise<Result<RecoveryPhase, string>> {
     const { repository, seal } = this.#init;
-    const checked = await this.check(id);
+    const { id, address, password, isRehearsal } = request;
+    const checked = await this.check(request);
     if (!checked.ok) return checked;
 
     const recovery = { id, hasData: hasData || checked.value === 'serving' };
@@ -54,6 +60,7 @@ export class Recovery {
     const stored = await repository.update(() => ({
       ...sealed,
       recovery,
+      isRehearsal: isRehearsal || undefined,
       savedAddress: hashOfAddress(address),
       problem: undefined,
     }));

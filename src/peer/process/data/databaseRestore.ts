@@ -18,6 +18,7 @@ export interface DatabaseRestoreRequest {
   /** The name of the database whose backup is taken; missing: that of the restored one. */
   readonly from?: string | undefined;
   readonly hasNewPasswords?: boolean;
+  readonly isRehearsal?: boolean | undefined;
 }
 
 /** Returns the record with which the restore of a database into a new lineage begins. */
@@ -67,6 +68,7 @@ export function beginRestore(
     source,
     isToEnd: request.atMs === undefined,
     ...(request.hasNewPasswords && { hasNewPasswords: true }),
+    ...(request.isRehearsal && { isRehearsal: true }),
   };
   return success({ ...database, copies: [...new Set([...copies, restorer.peer])], restore });
 }

@@ -29,6 +29,7 @@ const recoverySchema = z.object({
   id: hexadecimal,
   address: z.string().refine((address) => locationOf(address) !== undefined),
   password: hexadecimal,
+  isRehearsal: z.boolean().optional(),
 });
 
 const streamSchema = z.object({
@@ -111,18 +112,14 @@ export const backupOperations: readonly Operation[] = [
     route: 'PUT /backups/recovery',
     input: { check: flag, restored: flag },
     summary:
-      'Begins a recovery on a new system. The body is JSON with its `id`, and the `address` and `password` of the repository. `check` changes nothing, and `restored` says that all data is there. JSON: how far it was before (type `RecoveryPhase`)',
+      'Begins a recovery on a new system. The body is JSON with its `id`, and the `address` and `password` of the repository. With `isRehearsal`, restored databases lose their subscriptions and jobs until the system writes backups. `check` changes nothing, and `restored` says that all data is there. JSON: how far it was before (type `RecoveryPhase`)',
     async run({ root, repository: { recovery } }, { check, restored }, { req }) {
       const { data } = recoverySchema.safeParse(await req.json().catch(() => undefined));
       if (data === undefined) return reply('Invalid body. Use JSON with id, address and password.', 400);
       if (!(await reachesLevel(root, levelFor.repository)))
         return reply('A recovery needs version 0.5.0 on all peers.', 409);
 
-      return jsonOr(
-        'Nothing was restored',
-        await (check ? recovery.check(data.id) : recovery.begin(data.id, data, restored)),
-        409,
-      );
+      return jsonOr('Nothing was restored', await (check ? recovery.check(data) : recovery.begin(data, restored)), 409);
     },
   }),
   operation({

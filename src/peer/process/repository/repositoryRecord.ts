@@ -39,6 +39,8 @@ export interface RepositoryRecord extends RoundTimes {
   readonly unfinishedRestores?: readonly UnfinishedRestore[] | undefined;
   /** A recovery that has not ended. The id names its snapshots. `hasData`: it has restored them all. */
   readonly recovery?: { readonly id: string; readonly hasData: boolean } | undefined;
+  /** The system was restored without a takeover, and has not written backups since. Earlier versions write none. */
+  readonly isRehearsal?: true | undefined;
   /** By digest: the next sequence number when a pruning first found that no release has an image. */
   readonly unusedImages?: Readonly<Record<string, number>>;
   /** Another system that has written there before the last pruning, and after the one before. */

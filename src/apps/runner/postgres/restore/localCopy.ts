@@ -10,6 +10,9 @@ import { pairsFor } from './backupSearch.ts';
 import { rangeOf, unpackSnapshots } from './backupSources.ts';
 import { recoverySettings, settingsUpToMark } from './recovery.ts';
 
+/** The subscriptions and jobs in a copy would act for its original. A server without `pg_cron` ignores that setting. */
+const idleSettings = { max_logical_replication_workers: 0, 'cron.launch_active_jobs': 'off' } as const;
+
 /** A data directory that replays its log up to `atMs` at its first start. `role` also names its database. */
 export interface LocalCopy {
   readonly major: number;
@@ -49,7 +52,7 @@ export async function writeLocalCopy(
     const access = { listen_addresses: '', unix_socket_directories: '.', hot_standby: 'off' };
     const xid = isToEnd ? pair.at(-1)?.markXid : undefined;
     const recovery = xid === undefined ? recoverySettings(timeline, atMs) : settingsUpToMark(timeline, xid);
-    const settings = { ...access, max_connections: connectionsMax, ...recovery };
+    const settings = { ...access, ...idleSettings, max_connections: connectionsMax, ...recovery };
     await writeFile(join(draft, 'postgresql.conf'), textOfSettings(settings));
 
     await publish(draft, directory);

@@ -38,6 +38,8 @@ interface RestoreJob {
   readonly signal: AbortSignal;
 }
 
+type Changes = Pick<RestoreOutcome, 'disabled'>;
+
 /** Restores a backup into a new lineage, beside the running copy. */
 export class Restorer {
   readonly #parts: DatabaseParts;
@@ -117,12 +119,13 @@ function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutc
   assert(isPermitted, 'PG-7: the backup of another database is restored only by its id');
 
   return withScratchFolder(parts.context, async (scratch) => {
-    const { home, directory, ...result } = await recoverBackup({ ...job, backup, scratch }, (server) =>
-      adopt(server, job),
-    );
+    let changes: Changes = {};
+    const { home, directory, ...result } = await recoverBackup({ ...job, backup, scratch }, async (server) => {
+      changes = await adopt(server, job);
+    });
     signal.throwIfAborted();
 
-    const outcome = { ...result, problem: '', owner: backup.owner };
+    const outcome = { ...result, ...changes, problem: '', owner: backup.owner };
     await folder.prepare(home.uid);
     await writeNote(join(folder.base, outcomeName), JSON.stringify(outcome));
     await publish(directory, join(folder.own, restore.lineage));
@@ -130,16 +133,26 @@ function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutc
   });
 }
 
-/** Fits a restored backup to the service whose database it replaces. */
-async function adopt(server: PostgresServer, { order: { record }, restore, parts, signal }: RestoreJob): Promise<void> {
+/** Fits a restored backup to the service whose database it replaces. Its server cannot reach the network yet. */
+async function adopt(
+  server: PostgresServer,
+  { order: { record }, restore, parts, signal }: RestoreJob,
+): Promise<Changes> {
   const { home } = server;
-  if (!(home instanceof ImageHome)) return renameOwner(server, record);
 
-  if ((await takeSystemSettings(server)) === undefined) throw new Error('its settings cannot be read');
-  if (restore.hasNewPasswords) {
-    await keepOwnPasswords(server, parts.gate);
-    await removeOutsideAccess(server);
+  // Without an image the application has no superuser, so it can have no subscription, job or foreign server.
+  if (!(home instanceof ImageHome)) {
+    await renameOwner(server, record);
+    return {};
   }
 
-  if (sourceOfRestore(record).name !== record.name) await applyLogin(server, home.image, signal);
+  if ((await takeSystemSettings(server)) === undefined) throw new Error('its settings cannot be read');
+  if (restore.hasNewPasswords) await keepOwnPasswords(server, parts.gate);
+
+  const hasOtherName = sourceOfRestore(record).name !== record.name;
+  const isCopy = hasOtherName || restore.isRehearsal || restore.hasNewPasswords;
+  const changes = isCopy ? { disabled: await removeOutsideAccess(server) } : {};
+
+  if (hasOtherName) await applyLogin(server, home.image, signal);
+  return changes;
 }
