@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { now } from './backedUpSystem.ts';
 import { LonePeer } from './lonePeer.ts';
 
 test('two systems in one repository raise an alert, and a recovery asks for one (BACKUP-5)', {
@@ -15,6 +16,11 @@ test('two systems in one repository raise an alert, and a recovery asks for one 
   await old.selfman('backups', 'now');
   writeFileSync(key, await old.selfman('backups', 'key'));
 
+  await old.selfman('redis', 'SET', 'who', 'first');
+  const beforeLoss = await now();
+  await old.selfman('redis', 'SET', 'who', 'second');
+  await expect(old.selfman('restore', '--store', 'local', '--at', '2999-01-01')).rejects.toThrow('is in the future');
+
   await heir.selfman('backups', 'restore', key, '--take-over');
   await heir.selfman('redis', 'SET', 'who', 'heir');
   await heir.selfman('backups', 'now');
@@ -27,4 +33,9 @@ test('two systems in one repository raise an alert, and a recovery asks for one 
   const [, at] = /all parts +(\S+)/.exec(await last.selfman('backups', '--key', key));
   await last.selfman('backups', 'restore', key, '--system', systemId, '--at', at);
   expect(await last.exported()).toEqual(await heir.exported());
+
+  // The backups of the old system have the times before the takeover.
+  expect(await heir.selfman('backups')).toMatch(/all parts +\S+ \(of system/);
+  await heir.selfman('backups', 'restore', '--store', 'local', '--at', beforeLoss);
+  expect(await heir.selfman('redis', 'GET', 'who')).toContain('first');
 });

@@ -64,6 +64,11 @@ function printListing(listing: Listing, system: string, { json }: ListFlags, rep
   const gap = unsaved.length === 0 ? '' : ` (without ${unsaved.join(', ')})`;
   for (const atMs of rounds) rows.push(['all parts', '', '', timesOf({ fromMs: atMs, toMs: atMs }) + gap]);
 
+  const others = new Set(snapshots.map((one) => one.system).filter((one) => one !== system));
+  for (const other of others)
+    for (const atMs of roundTimes(snapshots, other))
+      rows.push(['all parts', '', '', `${timesOf({ fromMs: atMs, toMs: atMs })} (of system ${other})`]);
+
   if (json) printJson({ ...report, system, snapshots, changes, rounds });
   else if (rows.length === 0) console.log('The repository has no backup yet.');
   else console.log(table(['PART', 'SNAPSHOT', 'SIZE', 'CAN BE RESTORED TO'], rows));

@@ -22,7 +22,15 @@ export {
 } from './newSeries.ts';
 export { type ArchivedCell, type BackupRecord, PieceWriter } from './piece.ts';
 export { PieceReader } from './pieceReader.ts';
-export { inheritedSnapshot, lastWriters, otherWriter, roundTimes, snapshotAt, wasRepeated } from './recoveryChoice.ts';
+export {
+  ancestorsAt,
+  inheritedSnapshot,
+  lastWriters,
+  otherWriter,
+  roundTimes,
+  snapshotAt,
+  wasRepeated,
+} from './recoveryChoice.ts';
 export { addressForms, locationOf, pathStyleOf, type RepositoryAccess, withoutRegion } from './repositoryAddress.ts';
 export { expiredImages, expiredSnapshots, keptCount, removalBatches } from './retention.ts';
 export { isPruningDue, isRoundDue, type LastPruning, nextRound, type RoundTimes, RunClock } from './schedule.ts';

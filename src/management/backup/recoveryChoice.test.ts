@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { database, snapshot } from '../../../test/fixtures/rigs/snapshots.ts';
-import { inheritedSnapshot, lastWriters, otherWriter, roundTimes, snapshotAt } from './recoveryChoice.ts';
+import { ancestorsAt, inheritedSnapshot, lastWriters, otherWriter, roundTimes, snapshotAt } from './recoveryChoice.ts';
 
 const of = (system: string, ...times: number[]) => times.map((ms) => snapshot(ms, { system, kind: 'system' }));
 const writersAt = (snapshots, atMs) => lastWriters(snapshots, atMs).map(({ system }) => system);
@@ -17,6 +17,27 @@ test('old machines that write after a takeover are noticed, and leave a choice (
   expect([2, Infinity].map((atMs) => writersAt(snapshots, atMs))).toEqual([['next'], ['next', 'old']]);
   expect([0, 3].map((sinceMs) => otherWriter(snapshots, 'next', sinceMs))).toEqual(['old', undefined]);
   expect(otherWriter([...of('old', 1), ...of('next', 2)], 'next', 0)).toBeUndefined();
+});
+
+test('a time before a takeover belongs to the system of that time', () => {
+  const snapshots = [...of('old', 10, 20), ...of('next', 30, 40), ...of('last', 51)];
+  const systems = [5, 25, 35, 50].flatMap((atMs) => ancestorsAt(snapshots, { system: 'last', openedMs: 50 }, atMs));
+
+  expect(systems).toEqual(['old', 'old', 'next', 'last']);
+});
+
+test('a time after a takeover never belongs to another system, also if its own backups are pruned', () => {
+  const snapshots = [...of('old', 10, 40), ...of('next', 50)];
+
+  expect(ancestorsAt(snapshots, { system: 'next', openedMs: 30 }, 40)).toEqual(['next']);
+  expect(ancestorsAt(snapshots, { system: 'next', openedMs: 90 }, 60)).toEqual(['next']);
+});
+
+test('a time of two earlier systems that have written side by side belongs to both (BACKUP-5)', () => {
+  const snapshots = [...of('old', 10, 30), ...of('drill', 20)];
+  const systems = [15, 25].map((atMs) => ancestorsAt(snapshots, { system: 'next', openedMs: 40 }, atMs));
+
+  expect(systems).toEqual([['old'], ['drill', 'old']]);
 });
 
 test('the time of a round is that of its last part', () => {

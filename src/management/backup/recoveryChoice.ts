@@ -20,6 +20,28 @@ export function lastWriters(snapshots: readonly Snapshot[], atMs: number): reado
   return writers.filter(({ last }) => last >= writers[0]!.first);
 }
 
+/**
+ * Returns the system whose backups have a time in the past of `system`: itself, or one that it has taken over from.
+ * `openedMs`: when it began to write. BACKUP-5: several are returned if they have written side by side since before then.
+ */
+export function ancestorsAt(
+  snapshots: readonly Snapshot[],
+  { system, openedMs = Infinity }: { readonly system: string; readonly openedMs?: number | undefined },
+  atMs: number,
+): readonly string[] {
+  let systems = [system];
+
+  // Its first snapshots may be pruned, and those of a repository that has moved are older than `openedMs`.
+  for (let beganMs = Math.min(openedMs, writerOf(snapshots, system).fromMs); atMs < beganMs; ) {
+    const earlier = lastWriters(snapshots, beganMs - 1);
+    if (earlier[0] === undefined) break;
+
+    systems = earlier.map((one) => one.system);
+    beganMs = earlier[0].fromMs;
+  }
+  return systems;
+}
+
 /** Returns another system that has written beside this one after a sequence number. */
 export function otherWriter(snapshots: readonly Snapshot[], system: string, since: number): string | undefined {
   const after = Math.max(since, writerOf(snapshots, system).first);

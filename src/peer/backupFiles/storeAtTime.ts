@@ -21,6 +21,8 @@ export interface StoreQuery {
   /** The id of the system whose store it is. */
   readonly system: string;
   readonly atMs: number;
+  /** The time of the next backup, if a later system has made that. */
+  readonly nextMs?: number | undefined;
   /** An empty folder. */
   readonly scratch: string;
   readonly beforeWrite: BeforeWrite;
@@ -86,12 +88,12 @@ class StoreSearch {
 
   /** An older base backup serves if the nearest one is damaged, or has ended just after the time. */
   async run(): Promise<FetchedStore> {
-    const { snapshots, system, atMs, scratch } = this.#query;
+    const { snapshots, system, atMs, nextMs, scratch } = this.#query;
     const bases = currentSnapshots(snapshotsOf(snapshots, system, storePart)).filter(
       ({ chain }) => chain !== undefined,
     );
     const target = join(scratch, 'result');
-    this.#findings.nextMs = bases.findLast(({ fromMs }) => fromMs > atMs)?.fromMs;
+    this.#findings.nextMs = bases.findLast(({ fromMs }) => fromMs > atMs)?.fromMs ?? nextMs;
 
     for (const base of bases.filter(({ fromMs }) => fromMs <= atMs)) {
       const outcome = await this.#replayFrom(base, target);

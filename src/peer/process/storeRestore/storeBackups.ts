@@ -83,6 +83,7 @@ export class RepositoryBackups implements StoreBackups {
       fetchSavedStore({
         repository: new Repository(order.access, { cache: order.cache, signal }),
         system: order.system,
+        openedMs: repository.record?.openedMs,
         atMs,
         scratch: folder,
         beforeWrite: (bytes) => scratch.requireRoom(bytes).then(() => signal.throwIfAborted()),
