@@ -55,10 +55,12 @@ export class Previews {
     if (!keys.ok) return keys;
 
     const done = await this.#root.records.transact(async (tx) => {
-      const [known, preview] = await Promise.all([tx.get(apps.at(name)), tx.get(previews.at(name))]);
-      if (preview?.isEnding) return failure(`the preview ${name} is being removed. Try again in a minute`);
+      const [known, marked] = await Promise.all([tx.get(apps.at(name)), tx.get(previews.at(name))]);
+      if (marked?.isEnding) return failure(`the preview ${name} is being removed. Try again in a minute`);
       if (!isRequested && known?.expiresMs === undefined && !request.runsJobs) return success(undefined);
 
+      // A restore may have put another application in the place of the preview.
+      const preview = known !== undefined && known.expiresMs === undefined ? undefined : marked;
       const app = known ?? newApp(name);
       const isUsed = app.releases.length > 0 || keys.value.length > 0 || (await hasData(tx, name));
       const problem = await problemOf(tx, { app, preview, isUsed, isNew: known === undefined }, request);
