@@ -20,6 +20,7 @@ import { counted } from '../core/format.ts';
 import { deployPollMs } from '../core/limits.ts';
 import { restoreFolder } from '../folders/folderRestore.ts';
 import { bulkWrite, clearKeys, countKeys, filledWords } from '../transfer/bulkWrite.ts';
+import { PreviewFilter } from '../transfer/previewFilter.ts';
 import { sendRecords } from '../transfer/systemRecords.ts';
 import { imageBytesPerMsMin, imagesMsMin, recordBatchBytes, recordBatchMax } from './limits.ts';
 import { type RecoveryFile, readRecoveryFile } from './recoveryFile.ts';
@@ -39,11 +40,13 @@ interface Recovery {
   readonly atMs: number;
   readonly plan: RecoveryPlan;
   readonly saved: SavedSystem;
+  readonly previews: PreviewFilter;
   readonly isTakeover: boolean;
   readonly peer: PeerFlags;
 }
 
 const again = 'The recovery is not complete. Remove the cause, and run the same command again.';
+const noTokens = 'Tokens are not restored, because backups omit them: selfman token create makes new ones.';
 
 /** Restores a whole system into a new one. Each step can be repeated, so an interrupted command can be too. */
 export async function recover(
@@ -60,7 +63,7 @@ export async function recover(
     scratch: scratchFolder(),
   });
 
-  const request = { file, plan, isTakeover: takeOver ?? false, peer };
+  const request = { file, plan, previews: new PreviewFilter(), isTakeover: takeOver ?? false, peer };
   let phase = await announce('?check', request);
   const keys = phase === 'new' ? await countKeys(peer) : 0;
   if (keys > 0)
@@ -71,7 +74,9 @@ export async function recover(
 
   const recovery = { ...request, atMs, saved: await plan.verify() };
   await checkRehearsal(recovery);
-  for await (const records of batchesOf(plan)) await sendRecords(records, peer, true);
+
+  // This pass also finds the previews, before their keys are read.
+  for await (const records of batchesOf(recovery)) await sendRecords(records, peer, true);
   phase = await announce('', recovery);
 
   try {
@@ -89,12 +94,14 @@ export async function recover(
       `No application used the ${kind} ${name}, so it stays in the repository. To get it, deploy one and run: selfman backups restore --${kind} ${name} --snapshot ${id.slice(0, 8)}`,
     );
 
+  for (const line of [...recovery.previews.lines, noTokens]) console.log(line);
+
   if (plan.missing.length > 0)
-    throw new Exit(1, `Everything is restored except ${plan.missing.map(partText).join(', ')}.`);
+    throw new Exit(1, `Everything else is restored except ${plan.missing.map(partText).join(', ')}.`);
   console.log(
     takeOver
-      ? 'Everything is restored. selfman status --wait returns when it has all its copies.'
-      : 'Everything is restored. The applications are stopped, because they could send mail or call other services: selfman apps start NAME starts one.',
+      ? 'Everything else is restored. selfman status --wait returns when it has all its copies.'
+      : 'Everything else is restored. The applications are stopped, because they could send mail or call other services: selfman apps start NAME starts one.',
   );
 }
 
@@ -127,15 +134,15 @@ async function checkRehearsal({ plan, isTakeover, peer }: Recovery): Promise<voi
 }
 
 async function restoreData(recovery: Recovery): Promise<void> {
-  const { plan, atMs, peer } = recovery;
+  const { plan, previews, atMs, peer } = recovery;
   if (plan.verified.some(({ kind }) => kind === 'store')) {
-    const rows = readStoreFiles(plan.folderOf(storePart));
+    const rows = previews.rows(readStoreFiles(plan.folderOf(storePart)));
     console.log(
       `Restored ${filledWords(await bulkWrite(rows, { ...peer, intoFilled: true }, { verb: 'Restored', again: '' }))}`,
     );
   }
 
-  for await (const records of batchesOf(plan))
+  for await (const records of batchesOf(recovery))
     await sendRecords(
       records.filter((one) => !isSteering(one)),
       peer,
@@ -237,7 +244,8 @@ function isSteering({ name }: SystemRecord): boolean {
   return systemRecords.policy.matches(name) || systemRecords.holds.matches(name);
 }
 
-async function* batchesOf(plan: RecoveryPlan): AsyncGenerator<readonly SystemRecord[]> {
+/** Yields the records without those of previews. */
+async function* batchesOf({ plan, previews }: Recovery): AsyncGenerator<readonly SystemRecord[]> {
   let batch: SystemRecord[] = [];
   let bytes = 0;
   for await (const record of readRecords(plan.folderOf(systemPart))) {
@@ -245,9 +253,9 @@ async function* batchesOf(plan: RecoveryPlan): AsyncGenerator<readonly SystemRec
     bytes += record.value.length;
     if (bytes < recordBatchBytes && batch.length < recordBatchMax) continue;
 
-    yield batch;
+    yield previews.records(batch);
     batch = [];
     bytes = 0;
   }
-  yield batch;
+  yield previews.records(batch);
 }

@@ -17,6 +17,7 @@ import { asBackup } from '../transfer/backupFile.ts';
 import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';
 import { FileSource } from '../transfer/fileSource.ts';
 import { refuseForeign } from '../transfer/foreignFile.ts';
+import { PreviewFilter } from '../transfer/previewFilter.ts';
 import { sendRecords } from '../transfer/systemRecords.ts';
 
 interface RestoreFlags extends FillingFlags, PartFlags {
@@ -26,6 +27,7 @@ interface RestoreFlags extends FillingFlags, PartFlags {
 
 /** The counts and the deferred records that a restore collects while it writes the keys. */
 interface Rest {
+  readonly previews: PreviewFilter;
   records: number;
   /** The id of the system that was saved. */
   systemId?: string;
@@ -56,13 +58,15 @@ async function restoreFile(path: string, flags: RestoreFlags): Promise<void> {
     checkMagic(asBackup(source), await source.head());
     if (await source.isRepeatable()) await checkWhole(source, flags);
 
-    const rest: Rest = { records: 0, policy: [] };
-    const written = await bulkWrite(rowsOf(source, flags, rest), flags, { verb: 'Restored', again });
+    const rest: Rest = { previews: new PreviewFilter(), records: 0, policy: [] };
+    const rows = rest.previews.rows(rowsOf(source, flags, rest));
+    const written = await bulkWrite(rows, flags, { verb: 'Restored', again });
     console.error(`Restored ${filledWords(written)}`);
 
     // After the keys, because a policy may begin regular backups, which should have all of them.
     if (rest.policy.length > 0) await restorePolicy(rest, flags);
     if (flags.withSystem) console.error(`Restored ${recordWords(rest)}.`);
+    for (const line of rest.previews.lines) console.error(line);
     if (flags.withSystem) await warnOfEmptyData(flags);
   } finally {
     await source.close();
@@ -111,12 +115,13 @@ async function* rowsOf(source: FileSource, flags: RestoreFlags, rest: Rest): Asy
       console.error(`It also has ${recordWords(rest)}, such as the policy. To restore them too, add --with-system.`);
     if (piece.kind !== 'records') continue;
 
-    rest.records += piece.records.length;
+    const records = flags.withSystem ? rest.previews.records(piece.records) : piece.records;
+    rest.records += records.length;
     if (!flags.withSystem) continue;
 
-    rest.policy.push(...piece.records.filter(({ name }) => name === 'policy'));
+    rest.policy.push(...records.filter(({ name }) => name === 'policy'));
     await sendRecords(
-      piece.records.filter(({ name }) => name !== 'policy'),
+      records.filter(({ name }) => name !== 'policy'),
       flags,
       false,
     );
