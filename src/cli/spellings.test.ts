@@ -21,7 +21,7 @@ const reports: Readonly<Record<string, unknown>> = {
     },
     { name: 'promote' },
   ],
-  '/app-data': [{ kind: 'database', app: 'shop', service: 'db' }],
+  '/app-data': [{ kind: 'database', app: 'shop', service: 'db', hasImage: true, backupOwners: [] }],
   '/status': { self: { name: 'b' }, peers: [], cells: [] },
 };
 
@@ -86,6 +86,7 @@ test.each([
   ['restore --database shop.cache --at 1m', 'Use --store instead'],
   ['restore --database shop.maria --at 1m', 'use --folder instead'],
   ['restore --database shop.other --at 1m', '{ store: postgres }'],
+  ['restore --database blog.db --as shop.db', '--as needs the current version on all peers'],
   ['backups restore', 'Name either'],
   ['backups restore recovery.json --database shop.db', 'Name either'],
   ['backups restore --database shop.db --folder shop.web', 'Name either'],

@@ -24,6 +24,7 @@ secrets: { db: { file: db.txt } }`,
   'shop/db.txt': 'top\n',
   'shop/db.txt.pr': 'other\n',
   'clock/compose.yaml': `services:
+  client: { image: postgres:15, entrypoint: [sleep, infinity], init: true }
   db:
     image: postgres:15
     command: postgres -c shared_preload_libraries=pg_cron
@@ -47,6 +48,13 @@ const bed = bedForFile({ machines: 1 });
 
 const selfman = async (words) => (await bed.first.selfman(`${words} < /dev/null`, commandMsMax)).trim();
 const psql = (app, text) => selfman(`exec ${app}.db psql -XqAtwc ${shellWord(text)}`);
+
+async function restoreInPlace(database: string): Promise<string> {
+  const { snapshots } = JSON.parse(await selfman('backups --key recovery.json --json'));
+  const { id } = snapshots.find(({ kind, name }) => kind === 'database' && name === database);
+
+  return selfman(`backups restore --database ${database} --snapshot ${id}`);
+}
 
 test('a copy has its own passwords, and reaches no server of production', async () => {
   const mariadb = (app, login, text) => selfman(`exec ${app}.blog mariadb -N ${login} blog -e ${shellWord(text)}`);
@@ -83,7 +91,7 @@ test('a restore to another name disables the jobs of pg_cron, and one in place k
   expect(await selfman('backups restore --database clock.db --as spare.db')).toMatch(/spare.db, .*: 1 pg_cron job\./);
   expect(await psql('spare', listJobs)).toBe('f');
 
-  expect(await selfman('backups restore --database clock.db --at 0s')).not.toContain('Disabled');
+  expect(await restoreInPlace('clock.db')).not.toContain('Disabled');
   expect(await psql('clock', listJobs)).toBe('t');
 
   await selfman('apps remove spare');
@@ -96,9 +104,7 @@ test('a rehearsal disables subscriptions and jobs, also in a later restore, and 
   expect(await recoverFromTotalLoss(bed, '')).toMatch(/shop.db, .*: 1 subscription, 1 foreign server password\./);
   expect(await readOutside()).toEqual([detached, 'f']);
 
-  const { snapshots } = JSON.parse(await selfman('backups --key recovery.json --json'));
-  const { id } = snapshots.find(({ kind, name }) => kind === 'database' && name === 'clock.db');
-  expect(await selfman(`backups restore --database clock.db --snapshot ${id}`)).toContain('1 pg_cron job');
+  expect(await restoreInPlace('clock.db')).toContain('1 pg_cron job');
 
   expect(await recoverFromTotalLoss(bed)).not.toContain('Disabled');
   expect(await readOutside()).toEqual([attached, 't']);

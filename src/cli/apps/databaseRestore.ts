@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { partsOfDataName, preparationOf } from '../../apps/hosting/index.ts';
-import { attempt, levelFor, shellWord } from '../../foundation/base/index.ts';
+import { attempt, shellWord } from '../../foundation/base/index.ts';
 import {
   type AppReport,
   type DataReport,
@@ -10,15 +10,14 @@ import {
   type RepositoryReport,
 } from '../../management/httpApi/index.ts';
 import type { PeerFlags } from '../connection/httpClient.ts';
-import { checkLevel } from '../connection/levelCheck.ts';
 import { openRepository } from '../connection/openRepository.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
 import { deployPollMs, newDatabaseMsMax } from '../core/limits.ts';
 import { change, reportOf } from './appData.ts';
 import { sinceMsOf } from './appLogs.ts';
+import { checkCanDisable, disabledLines } from './disabledAccess.ts';
 import { goesOnText, restorePatience, withInterruptNote } from './operationFollower.ts';
-import { disabledLines } from './disabledAccess.ts';
 import { parseServiceName } from './serviceName.ts';
 
 export interface DatabaseRestoreFlags extends PeerFlags {
@@ -63,14 +62,7 @@ async function replaceDatabase(
   // A peer of an earlier version would ignore the new parameters, and restore another backup.
   if ((snapshot !== undefined || from !== name) && report.backupOwners === undefined)
     throw new Exit(1, '--snapshot and --as need version 0.5.0 on all peers. Upgrade them first.');
-  if (report.hasImage && from !== name && !flags.hasNewPasswords)
-    await checkLevel(
-      '--as for a database from an image',
-      levelFor.detachedCopies,
-      'the current version',
-      flags,
-      'restored',
-    );
+  if (report.hasImage && from !== name && !flags.hasNewPasswords) await checkCanDisable('--as', flags);
 
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
   const query = new URLSearchParams({ at: at ?? 'end', ...(snapshot && { snapshot }), ...(from !== name && { from }) });

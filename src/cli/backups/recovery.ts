@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { partsOfDataName } from '../../apps/hosting/index.ts';
-import { levelFor } from '../../foundation/base/index.ts';
 import { type SystemRecord, storePart, systemPart } from '../../management/backup/index.ts';
 import { type AppReport, type LoginReport, partText, type RecoveryPhase } from '../../management/httpApi/index.ts';
 import { readRecords, readStoreFiles, type SavedSystem } from '../../peer/backupFiles/index.ts';
@@ -11,10 +10,10 @@ import { untilRotated } from '../access/authority.ts';
 import { sinceMsOf } from '../apps/appLogs.ts';
 import { changeApp } from '../apps/apps.ts';
 import { restoreDatabase } from '../apps/databaseRestore.ts';
+import { checkCanDisable } from '../apps/disabledAccess.ts';
 import { deployKeyIn } from '../connection/deployKey.ts';
 import { followLines } from '../connection/deployLines.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
-import { reachesLevel } from '../connection/levelCheck.ts';
 import { Exit, interruptedCode } from '../core/exit.ts';
 import { counted } from '../core/format.ts';
 import { deployPollMs } from '../core/limits.ts';
@@ -73,7 +72,7 @@ export async function recover(
     );
 
   const recovery = { ...request, atMs, saved: await plan.verify() };
-  await checkRehearsal(recovery);
+  if (!takeOver && plan.verified.some(({ kind }) => kind === 'database')) await checkCanDisable('a rehearsal', peer);
 
   // This pass also finds the previews, before their keys are read.
   for await (const records of batchesOf(recovery)) await sendRecords(records, peer, true);
@@ -120,17 +119,6 @@ async function announce(
   const body = Buffer.from(JSON.stringify({ id, address, password, isRehearsal: !isTakeover }));
   const response = await fetchText(`/backups/recovery${query}`, peer, 'PUT', body, deployKeyIn(peer.data));
   return (await response.json()) as RecoveryPhase;
-}
-
-/** A peer of an earlier version would start the subscriptions and jobs in a database. */
-async function checkRehearsal({ plan, isTakeover, peer }: Recovery): Promise<void> {
-  if (isTakeover || plan.verified.every(({ kind }) => kind !== 'database')) return;
-
-  if (!(await reachesLevel(levelFor.detachedCopies, peer)))
-    throw new Exit(
-      1,
-      'Nothing was restored: a rehearsal with databases needs the current version on all peers. Upgrade them first.',
-    );
 }
 
 async function restoreData(recovery: Recovery): Promise<void> {
