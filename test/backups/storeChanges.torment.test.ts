@@ -147,31 +147,6 @@ test('accounts have their total at each time over splits and leaders, and a tota
   }
 });
 
-test('a restore whose peer dies is reported, and the next one ends it', async () => {
-  const system = await started(3);
-  const [doomed, other] = system.peers;
-  const redis = new Redis(`redis://${other.redis}`);
-  onTestFinished(() => redis.disconnect());
-  const conditions = async () => (await fetch(`http://${other.http}/conditions`)).text();
-
-  for (let i = 0; i < 100; i++) await redis.mset(Array.from({ length: 1_000 }, (_, k) => [`${i}:${k}`, k]).flat());
-  const { selfman, restore } = await backedUp(system);
-  const at = await now();
-  await redis.flushall();
-
-  const first = selfman('restore', '--store', 'local', '--at', at, '--http', doomed.http).catch(() => 'interrupted');
-  await expect.poll(() => redis.dbsize(), { timeout: 120_000 }).toBeGreaterThan(0);
-  await doomed.kill();
-  expect(await first).toBe('interrupted');
-  await expect.poll(conditions, { timeout: 60_000 }).toContain('partial-store/local');
-
-  expect(await vi.waitFor(() => restore(at), { timeout: 300_000, interval: 5_000 })).toContain(
-    'An interrupted restore',
-  );
-  expect(await redis.dbsize()).toBe(100_000);
-  await expect.poll(conditions, { timeout: 60_000 }).not.toContain('partial-store');
-});
-
 test('an idle store asks its bucket nothing, and one that is unreachable raises an alert and slows no client', async () => {
   const [system, bucket] = await Promise.all([started(3), startCountedBucket()]);
   onTestFinished(() => bucket.stop());

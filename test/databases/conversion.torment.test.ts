@@ -69,7 +69,7 @@ test('a pinned container becomes a database with failover, and no release finds 
   expect(await other.data()).toMatchObject([{ kind: 'database' }]);
 });
 
-test('a conversion that is refused or killed at any step loses nothing', async () => {
+test('a conversion that is refused or cancelled loses nothing, and one that loses its machine goes on', async () => {
   const bed = await startWithContainer();
   const { first } = bed;
   const before = await contentAt(first);
@@ -86,31 +86,30 @@ test('a conversion that is refused or killed at any step loses nothing', async (
   await expect(first.selfman(convert, commandMsMax)).rejects.toThrow('its configuration sets wal_level');
   await sql(first, 'alter system reset wal_level');
 
-  for (const [step, victim] of [
-    ['Copying', 'client'],
-    ['Copying', 'peer'],
-    ['Comparing', 'peer'],
-    ['Adding', 'peer'],
-  ]) {
+  const begin = async (step: string) => {
     await first.selfman('status --wait', commandMsMax);
     const holder = await holderNow();
     const client = holder.spawn(`env SELFMAN_DATA=./a selfman ${convert}`);
     await new Promise((resolve) => client.stdout.on('data', (text) => String(text).includes(step) && resolve(text)));
 
-    if (victim === 'client') client.kill('SIGKILL');
-    else {
-      await holder.powerOff();
-      await holder.powerOn();
-      await eventually(() => holder.selfman('apps start shop'));
-    }
+    return { holder, client };
+  };
 
-    expect(await contentAt(first)).toBe(before);
-    expect(await first.data()).toMatchObject([{ kind: 'folder' }]);
-  }
-
-  await first.selfman('status --wait', commandMsMax);
-  await first.selfman(convert, commandMsMax);
+  const { client } = await begin('Stopping');
+  client.kill('SIGKILL');
+  await first.selfman('operations cancel shop');
   expect(await contentAt(first)).toBe(before);
+  expect(await first.data()).toMatchObject([{ kind: 'folder' }]);
+
+  // The volume fails over, and the conversion follows it.
+  const { holder } = await begin('Copying');
+  await holder.powerOff();
+  const other = bed.machines.find((one) => one !== holder)!;
+  expect(await other.selfman('operations follow shop', commandMsMax)).toContain('The conversion of shop.db is done');
+  expect(await contentAt(other)).toBe(before);
+
+  await holder.powerOn();
+  await other.selfman('status --wait', commandMsMax);
 
   // Only the volume and the database are left, and no copy of an attempt.
   for (const machine of bed.machines)
