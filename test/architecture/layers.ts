@@ -22,6 +22,7 @@ const processLayers = below('peer/process', [
   ['hosting', 'status'],
   ['alerts', 'monitor', 'storeRestore'],
   ['backupRounds', 'metrics'],
+  ['recovery'],
   ['longOperations'],
   ['health'],
   ['maintenance'],

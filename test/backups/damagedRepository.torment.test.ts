@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { ask, program } from '../fixtures/peers/hostedApps.ts';
-import { pause, run } from '../fixtures/peers/processes.ts';
+import { run } from '../fixtures/peers/processes.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { hashesIn, LonePeer } from './lonePeer.ts';
 
@@ -122,42 +122,41 @@ test('a machine without restic names the package', async () => {
   const programs = mkdtempSync(join(folder, 'bin-'));
   cpSync('/usr/bin/nice', join(programs, 'nice'));
 
-  expect((await target.outcome(restore, { PATH: programs })).errors).toContain('apt install restic');
+  const lacking = await LonePeer.start({ PATH: programs });
+  onTestFinished(() => lacking.processes.stop());
+
+  expect((await lacking.outcome(restore)).errors).toContain('apt install restic');
 });
 
 test('a full disk is refused', async () => {
-  const small = join(folder, 'small');
-  mkdirSync(small);
+  const small = join(target.processes.peers[0]!.data, 'repository/scratch');
+  mkdirSync(small, { recursive: true });
   await run('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', small]);
   onTestFinished(async () => void (await run('umount', [small])));
 
-  expect((await target.outcome(restore, { TMPDIR: small })).errors).toMatch(/Nothing was restored.*no space left/);
+  expect((await target.outcome(restore)).errors).toMatch(/Nothing was restored.*no room/);
   await expectUnchanged();
 });
 
-test('the command and the peer are killed at each step, and the same command completes the rehearsal', async () => {
+test('the command and the peer are killed at each step, the recovery goes on, and the same command follows it', async () => {
   const before = hashesIn(repository);
 
-  for (const step of [
-    'Checking the database',
-    'Restored 1 key',
-    'Restored the records',
-    'Restoring notes.db',
-    'notes.db is restored',
-    'notes.web is restored',
-  ]) {
+  for (const step of ['Checking the database', 'Restored 1 key', 'Restoring notes.db', 'notes.db is restored']) {
     const child = spawn(process.execPath, [program, ...restore], { env: target.environment });
     let said = '';
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (chunk) => (said += chunk).includes(step) && child.kill('SIGKILL'));
     expect(await once(child, 'exit'), said).toEqual([null, 'SIGKILL']);
 
-    await pause(1_000);
     await target.processes.peers[0]!.kill();
     await target.processes.peers[0]!.start();
   }
 
-  await target.selfman(...restore);
+  await eventually(async () => {
+    expect(await target.json('/operations')).toMatchObject([{ kind: 'recovery', state: 'done' }]);
+  }, 300_000);
+
+  expect(await target.selfman(...restore)).toContain('Everything else is restored');
   await expectRestored();
   expect(hashesIn(repository)).toEqual(before);
 });

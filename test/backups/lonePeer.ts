@@ -18,12 +18,12 @@ export class LonePeer {
   }
 
   get environment(): NodeJS.ProcessEnv {
-    return { ...process.env, SELFMAN_DATA: this.processes.folder, TMPDIR: this.processes.folder };
+    return { ...process.env, SELFMAN_DATA: this.processes.folder };
   }
 
-  outcome(words: readonly string[], environment = {}): Promise<Outcome> {
+  outcome(words: readonly string[]): Promise<Outcome> {
     return outcomeOf(process.execPath, [program, ...words], {
-      env: { ...this.environment, ...environment },
+      env: this.environment,
       timeout: 600_000,
     });
   }

@@ -22,12 +22,11 @@ export function stopsOf({ isStopped, stops = [], awaitsData }: App): readonly St
   return stops.length > 0 || awaitsData ? stops : [{ owner: operatorStop }];
 }
 
-/** An earlier stop of the same owner stays as it is. */
+/** It replaces an earlier stop of the same owner. */
 export function withStop(app: App, stop: Stop): App {
-  const known = stopsOf(app);
-  const stops = known.some(({ owner }) => owner === stop.owner) ? known : [...known, stop];
+  const others = stopsOf(app).filter(({ owner }) => owner !== stop.owner);
 
-  return { ...withStops(app, stops), sleep: undefined };
+  return { ...withStops(app, [...others, stop]), sleep: undefined };
 }
 
 export function withoutStop(app: App, owner: string): App {

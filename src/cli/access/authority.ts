@@ -55,7 +55,7 @@ export async function rotate(flags: PeerFlags & { readonly ca?: string }): Promi
   console.log(`Save the new key apart from the backups: selfman ca --with-key${where} > saved.pem`);
 }
 
-export async function untilRotated(flags: PeerFlags): Promise<void> {
+async function untilRotated(flags: PeerFlags): Promise<void> {
   const endMs = performance.now() + wholeMsMax;
   for (let told = ''; performance.now() < endMs; await pause(statusPollMs)) {
     const report = await fetchJson<RotationReport>('/authority', flags).catch((error: unknown) => {

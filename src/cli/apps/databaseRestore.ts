@@ -6,6 +6,7 @@ import { attempt, shellWord } from '../../foundation/base/index.ts';
 import {
   type AppReport,
   type DataReport,
+  disabledLines,
   progressOfRestore,
   type RepositoryReport,
 } from '../../management/httpApi/index.ts';
@@ -16,7 +17,7 @@ import { Exit } from '../core/exit.ts';
 import { deployPollMs, newDatabaseMsMax } from '../core/limits.ts';
 import { change, reportOf } from './appData.ts';
 import { sinceMsOf } from './appLogs.ts';
-import { checkCanDisable, disabledLines } from './disabledAccess.ts';
+import { checkCanDisable } from './disabledAccess.ts';
 import { goesOnText, restorePatience, withInterruptNote } from './operationFollower.ts';
 import { parseServiceName } from './serviceName.ts';
 
@@ -62,7 +63,7 @@ async function replaceDatabase(
   // A peer of an earlier version would ignore the new parameters, and restore another backup.
   if ((snapshot !== undefined || from !== name) && report.backupOwners === undefined)
     throw new Exit(1, '--snapshot and --as need version 0.5.0 on all peers. Upgrade them first.');
-  if (report.hasImage && from !== name && !flags.hasNewPasswords) await checkCanDisable('--as', flags);
+  if (report.hasImage && from !== name) await checkCanDisable('--as', flags);
 
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
   const query = new URLSearchParams({ at: at ?? 'end', ...(snapshot && { snapshot }), ...(from !== name && { from }) });

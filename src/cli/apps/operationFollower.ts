@@ -7,7 +7,7 @@ import {
   restoreWaitMsMax,
 } from '../../management/httpApi/index.ts';
 import { type ChangeRequest, openAdvice, openCode } from '../connection/changeRequest.ts';
-import { followLines } from '../connection/deployLines.ts';
+import { type Form, followLines } from '../connection/deployLines.ts';
 import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { Exit, interruptedCode } from '../core/exit.ts';
@@ -91,7 +91,13 @@ function newsIn(report: OperationReport, last: OperationReport | undefined, show
  * Sends a request that begins a workflow, and follows that through any peer. Throws if it fails. `unchanged` precedes
  * the problem if nothing has changed.
  */
-export async function runWorkflow(path: string, subject: string, unchanged: string, flags: PeerFlags): Promise<void> {
+export async function runWorkflow(
+  path: string,
+  subject: string,
+  unchanged: string,
+  flags: PeerFlags,
+  form?: Form,
+): Promise<void> {
   const stream = new AbortController();
   let id: string | undefined;
 
@@ -101,7 +107,7 @@ export async function runWorkflow(path: string, subject: string, unchanged: stri
     stream.abort();
   };
   const options = { begun, stopped: stream.signal };
-  const end = await followLines(path, 'POST', flags, undefined, options).catch((error) => {
+  const end = await followLines(path, 'POST', flags, form, options).catch((error) => {
     if (id === undefined) throw error;
   });
 

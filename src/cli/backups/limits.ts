@@ -6,9 +6,3 @@ export const roundPollMs = 1_000;
 export const problemMsMax = 45_000;
 /** Maximum size of a recovery file. */
 export const recoveryFileBytesMax = 64 * 1024;
-/** A recovery sends records once it has this many bytes, or this many records. */
-export const recordBatchBytes = 512 * 1024;
-export const recordBatchMax = 200;
-/** A recovery waits this long for its images, and longer by their size at this rate. */
-export const imagesMsMin = 120_000;
-export const imageBytesPerMsMin = 1_000;

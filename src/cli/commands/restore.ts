@@ -6,6 +6,8 @@ import {
   type Contents,
   checkedRecords,
   checkMagic,
+  PreviewFilter,
+  policyWithout,
   recordsOf,
   verifyBackupFile,
 } from '../../peer/backupFiles/index.ts';
@@ -17,7 +19,6 @@ import { asBackup } from '../transfer/backupFile.ts';
 import { bulkWrite, type FillingFlags, filledWords } from '../transfer/bulkWrite.ts';
 import { FileSource } from '../transfer/fileSource.ts';
 import { refuseForeign } from '../transfer/foreignFile.ts';
-import { PreviewFilter } from '../transfer/previewFilter.ts';
 import { sendRecords } from '../transfer/systemRecords.ts';
 
 interface RestoreFlags extends FillingFlags, PartFlags {
@@ -75,9 +76,12 @@ async function restoreFile(path: string, flags: RestoreFlags): Promise<void> {
 
 async function restorePolicy({ policy, systemId }: Rest, flags: RestoreFlags): Promise<void> {
   const isOwn = (await fetchJson<StatusReport>('/status', flags)).systemId === systemId;
-  const { policyWithout } = await import('../backups/restoredPolicy.ts');
 
-  await sendRecords(isOwn ? policy : policy.map((record) => policyWithout(record, ['backup', 'dns'])), flags, false);
+  await sendRecords(
+    isOwn ? policy : policy.map((record) => policyWithout(record, ['backup', 'dns'], console.error)),
+    flags,
+    false,
+  );
 }
 
 async function warnOfEmptyData(flags: RestoreFlags): Promise<void> {

@@ -55,17 +55,6 @@ export async function bulkWrite(
   }
 }
 
-/** Returns the number of keys in all databases. */
-export async function countKeys(flags: PeerFlags): Promise<number> {
-  const writer = await openWriter(flags);
-  return writer.countKeys().finally(() => writer.close());
-}
-
-export async function clearKeys(flags: PeerFlags): Promise<void> {
-  const writer = await openWriter(flags);
-  await writer.clear().finally(() => writer.close());
-}
-
 async function openWriter(flags: PeerFlags): Promise<RedisWriter> {
   return new RedisWriter(await redisAddresses(await fetchJson<StatusReport>('/status', flags), flags));
 }

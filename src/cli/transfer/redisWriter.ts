@@ -63,11 +63,6 @@ export class RedisWriter {
     return others + (size?.kind === 'integer' ? Number(size.text) : 0);
   }
 
-  /** Deletes the keys of all databases. */
-  async clear(): Promise<void> {
-    await this.#untilDone([['FLUSHALL']]);
-  }
-
   /** Adds a row to a batch. Resolves when the next row can be added. */
   async put(row: Row): Promise<void> {
     const { database = 0 } = row;

@@ -118,3 +118,18 @@ export function progressOfRestore(report: DataReport, id: string | undefined): R
 
   return success(restore.state === 'done' && state !== 'unavailable' ? 'done' : 'running');
 }
+
+/** Returns the sentence about the access that a restore has disabled in the database `name`; none if it had none. */
+export function disabledLines(name: string, disabled: DisabledAccess | undefined): readonly string[] {
+  const { subscriptions = 0, cronJobs = 0, userMappings = 0 } = disabled ?? {};
+  const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
+  const parts = [
+    subscriptions > 0 && count(subscriptions, 'subscription'),
+    cronJobs > 0 && count(cronJobs, 'pg_cron job'),
+    userMappings > 0 && count(userMappings, 'foreign server password'),
+  ].filter(Boolean);
+
+  return parts.length === 0
+    ? []
+    : [`Disabled in ${name}, so that it cannot act for its original: ${parts.join(', ')}.`];
+}

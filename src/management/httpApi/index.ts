@@ -1,7 +1,7 @@
 /** The types of the HTTP API, shared by servers and clients. */
 
 export type { AlertNotification, AlertTestReport } from './alerts.ts';
-export { type DataReport, type DisabledAccess, progressOfRestore } from './appData.ts';
+export { type DataReport, type DisabledAccess, disabledLines, progressOfRestore } from './appData.ts';
 export type {
   AppReport,
   AppSetup,

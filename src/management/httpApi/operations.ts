@@ -1,5 +1,5 @@
 /** The kinds that run as stored workflows. */
-export type WorkflowKind = 'store-restore' | 'component-restore' | 'database-conversion' | 'data-copy';
+export type WorkflowKind = 'store-restore' | 'component-restore' | 'database-conversion' | 'data-copy' | 'recovery';
 
 /** A long operation, as `/operations` shows it. */
 export interface OperationReport {

@@ -11,6 +11,8 @@ export {
 export { pieceNameOf } from './changePieces.ts';
 export type { BeforeWrite } from './fileLines.ts';
 export { bytesOfFile, chunksIn, frameOfChunk } from './frames.ts';
+export { PreviewFilter } from './previewFilter.ts';
+export { policyWithout, policyWithRepository } from './restoredPolicy.ts';
 export { type Damage, type FetchedStore, fetchStore, type StoreQuery, StoreRefusal } from './storeAtTime.ts';
 export { checkStoreFiles, type Origin, readStoreFiles, writeStoreFiles } from './storeFiles.ts';
 export {

@@ -37,6 +37,7 @@ import type { ProgramHost } from './maintenance/index.ts';
 import { Maintenance } from './maintenance/index.ts';
 import { peerFetchOf } from './network/index.ts';
 import { MaintenanceTerm, SystemPolicy } from './records/index.ts';
+import { repositorySources } from './recovery/index.ts';
 import { repositoryFolderIn } from './repository/index.ts';
 import type { SecurityHost } from './security/index.ts';
 import { expelledText, isOpen, PeerKeyService } from './security/index.ts';
@@ -124,8 +125,8 @@ export class Peer {
       parts.startupStatus.joined,
     );
     this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
-    this.#longOperations = this.#createLongOperations();
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
+    this.#longOperations = this.#createLongOperations();
     this.#maintenance = this.#createMaintenance();
 
     this.#stopping = new Promise((resolve) => {
@@ -356,9 +357,24 @@ export class Peer {
   }
 
   #createLongOperations(): LongOperations {
-    const { root, runtime, options } = this.#parts;
-    const hosted = { apps: this.#apps, data: this.#data, backups: this.#repository.storeBackups };
-    const all = new LongOperations({ peer: this.name, root, seal: runtime.seal, runner: runtime.runner, ...hosted });
+    const { root, runtime, options, security } = this.#parts;
+    const { storeBackups, scratch, recovery } = this.#repository;
+    const all = new LongOperations({
+      peer: this.name,
+      root,
+      seal: runtime.seal,
+      runner: runtime.runner,
+      apps: this.#apps,
+      data: this.#data,
+      backups: storeBackups,
+      recovery: {
+        policy: this.#policy,
+        streams: this.#streams.admin,
+        security,
+        recovery,
+        openSource: repositorySources(scratch),
+      },
+    });
 
     // A peer without data may be part of any program, and end at any time.
     if (options.holds) all.workflows.start();

@@ -124,6 +124,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'POST /backups/store': ['admin', 'all', 'store=shop.cache&at=never', 400],
   'GET /backups': ['read', 'none', '', 200],
   'GET /backups/snapshots': ['operate', 'none', '', 409],
+  'POST /backups/recovery': ['admin', 'none', '', 400],
   'PUT /backups/recovery': ['admin', 'none', '', 400],
   'PUT /backups/recovery/stream': ['admin', 'none', '', 400],
   'DELETE /backups/recovery': ['admin', 'none', '', 200],

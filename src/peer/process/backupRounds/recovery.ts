@@ -5,6 +5,7 @@ import type { RepositoryAccess } from '../../../management/backup/index.ts';
 import { Repository } from '../../../management/backup/repository/index.ts';
 import type { RecoveryPhase } from '../../../management/httpApi/index.ts';
 import { checkVideoFolder, moveVideoFolder } from '../../../video/server/index.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 import { hashOfAddress, noRepository } from '../repository/index.ts';
 import type { BackupRoundsInit } from './backupRounds.ts';
 import { readInventory } from './inventory.ts';
@@ -17,9 +18,25 @@ export interface RecoveryRequest extends RepositoryAccess {
   readonly isRehearsal?: boolean | undefined;
 }
 
-const advice = 'Start a new system with empty folders for it';
+export const newSystemAdvice = 'Start a new system with empty folders for it';
 
-/** The steps of `selfman backups restore` that only a peer can take. */
+/** Returns the fields that let the peers read a repository. They write to it only when the policy names it (BACKUP-2). */
+export function withRecovery(
+  { id, address, password, isRehearsal }: RecoveryRequest,
+  hasData: boolean,
+  seal: SecretSeal,
+) {
+  return {
+    address: seal.seal(address),
+    password: seal.seal(password),
+    recovery: { id, hasData },
+    isRehearsal: isRehearsal || undefined,
+    savedAddress: hashOfAddress(address),
+    problem: undefined,
+  };
+}
+
+/** The state of a recovery in the record of the repository. */
 export class Recovery {
   readonly #init: RecoveryInit;
 
@@ -28,7 +45,10 @@ export class Recovery {
   }
 
   /** Fails unless the system is new, or was interrupted in this same recovery. */
-  async check({ id, isRehearsal }: RecoveryRequest): Promise<Result<RecoveryPhase, string>> {
+  async check({
+    id,
+    isRehearsal,
+  }: Pick<RecoveryRequest, 'id' | 'isRehearsal'>): Promise<Result<RecoveryPhase, string>> {
     const [found, inventory] = await Promise.all([this.#init.repository.read(), readInventory(this.#init.records)]);
     if (!found.ok) return found;
     if (!inventory.ok) return inventory;
@@ -39,31 +59,22 @@ export class Recovery {
     // A takeover restores the data of a rehearsal again, because that has lost its subscriptions and jobs.
     const endsRehearsal = found.value?.isRehearsal === true && isRehearsal === false;
     if (recovery?.id === id && recovery.hasData && !endsRehearsal) return success('serving');
-    if (dueMs !== undefined) return failure(`this system has backups of its own. ${advice}`);
-    if (apps.some(({ isStopped }) => !isStopped)) return failure(`this system runs applications. ${advice}`);
+    if (dueMs !== undefined) return failure(`this system has backups of its own. ${newSystemAdvice}`);
+    if (apps.some(({ isStopped }) => !isStopped)) return failure(`this system runs applications. ${newSystemAdvice}`);
     if (recovery?.id === id) return success('interrupted');
-    if (recovery !== undefined) return failure(`this system has a part of another backup. ${advice}`);
+    if (recovery !== undefined) return failure(`this system has a part of another backup. ${newSystemAdvice}`);
 
     const hasData = apps.length + streams.length > 0 || data.some(isDataSet);
-    return hasData ? failure(`this system has applications or videos. ${advice}`) : success('new');
+    return hasData ? failure(`this system has applications or videos. ${newSystemAdvice}`) : success('new');
   }
 
-  /** Lets the peers read a repository. They write to it only when the policy names it (BACKUP-2). */
+  /** For the command of an earlier version, which takes the other steps itself. */
   async begin(request: RecoveryRequest, hasData: boolean): Promise<Result<RecoveryPhase, string>> {
     const { repository, seal } = this.#init;
-    const { id, address, password, isRehearsal } = request;
     const checked = await this.check(request);
     if (!checked.ok) return checked;
 
-    const recovery = { id, hasData: hasData || checked.value === 'serving' };
-    const sealed = { address: seal.seal(address), password: seal.seal(password) };
-    const stored = await repository.update(() => ({
-      ...sealed,
-      recovery,
-      isRehearsal: isRehearsal || undefined,
-      savedAddress: hashOfAddress(address),
-      problem: undefined,
-    }));
+    const stored = await repository.update(() => withRecovery(request, hasData || checked.value === 'serving', seal));
     return stored.ok ? checked : stored;
   }
 

@@ -45,6 +45,7 @@ export class RepositoryService {
   readonly repository: SystemRepository;
   readonly recovery: Recovery;
   readonly storeBackups: StoreBackups;
+  readonly scratch: Scratch;
   readonly #init: RepositoryServiceInit;
   readonly #stopping = new AbortController();
   readonly #rounds: BackupRounds;
@@ -59,6 +60,7 @@ export class RepositoryService {
 
     const scratch = new Scratch(join(init.folder, 'scratch'));
     const parts = { ...init, repository: this.repository, scratch, signal: this.#stopping.signal };
+    this.scratch = scratch;
     this.storeBackups = new RepositoryBackups(parts);
     this.recovery = new Recovery(parts);
     this.#rounds = new BackupRounds(parts);

@@ -22,6 +22,7 @@ import {
   type RecordRef,
 } from '../../../store/records/index.ts';
 
+type Term = Pick<Fence, 'record' | 'term'>;
 type Expiry = Pick<PutOptions, 'expiresAfterMs'>;
 
 /** The reason of a request that fails because records cannot be read. */
@@ -36,16 +37,16 @@ const names: KeyCodec<string> = {
 /** The system's own records, with promises and transactions. A failure is the reason as text. */
 export class RecordStore {
   readonly #bridge: Bridge;
-  readonly #fence: Fence | undefined;
+  readonly #fence: Term | undefined;
 
   /** The bridge must lead to the port `records` of the peer. */
-  constructor(bridge: Bridge, fence?: Fence) {
+  constructor(bridge: Bridge, fence?: Term) {
     this.#bridge = bridge;
     this.#fence = fence;
   }
 
   /** Returns a store whose writes fail after another peer has taken over from this manager. */
-  fencedBy(fence: Fence): RecordStore {
+  fencedBy(fence: Term): RecordStore {
     return new RecordStore(this.#bridge, fence);
   }
 

@@ -213,7 +213,8 @@ export class DataAdmin {
     if (!repository.ok) return repository;
 
     const origin = await restoreOriginOf(root, requester);
-    const known = { lineage: newDataId(), hasRepository: repository.value?.address !== undefined, origin };
+    const { address, isRehearsal } = repository.value ?? {};
+    const known = { lineage: newDataId(), hasRepository: address !== undefined, isRehearsal, origin };
     const begin: Change = (set, snapshot) => {
       if (set.kind !== 'database') return failure(`${name} is a folder. Use --folder`);
 

@@ -3,4 +3,5 @@
 export { DataAdmin, newDataId } from './dataAdmin.ts';
 export type { FolderRestoreRequest } from './folderRestore.ts';
 export { HostedData } from './hostedData.ts';
+export { type PartRestore, restorePart, whenAnswered } from './partRestore.ts';
 export type { Requester } from './requester.ts';

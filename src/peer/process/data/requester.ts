@@ -23,9 +23,11 @@ export async function claimProblemOf(
   return state.workflows.some(({ id }) => id === requester.workflow) ? undefined : 'its operation has ended';
 }
 
-/** Whether a workflow repeats its request. */
-export function isBegunBy({ restore }: AnySet, { workflow }: Requester): boolean {
-  return workflow !== undefined && restore?.workflow === workflow;
+/** Whether a workflow repeats a request that has not failed. */
+export function isBegunBy(set: AnySet, { workflow }: Requester): boolean {
+  const hasFailed = set.kind === 'database' ? Boolean(set.restore?.outcome?.problem) : set.restore?.phase === 'failed';
+
+  return workflow !== undefined && set.restore?.workflow === workflow && !hasFailed;
 }
 
 /** Older peers would not keep `aliveMs` current. */

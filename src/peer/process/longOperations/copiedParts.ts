@@ -1,8 +1,8 @@
 import { keepsPasswordsInFiles } from '../../../apps/hosting/document/index.ts';
-import type { AppReport } from '../../../management/httpApi/index.ts';
+import type { AppReport, DataReport } from '../../../management/httpApi/index.ts';
 
 /** Returns the databases and folders of the source's services that the copy has too. Throws if one cannot take its data. */
-export function partsToCopy(source: AppReport, copy: AppReport): readonly { kind: string; service: string }[] {
+export function partsToCopy(source: AppReport, copy: AppReport): readonly Pick<DataReport, 'kind' | 'service'>[] {
   const parts = source.services.flatMap(({ name, engine, data }) => {
     const own = copy.services.find((one) => one.name === name);
     if (own === undefined || data === undefined) return [];

@@ -1,25 +1,15 @@
-import { setTimeout as pause } from 'node:timers/promises';
-import { type AnySet, dataNameOf, idOfRecord, withData, withFailedRestore } from '../../../apps/hosting/index.ts';
-import type { Result } from '../../../foundation/base/index.ts';
-import { type AppReport, type DataReport, outcomeIsOpen } from '../../../management/httpApi/index.ts';
+import { dataNameOf, idOfRecord, withData, withFailedRestore } from '../../../apps/hosting/index.ts';
+import type { AppReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import { newDatabaseMsMax } from '../core/limits.ts';
-import { type RecordTransaction, unreachable } from '../core/recordStore.ts';
-import type { DataAdmin } from '../data/index.ts';
+import type { RecordTransaction } from '../core/recordStore.ts';
+import { type DataAdmin, restorePart, whenAnswered } from '../data/index.ts';
 import type { HostedApps } from '../hosting/index.ts';
-import {
-  type CommitContext,
-  idOfRestore,
-  type RunContext,
-  readAppState,
-  type Workflow,
-  waitPollMs,
-} from '../workflows/index.ts';
+import { type CommitContext, type RunContext, readAppState, type Workflow } from '../workflows/index.ts';
 import { notesOn, partsToCopy } from './copiedParts.ts';
 
 export interface DataCopyParts {
   readonly apps: Pick<HostedApps, 'list'>;
-  readonly data: Pick<DataAdmin, 'list' | 'restore' | 'restoreFolder'>;
+  readonly data: DataAdmin;
 }
 
 /** Two applications. */
@@ -45,27 +35,12 @@ export function dataCopy(parts: DataCopyParts): Workflow<DataCopyInput> {
 
 async function copyAll(parts: DataCopyParts, context: Run): Promise<void> {
   const { input, say } = context;
-  const all = await whenReadable(() => parts.apps.list(), context);
+  const all = await whenAnswered(() => parts.apps.list(), context);
   const [source, copy] = [input.from, input.to].map((name) => appIn(all, name)) as [AppReport, AppReport];
 
   for (const { kind, service } of partsToCopy(source, copy)) {
-    const from = dataNameOf(input.from, service);
-    const to = dataNameOf(input.to, service);
-    const read = async (): Promise<DataReport | undefined> => {
-      const reports = await whenReadable(() => parts.data.list(), context);
-      return reports.find((one) => one.kind === kind && dataNameOf(one.app, one.service) === to);
-    };
-
-    await say(`Restoring ${from} as ${to}.`);
-    if (kind === 'database') await whenCreated(to, read);
-
-    const requester = { by: context.by, workflow: context.id };
-    const begin = () =>
-      kind === 'database'
-        ? parts.data.restore(to, { from, hasNewPasswords: true }, requester)
-        : parts.data.restoreFolder(to, { from }, requester);
-    await whenRestored(to, idOfRestore(await whenReadable<AnySet>(begin, context)), read);
-    await say(`${to} is restored.`);
+    const names = { name: dataNameOf(input.to, service), from: dataNameOf(input.from, service) };
+    await restorePart(parts.data, { kind, ...names, hasNewPasswords: true }, context);
   }
 
   for (const note of notesOn(source, copy)) await say(note);
@@ -76,39 +51,6 @@ function appIn(all: readonly AppReport[], name: string): AppReport {
   if (app === undefined) throw new Error(`${name} was removed meanwhile`);
 
   return app;
-}
-
-/** Repeats a request while the store does not answer it. Throws any other problem. */
-async function whenReadable<T>(request: () => Promise<Result<T, string>>, { requireLease }: Run): Promise<T> {
-  for (; ; await pause(waitPollMs)) {
-    requireLease();
-
-    const result = await request();
-    if (result.ok) return result.value;
-    if (result.error !== unreachable && !result.error.startsWith(outcomeIsOpen)) throw new Error(result.error);
-  }
-}
-
-async function whenCreated(name: string, read: () => Promise<DataReport | undefined>): Promise<void> {
-  for (const endMs = performance.now() + newDatabaseMsMax; performance.now() < endMs; await pause(waitPollMs)) {
-    const report = await read();
-    if (report !== undefined && !report.isNew) return;
-  }
-
-  throw new Error(`${name} does not start. Check that the peers have PostgreSQL and 1 GB of free disk space`);
-}
-
-async function whenRestored(
-  name: string,
-  id: string | undefined,
-  read: () => Promise<DataReport | undefined>,
-): Promise<void> {
-  for (; ; await pause(waitPollMs)) {
-    const { restore } = (await read()) ?? {};
-    if (restore === undefined || restore.id !== id) throw new Error(`${name} was deleted meanwhile`);
-    if (restore.state === 'failed') throw new Error(`${name} was not restored: ${restore.problem}`);
-    if (restore.state === 'done') return;
-  }
 }
 
 async function start(tx: RecordTransaction, { input }: Commit): Promise<void> {

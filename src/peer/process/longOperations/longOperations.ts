@@ -9,11 +9,18 @@ import {
 } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
-import { unreachable } from '../core/recordStore.ts';
+import { type RecordTransaction, unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import type { HostedData } from '../data/index.ts';
 import type { HostedApps } from '../hosting/index.ts';
+import {
+  type RecoveryCommand,
+  type RecoveryHost,
+  type RecoveryInput,
+  recoveryInputOf,
+  totalRecovery,
+} from '../recovery/index.ts';
 import {
   appOfStore,
   componentRestore,
@@ -44,6 +51,7 @@ export interface LongOperationsInit {
   readonly seal: SecretSeal;
   readonly backups: StoreBackups;
   readonly runner: ConversionRunner | undefined;
+  readonly recovery: Omit<RecoveryHost, 'root' | 'seal' | 'apps' | 'data'>;
 }
 
 /** The client of a request that begins a workflow. `by`: the requester. */
@@ -53,10 +61,10 @@ export interface Submitter extends Omit<Waiter, 'mayWait'> {
 
 type Begun = Promise<Result<string, string>>;
 
-const { apps, data, endedWorkflows, placements, upgrade, workflows } = systemRecords;
+const { apps, data, endedWorkflows, placements, repository, upgrade, workflows } = systemRecords;
 
 /** All workflows. The generic test takes each of them through its faults. */
-function definitionsOf({ root, apps: hosted, data: { admin }, seal, backups, runner }: LongOperationsInit) {
+function definitionsOf({ root, apps: hosted, data: { admin }, seal, backups, runner, recovery }: LongOperationsInit) {
   const ofStores = { bridge: root.bridge, apps: hosted, backups };
 
   return {
@@ -64,6 +72,7 @@ function definitionsOf({ root, apps: hosted, data: { admin }, seal, backups, run
     componentRestore: componentRestore(ofStores),
     databaseConversion: databaseConversion({ records: root.records, seal, runner }),
     dataCopy: dataCopy({ apps: hosted, data: admin }),
+    recovery: totalRecovery({ ...recovery, root, seal, apps: hosted, data: admin }),
   };
 }
 
@@ -121,6 +130,23 @@ export class LongOperations {
 
   copyData(from: string, to: string, by: string): Begun {
     return this.workflows.begin(this.#definitions.dataCopy, { from, to }, by);
+  }
+
+  /** A command that is repeated gets the id of its recovery, while that runs or if no command has seen it succeed. */
+  async recover(command: RecoveryCommand, { by, ...client }: Submitter): Begun {
+    const { root, seal } = this.#init;
+    const input = recoveryInputOf(command, seal);
+
+    const begin = async (): Begun => {
+      const earlier = await root.records.transact((tx) => recoveryFor(tx, input.request));
+      if (!earlier.ok) return failure(unreachable);
+
+      return earlier.value === undefined
+        ? this.workflows.begin(this.#definitions.recovery, input, by)
+        : success(earlier.value);
+    };
+
+    return whenFree(begin, { ...client, mayWait: () => true });
   }
 
   async listWorkflows(): Promise<Result<readonly OperationReport[], string>> {
@@ -187,6 +213,16 @@ export class LongOperations {
     root.send(root.apps.reconcile);
     hosted.changed();
   }
+}
+
+async function recoveryFor(tx: RecordTransaction, request: string): Promise<string | undefined> {
+  const all = [...(await tx.list(workflows)).values()];
+  const running = all.find(({ kind, input }) => kind === 'recovery' && (input as RecoveryInput).request === request);
+  if (running !== undefined) return running.id;
+
+  const { recovery } = (await tx.get(repository)) ?? {};
+  const ended = recovery?.request === request ? await tx.get(endedWorkflows.at(recovery.workflow!)) : undefined;
+  return ended?.state === 'done' ? ended.id : undefined;
 }
 
 function reportOfUpgrade(record: UpgradeReport): OperationReport {

@@ -48,7 +48,7 @@ export const appDataOperations: readonly Operation[] = [
     auditedInput: ['from'],
     summary:
       'Begins to restore a database to a time in ISO 8601, or to the `end` of its backup. `from` takes the backup of another database. With `new-passwords` its roles get the passwords of the replaced one, or none. JSON: `restore` has the id of the restore',
-    async run({ data, repository: { repository } }, { at, snapshot, from, 'new-passwords': hasNewPasswords }, context) {
+    async run({ data }, { at, snapshot, from, 'new-passwords': hasNewPasswords }, context) {
       const timeMs = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(at) ? Date.parse(at) : Number.NaN;
       const atMs = at === 'end' ? undefined : timeMs;
       if (Number.isNaN(atMs)) return replyTo(failure(`${at} is no time such as 2026-12-22T13:00Z`));
@@ -57,10 +57,7 @@ export const appDataOperations: readonly Operation[] = [
       if (from !== undefined && !/^[\w-]{1,64}\.[\w-]{1,64}$/.test(from))
         return replyTo(failure(`${from} is no name such as shop.db`));
 
-      const stored = await repository.read();
-      if (!stored.ok) return replyTo(stored);
-
-      const request = { atMs, snapshot, from, hasNewPasswords, isRehearsal: stored.value?.isRehearsal };
+      const request = { atMs, snapshot, from, hasNewPasswords };
       const refusal = from === undefined ? undefined : refusalOfApp(context, partsOfDataName(from).app);
       const restore = () => data.admin.restore(nameOf(context), request, { by: requesterOf(context) }).then(summaryOf);
 

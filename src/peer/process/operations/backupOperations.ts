@@ -32,6 +32,15 @@ const recoverySchema = z.object({
   isRehearsal: z.boolean().optional(),
 });
 
+const systemId = z.string().max(128);
+const commandSchema = recoverySchema.pick({ address: true, password: true }).extend({
+  printedBy: systemId,
+  system: systemId.optional(),
+  atMs: z.number().optional(),
+  isTakeover: z.boolean(),
+  allowsMissing: z.boolean(),
+});
+
 const streamSchema = z.object({
   name: z.string().regex(streamNamePattern),
   id: hexadecimal,
@@ -109,10 +118,25 @@ export const backupOperations: readonly Operation[] = [
   }),
   operation({
     ...recovering,
+    route: 'POST /backups/recovery',
+    summary:
+      '[Recovers a whole system](../operate/total-loss.md) on a new one. The body is JSON with the `address` and `password` of the repository, the id of the system that has printed them as `printedBy`, `isTakeover`, `allowsMissing`, and optionally `system` and `atMs`. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
+    async run({ longOperations }, _, context) {
+      const { data } = commandSchema.safeParse(await context.req.json().catch(() => undefined));
+      if (data === undefined)
+        return reply('Invalid body. Use JSON with address, password, printedBy, isTakeover and allowsMissing.', 400);
+
+      return workflowLines(context, longOperations, 'Nothing was restored: ', (client) =>
+        longOperations.recover(data, client),
+      );
+    },
+  }),
+  operation({
+    ...recovering,
     route: 'PUT /backups/recovery',
     input: { check: flag, restored: flag },
     summary:
-      'Begins a recovery on a new system. The body is JSON with its `id`, and the `address` and `password` of the repository. With `isRehearsal`, restored databases lose their subscriptions and jobs until the system writes backups. `check` changes nothing, and `restored` says that all data is there. JSON: how far it was before (type `RecoveryPhase`)',
+      'For commands of version 0.6.0 and earlier: begins a recovery whose steps the client takes. The body is JSON with its `id`, and the `address` and `password` of the repository. With `isRehearsal`, restored databases lose their subscriptions and jobs until the system writes backups. `check` changes nothing, and `restored` says that all data is there. JSON: how far it was before (type `RecoveryPhase`)',
     async run({ root, repository: { recovery } }, { check, restored }, { req }) {
       const { data } = recoverySchema.safeParse(await req.json().catch(() => undefined));
       if (data === undefined) return reply('Invalid body. Use JSON with id, address and password.', 400);
@@ -128,7 +152,7 @@ export const backupOperations: readonly Operation[] = [
     bodyBytesMax: publishBytesMax,
     input: { snapshot: textOrEmpty('ID') },
     summary:
-      'Restores the video stream in the body, with the files of a snapshot. The response has lines of JSON (type `DeployLine`)',
+      'For the same commands: restores the video stream in the body, with the files of a snapshot. The response has lines of JSON (type `DeployLine`)',
     async run({ streams, seal, repository: { recovery } }, { snapshot }, context) {
       const json = seal.imported(await context.req.text());
       const { data } = streamSchema.safeParse(attempt(() => JSON.parse(json)));

@@ -1,8 +1,7 @@
-import type { App } from '../../../apps/hosting/index.ts';
 import { failure, type Result } from '../../../foundation/base/index.ts';
 import type { SystemRecord } from '../../../management/backup/index.ts';
 import { bytes, text } from '../../../sdk/client/index.ts';
-import { systemRecords } from '../../../store/records/index.ts';
+import { RecordRef, systemRecords } from '../../../store/records/index.ts';
 import type { Root } from '../core/root.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import { isOfApps, isOfFiles, isOfPeers, mergedJson } from './savedRecord.ts';
@@ -25,19 +24,17 @@ export async function restoreRecords(
 
   const others = records.filter((record) => !isOfFiles(record) && !isOfPeers(record));
   const current = others.filter(({ expiresAtMs }) => expiresAtMs === undefined || expiresAtMs > nowMs);
-  const stored = await root.records.byName(text).transact(async (tx) => {
-    const presentApps = current.some(isOfApps) ? await tx.range({ prefix: systemRecords.apps.prefix }) : [];
-    const system = { apps: presentApps.map(({ value }): App => JSON.parse(value)) };
+
+  return root.records.transact(async (tx) => {
+    const system = { apps: current.some(isOfApps) ? [...(await tx.list(systemRecords.apps)).values()] : [] };
 
     const restoreOne = async (record: SystemRecord): Promise<void> => {
       const { name, expiresAtMs } = record;
-      const present = await tx.get(name);
+      const ref = new RecordRef(name, text);
+      const present = await tx.get(ref);
       const json = seal.imported(mergedJson(record, present, system));
-      if (json !== present)
-        tx.put(name, json, expiresAtMs === undefined ? {} : { expiresAfterMs: expiresAtMs - nowMs });
+      if (json !== present) tx.put(ref, json, expiresAtMs === undefined ? {} : { expiresAfterMs: expiresAtMs - nowMs });
     };
     await Promise.all(current.map(restoreOne));
   });
-
-  return stored.ok ? stored : failure(stored.error.message);
 }

@@ -1,4 +1,4 @@
-import { type App, withRestoredClaims } from '../../../apps/hosting/index.ts';
+import { type App, operatorStop, withRestoredClaims } from '../../../apps/hosting/index.ts';
 import { textOfBytes } from '../../../foundation/base/index.ts';
 import { type Decision, type PolicyRecord, textOfDecision } from '../../../management/autopilot/index.ts';
 import type { SystemRecord } from '../../../management/backup/index.ts';
@@ -87,7 +87,7 @@ function isApp(value: unknown): boolean {
 /** A restored application runs when an operator starts it: the one that was saved may still run elsewhere. */
 function stopped(app: App): App {
   const rollout = app.live === 0 ? app.rollout : null;
-  return { ...app, isStopped: true, rollout };
+  return { ...app, isStopped: true, stops: [{ owner: operatorStop, reason: 'it comes from a backup' }], rollout };
 }
 
 function isListOfNames(value: unknown): boolean {

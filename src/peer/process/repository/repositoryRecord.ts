@@ -37,8 +37,13 @@ export interface RepositoryRecord extends RoundTimes {
   /** Missing until all peers record their changes. */
   readonly changes?: ChangesRecord | undefined;
   readonly unfinishedRestores?: readonly UnfinishedRestore[] | undefined;
-  /** A recovery that has not ended. The id names its snapshots. `hasData`: it has restored them all. */
-  readonly recovery?: { readonly id: string; readonly hasData: boolean } | undefined;
+  /**
+   * A recovery whose command has not seen its end. The id names its snapshots. `hasData`: it has restored them all.
+   * `request`: the hash of that command.
+   */
+  readonly recovery?:
+    | { readonly id: string; readonly hasData: boolean; readonly workflow?: string; readonly request?: string }
+    | undefined;
   /** The system was restored without a takeover, and has not written backups since. Earlier versions write none. */
   readonly isRehearsal?: true | undefined;
   /** By digest: the next sequence number when a pruning first found that no release has an image. */

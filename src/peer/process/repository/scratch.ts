@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, statfs } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { usableSpaceIn } from '../../../foundation/base/index.ts';
@@ -26,6 +27,18 @@ export class Scratch {
 
     const directory = await mkdtemp(join(this.#root, 'files-'));
     return work(directory).finally(() => rm(directory, { recursive: true, force: true }));
+  }
+
+  /** Returns an empty folder, which is removed when the signal aborts. */
+  keep(until: AbortSignal): Promise<string> {
+    return new Promise((resolve, reject) => {
+      const hold = async (directory: string): Promise<void> => {
+        resolve(directory);
+        if (!until.aborted) await once(until, 'abort');
+      };
+
+      this.use(0, hold).catch(reject);
+    });
   }
 
   async requireRoom(bytes: number): Promise<void> {

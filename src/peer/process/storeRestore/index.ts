@@ -2,6 +2,7 @@
 
 export { componentRestore } from './componentRestore.ts';
 export { parseRestoreRequest, type RestoreRequest } from './restoreRequest.ts';
+export { writeRows } from './rowWriter.ts';
 export {
   type Attempt,
   RepositoryBackups,
@@ -10,4 +11,5 @@ export {
   type StoreBackups,
 } from './storeBackups.ts';
 export { storeRestore } from './storeRestore.ts';
+export { StoreSpace } from './storeSpace.ts';
 export { appOfStore } from './storeUser.ts';

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import type { Key } from '../../../foundation/base/index.ts';
 import type { Row } from '../../../management/backup/lines/index.ts';
 import { Repository } from '../../../management/backup/repository/index.ts';
@@ -74,29 +73,22 @@ export class RepositoryBackups implements StoreBackups {
   }
 
   /** The files stay until the signal aborts. */
-  #read({ atMs, selects }: Omit<SavedKeysQuery, 'store'>, signal: AbortSignal): Promise<FetchedStore | StoreRefusal> {
+  async #read(
+    { atMs, selects }: Omit<SavedKeysQuery, 'store'>,
+    signal: AbortSignal,
+  ): Promise<FetchedStore | StoreRefusal> {
     const { repository, scratch } = this.#init;
     const { order } = repository;
     if (order?.dueMs === undefined) throw new Error(noRepository);
 
-    const fetchInto = (folder: string) =>
-      fetchSavedStore({
-        repository: new Repository(order.access, { cache: order.cache, signal }),
-        system: order.system,
-        openedMs: repository.record?.openedMs,
-        atMs,
-        scratch: folder,
-        beforeWrite: (bytes) => scratch.requireRoom(bytes).then(() => signal.throwIfAborted()),
-        selects,
-      });
-
-    return new Promise((resolve, reject) => {
-      const keep = async (folder: string): Promise<void> => {
-        resolve(await fetchInto(folder));
-        if (!signal.aborted) await once(signal, 'abort');
-      };
-
-      scratch.use(0, keep).catch(reject);
+    return fetchSavedStore({
+      repository: new Repository(order.access, { cache: order.cache, signal }),
+      system: order.system,
+      openedMs: repository.record?.openedMs,
+      atMs,
+      scratch: await scratch.keep(signal),
+      beforeWrite: (bytes) => scratch.requireRoom(bytes).then(() => signal.throwIfAborted()),
+      selects,
     });
   }
 

@@ -101,6 +101,11 @@ export class StoreSpace {
     }
   }
 
+  /** Deletes the keys of all stores. This one must be `local`. */
+  async clearAll(): Promise<void> {
+    await this.delete({ from: '', to: undefined }, (key) => key !== restoreFenceKey);
+  }
+
   /** Deletes some stored keys of a range. */
   async delete({ from, to }: Range, selects: (stored: Key) => boolean = () => true): Promise<void> {
     const limits = { rowsMax: deletedKeysMax, bytesMax: deletedBytesMax };

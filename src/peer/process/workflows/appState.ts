@@ -8,6 +8,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
+import { wholeSystem } from './workflow.ts';
 import type { WorkflowRecord } from './workflowRecord.ts';
 
 /** The records that show all operations on one application. */
@@ -46,7 +47,7 @@ export async function readAppState(tx: RecordTransaction, name: string): Promise
     app,
     placed,
     sets: [...databases.values(), ...folders.values()].filter(isDataSet),
-    workflows: [...all.values()].filter((one) => one.app === name),
+    workflows: [...all.values()].filter((one) => [one.app, name].includes(wholeSystem) || one.app === name),
     olderRestore: older?.app === name ? older : undefined,
   };
 }

@@ -4,7 +4,7 @@ export { cancelledBy, idOfRestore, idOfRun, operationsOn } from './appOperations
 export { type AppState, readAppState } from './appState.ts';
 export { type ChangeKind, claimAgainst, type Waiter, waitProblemOf, whenFree } from './claims.ts';
 export { waitPollMs } from './limits.ts';
-export type { CommitContext, RunContext, Workflow } from './workflow.ts';
+export { type CommitContext, type RunContext, type Workflow, wholeSystem } from './workflow.ts';
 export { reportOfWorkflow } from './workflowRecord.ts';
 export { addStop, removeStop } from './workflowStops.ts';
 export { type Cancellation, pastReturnText, Workflows } from './workflows.ts';

@@ -17,7 +17,7 @@ export const workflowsMax = 64;
 export const endedWorkflowsMax = 50;
 export const endedKeptMs = 7 * 86_400_000;
 /** The lines that a workflow prints, and the characters of a line or a problem. */
-export const messagesMax = 200;
+export const messagesMax = 1_000;
 export const messageLengthMax = 1_000;
 
 /** How often a change that waits, or a request that follows a workflow, reads the records. */

@@ -1,6 +1,9 @@
 /** The definition of a workflow (docs/internals/workflows.md). */
 import type { WorkflowKind } from '../../../management/httpApi/index.ts';
-import type { RecordTransaction } from '../core/recordStore.ts';
+import type { RecordStore, RecordTransaction } from '../core/recordStore.ts';
+
+/** Stands for all applications in a claim. */
+export const wholeSystem = '(system)';
 
 /** `Input` and `State` are stored as JSON. Secrets in them must be sealed. */
 export interface Workflow<Input = unknown, State = unknown> {
@@ -11,9 +14,13 @@ export interface Workflow<Input = unknown, State = unknown> {
   readonly isForAdmins?: true;
   /** Before its point of no return it fails after this long without an owner. Missing: it waits. */
   readonly breakMsMax?: number;
+  /** Past that point it ends unfinished when a step has failed this often on one owner. Missing: it goes on trying. */
+  readonly attemptsMax?: number;
   readonly steps: readonly Step<Input, State>[];
-  /** Returns the application that it claims, and words such as `the restore of shop.cache`. */
+  /** Returns the application that it claims, or `wholeSystem`, and words such as `the restore of shop.cache`. */
   describe(input: Input): { readonly app: string; readonly title: string };
+  /** Returns what is lacking although all steps have succeeded. The workflow then counts as failed. */
+  shortfallOf?(state: Partial<State>): string | undefined;
   /** Missing: any peer can own it. */
   canRunHere?(input: Input): boolean;
 }
@@ -48,6 +55,8 @@ export interface RunContext<Input, State> extends Omit<CommitContext<Input, Stat
   say(text: string): Promise<void>;
   /** Stores additions to the state now. Throws unless this peer is still the owner. */
   save(state: Partial<State>): Promise<void>;
+  /** Its transactions fail once this peer is no longer the owner. */
+  readonly records: RecordStore;
   /** Throws once another peer may have taken over. */
   requireLease(): void;
 }

@@ -52,7 +52,7 @@ export class WorkflowOwner {
       const problem = await this.#attempt();
       if (problem === undefined) continue;
 
-      await this.#onFailure(problem).catch(() => undefined);
+      await this.#onFailure(problem, failures + 1).catch(() => undefined);
       const pauseMs = Math.min(stepRetryMsMax, stepRetryMs * 2 ** failures);
       await pause(pauseMs, undefined, { signal, ref: false }).catch(() => undefined);
     }
@@ -97,24 +97,29 @@ export class WorkflowOwner {
       const next = withMessages({ ...ran, state: { ...ran.state, ...(committed ?? {}) }, problem: undefined }, said);
       if (index + 1 < workflow.steps.length) return { ...next, step: stepOf(workflow, index + 1) };
 
-      await endWorkflow(tx, next, { state: 'done' });
+      const problem = workflow.shortfallOf?.(next.state);
+      await endWorkflow(tx, next, problem === undefined ? { state: 'done' } : { state: 'failed', problem });
       return undefined;
     }).finally(onStep);
   }
 
-  async #onFailure(problem: string): Promise<void> {
+  async #onFailure(problem: string, attempts: number): Promise<void> {
     const { workflow, onStep } = this.#init;
 
     await this.#write(async (tx, stored) => {
-      if (stored.step.isPastReturn) return { ...stored, problem: shortened(problem) };
+      const { isPastReturn } = stored.step;
+      if (isPastReturn && attempts < (workflow.attemptsMax ?? Infinity))
+        return { ...stored, problem: shortened(problem) };
 
-      await undoWorkflow(tx, workflow, stored, { state: 'failed', problem });
+      const ending = { state: 'failed', problem } as const;
+      await (isPastReturn ? endWorkflow(tx, stored, ending) : undoWorkflow(tx, workflow, stored, ending));
       return undefined;
     }).finally(onStep);
   }
 
   #contextOf(signal: AbortSignal): RunContext<unknown, unknown> {
-    const { id, by, input, state } = this.#record;
+    const { id, by, input, state, owner } = this.#record;
+    const records = this.#init.records.fencedBy({ record: workflowLeases.at(id), term: owner!.term });
 
     return {
       id,
@@ -122,6 +127,7 @@ export class WorkflowOwner {
       input,
       state,
       signal,
+      records,
       say: (text) => this.#write(async (_, stored) => withMessages(stored, [text])),
       save: (more) => this.#write(async (_, stored) => ({ ...stored, state: { ...stored.state, ...more } })),
       requireLease: () => this.#requireLease(),
@@ -154,7 +160,7 @@ export class WorkflowOwner {
     if (beganMs > this.#heldUntilMs) return this.stop();
 
     const renewed = await this.#transact(async (tx, stored) => {
-      tx.put(workflowLeases.at(stored.id), stored.owner!.term, { expiresAfterMs: leaseMs });
+      tx.put(workflowLeases.at(stored.id), stored.owner!, { expiresAfterMs: leaseMs });
       return { ...stored, aliveMs: Date.now() };
     });
     if (!renewed.ok) return;

@@ -1,5 +1,5 @@
 import type { OperationReport, WorkflowKind } from '../../../management/httpApi/index.ts';
-import { systemRecords } from '../../../store/records/index.ts';
+import { type ManagerRecord, systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import { endedKeptMs, endedWorkflowsMax, messageLengthMax, messagesMax } from './limits.ts';
 import type { CommitContext, Workflow } from './workflow.ts';
@@ -20,7 +20,7 @@ export interface WorkflowRecord {
   /** With its text, a peer can show a workflow that it cannot run. */
   readonly step: { readonly index: number; readonly text: string; readonly isPastReturn: boolean };
   /** Each takeover raises the term. Missing before the first one. */
-  readonly owner?: { readonly peer: string; readonly term: number };
+  readonly owner?: ManagerRecord;
   /** Why its step is repeated. */
   readonly problem?: string | undefined;
   readonly messages: readonly string[];
@@ -96,8 +96,7 @@ export async function endWorkflow(tx: RecordTransaction, record: WorkflowRecord,
 declare module '../../../store/records/index.ts' {
   interface RecordValues {
     workflows: WorkflowRecord;
-    /** The term of the owner. */
-    workflowLeases: number;
+    workflowLeases: ManagerRecord;
     endedWorkflows: OperationReport;
   }
 }

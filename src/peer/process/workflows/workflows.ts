@@ -149,7 +149,7 @@ export class Workflows {
     const term = (record.owner?.term ?? 0) + 1;
     const owned = { ...record, owner: { peer: this.#init.peer, term }, aliveMs: Date.now() };
     tx.put(workflows.at(id), owned);
-    tx.put(workflowLeases.at(id), term, { expiresAfterMs: leaseMs });
+    tx.put(workflowLeases.at(id), owned.owner, { expiresAfterMs: leaseMs });
 
     return owned;
   }

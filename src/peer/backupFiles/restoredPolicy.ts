@@ -4,14 +4,18 @@ import { systemRecords } from '../../store/records/index.ts';
 
 const { codec } = systemRecords.policy;
 
-/** Returns the policy of another system without the settings of some groups, such as `backup`, and says so (BACKUP-2). */
-export function policyWithout(record: SystemRecord, groups: readonly string[]): SystemRecord {
+/** Returns the policy of another system without the settings of some groups, such as `backup` (BACKUP-2). `say` gets a note then. */
+export function policyWithout(
+  record: SystemRecord,
+  groups: readonly string[],
+  say: (text: string) => void,
+): SystemRecord {
   const policy = codec.decode(record.value);
   const text = documentOf(policy.values, groups);
   const used = groups.filter((group) => documentOf(policy.values, [group]) !== documentOf(policy.values, []));
   if (used.length === 0) return record;
 
-  console.error(
+  say(
     `The restored policy has these sections commented out, because the original system may still be running: ${used.join(', ')}. In a rehearsal, leave them that way. After a real loss, save the policy with selfman policy --text > policy.yaml, uncomment the sections, and run: selfman policy set policy.yaml`,
   );
   return { ...record, value: codec.encode({ ...policy, text }) };

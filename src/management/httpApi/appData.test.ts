@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { disabledLines } from './disabledAccess.ts';
+import { disabledLines } from './appData.ts';
 
 test('a restore names only the kinds of access that it has disabled', () => {
   expect(disabledLines('staging.db', { subscriptions: 1, cronJobs: 2, userMappings: 0 })).toEqual([
