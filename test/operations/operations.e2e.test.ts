@@ -1,7 +1,10 @@
 /** Commands that overlap, are interrupted or cancelled, or lose their peer (docs/operate/operations.md). */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { ConsolePage, launchBrowser } from '../console/consolePage.ts';
 import { processesWith } from '../fixtures/peers/hostedApps.ts';
 import { pause } from '../fixtures/peers/processes.ts';
 import { OperatedSystem, patience } from './operatedSystem.ts';
@@ -119,6 +122,22 @@ test('a job runs now and can be cancelled, and a paused service stays paused thr
 
   await system.selfman('apps', 'start', 'shop.worker');
   await expect.poll(() => processesWith('sleep 86400').length, patience).toBeGreaterThan(0);
+});
+
+test('the console shows a run, and ends it', async () => {
+  const browser = await launchBrowser();
+  onTestFinished(() => browser.close());
+  const { http, data } = system.peer('a');
+  const ui = await ConsolePage.open(browser, `http://${http}/`);
+
+  const job = system.begin(['run', 'shop.mail']);
+  await ui.sees(/runs its command on/, ui.card('In progress'));
+  expect(await ui.accessibilityProblems()).toEqual([]);
+  await ui.picture('operations');
+
+  await ui.act(/End the job/);
+  await ui.answer({ 'Deploy key': readFileSync(join(data, 'deploy.key'), 'utf8') });
+  expect([await job.ended, ui.complaints]).toEqual([1, []]);
 });
 
 test('Ctrl-C says that a restore goes on, and its cancellation keeps the newer rows', async () => {

@@ -10,6 +10,7 @@ import { lifecycleButtons, restartButton, rollbackButton, scaleButton } from './
 import { AppLoops, useAppDecisions } from './appLoops.ts';
 import { addressOf, readyInstances } from './appState.ts';
 import { dataCard } from './dataTable.ts';
+import { OperationsCard } from './operationsCard.ts';
 import { settingsCard } from './settingsTable.ts';
 
 const charts: readonly ChartSpec[] = [
@@ -37,6 +38,7 @@ export function AppDetails({ app, login, overview, query }: ViewProps & { readon
       h('p', {}, app.release > 0 && `Release v${app.release}: `, toned(severity, text)),
       servicesOf(app, login),
     ),
+    h(OperationsCard, { app: name, login }),
     h(HistoryCard, {
       title: 'Traffic and resources by peer',
       charts,
@@ -68,7 +70,7 @@ function servicesOf(app: AppReport, login: LoginReport): JSX.Element {
     const address = addressOf(app, service);
     return [
       address === undefined ? name : link(address, name),
-      `${readyInstances(app, service)} of ${wanted}`,
+      service.isPaused ? 'paused' : `${readyInstances(app, service)} of ${wanted}`,
       ...[requestsPerSecond, failuresPerSecond].map(amount),
       ...[latencyMs, goalMs].map((ms) => ms > 0 && milliseconds(ms)),
       service.memoryBytes !== undefined && size(service.memoryBytes),

@@ -1,4 +1,5 @@
 import { h, type JSX } from 'preact';
+import { OperationsCard } from '../apps/operationsCard.ts';
 import { decisionList, useDecisions } from '../parts/decisions.ts';
 import { card, link, stack, whenLoaded } from '../parts/layout.ts';
 import { linkTo, type ViewProps } from '../parts/route.ts';
@@ -16,6 +17,7 @@ export function OverviewView({ overview, login, query }: ViewProps): JSX.Element
   return stack(
     appsCard(overview.apps ?? []),
     findings.length > 0 && card('Needs attention', undefined, h('ul', { class: 'plain findings' }, findings)),
+    h(OperationsCard, { login }),
     systemPicture(overview),
     h(HistoryCard, {
       title: 'Load and latency',
