@@ -4,6 +4,7 @@ import { killProcessesIn } from '../fixtures/testBed/namespaceProcesses.ts';
 import { packNext } from '../fixtures/testBed/nextVersion.ts';
 import { commandMsMax, upgradeMsMax } from './limits.ts';
 import type { Defect } from './outside.ts';
+import { cancelRelease, cancelRestore, overlapReleases } from './overlaps.ts';
 import { restoreBeside } from './restores.ts';
 import { membersMin, type System } from './system.ts';
 import { tell } from './timeline.ts';
@@ -42,6 +43,9 @@ export const actions: readonly Action[] = [
     },
   },
   { name: 'restore', run: restoreBeside },
+  { name: 'overlapping-releases', run: overlapReleases },
+  { name: 'cancelled-release', canAlert: true, run: cancelRelease },
+  { name: 'cancelled-restore', run: cancelRestore },
   {
     name: 'join',
     async run(system, machine) {

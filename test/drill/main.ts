@@ -26,7 +26,7 @@ const interruption = new Promise<number>((resolve) => {
   });
 });
 
-const system = new System({ hasRepository: faults.includes('restore') });
+const system = new System({ hasRepository: faults.some((name) => name.endsWith('restore')) });
 const ending = new AbortController();
 
 async function run(): Promise<number> {

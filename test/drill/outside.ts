@@ -2,8 +2,9 @@ import { createServer } from 'node:http';
 import type { Alert, History } from './history.ts';
 import { tell } from './timeline.ts';
 
-/** A program of the application exits at once, or responds to writes with 500. */
+/** A program of the application exits at once, responds to writes with 500, or takes long. */
 export type Defect =
+  | `migration ${'is slow' | 'hangs'}`
   | `${'web' | 'files' | 'worker' | 'report'} exits`
   | `${'web' | 'files'} fails`
   | `web exits on ${string}`;

@@ -66,6 +66,11 @@ export class System {
 
   /** Deploys a new release from a machine. Throws unless it goes live. */
   async deploy(machine: Machine, defects: readonly Defect[] = []): Promise<void> {
+    await this.writeRelease(machine, defects);
+    await machine.selfman('deploy ./shop', commandMsMax);
+  }
+
+  async writeRelease(machine: Machine, defects: readonly Defect[]): Promise<void> {
     this.#releases++;
     const release = { number: this.#releases, outside: this.hub.outsideAddress, defects };
 
@@ -73,8 +78,6 @@ export class System {
     cpSync(join(import.meta.dirname, 'app'), folder, { recursive: true });
     writeFileSync(join(folder, 'release.json'), JSON.stringify(release));
     writeFileSync(join(folder, 'bank.mjs'), await bundledProgram(join(import.meta.dirname, 'bank/server.ts')));
-
-    await machine.selfman('deploy ./shop', commandMsMax);
   }
 
   async remove(): Promise<void> {
