@@ -668,7 +668,7 @@ groups:
           description: selfman status has the cause. Check the disk of that peer.
       - alert: SelfmanOperationStuck
         expr: max by (job, subject, app) (selfman_condition{kind="operation"} or (ALERTS{alertname="SelfmanOperationStuck", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
-        for: 60s
+        for: 20s
         labels:
           severity: critical
         annotations:

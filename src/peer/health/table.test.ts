@@ -162,11 +162,6 @@ const cases: [string, string, Fault][] = [
   ['repository-backup/store', 'is from', { part: { kind: 'store', name: 'store', fullMs: nowMs + 3 * dayMs } }],
   ['backup-check/shop.db', 'damaged index', { part: { check: { atMs: nowMs, problem: 'damaged index' } } }],
   ['backup-check/shop.db', 'last verified', { part: { check: { atMs: nowMs - 3 * dayMs } } }],
-  [
-    'operation/1a',
-    'The restore of local cannot finish: no room',
-    { sources: { workflows: [{ id: '1a', title: 'the restore of local', problem: 'no room' }] } },
-  ],
   ['partial-store/shop.cache', 'only some of its keys', { repository: { partialStores: ['shop.cache'] } }],
   ['first-backup', 'the database shop.db', { part: { check: undefined } }],
   ['recovery-file', 'No recovery file', { repository: { isKeySaved: false } }],
@@ -192,6 +187,11 @@ const cases: [string, string, Fault][] = [
   ['stream-recording/talk', 'has stopped', { stream: { recording: { peers: [], problem: 'peer b: full' } } }],
   ['stream-ending/talk', 'not complete', { stream: { state: 'ending' } }],
   ['stream-copies/talk', 'peer b: full', { stream: { state: 'ready', problem: 'peer b: full' } }],
+  [
+    'operation/1a',
+    'The restore of local cannot finish: no room',
+    { sources: { workflows: [{ id: '1a', title: 'the restore of local', problem: 'no room' }] } },
+  ],
   ['drained/b', 'accepts no work', { machine: { isDrained: true } }],
   ['upgrade', 'upgraded to 1.0.0', { machine: { upgrade: { phase: 'running', version: '1.0.0' } } }],
   [

@@ -47,6 +47,18 @@ test('BUSY-4: the time of slow commands does not count towards giving up a run',
   expect(cluster.placed.runs[0].state).toBe('lost');
 });
 
+test('OPS-3: a release command begins only after that of the release before has ended', () => {
+  const cluster = new AppCluster('abc', { runMs: 30_000 });
+  cluster.deploy({ prepare: 'migrate' });
+  cluster.run(5);
+  cluster.deploy({ prepare: 'migrate' });
+
+  cluster.run(20);
+  expect(cluster.placed.runs.map(({ state }) => state)).toEqual(['begun']);
+  cluster.run(15);
+  expect(cluster.placed.runs.map(({ state }) => state)).toEqual(['done', 'begun']);
+});
+
 test('nothing is written while a run goes on', () => {
   const cluster = new AppCluster('abc', { runMs: 30_000 });
   cluster.deploy({ prepare: 'migrate' });

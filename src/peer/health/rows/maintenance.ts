@@ -1,11 +1,11 @@
-import { minuteMs } from '../limits.ts';
+import { minuteMs, secondMs } from '../limits.ts';
 import { type Row, row } from '../row.ts';
 
 export const maintenanceRows: readonly Row[] = [
   row({
     id: 'operation/NAME',
     severity: 'critical',
-    alert: { name: 'OperationStuck', afterMs: minuteMs },
+    alert: { name: 'OperationStuck', afterMs: 20 * secondMs },
     when: 'a step of an operation fails past its point of no return, and is repeated',
     nextStep: 'Remove the cause. `selfman operations cancel NAME --abandon` gives up, and leaves its data incomplete.',
     source: 'workflows',
