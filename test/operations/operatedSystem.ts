@@ -16,7 +16,7 @@ export class Command {
   text = '';
 
   constructor(words: readonly string[], data: string, input: string) {
-    this.child = spawn(process.execPath, [program, ...words], { env: { ...process.env, SELFMAN_DATA: data } });
+    this.child = spawn(process.execPath, words, { env: { ...process.env, SELFMAN_DATA: data } });
     for (const stream of [this.child.stdout!, this.child.stderr!]) stream.on('data', (chunk) => (this.text += chunk));
 
     this.child.stdin!.on('error', () => undefined).end(input);
@@ -47,14 +47,17 @@ export class Command {
 /** Three peers with a repository, whose operators overlap and interrupt their commands. */
 export class OperatedSystem {
   readonly apps: HostedApps;
+  readonly #program: string;
   #folders = 0;
 
-  private constructor(apps: HostedApps) {
+  private constructor(apps: HostedApps, checkout: string | undefined) {
     this.apps = apps;
+    this.#program = checkout === undefined ? program : join(checkout, 'dist/cli/main.js');
   }
 
-  static async start(): Promise<OperatedSystem> {
-    const system = new OperatedSystem(await HostedApps.start());
+  /** `checkout`: that of the commands, and of the peers until they restart, if it is not this one. */
+  static async start(checkout?: string): Promise<OperatedSystem> {
+    const system = new OperatedSystem(await HostedApps.start({}, checkout), checkout);
     const repository = join(system.apps.processes.folder, 'restic');
     const folder = system.#folderWith({ 'policy.yaml': `backup:\n  repository: ${repository}\n` });
     await system.selfman('policy', 'set', join(folder, 'policy.yaml'));
@@ -63,7 +66,7 @@ export class OperatedSystem {
   }
 
   begin(words: readonly string[], input = ''): Command {
-    return new Command(words, this.apps.processes.folder, input);
+    return new Command([this.#program, ...words], this.apps.processes.folder, input);
   }
 
   selfman(...words: string[]): Promise<string> {
