@@ -153,7 +153,9 @@ test('the command and the peer are killed at each step, the recovery goes on, an
   }
 
   await eventually(async () => {
-    expect(await target.json('/operations')).toMatchObject([{ kind: 'recovery', state: 'done' }]);
+    // The earlier cases have left failed ones.
+    const others = (await target.json('/operations')).filter(({ state }) => state !== 'failed');
+    expect(others).toMatchObject([{ kind: 'recovery', state: 'done' }]);
   }, 300_000);
 
   expect(await target.selfman(...restore)).toContain('Everything else is restored');
