@@ -46,6 +46,7 @@ async function query(connectionString: string, text: string) {
 
 const sql = (text: string) => vi.waitFor(async () => query(await urlOf('DATABASE_URL'), text), patience);
 const orders = async () => (await sql('select id from orders order by id')).map(({ id }) => id);
+const running = expect.objectContaining({ state: 'running' });
 const restore = (at: string) => system.begin(['backups', 'restore', '--database', 'shop.db', '--at', at]);
 
 /** Returns a time that the backups of the present database have. */
@@ -122,6 +123,22 @@ test('a job runs now and can be cancelled, and a paused service stays paused thr
 
   await system.selfman('apps', 'start', 'shop.worker');
   await expect.poll(() => processesWith('sleep 86400').length, patience).toBeGreaterThan(0);
+});
+
+test('OPS-3: a job ends while its peer is suspended', async () => {
+  system.begin(['run', 'shop.mail']);
+  await expect.poll(() => processesWith('sleep 86401').length, patience).toBeGreaterThan(0);
+
+  const peer = system.peer((await system.operations('shop')).find(({ state }) => state === 'running')!.peer);
+  peer.pause();
+  try {
+    await expect.poll(() => processesWith('sleep 86401'), patience).toEqual([]);
+  } finally {
+    peer.resume();
+  }
+
+  await system.selfman('status', '--wait');
+  await expect.poll(() => system.operations('shop'), patience).not.toContainEqual(running);
 });
 
 test('the console shows a run, and ends it', async () => {

@@ -185,6 +185,7 @@ export {
   instancesMax,
   keeperStartMsDefault,
   memoryBytesDefault,
+  onceStopMs,
   partBytes,
   partsMax,
   releaseBytesMax,

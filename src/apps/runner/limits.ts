@@ -24,6 +24,8 @@ export const lastUpdateMsMax = 3_000;
 
 /** How often the runner tells its peer that it responds, with the outcomes of requests. */
 export const heartbeatMs = 2_500;
+/** How often the runner checks whether a signal has suspended its peer. */
+export const suspensionPollMs = 1_000;
 /** With less free space all caches are emptied. It lies above every limit at which work is refused. */
 export const cacheReserveBytes = 2 * freeDiskBytesMin;
 /** How often caches are checked, and the ports of ended applications are closed. */

@@ -20,6 +20,7 @@ import {
 } from './links/index.ts';
 import { closeInheritedFiles, imagesName, Machine, orphanMsMax, spaceOf, storesName } from './machine/index.ts';
 import type { JobReport, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
+import { watchPeer } from './peerWatch.ts';
 import { ServicePorts } from './servicePorts.ts';
 import { TaskList } from './taskList.ts';
 import { Tunnels } from './tunnels.ts';
@@ -318,6 +319,7 @@ function shutDownGracefully(): void {
 
 setInterval(sendHeartbeat, heartbeatMs).unref();
 setInterval(cleanUp, cleanUpMs).unref();
+watchPeer(() => tasks.failRuns('its peer was suspended'));
 process.on('message', (order, socket) => follow(order as PeerMessage, socket as Socket | undefined));
 process.on('disconnect', shutDownGracefully);
 process.once('exit', () => requests.flush());

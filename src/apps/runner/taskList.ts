@@ -125,6 +125,11 @@ export class TaskList {
     for (const one of this.#instances.values()) if (one instanceof Program) one.hurry();
   }
 
+  /** Ends the jobs and release commands, which do not begin again. */
+  failRuns(problem: string): void {
+    for (const one of this.#instances.values()) if (one instanceof Command) void one.fail(problem);
+  }
+
   /** Sets the time for the open requests of instances that stop, unless a successor waits for their folder. */
   setPatience(patienceMs: number): void {
     for (const one of this.#instances.values())

@@ -59,6 +59,18 @@ test('OPS-3: a release command begins only after that of the release before has 
   expect(cluster.placed.runs.map(({ state }) => state)).toEqual(['done', 'begun']);
 });
 
+test('OPS-3: a run of a peer that has restarted is lost only after its stop timeout', () => {
+  const cluster = new AppCluster('abc', { runMs: 300_000 });
+  cluster.deploy({ prepare: 'migrate', services: [{ ...web, stopMs: 10_000 }] });
+  cluster.run(5);
+
+  cluster.amend = (_, report) => ({ ...report, life: 'next' });
+  cluster.run(8);
+  expect(cluster.placed.runs[0].state).toBe('begun');
+  cluster.run(4);
+  expect(cluster.placed.runs[0].state).toBe('lost');
+});
+
 test('nothing is written while a run goes on', () => {
   const cluster = new AppCluster('abc', { runMs: 30_000 });
   cluster.deploy({ prepare: 'migrate' });

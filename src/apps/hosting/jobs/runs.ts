@@ -1,5 +1,5 @@
 import { isInFuture, minuteText } from '../../../foundation/base/index.ts';
-import { type App, baseOf, isUnprepared, type Job, releaseOf } from '../app.ts';
+import { baseOf, isUnprepared, type Job, releaseOf } from '../app.ts';
 import { canRunOn } from '../containers/requirements.ts';
 import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runStuckMsMin, runsKept } from '../limits.ts';
@@ -106,21 +106,22 @@ function follow(run: Run, snapshot: AppSnapshot): Run {
   if (run.state === 'placed' && awaitsFolder(app.name, run, hosts)) return followFolder(run, snapshot);
 
   const host = hosts.find(({ peer }) => peer === run.peer);
-  const isBegun = run.state === 'begun';
-  const isGone =
-    host === undefined ? goneMs(run.peer) > (isBegun ? fencingMsOf(app, run) : 0) : isBegun && host.life !== run.life;
-  if (!isGone) return run;
-  if (isBegun) return { ...run, state: 'lost', problem: 'its peer stopped' };
+  if (run.state === 'begun')
+    return isLost(run, host, snapshot) ? { ...run, state: 'lost', problem: 'its peer stopped' } : run;
+  if (host !== undefined || goneMs(run.peer) <= 0) return run;
 
   const other = hostFor(snapshot, run.keeper, run.release);
   return other === undefined ? run : { ...run, peer: other.peer };
 }
 
-/** A peer that is cut off has stopped a run after this time, also one that ignores the first signal. */
-function fencingMsOf(app: App, run: Run): number {
+/** OPS-3: whether the process of a run has ended with its peer, even if it ignores the first signal. */
+function isLost(run: Run, host: Host | undefined, { app, goneMs, ageMs }: AppSnapshot): boolean {
   const release = releaseOf(app, run.release);
+  const stopMs = (release && modelOf(release, run.keeper))?.stopMs ?? 0;
+  if (host === undefined) return goneMs(run.peer) > onceStartMs + stopMs;
 
-  return onceStartMs + ((release && modelOf(release, run.keeper))?.stopMs ?? 0);
+  // The runner of the peer's last start may still wait for it.
+  return host.life !== run.life && ageMs(`orphan ${run.id}`) >= stopMs;
 }
 
 function followFolder(run: Run, snapshot: AppSnapshot): Run {

@@ -20,6 +20,7 @@ export class Command extends Instance<CommandTask> {
   readonly #claim: StorageClaim | undefined;
   #group: ProcessGroup | undefined;
   #isEvicted = false;
+  #failure: string | undefined;
   readonly code: Promise<number>;
 
   constructor(task: CommandTask, folder: string, workloads: Workloads, init: CommandInit) {
@@ -36,6 +37,12 @@ export class Command extends Instance<CommandTask> {
     this.isStopping = true;
     await this.#group?.end(this.task.stopMs);
     this.#claim?.release();
+  }
+
+  /** Stops it. Unless it has ended, it fails with `problem`, whatever its exit code. */
+  async fail(problem: string): Promise<void> {
+    this.#failure = problem;
+    await this.stop();
   }
 
   async #run(init: CommandInit): Promise<number> {
@@ -66,6 +73,8 @@ export class Command extends Instance<CommandTask> {
     this.setState('ready', '', this.sinceMs);
 
     const { code, text } = await exitOf(this.#group, this.task.stopMs, onOutput);
+    if (this.#failure !== undefined) return { code: 1, problem: this.#failure };
+
     // `script`, which holds the terminal, exits with 0 on SIGTERM.
     if (code === 0 && terminal !== undefined && (this.isStopping || this.#isEvicted))
       return { code: 1, problem: 'it was stopped' };

@@ -52,6 +52,6 @@ export { oomScoreOf } from './oomScore.ts';
 export { connectTo, freePort, listeningPorts, loopbackHosts, portsInNetworkOf, portsOfProcesses } from './ports.ts';
 export { type Exit, type Print, ProcessGroup } from './processGroup.ts';
 export { ProcessSurvey } from './processSurvey.ts';
-export { type Process, processes, readProcFile, signal } from './processTable.ts';
+export { isStopped, type Process, processes, readProcFile, signal } from './processTable.ts';
 export { remove, removedName } from './removal.ts';
 export { canOpenTerminal, Terminal, type TerminalRequest, type TerminalSize } from './terminal.ts';
