@@ -147,8 +147,9 @@ export class WorkflowOwner {
       const written = await this.#transact(change);
       if (!written.ok) continue;
 
+      // The reply to a message of an earlier step may arrive late.
       if (written.value === undefined) this.stop();
-      else this.#record = written.value;
+      else if (written.value.step.index >= this.#record.step.index) this.#record = written.value;
 
       return this.#requireLease();
     }
