@@ -57,7 +57,7 @@ export async function askUntilDone(
 export async function withDeployKey({ isSecured }: LoginReport, method: string, path: string): Promise<Response> {
   for (;;) {
     try {
-      return await request(path, { method, headers: { 'x-deploy-key': deployKey } });
+      return await request(path, { method, headers: { 'x-deploy-key': deployKey, prefer: 'wait=0' } });
     } catch (error) {
       if (isSecured || !(error instanceof Refusal) || error.status !== 403) throw error;
     }
