@@ -31,7 +31,9 @@ export const longOperationRoutes: readonly Operation[] = [
       const all = await longOperations.list();
       const shown = ofUsableApps(context, all, ({ app = '' }) => app);
 
-      return jsonOr('Cannot list the operations', shown);
+      if (!shown.ok || isAdmin(context)) return jsonOr('Cannot list the operations', shown);
+
+      return context.json(shown.value.map((one) => longOperations.workflows.withoutDetails(one)));
     },
   }),
   operation({

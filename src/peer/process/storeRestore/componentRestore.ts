@@ -94,7 +94,7 @@ export function componentRestore({ bridge, backups }: StoreRestoreParts): Workfl
     version: 1,
     isForAdmins: true,
     breakMsMax,
-    describe: ({ store, to }) => ({ app: appOfStore(store), title: `the restore of ${labelOf(to)} in ${store}` }),
+    describe: ({ store }) => ({ app: appOfStore(store), title: `the restore of a component in ${store}` }),
     steps: [
       { text: 'reads the backups', run: verify },
       { text: 'replaces the state', isPointOfNoReturn: true, run: replace },

@@ -46,6 +46,13 @@ export class Workflows {
     return this.#init.all.map(({ kind }) => kind);
   }
 
+  /** Leaves out the messages of a workflow that only administrators may begin: they name keys and repositories. */
+  withoutDetails(report: OperationReport): OperationReport {
+    const isForAdmins = this.#init.all.some((one) => one.kind === report.kind && one.isForAdmins);
+
+    return isForAdmins ? { ...report, messages: undefined, problem: undefined } : report;
+  }
+
   /** Lets this peer own workflows. */
   start(): void {
     this.#timer = setInterval(() => void this.#sweep(), workflowSweepMs).unref();
