@@ -4,9 +4,10 @@ import type { PeerFlags } from '../connection/httpClient.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { holderOf } from '../connection/remoteCommand.ts';
 import { Exit } from '../core/exit.ts';
+import { setInterruptNote } from '../core/interruptNote.ts';
 import { deployPollMs, leadMsMax } from '../core/limits.ts';
 import { change, reportOf } from './appData.ts';
-import { goesOnText, runWorkflow, withInterruptNote } from './operationFollower.ts';
+import { goesOnText, runWorkflow } from './operationFollower.ts';
 import { parseServiceName } from './serviceName.ts';
 
 /** Converts the folder of a service, and waits for the result. `name`: `APP.SERVICE`. */
@@ -20,9 +21,10 @@ export function convert(
 async function convertToVolume(name: string, flags: PeerFlags): Promise<void> {
   const { app, service } = parseServiceName(name);
   const { operation = name } = await change(app, service, '/convert', flags);
+  setInterruptNote(goesOnText('The conversion', operation));
   console.log(`${name} stops while its files are copied and verified.`);
 
-  await withInterruptNote(goesOnText('The conversion', operation), () => whenConverted(name, flags));
+  await whenConverted(name, flags);
 }
 
 async function whenConverted(name: string, flags: PeerFlags): Promise<void> {

@@ -14,11 +14,12 @@ import type { PeerFlags } from '../connection/httpClient.ts';
 import { openRepository } from '../connection/openRepository.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
+import { setInterruptNote } from '../core/interruptNote.ts';
 import { deployPollMs, newDatabaseMsMax } from '../core/limits.ts';
 import { change, reportOf } from './appData.ts';
 import { sinceMsOf } from './appLogs.ts';
 import { checkCanDisable } from './disabledAccess.ts';
-import { goesOnText, restorePatience, withInterruptNote } from './operationFollower.ts';
+import { goesOnText, restorePatience } from './operationFollower.ts';
 import { parseServiceName } from './serviceName.ts';
 
 export interface DatabaseRestoreFlags extends PeerFlags {
@@ -71,15 +72,14 @@ async function replaceDatabase(
   const { restore: id } = await change(app, service, `/restore?${query}`, flags, {
     mayWait: restorePatience(app, flags),
   });
+  setInterruptNote(goesOnText('The restore', id ?? name));
 
   const subject = from === name ? name : `${from} as ${name}`;
   const advice = 'Existing data, if any, stays in use until the restored copy is ready.';
   console.log(`Restoring ${subject} to ${at ?? 'the end of its backup'}. ${advice}`);
 
   const follower = new PatientReader(flags, 'The restore');
-  const { restore, major } = await withInterruptNote(goesOnText('The restore', id ?? name), () =>
-    whenRestored(name, id, follower),
-  );
+  const { restore, major } = await whenRestored(name, id, follower);
   const end = restore?.endMs === undefined ? '' : `, with the commits up to ${new Date(restore.endMs).toISOString()}`;
   console.log(`${name} is restored${end}.`);
   for (const line of disabledLines(name, restore?.disabled)) console.log(line);

@@ -10,23 +10,13 @@ import { type ChangeRequest, openAdvice, openCode } from '../connection/changeRe
 import { type Form, followLines } from '../connection/deployLines.ts';
 import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { PatientReader } from '../connection/patientReader.ts';
-import { Exit, interruptedCode } from '../core/exit.ts';
+import { Exit } from '../core/exit.ts';
+import { setInterruptNote } from '../core/interruptNote.ts';
 import { deployPollMs } from '../core/limits.ts';
 import { RunOutput } from './runOutput.ts';
 
 export function asSentence(words: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
-}
-
-/** Runs `follow`. If the operator presses Ctrl-C meanwhile, the command ends with a note. */
-export async function withInterruptNote<T>(note: string, follow: () => Promise<T>): Promise<T> {
-  const onInterrupt = (): void => {
-    console.error(`\n${note}`);
-    process.exit(interruptedCode);
-  };
-
-  process.once('SIGINT', onInterrupt);
-  return follow().finally(() => process.off('SIGINT', onInterrupt));
 }
 
 /** `subject`: such as `The restore`. */
@@ -38,33 +28,33 @@ export function goesOnText(subject: string, id: string): string {
 type Shown = 'nothing' | 'output' | 'steps';
 
 /** Waits until an operation has ended. Returns its last report. */
-export function followOperation(
+export async function followOperation(
   id: string,
   subject: string,
   flags: PeerFlags,
   shown: Shown = 'output',
 ): Promise<OperationReport> {
-  return withInterruptNote(goesOnText(subject, id), async () => {
-    const reader = new PatientReader(flags, subject);
-    let last: OperationReport | undefined;
-    let output: RunOutput | undefined;
+  setInterruptNote(goesOnText(subject, id));
 
-    for (; ; await pause(deployPollMs)) {
-      const report = (await reader.read<readonly OperationReport[]>('/operations')).find((one) => one.id === id);
-      if (report === undefined && last === undefined)
-        throw new Exit(1, `There is no operation ${id}. selfman operations lists them.`);
-      if (report === undefined) return vanished(last!);
+  const reader = new PatientReader(flags, subject);
+  let last: OperationReport | undefined;
+  let output: RunOutput | undefined;
 
-      if (shown !== 'nothing') {
-        for (const line of newsIn(report, last, shown === 'steps')) console.log(line);
-        if (report.run !== undefined) output ??= new RunOutput(report.app!, report.run, flags, report.beganMs);
-        await output?.show(!isInProgress(report));
-      }
+  for (; ; await pause(deployPollMs)) {
+    const report = (await reader.read<readonly OperationReport[]>('/operations')).find((one) => one.id === id);
+    if (report === undefined && last === undefined)
+      throw new Exit(1, `There is no operation ${id}. selfman operations lists them.`);
+    if (report === undefined) return vanished(last!);
 
-      if (!isInProgress(report)) return report;
-      last = report;
+    if (shown !== 'nothing') {
+      for (const line of newsIn(report, last, shown === 'steps')) console.log(line);
+      if (report.run !== undefined) output ??= new RunOutput(report.app!, report.run, flags, report.beganMs);
+      await output?.show(!isInProgress(report));
     }
-  });
+
+    if (!isInProgress(report)) return report;
+    last = report;
+  }
 }
 
 /** Only the end of a conversion leaves nothing in the records. */
@@ -100,10 +90,12 @@ export async function runWorkflow(
 ): Promise<void> {
   const stream = new AbortController();
   let id: string | undefined;
+  setInterruptNote(`${openAdvice}.`);
 
   // A peer of an earlier version names no operation, and sends all lines itself.
   const begun = (line: { readonly id: string }): void => {
     id = line.id;
+    setInterruptNote(goesOnText(subject, id));
     stream.abort();
   };
   const options = { begun, stopped: stream.signal };

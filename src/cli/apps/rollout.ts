@@ -5,9 +5,9 @@ import type { PeerFlags } from '../connection/httpClient.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
 import { timeText } from '../core/format.ts';
+import { setInterruptNote } from '../core/interruptNote.ts';
 import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs } from '../core/limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
-import { withInterruptNote } from './operationFollower.ts';
 import { RunOutput } from './runOutput.ts';
 import { awaitReturn, liveWarnings } from './servingState.ts';
 
@@ -33,7 +33,8 @@ export function waitingText(name: string, release: number): string {
 export function followRollout(name: string, release: number, flags: PeerFlags): Promise<void> {
   const note = `v${release} is still being rolled out. selfman operations follow ${name} follows it, and selfman rollback ${name} takes it back.`;
 
-  return withInterruptNote(note, () => waitUntilLive(name, release, flags));
+  setInterruptNote(note);
+  return waitUntilLive(name, release, flags);
 }
 
 async function waitUntilLive(name: string, release: number, flags: PeerFlags): Promise<void> {

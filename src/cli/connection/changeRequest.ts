@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { refusalIn } from '../../management/httpApi/client/index.ts';
 import { mustWaitFor, mustWaitStatus, type StatusReport } from '../../management/httpApi/index.ts';
 import { Exit } from '../core/exit.ts';
+import { setInterruptNote } from '../core/interruptNote.ts';
 import { changeRetryMs, workMsMax } from '../core/limits.ts';
 import { deployKeyIn } from './deployKey.ts';
 import { fetchFirst, fetchJson, lastAnswering, type PeerFlags } from './httpClient.ts';
@@ -30,10 +31,16 @@ export async function sendChange<T>(path: string, flags: PeerFlags, request: Cha
   for (let said: string | undefined; ; await pause(changeRetryMs)) {
     const { url, status } = await answeringPeer(flags);
     const headers = { ...deployKeyIn(flags.data), prefer: 'wait=0' };
+
+    setInterruptNote(`${openAdvice}.`);
     const response = await fetchFirst([url], path, method, bytes, headers, workMsMax);
     const text = response?.ok ? await response.text().catch(() => undefined) : response && (await refusalIn(response));
     if (response === undefined || text === undefined)
       throw new Exit(openCode, [`The peer has not answered. ${openAdvice}.`, ...majorityAdvice(status)].join('\n'));
+
+    setInterruptNote(
+      response.ok ? 'The change is made. selfman operations shows what goes on.' : 'Nothing has changed.',
+    );
     if (response.ok) return JSON.parse(text) as T;
 
     const mustWait = response.status === mustWaitStatus && (await mayWait(performance.now() - beganMs));

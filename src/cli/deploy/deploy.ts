@@ -3,10 +3,12 @@ import { levelFor } from '../../foundation/base/index.ts';
 import { previewSecondsMax } from '../../management/httpApi/index.ts';
 import { exitFor, followOperation } from '../apps/operationFollower.ts';
 import { followRollout } from '../apps/rollout.ts';
+import { openAdvice } from '../connection/changeRequest.ts';
 import { type Begun, type Form, followLines } from '../connection/deployLines.ts';
 import { checkLevel } from '../connection/levelCheck.ts';
 import { durationMsOf } from '../core/duration.ts';
 import { Exit } from '../core/exit.ts';
+import { setInterruptNote } from '../core/interruptNote.ts';
 import { appIn, type DeployedApp } from '../project/appFolder.ts';
 import { readSetup } from '../project/appSetup.ts';
 import { chosenAppIn, withNames } from '../project/chosenApp.ts';
@@ -82,6 +84,7 @@ async function send(name: string, query: URLSearchParams, form: Form, flags: Dep
   };
 
   const path = `/apps/${name}${query.size > 0 ? `?${query}` : ''}`;
+  setInterruptNote(`${openAdvice}.`);
   const done = await followLines(path, 'PUT', flags, form, { begun });
   if (done.kind !== 'release')
     throw exitFor(done.kind === 'error' ? done.error : String(done.code), 'Nothing was deployed');

@@ -2,13 +2,14 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { chooseFolderBackup } from '../../apps/hosting/index.ts';
 import type { DataReport } from '../../management/httpApi/index.ts';
 import { sinceMsOf } from '../apps/appLogs.ts';
-import { goesOnText, restorePatience, withInterruptNote } from '../apps/operationFollower.ts';
+import { goesOnText, restorePatience } from '../apps/operationFollower.ts';
 import { parseServiceName } from '../apps/serviceName.ts';
 import { sendChange } from '../connection/changeRequest.ts';
 import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { openRepository } from '../connection/openRepository.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
+import { setInterruptNote } from '../core/interruptNote.ts';
 import { deployPollMs } from '../core/limits.ts';
 import { folderIn } from './folderNames.ts';
 import { writeNewDirectory } from './newDirectory.ts';
@@ -55,12 +56,12 @@ async function replaceFolder(
 
   const path = `/app-data/${app}/${service}/restore-folder?${query}`;
   const { restore: id, atMs: savedMs } = await sendChange<Begun>(path, flags, { mayWait: restorePatience(app, flags) });
+  setInterruptNote(goesOnText('The restore', id));
   console.log(
     `Restoring ${from === name ? name : `${from} as ${name}`} from the backup of ${new Date(savedMs).toISOString()}.`,
   );
 
-  const follow = () => whenRestored(name, id, new PatientReader(flags, 'The restore'));
-  const { state, primary, restore } = await withInterruptNote(goesOnText('The restore', id), follow);
+  const { state, primary, restore } = await whenRestored(name, id, new PatientReader(flags, 'The restore'));
   console.log(`${name} is restored. Replaced files, if any, are kept for a day in stores/replaced on peer ${primary}.`);
   if (restore?.problem) console.error(`Warning: ${restore.problem}.`);
   if (state === 'unused') console.log(`To use it, deploy ${app} with a service ${service} that has keep.`);
