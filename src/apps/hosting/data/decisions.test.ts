@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { Durations } from '../durations.ts';
 import { absentVolume } from './dataRecords.ts';
 import { decide, newRecord } from './decisions.ts';
 import { emptyVolume } from './volumeRules.ts';
@@ -94,4 +95,22 @@ test('a new primary whose disk fails yields to the former one, unless a flush ma
   expect(next(moved, { a: failed, b: {} })).toMatchObject({ primary: 'b', term: 2 });
   expect(next(moved, { a: failed, b: failed })?.primary).not.toBe('b');
   expect(next({ ...moved, unusedTerm: undefined }, { a: failed, b: {} })?.primary).not.toBe('b');
+});
+
+test('a restore whose archiver never catches up ends, although it notes meanwhile that it goes on', () => {
+  const restore = { id: 'next', lineage: 'next', peer: 'a', aliveMs: 0, isClosing: true, closedMs: 1 };
+  const state = { role: 'primary', term: 1, lineage: 'line', timeline: 1, standbys: ['b'], figures: { bytes: 0 } };
+  const own = { databases: { x: { ...state, restored: { lineage: 'next', problem: '' } } }, majors: [] };
+  const durations = new Durations();
+  let database = { ...volume, kind: 'database', archiver: 'a', restore };
+
+  for (let wallMs = 0; wallMs < 40_000 && database.lineage === 'line'; wallMs += 1_000) {
+    durations.beginPass(wallMs, true);
+
+    const situation = { ...situationOf({ a: own }), wallMs, hasLasted: durations.hasLasted.bind(durations) };
+    const { record } = decide(database, 1, {}, situation) ?? {};
+    if (record !== undefined && record.restore !== database.restore) database = record;
+  }
+
+  expect(database.lineage).toBe('next');
 });

@@ -30,9 +30,19 @@ export function decide(
   spec: DataSpec | undefined,
   situation: Situation,
 ): Step<AnySet> | undefined {
+  // Both run in each pass, because a duration that a pass leaves out starts again.
   const watched = watchRestore(set, spec !== undefined, situation);
-  if (watched !== undefined) return watched;
+  const step = decideAboutCopies(set, version, spec, situation);
 
+  return watched ?? step;
+}
+
+function decideAboutCopies(
+  set: AnySet,
+  version: number,
+  spec: DataSpec | undefined,
+  situation: Situation,
+): Step<AnySet> | undefined {
   if (set.kind === 'folder') return beginConversion(set, situation) ?? decideCopiedFolder(set, situation);
   if (!set.copies.includes(situation.self.peer)) return undefined;
   if (set.kind === 'volume') return decideVolume(set, version, situation);
