@@ -137,7 +137,10 @@ function sleep(
   { signal }: { readonly signal?: AbortSignal } = {},
 ): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    const timer = startTimer(process, kind, delayMs, () => resolve(value));
+    const timer = startTimer(process, kind, delayMs, () => {
+      signal?.removeEventListener('abort', abort);
+      resolve(value);
+    });
     const abort = (): void => {
       timer.close();
       const error = new Error('The operation was aborted', { cause: signal?.reason });
