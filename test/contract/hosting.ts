@@ -12,6 +12,10 @@ export interface HostedSystem {
   /** Both return whether the command has succeeded. */
   deploy(release: { readonly schema: number; readonly isFaulty: boolean }): Promise<boolean>;
   restore(atMs: number): Promise<boolean>;
+  /** The time that the last restore has named for its undo. */
+  undoMs(): Promise<number>;
+  /** Deploys a copy with `--data-from`, and returns whether its database has each row. */
+  deployCopy(rows: readonly number[]): Promise<readonly boolean[]>;
   /** Begins a restore without following it, and returns the peer that carries it out. */
   beginRestore(atMs: number): Promise<string>;
   untilRestored(): Promise<void>;
@@ -58,6 +62,26 @@ export const hostingContract: Readonly<Record<string, (system: HostedSystem) => 
     expect(await presenceOf(rows, system)).toEqual([true, false]);
   },
 
+  async 'the undo of a restore brings back the last commit before it'(system) {
+    const { atMs, rows } = await markTime(system);
+    expect(await system.restore(atMs)).toBe(true);
+    await system.untilWhole();
+
+    expect(await system.restore(await system.undoMs())).toBe(true);
+    expect(await presenceOf(rows, system)).toEqual([true, true]);
+  },
+
+  async 'a copy gets the saved commits, and its source keeps them'(system) {
+    const { atMs, rows } = await markTime(system);
+
+    // After this restore the base backup has the first row.
+    expect(await system.restore(atMs)).toBe(true);
+    await system.untilWhole();
+
+    expect(await system.deployCopy(rows)).toEqual([true, false]);
+    expect(await presenceOf(rows, system)).toEqual([true, false]);
+  },
+
   async 'a restore continues after a crash of its machine'(system) {
     const { atMs, rows } = await markTime(system);
 
@@ -74,5 +98,45 @@ export const hostingContract: Readonly<Record<string, (system: HostedSystem) => 
       const rows = [before, await system.write()];
       expect(await presenceOf(rows, system)).toEqual([true, true]);
     });
+  },
+};
+
+/** Peers with an application whose Redis store has backups. */
+export interface HostedStore {
+  /** Adds a key, and returns its number. */
+  write(): Promise<number>;
+  has(write: number): Promise<boolean>;
+  /** Returns the time that the restore names for its undo; undefined if it has failed. */
+  restore(atMs: number): Promise<number | undefined>;
+}
+
+/** Returns a time, with one write before and one after it. */
+async function markWrites(store: HostedStore): Promise<{ atMs: number; presence(): Promise<readonly boolean[]> }> {
+  const before = await store.write();
+
+  await pause(100);
+  const atMs = Date.now();
+  await pause(100);
+
+  const after = await store.write();
+  return { atMs, presence: async () => [await store.has(before), await store.has(after)] };
+}
+
+export const storeContract: Readonly<Record<string, (store: HostedStore) => Promise<void>>> = {
+  async 'a restore of the store to a time in the future changes nothing'(store) {
+    const { atMs, presence } = await markWrites(store);
+
+    expect(await store.restore(atMs + 3_600_000)).toBeUndefined();
+    expect(await presence()).toEqual([true, true]);
+  },
+
+  async 'a restore of the store drops later writes, and its undo brings them back'(store) {
+    const { atMs, presence } = await markWrites(store);
+
+    const undoMs = await store.restore(atMs);
+    expect(await presence()).toEqual([true, false]);
+
+    expect(await store.restore(undoMs!)).toBeGreaterThan(undoMs!);
+    expect(await presence()).toEqual([true, true]);
   },
 };

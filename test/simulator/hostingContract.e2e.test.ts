@@ -17,8 +17,8 @@ psql -c "insert into migrations (version) select $1 where not exists (select fro
 `;
 
 /** Repeats a statement while the database fails over. */
-function rowsOf(text: string) {
-  return vi.waitFor(async () => query(await apps.urlAt(apps.running[0]), text), patience);
+function rowsOf(text: string, app = 'shop') {
+  return vi.waitFor(async () => query(await apps.urlAt(apps.running[0], app), text), patience);
 }
 
 function succeeds(command: Promise<unknown>): Promise<boolean> {
@@ -56,6 +56,18 @@ const system: HostedSystem = {
     if (isDone) restoredMs = beganMs;
 
     return isDone;
+  },
+
+  undoMs: async () => (await apps.data()).restore.undoMs,
+
+  async deployCopy(rows) {
+    const folder = join(apps.folder, 'copy');
+    mkdirSync(folder);
+    for (const [name, text] of Object.entries(databaseApp)) writeFileSync(join(folder, name), text);
+    await apps.selfman(['deploy', folder, '--data-from', 'shop', '--expires', '1h']);
+
+    const found = await rowsOf('select id from orders', 'copy');
+    return rows.map((id) => found.some((row) => row.id === id));
   },
 
   async beginRestore(atMs) {

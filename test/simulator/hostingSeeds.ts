@@ -4,7 +4,8 @@ import { runHostingSeed } from '../../dist/simulator/hosting/index.js';
 
 interface Flags {
   readonly seed: number;
-  readonly seeds: number;
+  readonly seeds?: number;
+  readonly minutes?: number;
   readonly trace?: boolean;
 }
 
@@ -16,27 +17,51 @@ function wholeNumberOf(text: string): number {
   return Number(text);
 }
 
-async function run({ seed: first, seeds, trace }: Flags): Promise<void> {
-  const failedSeeds = new Map<string, number[]>();
+/** The seeds by the sentences that they have caused, without the numbers of schemas and releases. */
+type Findings = Map<string, number[]>;
 
-  for (let seed = first; seed < first + seeds; seed++) {
-    const report = await runHostingSeed(seed, trace ? {} : undefined);
+function addTo(findings: Findings, texts: readonly string[], seed: number): void {
+  for (const kind of new Set(texts.map((text) => text.replace(/(?<=schema |v)\d+/, 'N'))))
+    findings.set(kind, [...(findings.get(kind) ?? []), seed]);
+}
+
+function print(findings: Findings, count: number, prefix = ''): void {
+  for (const [kind, seeds] of [...findings].sort())
+    console.log(
+      `${prefix}${kind}\n  ${seeds.length} of ${count} seeds, such as ${seeds.slice(0, seedsShown).join(', ')}`,
+    );
+}
+
+async function run({ seed: first, minutes, seeds = minutes ? Infinity : 1, trace }: Flags): Promise<void> {
+  const violations: Findings = new Map();
+  const limits: Findings = new Map();
+  const endMs = performance.now() + (minutes ?? Infinity) * 60_000;
+  const cpuBefore = process.cpuUsage();
+  let count = 0;
+
+  for (; count < seeds && performance.now() < endMs; count++) {
+    const seed = first + count;
+    const report = await runHostingSeed(seed, { trace: trace ? {} : undefined });
     for (const line of report.trace) console.log(line);
 
-    const kinds = new Set(report.violations.map((text) => text.replace(/(?<=schema |v)\d+/, 'N')));
-    for (const kind of kinds) failedSeeds.set(kind, [...(failedSeeds.get(kind) ?? []), seed]);
+    addTo(violations, report.violations, seed);
+    addTo(limits, report.limits, seed);
   }
 
-  for (const [kind, failed] of [...failedSeeds].sort())
-    console.log(`${kind}\n  ${failed.length} of ${seeds} seeds, such as ${failed.slice(0, seedsShown).join(', ')}`);
+  const { user, system } = process.cpuUsage(cpuBefore);
+  const seconds = (user + system) / 1e6 / Math.max(1, count);
+  console.log(`Seeds: ${count}, from ${first} on, with ${seconds.toFixed(2)} s of processor time each.`);
+  print(limits, count, 'Known limit of ');
+  print(violations, count);
 
-  if (failedSeeds.size === 0) console.log('No invariant was violated.');
+  if (violations.size === 0) console.log('No invariant was violated.');
   else process.exitCode = 1;
 }
 
 await new Command('npm run hosting-seeds --')
   .option('--seed <n>', 'the first seed', wholeNumberOf, 1)
-  .option('--seeds <n>', 'the number of seeds', wholeNumberOf, 1)
+  .option('--seeds <n>', 'the number of seeds (default: 1, or no limit with --minutes)', wholeNumberOf)
+  .option('--minutes <n>', 'begin no further seed after this time', wholeNumberOf)
   .option('--trace', 'print the commands, faults and changes of the records')
   .action(run)
   .parseAsync();

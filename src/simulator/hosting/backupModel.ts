@@ -1,18 +1,25 @@
+import type { Snapshot } from '../../management/backup/index.ts';
 import type { Disk } from '../models/index.ts';
 import type { Ledger } from './ledger.ts';
 
-/** A base backup with the commits after it. */
+/** A base backup with the commits after it. Times are in milliseconds since 1970. */
 interface Chain {
-  /** In milliseconds since 1970. */
+  /** The name of its database. */
+  readonly name: string;
   readonly beganMs: number;
   log: readonly number[];
   length: number;
+  /** It has all commits up to this time, although no later one shows that. */
+  closedMs?: number;
 }
 
-/** Models a backup folder that all peers reach, with one chain for each lineage of the database. */
+/** Models backups that all peers reach: a chain for each lineage of a database, and snapshots of folders. */
 export class BackupModel {
+  /** The newest first. */
+  readonly snapshots: Snapshot[] = [];
   readonly #ledger: Ledger;
   readonly #chains = new Map<string, Chain>();
+  readonly #files = new Map<string, readonly number[]>();
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
@@ -23,8 +30,8 @@ export class BackupModel {
     return this.#chains.get(lineage)?.beganMs;
   }
 
-  archive({ lineage, log }: Disk): void {
-    const chain = this.#chains.get(lineage) ?? { beganMs: Date.now(), log, length: 0 };
+  archive(name: string, { lineage, log }: Disk): void {
+    const chain = this.#chains.get(lineage) ?? { name, beganMs: Date.now(), log, length: 0 };
     this.#chains.set(lineage, chain);
     if (log.length <= chain.length) return;
 
@@ -32,12 +39,33 @@ export class BackupModel {
     chain.length = log.length;
   }
 
-  /** Returns the commits up to a time. `incomplete`: no later one is saved, so some may be missing. */
-  read(atMs: number): number[] | 'too early' | 'incomplete' {
-    const chain = [...this.#chains.values()].findLast(({ beganMs }) => beganMs <= atMs);
+  /** Notes that the chain has the whole log of a primary that has refused clients since `closedMs`. */
+  close(lineage: string, closedMs: number): void {
+    this.#chains.get(lineage)!.closedMs = closedMs;
+  }
+
+  /** Returns the commits up to a time, or all. `incomplete`: no later one is saved, so some may be missing. */
+  read(name: string, atMs = Number.POSITIVE_INFINITY): number[] | 'too early' | 'incomplete' {
+    const chain = [...this.#chains.values()].findLast((one) => one.name === name && one.beganMs <= atMs);
     if (chain === undefined) return 'too early';
 
-    const end = chain.log.findIndex((entry) => this.#ledger.timeOf(entry) > atMs);
-    return end < 0 || end >= chain.length ? 'incomplete' : chain.log.slice(0, end);
+    const saved = chain.log.slice(0, chain.length);
+    const end = saved.findIndex((entry) => this.#ledger.timeOf(entry) > atMs);
+    if (end >= 0) return saved.slice(0, end);
+
+    return atMs === Number.POSITIVE_INFINITY || atMs <= (chain.closedMs ?? 0) ? saved : 'incomplete';
+  }
+
+  saveFolder({ name, id: data }: { readonly name: string; readonly id: string }, writes: readonly number[]): void {
+    const id = String(this.snapshots.length).padStart(64, '0');
+    const time = { fromMs: Date.now(), toMs: Date.now() };
+
+    this.snapshots.unshift({ id, system: 'simulated', kind: 'folder', name, data, series: id, ...time, bytes: 1 });
+    this.#files.set(id, [...writes]);
+  }
+
+  /** Returns the writes in the snapshot of a folder. */
+  readFolder(snapshot: string): number[] {
+    return [...this.#files.get(snapshot)!];
   }
 }

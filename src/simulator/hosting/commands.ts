@@ -1,30 +1,37 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { parseAppFile } from '../../apps/hosting/document/index.ts';
+import { type AnySet, type AppPlan, dataNameOf } from '../../apps/hosting/index.ts';
 import { assert, failure, type Result, success } from '../../foundation/base/index.ts';
 import { parsePolicy } from '../../management/autopilot/document/index.ts';
 import {
   type Changed,
+  isInProgress,
   isRollingOut,
   mustWaitFor,
+  type OperationReport,
   outcomeIsOpen,
   progressOfRestore,
 } from '../../management/httpApi/index.ts';
-import { appName, databaseName, type HostingWorld } from './hostingWorld.ts';
+import type { LongOperations, Submitter } from '../../peer/process/longOperations/index.ts';
+import { idOfRestore } from '../../peer/process/workflows/index.ts';
+import {
+  appName,
+  cart,
+  databaseName,
+  jobName,
+  previewName,
+  storeName,
+  wikiDataName,
+  wikiName,
+  wikiPlan,
+} from './applications.ts';
+import type { HostingWorld } from './hostingWorld.ts';
 import { followMs } from './limits.ts';
-import { migrationCommand } from './migration.ts';
-import { faultyCommand, jobCommand } from './runnerModel.ts';
 import type { SimulatedPeer } from './simulatedPeer.ts';
 
 /** `open`: the operator has pressed Ctrl-C, or lost contact. `refused`: a peer has answered the request with an error. */
 export type Outcome =
   | { readonly kind: 'done' | 'open' }
   | { readonly kind: 'refused' | 'failed'; readonly reason: string };
-
-export interface Release {
-  /** The version of the schema that its release command creates. */
-  readonly schema: number;
-  readonly isFaulty: boolean;
-}
 
 const by = 'an operator';
 
@@ -41,33 +48,48 @@ export class Commands {
     this.#endMs = performance.now() + patienceMs;
   }
 
+  /** It also creates the record of the repository, as the first round of backups does. */
   setPolicy(text: string): Promise<Outcome> {
     const values = parsePolicy(text);
     assert(values.ok, 'the policy of a simulation is valid');
 
-    return this.#send(({ policy }) => policy.write(text, values.value));
+    return this.#send(async ({ policy, repository }) => {
+      await repository.update(() => ({}));
+      return policy.write(text, values.value);
+    });
   }
 
-  deploy({ schema, isFaulty }: Release): Promise<Outcome> {
-    const text = `
-services:
-  web: { command: ${isFaulty ? faultyCommand : 'serve'}, instances: 2, depends_on: [db], secrets: [LEVEL] }
-  db: { store: postgres }
-release: ${migrationCommand(schema)}
-jobs:
-  report: { command: ${jobCommand}, schedule: "* * * * *" }
-`;
-    const plan = parseAppFile(text);
-    assert(plan.ok, 'the application of a simulation is valid');
-
-    const deployment = { plan: plan.value, packed: Buffer.from(text), build: '', mayLeaveData: false };
-    const left = new AbortController();
-    const client = { print: async () => undefined, left: left.signal };
-    setTimeout(() => left.abort(), this.#endMs - performance.now());
+  deploy(plan: AppPlan): Promise<Outcome> {
+    const client = this.#client();
 
     return this.#send(
-      ({ apps }) => apps.deploy(appName, deployment, client),
+      ({ apps }) => apps.deploy(appName, deploymentOf(plan), client),
       (release) => this.#followRollout({ release }),
+    );
+  }
+
+  /** `deploy --data-from shop --expires`. It follows the copy of the data. */
+  deployPreview(plan: AppPlan, lifeMs: number): Promise<Outcome> {
+    const client = this.#client();
+    const secrets = { values: { LEVEL: 'debug' }, isAdmin: true };
+    const deployment = { ...deploymentOf(plan), secrets, preview: { lifeMs, dataFrom: appName } };
+
+    const request = async ({ apps, operations }: SimulatedPeer): Promise<Result<string | undefined, string>> => {
+      const deployed = await apps.deploy(previewName, deployment, client);
+      if (!deployed.ok) return deployed;
+
+      const source = await operations.awaitedSourceOf(previewName);
+      return source === undefined ? success(undefined) : operations.copyData(source, previewName, by);
+    };
+
+    return this.#send(request, async (id) => (id === undefined ? { kind: 'done' } : this.#followWorkflow(id)));
+  }
+
+  /** Its image is pinned already, because the world has no registry. */
+  deployWiki(): Promise<Outcome> {
+    return this.#send(
+      ({ apps }) => apps.admin.deploy(wikiName, deploymentOf(wikiPlan())),
+      (release) => this.#followRollout({ release }, wikiName),
     );
   }
 
@@ -89,33 +111,96 @@ jobs:
     return this.#change(({ apps }) => apps.admin.scale(appName, 'web', { min: count, max: count }));
   }
 
+  setPaused(isPaused: boolean): Promise<Outcome> {
+    return this.#change(({ apps }) => apps.setPaused(appName, 'web', isPaused));
+  }
+
+  runJob(): Promise<Outcome> {
+    return this.#change(({ apps }) => apps.lifecycle.runJob(appName, jobName, by));
+  }
+
   /** `atMs`: in milliseconds since 1970. `onBegun` gets the id of the restore. */
-  restore(atMs: number, onBegun: (id: string) => void): Promise<Outcome> {
-    return this.#send(
-      ({ data }) => data.admin.restore(databaseName, { atMs }, { by }),
+  restore(kind: 'database' | 'folder', atMs: number, onBegun?: (id: string) => void): Promise<Outcome> {
+    const name = kind === 'database' ? databaseName : wikiDataName;
+
+    return this.#send<AnySet>(
+      ({ data: { admin } }) => admin[kind === 'database' ? 'restore' : 'restoreFolder'](name, { atMs }, { by }),
       (set) => {
-        assert(set.kind === 'database', 'the application has a database');
-        const id = set.restore!.id!;
-        onBegun(id);
+        const id = idOfRestore(set)!;
+        onBegun?.(id);
 
         return this.#follow(async ({ data }) => {
           const reports = await data.admin.list();
-          return reports.ok ? progressOfRestore(reports.value[0]!, id) : success('running');
+          if (!reports.ok) return success('running');
+
+          const report = reports.value.find((one) => one.kind === kind && dataNameOf(one.app, one.service) === name);
+          return progressOfRestore(report!, id);
         });
       },
     );
+  }
+
+  restoreStore(part: 'store' | 'component', atMs: number): Promise<Outcome> {
+    const target = part === 'store' ? { store: storeName } : { from: cart, to: cart };
+
+    return this.#submit((operations, client) => operations.restoreStore({ store: storeName, atMs, target }, client));
+  }
+
+  convert(): Promise<Outcome> {
+    return this.#submit((operations, client) => operations.convertDatabase(wikiName, 'db', client));
+  }
+
+  /** `choose` gets the operations in progress. */
+  cancel(
+    choose: (all: readonly OperationReport[]) => OperationReport | undefined,
+    mayAbandon: boolean,
+  ): Promise<Outcome> {
+    return this.#send(async ({ operations }) => {
+      const all = await operations.list();
+      if (!all.ok) return all;
+
+      const chosen = choose(all.value.filter(isInProgress));
+      return chosen ? operations.cancel(chosen, { by, isAdmin: true, mayAbandon }) : failure('nothing is in progress');
+    });
+  }
+
+  /** Returns a client that leaves when the operator presses Ctrl-C. */
+  #client() {
+    const left = new AbortController();
+    const ignore = async (): Promise<void> => undefined;
+    setTimeout(() => left.abort(), this.#endMs - performance.now());
+
+    return { by, left: left.signal, print: ignore, say: ignore };
+  }
+
+  #submit(begin: (operations: LongOperations, client: Submitter) => Promise<Result<string, string>>): Promise<Outcome> {
+    const client = this.#client();
+
+    return this.#send(
+      ({ operations }) => begin(operations, client),
+      (id) => this.#followWorkflow(id),
+    );
+  }
+
+  #followWorkflow(id: string): Promise<Outcome> {
+    return this.#follow(async ({ operations }) => {
+      const report = await operations.workflows.read(id);
+      if (!report.ok || isInProgress(report.value!)) return success('running');
+
+      return report.value!.state === 'done' ? success('done') : failure(report.value!.problem!);
+    });
   }
 
   #change(request: (peer: SimulatedPeer) => Promise<Result<Changed, string>>): Promise<Outcome> {
     return this.#send(request, (changed) => this.#followRollout(changed));
   }
 
-  async #followRollout({ release }: Changed): Promise<Outcome> {
+  async #followRollout({ release }: Changed, name = appName): Promise<Outcome> {
     if (release === undefined) return { kind: 'done' };
 
     return this.#follow(async ({ apps }) => {
       const reports = await apps.list();
-      const app = reports.ok ? reports.value[0] : undefined;
+      const app = reports.ok ? reports.value.find((one) => one.name === name) : undefined;
       if (app === undefined || (app.rollout?.to === release && isRollingOut(app))) return success('running');
 
       return app.release === release ? success('done') : failure(app.rollout?.reason || 'it was replaced');
@@ -154,4 +239,8 @@ jobs:
 
     return running.length === 0 ? undefined : random.pick(running).request(request);
   }
+}
+
+function deploymentOf(plan: AppPlan) {
+  return { plan, packed: Buffer.from(JSON.stringify(plan)), build: '', mayLeaveData: false, by };
 }

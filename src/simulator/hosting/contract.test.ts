@@ -1,39 +1,49 @@
 import { expect, test } from 'vitest';
-import { hostingContract } from '../../../test/contract/hosting.ts';
+import { hostingContract, storeContract } from '../../../test/contract/hosting.ts';
+import { databaseName, previewName, shopPlan, storeName, storePlan } from './applications.ts';
+import { watchWorkflows } from './checks/recordChanges.ts';
 import { Commands } from './commands.ts';
-import { deployFirst } from './hostingRun.ts';
+import { deployShop } from './hostingRun.ts';
 import { HostingWorld } from './hostingWorld.ts';
 import { quietMsMax } from './limits.ts';
+import { writesIn } from './storeWrites.ts';
 
 function modelOf(world) {
   const { ledger, backups } = world;
   const until = async (holds) => expect(await world.until(holds)).toBe(true);
+  const commands = () => new Commands(world, quietMsMax);
+  const database = () => world.database(databaseName);
 
-  /** The model of PostgreSQL commits all the time. */
-  async function write() {
-    const later = Array.from({ length: 200 }, (_, i) => i + 1);
+  /** Returns the next commit of a database. The model of PostgreSQL commits all the time. */
+  async function read(name = databaseName) {
     const marker = ledger.newEntry();
-    const find = () => later.map((offset) => marker + offset).find((entry) => ledger.acknowledgementOf(entry));
-    await until(find);
+    const last = () => ledger.lastOf(world.database(name).lineage);
+    await until(() => last()?.log[last().position - 1] > marker);
 
-    return find();
+    return last();
   }
-  const read = async () => ledger.acknowledgementOf(await write());
 
   return {
-    write,
+    write: () => read().then(({ log, position }) => log[position - 1]),
     has: async (id) => (await read()).log.includes(id),
     schemas: async () => ledger.migrationsUpTo(await read()).map(({ schema }) => schema),
-    deploy: async (release) => (await new Commands(world, quietMsMax).deploy(release)).kind === 'done',
-    restore: async (atMs) => (await new Commands(world, quietMsMax).restore(atMs, () => undefined)).kind === 'done',
-    async beginRestore(atMs) {
-      await new Commands(world, 0).restore(atMs, () => undefined);
-      return world.database.restore.peer;
+    deploy: async (release) => (await commands().deploy(shopPlan(release))).kind === 'done',
+    restore: async (atMs) => (await commands().restore('database', atMs)).kind === 'done',
+    undoMs: async () => database().restore.undoMs,
+    async deployCopy(rows) {
+      await commands().deployPreview(shopPlan({ schema: 1, isFaulty: false }), quietMsMax);
+
+      const { log } = await read(`${previewName}.db`);
+      return rows.map((id) => log.includes(id));
     },
-    untilRestored: () => until(() => world.database.restore.outcome && world.database.sync),
+    async beginRestore(atMs) {
+      await new Commands(world, 0).restore('database', atMs);
+      return database().restore.peer;
+    },
+    untilRestored: () => until(() => database().restore.outcome && database().sync),
     async untilWhole() {
-      await until(() => world.database.sync && backups.beganMsOf(world.database.lineage));
-      return world.database.primary;
+      await until(() => database().sync && backups.beganMsOf(database().lineage));
+      return database().primary;
     },
     async whileDown(peer, meanwhile) {
       const machine = world.machines.find(({ name }) => name === peer);
@@ -44,11 +54,47 @@ function modelOf(world) {
   };
 }
 
+function storeModelOf(world) {
+  const writes = () => writesIn(storeName, world.history.stateAt(Date.now()));
+  let messages = [];
+
+  watchWorkflows(world, ({ ended }) => {
+    messages = ended?.messages;
+  });
+
+  return {
+    /** The instances write all the time. */
+    async write() {
+      const marker = world.ledger.newEntry();
+      const find = () => [...writes()].find((write) => write > marker);
+      expect(await world.until(find)).toBe(true);
+
+      return find();
+    },
+    has: async (write) => writes().has(write),
+    async restore(atMs) {
+      const { kind } = await new Commands(world, quietMsMax).restoreStore('store', atMs);
+
+      return kind === 'done' ? Date.parse(/To undo.* --at (\S+)/.exec(messages.join('\n'))[1]) : undefined;
+    },
+  };
+}
+
 test.each(Object.entries(hostingContract))('%s', async (_, run) => {
   const world = new HostingWorld(1);
   await world.run(async () => {
-    await deployFirst(world);
+    await deployShop(world);
     await run(modelOf(world));
+  });
+
+  expect([...world.log.violations]).toEqual([]);
+});
+
+test.each(Object.entries(storeContract))('%s', async (_, run) => {
+  const world = new HostingWorld(1);
+  await world.run(async () => {
+    await deployShop(world, storePlan());
+    await run(storeModelOf(world));
   });
 
   expect([...world.log.violations]).toEqual([]);

@@ -1,10 +1,16 @@
-import { type DatabaseOrder, type DatabaseState, isClosing, type Restore } from '../../apps/hosting/index.ts';
+import {
+  type Database,
+  type DatabaseOrder,
+  type DatabaseState,
+  isClosing,
+  type Restore,
+} from '../../apps/hosting/index.ts';
 import { type Disk, type PostgresHost, PostgresModel } from '../models/index.ts';
 import type { BackupModel } from './backupModel.ts';
 import { archiveWaitMs, restoreMsMax, restoreMsMin } from './limits.ts';
 
-/** The files of the database on one machine. They outlive a crash. */
-export interface DatabaseHost extends PostgresHost {
+/** The files of a database on one machine. They outlive a crash. */
+export interface DatabaseFiles extends PostgresHost {
   /** The result of a restore, which lies beside the running copy until the record names its lineage. */
   restored: Disk | undefined;
 }
@@ -19,38 +25,36 @@ interface RestoreWork {
 /** Models the runner's copy of a database: PostgreSQL, its archiver and its restores. */
 export class DatabaseModel {
   readonly server: PostgresModel;
-  readonly #host: DatabaseHost;
+  readonly #host: DatabaseFiles;
   readonly #backups: BackupModel;
   #order: DatabaseOrder | undefined;
   #work: RestoreWork | undefined;
   #closedMs: number | undefined;
+  #caughtUp: DatabaseState['caughtUp'];
 
-  constructor(host: DatabaseHost, backups: BackupModel) {
+  constructor(host: DatabaseFiles, backups: BackupModel) {
     this.server = new PostgresModel(host);
     this.#host = host;
     this.#backups = backups;
   }
 
-  /** By the id of the database. */
-  get states(): Readonly<Record<string, DatabaseState>> {
-    const { state } = this.server;
-    if (this.#order === undefined || state === undefined) return {};
+  get record(): Database | undefined {
+    return this.#order?.record;
+  }
 
-    const { id, archiver, lineage } = this.#order.record;
+  get state(): DatabaseState | undefined {
+    const { state } = this.server;
+    if (this.#order === undefined || state === undefined) return undefined;
+
+    const { archiver, lineage } = this.#order.record;
     const backup = { atMs: this.#backups.beganMsOf(lineage) ?? 0, problem: '' };
     const restored = this.#outcome;
 
     const closedMs = this.#closedMs;
-    const saved = archiver === this.#host.name && { backup, ...this.#caughtUp };
+    const caughtUp = this.#caughtUp;
+    const saved = archiver === this.#host.name && { backup, ...(caughtUp && { caughtUp }) };
 
-    return { [id]: { ...state, ...saved, ...(restored && { restored }), ...(closedMs && { closedMs }) } };
-  }
-
-  get #caughtUp(): Pick<DatabaseState, 'caughtUp'> {
-    const { record } = this.#order!;
-    const closedMs = isClosing(record) ? record.restore?.closedMs : undefined;
-
-    return closedMs === undefined ? {} : { caughtUp: { closedMs, isSaved: true } };
+    return { ...state, ...saved, ...(restored && { restored }), ...(closedMs && { closedMs }) };
   }
 
   get #outcome(): DatabaseState['restored'] {
@@ -68,8 +72,9 @@ export class DatabaseModel {
     const { lineage, restore } = order.record;
     this.#order = order;
     this.server.follow(order);
-    this.#closedMs =
-      isClosing(order.record) && order.record.primary === host.name ? (this.#closedMs ?? Date.now()) : undefined;
+
+    const isClosed = isClosing(order.record) && order.record.primary === host.name;
+    this.#closedMs = isClosed ? (this.#closedMs ?? Date.now()) : undefined;
 
     if (host.restored?.lineage === lineage) {
       host.disk = host.restored;
@@ -82,26 +87,39 @@ export class DatabaseModel {
   }
 
   step(): void {
+    if (this.#order?.spec === undefined) return this.server.stop();
+
     this.server.step();
-    this.#archive();
+    this.#archive(this.#order);
     if (this.#work !== undefined && this.#outcome === undefined) this.#restore(this.#work);
   }
 
-  #archive(): void {
+  #archive({ record, spec }: DatabaseOrder): void {
     const { name, disk } = this.#host;
-    const { role, timeline, lineage } = this.server.state ?? {};
-    const isCurrent = role === 'primary' || (role === 'standby' && timeline !== 0 && !this.server.isTrap);
+    if (record.archiver !== name || disk?.lineage !== record.lineage) return;
 
-    if (this.#order?.record.archiver === name && isCurrent && disk !== undefined && disk.lineage === lineage)
-      this.#backups.archive(disk);
+    const closedMs = isClosing(record) ? record.restore!.closedMs : undefined;
+    if (spec?.isTemporary) {
+      this.#caughtUp = closedMs === undefined ? undefined : { closedMs, isSaved: false };
+      return;
+    }
+
+    const { role, timeline } = this.server.state!;
+    if (role !== 'primary' && (role !== 'standby' || timeline === 0 || this.server.isTrap)) return;
+
+    this.#backups.archive(record.name, disk);
+    if (closedMs === undefined || this.#host.reach(record.primary)?.position !== disk.log.length) return;
+
+    this.#backups.close(record.lineage, closedMs);
+    this.#caughtUp = { closedMs, isSaved: true };
   }
 
   #restore(work: RestoreWork): void {
-    const { lineage, atMs } = work.restore;
+    const { lineage, atMs, isToEnd, source } = work.restore;
     const lateMs = this.#host.nowMs() - work.dueMs;
     if (lateMs < 0) return;
 
-    const log = this.#backups.read(atMs);
+    const log = this.#backups.read(source!.name, isToEnd ? undefined : atMs);
     if (log === 'too early') work.problem = 'its backups begin at a later time';
     else if (log !== 'incomplete') this.#host.restored = { lineage, log, timeline: 1, promotedIn: 0 };
     else if (lateMs > archiveWaitMs) work.problem = 'its backups end before that time';

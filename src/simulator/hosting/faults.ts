@@ -15,9 +15,8 @@ const faults: Readonly<Record<string, (machine: Machine, ms: number) => Promise<
     await pause(ms);
   },
   async cut(machine, ms) {
-    machine.isCut = true;
+    machine.cut(ms);
     await pause(ms);
-    machine.isCut = false;
   },
   async drain(machine, ms) {
     await machine.request(async (peer) => peer.setDrained(true));

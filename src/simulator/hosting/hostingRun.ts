@@ -1,15 +1,19 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { assert } from '../../foundation/base/index.ts';
 import type { TraceFilter } from '../../foundation/world/simulated/index.ts';
-import { Checks } from './checks.ts';
-import { Commands } from './commands.ts';
+import { appName, databaseName, shopPlan, wikiDataName } from './applications.ts';
+import { Checks } from './checks/checks.ts';
+import { Commands, type Outcome } from './commands.ts';
 import { injectFaults } from './faults.ts';
 import { HostingWorld } from './hostingWorld.ts';
-import { chaosMs, quietMsMax } from './limits.ts';
-import { commandNames, Operators } from './operators.ts';
+import { chaosMs, quietMsMax, slowMsMax } from './limits.ts';
+import { type CommandName, commandNames, commandPairs, Operators } from './operators.ts';
 
 export interface HostingReport {
   /** One sentence each, which begins with the name of its invariant. */
   readonly violations: readonly string[];
+  /** The same for the cases that the manual names as limits of an invariant. */
+  readonly limits: readonly string[];
   /** The pairs of commands that were in progress at the same time. */
   readonly overlaps: readonly string[];
   /** The same seed always gives the same hash. */
@@ -17,27 +21,43 @@ export interface HostingReport {
   readonly trace: readonly string[];
 }
 
+export interface SeedOptions {
+  readonly trace?: TraceFilter | undefined;
+  /** The only commands of the operators. Missing: the seed chooses them. */
+  readonly commands?: readonly CommandName[];
+}
+
+/** Returns the commands with which the operators of a seed begin together. Consecutive seeds have all pairs. */
+export function firstCommandsOf(seed: number): readonly CommandName[] {
+  return commandPairs[seed % commandPairs.length]!;
+}
+
 /** Runs one seed: a first deployment, then faults and commands, then a quiet phase. */
-export async function runHostingSeed(seed: number, filter?: TraceFilter): Promise<HostingReport> {
-  const world = new HostingWorld(seed, filter);
+export async function runHostingSeed(seed: number, { trace, commands }: SeedOptions = {}): Promise<HostingReport> {
+  const world = new HostingWorld(seed, trace);
   const { random, log, stage } = world;
   const checks = new Checks(world);
   const operators = new Operators(world, checks);
 
+  // With few kinds of commands, a seed repeats and overlaps each of them often.
+  const first = commands ? [random.pick(commands), random.pick(commands)] : firstCommandsOf(seed);
+  const allowed = commands ?? [...first, ...random.shuffle(commandNames).slice(0, random.below(commandNames.length))];
+
   await world.run(async () => {
-    await deployFirst(world);
+    const needsWiki = allowed.includes('convert') || allowed.includes('restore-folder');
+    await Promise.all([deployShop(world), needsWiki && deployWiki(world)]);
+    checks.serving.start();
 
-    // With few kinds of commands, a seed repeats and overlaps each of them often.
-    const allowed = random.shuffle(commandNames).slice(0, random.between(2, commandNames.length));
     const endMs = performance.now() + chaosMs;
-    await Promise.all([operators.work(allowed, endMs), injectFaults(world, endMs)]);
+    await Promise.all([operators.work(first, allowed, endMs), injectFaults(world, endMs)]);
 
-    await settle(world, checks);
-    checks.checkDiscardedMigrations();
+    await startShop(world, checks);
+    await checks.settle();
   });
 
   return {
     violations: [...log.violations, ...stage.violations],
+    limits: [...log.limits],
     overlaps: [...operators.overlaps],
     traceHash: log.trace.hash,
     trace: log.trace.lines(),
@@ -45,33 +65,37 @@ export async function runHostingSeed(seed: number, filter?: TraceFilter): Promis
 }
 
 /** Resolves when the application serves, and its database has a backup. */
-export async function deployFirst(world: HostingWorld): Promise<void> {
+export async function deployShop(world: HostingWorld, plan = shopPlan({ schema: 1, isFaulty: false })): Promise<void> {
   const commands = new Commands(world, quietMsMax);
-  const outcomes = [
-    await commands.setPolicy('backup: { folder: /backups, keep: 7 }'),
-    await commands.setSecret('info'),
-    await commands.deploy({ schema: 1, isFaulty: false }),
-  ];
-  assert(
-    outcomes.every(({ kind }) => kind === 'done'),
-    () => `the first deployment has failed without a fault: ${JSON.stringify(outcomes)}`,
-  );
+  requireDone(await commands.setPolicy('backup: { folder: /backups, keep: 7 }'));
+  requireDone(await commands.setSecret('info'));
+  requireDone(await commands.deploy(plan));
 
-  const hasBackup = await world.until(() => world.backups.beganMsOf(world.database!.lineage) !== undefined);
+  const database = world.database(databaseName);
+  const hasBackup = await world.until(() => !database || world.backups.beganMsOf(database.lineage) !== undefined);
   assert(hasBackup, 'the database has no backup without a fault');
 }
 
-async function settle(world: HostingWorld, checks: Checks): Promise<void> {
-  const { log, ledger } = world;
-  const isSettled = (): boolean => checks.unfinished().length === 0;
+/** Resolves when its container runs, and its folder has a backup. */
+export async function deployWiki(world: HostingWorld): Promise<void> {
+  requireDone(await new Commands(world, quietMsMax).deployWiki());
 
-  // A stopped application does not continue its rollout.
+  const hasBackup = await world.until(() => world.backups.snapshots.some(({ name }) => name === wikiDataName));
+  assert(hasBackup, 'the folder has no backup without a fault');
+}
+
+function requireDone(outcome: Outcome): void {
+  assert(outcome.kind === 'done', () => `a command has failed without a fault: ${JSON.stringify(outcome)}`);
+}
+
+/** Ends the stops that no workflow ends by itself. A stopped application does not continue its rollout. */
+async function startShop(world: HostingWorld, checks: Checks): Promise<void> {
   await world.until(() => world.consensus.isAvailable);
-  for (let attempts = 0; attempts < 3 && world.app?.isStopped; attempts++)
-    await checks.allowStart(() => new Commands(world, quietMsMax).change('start'));
 
-  if (!(await world.until(isSettled))) for (const problem of checks.unfinished()) log.violate(problem);
+  // A slow request may still stop it.
+  await pause(slowMsMax);
+  await world.until(() => world.workflows().length === 0);
 
-  const before = ledger.acknowledgedCount;
-  if (!(await world.until(() => ledger.acknowledgedCount > before))) log.violate('OPS-7: the database commits nothing');
+  for (let attempts = 0; attempts < 3 && world.app(appName)?.isStopped; attempts++)
+    await checks.starts.allow('start', () => new Commands(world, quietMsMax).change('start'));
 }

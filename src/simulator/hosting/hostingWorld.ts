@@ -1,21 +1,21 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type App, type Database, dataNameOf, idOfSet, type Run } from '../../apps/hosting/index.ts';
+import { type App, type Database, type Folder, idOfSet, type Run } from '../../apps/hosting/index.ts';
 import { Random, reservedFrom } from '../../foundation/base/index.ts';
 import type { TraceFilter } from '../../foundation/world/simulated/index.ts';
+import type { OperationReport } from '../../management/httpApi/index.ts';
+import type { WorkflowRecord } from '../../peer/process/workflows/index.ts';
 import { Scheduler, useVirtualGlobals, VirtualProcess } from '../../sdk/virtualTime/index.ts';
 import { systemRecords } from '../../store/records/index.ts';
 import { Stage } from '../models/index.ts';
 import { BackupModel } from './backupModel.ts';
 import { ConsensusModel } from './consensusModel.ts';
+import { KeyHistory } from './keyHistory.ts';
 import { Ledger } from './ledger.ts';
 import { quietMsMax, startMs, stepMs } from './limits.ts';
 import { Machine, type Surroundings } from './machine.ts';
 import { RunLog } from './runLog.ts';
+import { RunWatch } from './runWatch.ts';
 import { StoreModel } from './storeModel.ts';
-
-/** The one application of the world, and its database. */
-export const appName = 'shop';
-export const databaseName = dataNameOf(appName, 'db');
 
 /** Three machines whose peers run the real hosting code in virtual time. */
 export class HostingWorld implements Surroundings {
@@ -29,6 +29,8 @@ export class HostingWorld implements Surroundings {
   readonly consensus: ConsensusModel;
   readonly records: StoreModel;
   readonly keys: StoreModel;
+  readonly history: KeyHistory;
+  readonly runWatch: RunWatch;
   /** The process of all that is no machine. */
   readonly #outside: VirtualProcess;
 
@@ -43,21 +45,33 @@ export class HostingWorld implements Surroundings {
     this.consensus = new ConsensusModel(this.machines, this.random.fork(), this.log);
     this.records = new StoreModel({ from: reservedFrom, to: undefined }, this.#outside, this.consensus);
     this.keys = new StoreModel({ from: '', to: reservedFrom }, this.#outside, this.consensus);
+    this.history = new KeyHistory(this.keys);
+    this.runWatch = new RunWatch(this.log);
   }
 
-  /** The records as they are stored now. */
-  get app(): App | undefined {
-    return this.records.read(systemRecords.apps.at(appName))?.value;
+  /** These methods return the records as they are stored now. */
+  app(name: string): App | undefined {
+    return this.records.read(systemRecords.apps.at(name));
   }
 
-  get runs(): readonly Run[] {
-    return this.records.read(systemRecords.placements.at(appName))?.value.runs ?? [];
+  runs(app: string): readonly Run[] {
+    return this.records.read(systemRecords.placements.at(app))?.runs ?? [];
   }
 
-  get database(): Database | undefined {
-    const record = this.records.read(systemRecords.data.at(idOfSet('database', databaseName)))?.value;
+  database(name: string): Database | undefined {
+    return this.records.read(systemRecords.data.at(idOfSet('database', name))) as Database | undefined;
+  }
 
-    return record?.kind === 'database' ? record : undefined;
+  folder(name: string): Folder | undefined {
+    return this.records.read(systemRecords.data.at(idOfSet('folder', name))) as Folder | undefined;
+  }
+
+  workflows(): readonly WorkflowRecord[] {
+    return this.records.list(systemRecords.workflows);
+  }
+
+  endedWorkflow(id: string): OperationReport | undefined {
+    return this.records.read(systemRecords.endedWorkflows.at(id));
   }
 
   /** Starts the machines, and lets time pass until `body` has ended. Call it once. */

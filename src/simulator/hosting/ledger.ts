@@ -14,7 +14,7 @@ export interface Migration {
   readonly entry: number;
 }
 
-/** All commits of the database, regardless of its copies. An entry of a log is the number of its commit. */
+/** All commits of the databases, regardless of their copies. An entry of a log is the number of its commit. */
 export class Ledger {
   readonly migrations: Migration[] = [];
   readonly #log: RunLog;
@@ -27,8 +27,9 @@ export class Ledger {
     this.#log = log;
   }
 
-  get acknowledgedCount(): number {
-    return this.#acknowledged.size;
+  /** Returns the acknowledged commit of a lineage with the highest position. */
+  lastOf(lineage: string): Acknowledged | undefined {
+    return this.#last.get(lineage);
   }
 
   newEntry(): number {

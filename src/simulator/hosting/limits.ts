@@ -31,10 +31,27 @@ export const quietMsMax = 300_000;
 export const faultPauseMsMax = 40_000;
 export const faultMsMax = 30_000;
 
-export const operatorCount = 2;
 export const commandPauseMsMax = 15_000;
 /** An operator reads the progress of a command this often, and presses Ctrl-C within `patienceMsMax`. */
 export const followMs = 500;
 export const patienceMsMax = 90_000;
 /** A restore goes back by up to this time. */
 export const rewindMsMax = 20_000;
+
+/** An instance writes to its store this often, and each so many writes also change the component. */
+export const storeWriteMs = 2_000;
+export const writesPerComponentChange = 3;
+export const storeTimeoutMs = 5_000;
+/** The time in which keys are read from their backups, or saved there. */
+export const storeBackupMsMax = 3_000;
+/** The time for the trial of an image, the copy of a conversion, and the files of a restored folder. */
+export const trialMsMax = 3_000;
+export const copyMsMax = 8_000;
+/** A container writes to its folder this often, and the folder gets a backup after the second time. */
+export const folderWriteMs = 1_000;
+export const folderBackupMs = 10_000;
+/** A preview expires after a time between these. */
+export const previewMsMin = 20_000;
+export const previewMsMax = 120_000;
+/** An application without a ready instance needs a condition after this time. */
+export const unexplainedMsMax = 20_000;

@@ -2,12 +2,15 @@ import type { Random } from '../../foundation/base/index.ts';
 import { type Scheduler, VirtualProcess } from '../../sdk/virtualTime/index.ts';
 import type { PostgresModel, Stage } from '../models/index.ts';
 import type { BackupModel } from './backupModel.ts';
-import { type DatabaseHost, DatabaseModel } from './databaseModel.ts';
+import type { DatabaseFiles } from './databaseModel.ts';
+import { DataModel } from './dataModel.ts';
+import type { FolderFiles } from './folderModel.ts';
+import type { KeyHistory } from './keyHistory.ts';
 import type { Ledger } from './ledger.ts';
-import { migrate } from './migration.ts';
 import type { Backend } from './modelPeer.ts';
 import type { RunLog } from './runLog.ts';
 import { RunnerModel } from './runnerModel.ts';
+import type { RunWatch } from './runWatch.ts';
 import { type SimulatedPeer, startSimulatedPeer } from './simulatedPeer.ts';
 
 export interface Surroundings extends Backend {
@@ -17,12 +20,14 @@ export interface Surroundings extends Backend {
   readonly stage: Stage;
   readonly ledger: Ledger;
   readonly backups: BackupModel;
+  readonly history: KeyHistory;
+  readonly runWatch: RunWatch;
 }
 
 /** The programs of a machine, from its start to its crash. */
 interface Boot {
   readonly process: VirtualProcess;
-  readonly database: DatabaseModel;
+  readonly data: DataModel;
   readonly runner: RunnerModel;
   readonly peer: SimulatedPeer;
   /** Each ends a request that has no response yet. */
@@ -32,33 +37,28 @@ interface Boot {
 /** A machine with one peer, its programs and its disk. */
 export class Machine {
   readonly name: string;
-  /** It reaches no other machine, but operators still reach it. */
-  isCut = false;
+  /** When its last pause and its last cut have ended or will end, on the monotonic clock. */
+  pausedUntilMs = Number.NEGATIVE_INFINITY;
+  cutUntilMs = Number.NEGATIVE_INFINITY;
+  /** Its disk, by the ids of the data. */
+  readonly databases = new Map<string, DatabaseFiles>();
+  readonly folders = new Map<string, FolderFiles>();
   readonly #world: Surroundings;
   readonly #random: Random;
-  readonly #files: DatabaseHost;
   #boot: Boot | undefined;
 
   constructor(name: string, world: Surroundings, random: Random) {
     this.name = name;
     this.#world = world;
     this.#random = random;
-    this.#files = {
-      name,
-      random,
-      disk: undefined,
-      restored: undefined,
-      isFull: false,
-      nowMs: () => world.scheduler.elapsedMs,
-      newEntry: () => world.ledger.newEntry(),
-      reach: (peer) => this.#serversInReach.get(peer),
-      onAcknowledged: (_term, log, position) =>
-        world.ledger.onAcknowledged({ lineage: this.#files.disk!.lineage, log, position }),
-    };
   }
 
   get isRunning(): boolean {
     return this.#boot !== undefined;
+  }
+
+  get isCut(): boolean {
+    return this.cutUntilMs > this.#world.scheduler.elapsedMs;
   }
 
   get isReachable(): boolean {
@@ -70,20 +70,14 @@ export class Machine {
   start(): void {
     if (this.#boot !== undefined) return;
 
-    const { scheduler, stage, ledger, backups, log } = this.#world;
-    const process = new VirtualProcess(this.name, scheduler, this.#random.fork());
-    const database = new DatabaseModel(this.#files, backups);
-    const session = { ledger, random: process.random, primary: () => this.#primary };
+    const process = new VirtualProcess(this.name, this.#world.scheduler, this.#random.fork());
+    const caller = { node: this, process };
 
     process.enter(() => {
-      const runner = new RunnerModel({
-        process,
-        stage,
-        database,
-        migrate: (command, run) => void migrate(command, { ...session, run }),
-      });
-      const peer = startSimulatedPeer({ node: this, process }, this.#world, runner, log);
-      this.#boot = { process, database, runner, peer, requests: new Set() };
+      const data = new DataModel(this, process.random, this.#world);
+      const runner = new RunnerModel({ machine: this, process, data, world: this.#world });
+      const peer = startSimulatedPeer(caller, this.#world, runner);
+      this.#boot = { process, data, runner, peer, requests: new Set() };
     });
   }
 
@@ -98,7 +92,15 @@ export class Machine {
   }
 
   pause(ms: number): void {
-    if (this.#boot !== undefined) this.#boot.process.pausedUntilMs = this.#world.scheduler.elapsedMs + ms;
+    if (this.#boot === undefined) return;
+
+    this.pausedUntilMs = this.#world.scheduler.elapsedMs + ms;
+    this.#boot.process.pausedUntilMs = this.pausedUntilMs;
+  }
+
+  /** It reaches no other machine, but operators still reach it. */
+  cut(ms: number): void {
+    this.cutUntilMs = this.#world.scheduler.elapsedMs + ms;
   }
 
   /** Runs the handler of an HTTP request. Resolves with undefined if the machine is down, or crashes meanwhile. */
@@ -117,16 +119,11 @@ export class Machine {
     });
   }
 
-  get #serversInReach(): ReadonlyMap<string, PostgresModel> {
-    const reached = this.#world.machines.filter((one) => one === this || (one.isReachable && !this.isCut));
+  /** Returns the server of a database on a peer, if this machine reaches it now. */
+  reach(peer: string, id: string): PostgresModel | undefined {
+    const other = this.#world.machines.find(({ name }) => name === peer)!;
+    const isReached = other === this || (other.isReachable && !this.isCut);
 
-    return new Map(reached.flatMap((one) => (one.#boot ? [[one.name, one.#boot.database.server]] : [])));
-  }
-
-  /** The open primary of the term that this machine knows. */
-  get #primary(): PostgresModel | undefined {
-    const term = this.#boot?.database.server.state?.term;
-
-    return [...this.#serversInReach.values()].find(({ state }) => state?.isOpen && state.term === term);
+    return isReached ? other.#boot?.data.serverOf(id) : undefined;
   }
 }

@@ -8,7 +8,7 @@ export interface MigrationHost {
   readonly ledger: Ledger;
   readonly random: Random;
   readonly run: SimulatedRun;
-  /** The server to which the gate of this machine leads now. */
+  /** The server of its database to which the gate of this machine leads now. */
   primary(): PostgresModel | undefined;
 }
 

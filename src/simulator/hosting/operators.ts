@@ -1,16 +1,43 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { AppPlan } from '../../apps/hosting/index.ts';
 import type { Random } from '../../foundation/base/index.ts';
-import type { Checks } from './checks.ts';
+import type { OperationReport } from '../../management/httpApi/index.ts';
+import { shopPlan } from './applications.ts';
+import type { Checks } from './checks/checks.ts';
 import { Commands, type Outcome } from './commands.ts';
 import type { HostingWorld } from './hostingWorld.ts';
-import { commandPauseMsMax, operatorCount, patienceMsMax, rewindMsMax } from './limits.ts';
+import { commandPauseMsMax, patienceMsMax, previewMsMax, previewMsMin, rewindMsMax } from './limits.ts';
 
-export const commandNames = ['deploy', 'secrets', 'rollback', 'stop', 'start', 'restart', 'scale', 'restore'] as const;
+export const commandNames = [
+  'deploy',
+  'secrets',
+  'rollback',
+  'stop',
+  'start',
+  'restart',
+  'scale',
+  'pause',
+  'run-job',
+  'cancel',
+  'restore-database',
+  'restore-folder',
+  'restore-store',
+  'restore-component',
+  'preview',
+  'convert',
+] as const;
 export type CommandName = (typeof commandNames)[number];
+
+/** Each pair of commands, including each command with itself. */
+export const commandPairs = commandNames.flatMap((one, i) => commandNames.slice(i).map((other) => [one, other]));
+
+export function nameOfPair(pair: readonly CommandName[]): string {
+  return pair.toSorted().join(' ');
+}
 
 /** Operators who do not know of each other, and so overlap, repeat and interrupt their commands. */
 export class Operators {
-  /** The commands that were in progress at the same time, such as `deploy restore`. Each pair is sorted. */
+  /** The commands that were in progress at the same time, by `nameOfPair`. */
   readonly overlaps = new Set<string>();
   readonly #world: HostingWorld;
   readonly #checks: Checks;
@@ -25,16 +52,20 @@ export class Operators {
     this.#random = world.random.fork();
   }
 
-  /** Begins commands until `endMs` of the monotonic clock, and resolves when the last one has ended. */
-  async work(allowed: readonly CommandName[], endMs: number): Promise<void> {
-    const names = Array.from({ length: operatorCount }, (_, i) => `operator-${i + 1}`);
+  /**
+   * Begins commands until `endMs` of the monotonic clock, and resolves when the last one has ended. There is one
+   * operator for each of the `first` commands, which begin together.
+   */
+  async work(first: readonly CommandName[], allowed: readonly CommandName[], endMs: number): Promise<void> {
+    await pause(this.#random.below(commandPauseMsMax));
 
     await Promise.all(
-      names.map(async (operator) => {
-        while (performance.now() < endMs) {
-          await this.#pause();
+      first.map(async (command, i) => {
+        const operator = `operator-${i + 1}`;
+        await this.#run(operator, command);
+
+        for (await this.#pause(); performance.now() < endMs; await this.#pause())
           await this.#run(operator, this.#random.pick(allowed));
-        }
       }),
     );
   }
@@ -48,7 +79,7 @@ export class Operators {
 
   async #run(operator: string, name: CommandName): Promise<void> {
     const { log } = this.#world;
-    for (const other of this.#running.values()) this.overlaps.add([name, other].sort().join(' '));
+    for (const other of this.#running.values()) this.overlaps.add(nameOfPair([name, other]));
 
     this.#running.set(operator, name);
     log.note(operator, 'command', name);
@@ -60,13 +91,15 @@ export class Operators {
 
   #outcomeOf(name: CommandName, commands: Commands): Promise<Outcome> {
     const random = this.#random;
+    const { starts } = this.#checks;
 
     switch (name) {
       case 'deploy':
-        if (random.chance(0.6)) this.#schema++;
-        return this.#checks.allowStart(() => commands.deploy({ schema: this.#schema, isFaulty: random.chance(0.2) }));
+        return starts.allow(name, () => commands.deploy(this.#nextPlan()));
+      case 'preview':
+        return commands.deployPreview(this.#nextPlan(), random.between(previewMsMin, previewMsMax));
       case 'start':
-        return this.#checks.allowStart(() => commands.change(name));
+        return starts.allow(name, () => commands.change(name));
       case 'stop':
       case 'restart':
         return commands.change(name);
@@ -76,18 +109,57 @@ export class Operators {
         return commands.rollback();
       case 'scale':
         return commands.scale(random.between(1, 3));
-      case 'restore':
-        return this.#restore(commands);
+      case 'pause':
+        return commands.setPaused(random.chance(0.5));
+      case 'run-job':
+        return commands.runJob();
+      case 'cancel':
+        return this.#cancel(commands);
+      case 'restore-database':
+        return this.#restore('database', commands);
+      case 'restore-folder':
+        return this.#restore('folder', commands);
+      case 'restore-store':
+        return commands.restoreStore('store', this.#pastMs());
+      case 'restore-component':
+        return commands.restoreStore('component', this.#pastMs());
+      case 'convert':
+        return commands.convert();
     }
   }
 
-  async #restore(commands: Commands): Promise<Outcome> {
+  #nextPlan(): AppPlan {
+    if (this.#random.chance(0.6)) this.#schema++;
+
+    return shopPlan({ schema: this.#schema, isFaulty: this.#random.chance(0.2) });
+  }
+
+  #pastMs(): number {
+    return Date.now() - this.#random.below(rewindMsMax);
+  }
+
+  async #restore(kind: 'database' | 'folder', commands: Commands): Promise<Outcome> {
     let id: string | undefined;
-    const outcome = await commands.restore(Date.now() - this.#random.below(rewindMsMax), (begun) => {
+    const outcome = await commands.restore(kind, this.#pastMs(), (begun) => {
       id = begun;
     });
-    if (outcome.kind === 'failed') this.#checks.onRestoreFailed(id!);
 
+    // The command no longer knows the outcome of a restore that another one has followed.
+    if (outcome.kind === 'failed' && outcome.reason.startsWith('Nothing was restored')) this.#checks.data.onFailed(id!);
+    return outcome;
+  }
+
+  async #cancel(commands: Commands): Promise<Outcome> {
+    const random = this.#random;
+    const mayAbandon = random.chance(0.3);
+    let chosen: OperationReport | undefined;
+
+    const outcome = await commands.cancel((all) => {
+      chosen = all.length === 0 ? undefined : random.pick(all);
+      return chosen;
+    }, mayAbandon);
+
+    if (outcome.kind === 'done' && !mayAbandon) this.#checks.data.onFailed(chosen!.id);
     return outcome;
   }
 }

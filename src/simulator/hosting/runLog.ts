@@ -6,6 +6,8 @@ export class RunLog {
   readonly trace: Trace;
   /** One sentence each, which begins with the name of its invariant. */
   readonly violations = new Set<string>();
+  /** The same for the cases that the manual names as limits of an invariant. */
+  readonly limits = new Set<string>();
   readonly #scheduler: Scheduler;
   #events = 0;
 
@@ -20,6 +22,11 @@ export class RunLog {
 
     this.trace.mix(elapsedMs);
     for (const letter of subject + kind + text) this.trace.mix(letter.charCodeAt(0));
+  }
+
+  noteLimit(text: string): void {
+    this.limits.add(text);
+    this.note('check', 'limit', text);
   }
 
   violate(text: string): void {

@@ -1,61 +1,73 @@
-import type { Assignment, MachineData, Runner, RunnerOrder, RunnerReport } from '../../apps/hosting/index.ts';
+import { setTimeout as pause } from 'node:timers/promises';
+import {
+  type Assignment,
+  dataNameOf,
+  type MachineData,
+  type Runner,
+  type RunnerOrder,
+  type RunnerReport,
+} from '../../apps/hosting/index.ts';
 import type { DataMessage } from '../../apps/runner/index.ts';
+import { assert, failure, success } from '../../foundation/base/index.ts';
+import type { ConversionRunner } from '../../peer/process/longOperations/index.ts';
 import { RunnerData } from '../../peer/process/runtime/index.ts';
 import type { VirtualProcess } from '../../sdk/virtualTime/index.ts';
-import { type SimulatedRun, SimulatedRunner, type Stage } from '../models/index.ts';
-import type { DatabaseModel } from './databaseModel.ts';
-import { jobMsMax, stepMs } from './limits.ts';
-
-/** Instances with this command exit soon after their start. */
-export const faultyCommand = 'crash';
-/** Runs with this command only let time pass. */
-export const jobCommand = 'work';
+import { type SimulatedRun, SimulatedRunner } from '../models/index.ts';
+import { faultyCommand, jobCommand, postgresMajor } from './applications.ts';
+import type { DataModel } from './dataModel.ts';
+import { copyMsMax, jobMsMax, stepMs, storeTimeoutMs, storeWriteMs, trialMsMax } from './limits.ts';
+import type { Machine, Surroundings } from './machine.ts';
+import { migrate } from './migration.ts';
+import { writeCommand } from './storeWrites.ts';
 
 export interface RunnerModelInit {
+  readonly machine: Machine;
   readonly process: VirtualProcess;
-  readonly stage: Stage;
-  readonly database: DatabaseModel;
-  readonly migrate: (command: string, run: SimulatedRun) => void;
+  readonly data: DataModel;
+  readonly world: Surroundings;
 }
 
 const durations = { startMs: 1_500, stopMs: 1_000, runMs: 0 };
+const containers = { isRoot: true, architecture: 'amd64', missing: [] };
 
-/** Models the runner of one peer: its instances, its runs, and its copy of the one database. */
-export class RunnerModel implements Runner {
+/** Models the runner of one peer: its instances, its runs, its data, and the jobs of a conversion. */
+export class RunnerModel implements Runner, ConversionRunner {
   readonly data = new RunnerData();
-  readonly #name: string;
+  readonly #init: RunnerModelInit;
   readonly #programs: SimulatedRunner;
-  readonly #database: DatabaseModel;
   #hasBackupFolder = false;
+  /** By the name of a folder: a value for the instance that uses it or waits for it. */
+  #claims: MachineData['claims'] = {};
+  /** The applications whose database is being copied. */
+  readonly #converting: string[] = [];
+  #reported = '';
 
-  constructor({ process, stage, database, migrate }: RunnerModelInit) {
-    const fault = ({ command }: Assignment): string | undefined =>
-      command === faultyCommand ? 'exit code 1' : undefined;
+  constructor(init: RunnerModelInit) {
+    const { process, world } = init;
+    this.#init = init;
 
-    const execute = ({ command }: Assignment, run: SimulatedRun): void => {
-      if (command === jobCommand) process.after(process.random.below(jobMsMax), () => run.exit());
-      else migrate(command, run);
-    };
-
-    this.#name = process.name;
-    this.#database = database;
     this.#programs = new SimulatedRunner({
       peer: process.name,
-      stage,
-      behaviour: { ...durations, fault, execute },
+      stage: world.stage,
+      behaviour: {
+        ...durations,
+        fault: ({ command }) => (command === faultyCommand ? 'exit code 1' : undefined),
+        execute: (task, run) => this.#execute(task, run),
+        mustWait: (task) => task.keep !== undefined && !this.#hasFolder(task),
+      },
       hasRoom: () => true,
       nowMs: () => process.scheduler.nowMs,
       after: process.after,
     });
 
-    setInterval(() => {
-      database.step();
-      this.data.onReport(this.#dataReport);
-    }, stepMs);
+    setInterval(() => this.#step(), stepMs);
+    setInterval(() => this.#writeToStores(), storeWriteMs);
   }
 
   get report(): RunnerReport {
-    return this.#programs.report;
+    const { folders, pinned } = this.data;
+
+    return { ...this.#programs.report, containers, folders, pinned };
   }
 
   watch(changed: () => void): void {
@@ -67,14 +79,47 @@ export class RunnerModel implements Runner {
   }
 
   follow(order: RunnerOrder): void {
+    const keepers = order.assignments.filter(({ keep }) => keep !== undefined);
+    this.#claims = Object.fromEntries(keepers.map((task) => [folderNameOf(task), task.id]));
+
     this.data.specs = order.data ?? [];
     this.#programs.follow(order);
   }
 
   followData(order: DataMessage): void {
     this.data.onOrder(order);
+    this.#reported = '';
     this.#hasBackupFolder = order.backup !== undefined;
-    for (const database of order.databases) this.#database.follow(database);
+    this.#init.data.follow(order);
+  }
+
+  hasCommandOf(app: string): boolean {
+    return this.#converting.includes(app);
+  }
+
+  /** Each image passes its trial. */
+  readonly runJob = (async (job, _say, left) => {
+    assert(job.kind === 'trial', 'a conversion needs no other job');
+
+    const isDone = await this.#work(trialMsMax, left);
+    return isDone ? success({ postgres: { major: postgresMajor, collations: '' } }) : failure('it was cancelled');
+  }) as ConversionRunner['runJob'];
+
+  /** The database gets the writes that the folder has at the start. */
+  async convertDatabase(
+    ...[source, _server, record, say, left]: Parameters<ConversionRunner['convertDatabase']>
+  ): ReturnType<ConversionRunner['convertDatabase']> {
+    const { data } = this.#init;
+    const writes = [...data.folderOf(folderNameOf(source))!.files!.writes];
+    say('Copying the database');
+
+    this.#converting.push(source.app);
+    const isDone = await this.#work(copyMsMax, left);
+    this.#converting.splice(this.#converting.indexOf(source.app), 1);
+    if (!isDone) return failure('it was cancelled');
+
+    data.install(record, writes);
+    return success(undefined);
   }
 
   /** The machine has crashed. */
@@ -82,16 +127,71 @@ export class RunnerModel implements Runner {
     this.#programs.end();
   }
 
-  get #dataReport(): MachineData {
-    return {
-      relay: this.#name,
-      freeBytes: 2 ** 40,
-      majors: [17],
-      architecture: 'x64',
-      hasBackupFolder: this.#hasBackupFolder,
-      databases: this.#database.states,
-      folders: {},
-      claims: {},
-    };
+  /** Returns false if the signal has ended the work. */
+  #work(msMax: number, signal: AbortSignal): Promise<boolean> {
+    return pause(this.#init.process.random.below(msMax), true, { signal }).catch(() => false);
   }
+
+  #execute(task: Assignment, { isStopped, exit }: SimulatedRun): void {
+    const { machine, process, data, world } = this.#init;
+    const { random } = process;
+    let hasExited = false;
+
+    const run: SimulatedRun = {
+      isStopped,
+      exit(problem) {
+        hasExited = true;
+        exit(problem);
+      },
+    };
+    world.runWatch.onBegin({ task, machine, beganMs: performance.now(), isRunning: () => !hasExited && !isStopped() });
+
+    if (task.command === jobCommand) process.after(random.below(jobMsMax), () => isStopped() || run.exit());
+    else void migrate(task.command, { ledger: world.ledger, random, run, primary: () => data.primaryOf(task.app) });
+  }
+
+  #hasFolder(task: Assignment): boolean {
+    const name = folderNameOf(task);
+
+    return this.#init.data.folderOf(name)?.isOpenFor(this.#claims[name]) ?? false;
+  }
+
+  #step(): void {
+    const { data } = this.#init;
+    data.step();
+
+    for (const task of this.#programs.tasksIn('ready'))
+      if (task.keep !== undefined && this.#hasFolder(task)) data.folderOf(folderNameOf(task))!.use();
+
+    this.#report();
+  }
+
+  /** Like the real one, it reports after each order and each change. */
+  #report(): void {
+    const { machine, data } = this.#init;
+    const changing = { ...data.states, hasBackupFolder: this.#hasBackupFolder, claims: this.#claims };
+    const text = JSON.stringify(changing);
+    if (text === this.#reported) return;
+
+    this.#reported = text;
+    const fixed = { relay: machine.name, freeBytes: 2 ** 40, majors: [postgresMajor], architecture: 'x64', containers };
+    this.data.onReport({ ...fixed, ...changing });
+  }
+
+  #writeToStores(): void {
+    const { machine, process, world } = this.#init;
+
+    for (const instance of this.#programs.tasksIn('ready'))
+      for (const { service } of instance.uses.filter(({ isStore, isDatabase }) => isStore && !isDatabase)) {
+        if (instance.kind === 'run') continue;
+
+        const command = writeCommand(dataNameOf(instance.app, service), world.ledger.newEntry());
+        const call = { command, timeoutMs: storeTimeoutMs, tag: 0 };
+        world.keys.call({ node: machine, process, instance }, call, () => undefined);
+      }
+  }
+}
+
+function folderNameOf({ app, service, keeper = service }: Assignment): string {
+  return dataNameOf(app, keeper);
 }

@@ -5,20 +5,25 @@ import type { World } from '../../foundation/world/index.ts';
 import { type LifecycleListener, startRoot } from '../../peer/process/core/root.ts';
 import { HostedData } from '../../peer/process/data/index.ts';
 import { HostedApps } from '../../peer/process/hosting/index.ts';
+import { LongOperations } from '../../peer/process/longOperations/index.ts';
 import { MaintenanceTerm, SystemPolicy } from '../../peer/process/records/index.ts';
-import { SystemRepository } from '../../peer/process/repository/index.ts';
 import { AppRuntime } from '../../peer/process/runtime/index.ts';
 import type { VirtualProcess } from '../../sdk/virtualTime/index.ts';
-import { type Backend, ModelPeer } from './modelPeer.ts';
+import type { Surroundings } from './machine.ts';
+import { ModelPeer } from './modelPeer.ts';
+import { RepositoryModel } from './repositoryModel.ts';
 import type { RunLog } from './runLog.ts';
 import type { RunnerModel } from './runnerModel.ts';
+import { StoreBackupsModel } from './storeBackupsModel.ts';
 import type { Caller } from './storeModel.ts';
 
 /** The real services behind the HTTP API of a peer. */
 export interface SimulatedPeer {
   readonly apps: HostedApps;
   readonly data: HostedData;
+  readonly operations: LongOperations;
   readonly policy: SystemPolicy;
+  readonly repository: RepositoryModel;
   setDrained(isDrained: boolean): void;
 }
 
@@ -36,7 +41,8 @@ const withoutRunner: ConstructorParameters<typeof AppRuntime>[0] = {
 };
 
 /** Must be called in the process of the caller. */
-export function startSimulatedPeer(caller: Caller, backend: Backend, runner: RunnerModel, log: RunLog): SimulatedPeer {
+export function startSimulatedPeer(caller: Caller, backend: Surroundings, runner: RunnerModel): SimulatedPeer {
+  const { log } = backend;
   const { name } = caller.node;
   const world = worldOf(caller.process, log);
   const root = startRoot(systemOf(caller.process, log), world, noListener, (context) =>
@@ -45,13 +51,11 @@ export function startSimulatedPeer(caller: Caller, backend: Backend, runner: Run
 
   const runtime = new AppRuntime(withoutRunner, undefined);
   const policy = new SystemPolicy(root, name, {});
-  const { records } = root;
-  const repository = new SystemRepository({
-    records,
-    seal: runtime.seal,
-    folder: devNull,
-    systemId: () => 'simulated',
-  });
+  const { seal } = runtime;
+  const repository = new RepositoryModel(
+    { records: root.records, seal, folder: devNull, systemId: () => 'simulated' },
+    backend.backups,
+  );
   const network = { pathTo: () => undefined, jitterMsTo: () => 0 };
 
   const data = new HostedData(
@@ -60,12 +64,16 @@ export function startSimulatedPeer(caller: Caller, backend: Backend, runner: Run
   );
   const apps = new HostedApps(runtime, root, new MaintenanceTerm(root, name), world.log, data);
 
+  const backups = new StoreBackupsModel(backend, caller);
+  const operations = new LongOperations({ peer: name, root, apps, data, seal, backups, runner });
+  operations.workflows.start();
+
   const setDrained = (isDrained: boolean): void => {
     root.send(() => root.apps.setDrained({ isDrained }));
     data.setLeaving(isDrained);
   };
 
-  return { apps, data, policy, setDrained };
+  return { apps, data, operations, policy, repository, setDrained };
 }
 
 function systemOf({ name, scheduler, after }: VirtualProcess, log: RunLog): System {

@@ -1,4 +1,5 @@
-import { type Bytes, encode, type Range } from '../../foundation/base/index.ts';
+import type { Assignment } from '../../apps/hosting/index.ts';
+import { encode, type Range } from '../../foundation/base/index.ts';
 import { MemoryStore, type VirtualProcess } from '../../sdk/virtualTime/index.ts';
 import {
   type Answer,
@@ -7,16 +8,34 @@ import {
   isRead,
   unnamedOperation,
 } from '../../store/command/index.ts';
-import type { RecordRef, Versioned } from '../../store/records/index.ts';
+import type { RecordFamily, RecordRef } from '../../store/records/index.ts';
 import type { Call, Reply } from '../../store/router/index.ts';
+import { ChangeFeed, type KeyChange } from './changeFeed.ts';
 import type { ConsensusModel, Node } from './consensusModel.ts';
 import { latencyMsMax, slowMsMax, stepMs } from './limits.ts';
 
-/** A peer between its start and its crash. */
+/** A peer between its start and its crash, or an instance on it. */
 export interface Caller {
   readonly node: Node;
   readonly process: VirtualProcess;
+  readonly instance?: Assignment;
 }
+
+/** A command on its way to the store. */
+export interface Message {
+  readonly caller: Caller;
+  readonly command: Command;
+  /** When the caller has issued it, on the monotonic clock. */
+  readonly sentMs: number;
+}
+
+/** A command that the store has executed. */
+export interface Write extends Message {
+  readonly changes: readonly KeyChange[];
+}
+
+/** Takes the place of the network for one write. `execute` returns a function that sends the reply. */
+export type Delivery = (execute: () => () => void) => void;
 
 type OnAnswer = (answer: Answer | undefined) => void;
 
@@ -24,32 +43,44 @@ type OnAnswer = (answer: Answer | undefined) => void;
 export class StoreModel {
   /** The share of the messages that are slow. */
   slowShare = 0;
-  /** Called after each write. */
-  onWrite: () => void = () => undefined;
+  /** Returns undefined for a write that travels as usual. */
+  intercept: (message: Message) => Delivery | undefined = () => undefined;
   readonly #memory: MemoryStore;
+  readonly #feed: ChangeFeed;
   readonly #process: VirtualProcess;
   readonly #consensus: ConsensusModel;
+  readonly #watchers: ((write: Write) => void)[] = [];
 
   constructor(range: Range, process: VirtualProcess, consensus: ConsensusModel) {
     this.#memory = new MemoryStore(() => process.scheduler.nowMs, range);
+    this.#feed = new ChangeFeed(this.#memory, range);
     this.#process = process;
     this.#consensus = consensus;
   }
 
-  /** For checks. It takes no time, and works without a majority. */
-  read<T>({ key, codec }: RecordRef<T>): Versioned<T> | undefined {
-    let found: Versioned<T> | undefined;
-    this.#memory.execute(encode(commandSchema, { kind: 'get', key }), true, (answer) => {
-      if (answer?.kind === 'value') found = { value: codec.decode(answer.value), version: answer.version };
-    });
+  /** Calls `onWrite` after each write that has changed a key. */
+  watch(onWrite: (write: Write) => void): void {
+    this.#watchers.push(onWrite);
+  }
 
-    return found;
+  /** For checks. It takes no time, and works without a majority. */
+  read<T>({ key, codec }: RecordRef<T>): T | undefined {
+    return this.#feed.valueOf(key, codec);
+  }
+
+  list<T>(family: RecordFamily<T>): readonly T[] {
+    return this.#feed.keysIn(family.range).map((key) => this.#feed.valueOf(key, family.codec)!);
   }
 
   /** Like the router, it waits for a leader until the timeout. What it has sent may be executed after that. */
-  call(caller: Caller, { command, timeoutMs, tag }: Omit<Call, 'reply'>, done: (reply: Reply) => void): void {
+  call(
+    caller: Caller,
+    { command, timeoutMs, tag }: Pick<Call, 'command' | 'timeoutMs' | 'tag'>,
+    done: (reply: Reply) => void,
+  ): void {
     const refused: Reply = { kind: 'refused', tag, reason: 'no leader answers' };
     const unknown: Reply = { kind: 'unknown', tag, operation: unnamedOperation };
+    const message = { caller, command, sentMs: this.#process.scheduler.elapsedMs };
     let state: 'waiting' | 'sent' | 'ended' = 'waiting';
 
     const end = (reply: Reply): void => {
@@ -76,7 +107,7 @@ export class StoreModel {
 
       if (caller.node.isReachable && this.#consensus.isAvailable) {
         state = 'sent';
-        this.#process.after(this.#delayMs(), () => this.#execute(command, timeoutMs / 2, onAnswer));
+        this.#process.after(this.#delayMs(), () => this.#arrive(message, timeoutMs / 2, onAnswer));
       } else caller.process.after(stepMs, send);
     };
 
@@ -85,24 +116,31 @@ export class StoreModel {
   }
 
   /** A watch without a change gets an empty answer after `waitMs`. */
-  #execute(command: Command, waitMs: number, done: OnAnswer): void {
+  #arrive(message: Message, waitMs: number, done: OnAnswer): void {
+    const { command } = message;
     if (!this.#consensus.isAvailable) return;
 
-    let isAnswered = false;
-    const onAnswer: OnAnswer = (answer) => {
-      isAnswered = true;
-      done(answer);
-    };
+    if (command.kind === 'changes') {
+      const endWait = this.#feed.read(command, done);
+      if (endWait !== undefined) this.#process.after(waitMs, () => this.#consensus.isAvailable && endWait());
+    } else if (isRead(command)) this.#memory.execute(encode(commandSchema, command), true, done);
+    else {
+      const deliver: Delivery = this.intercept(message) ?? ((execute) => execute()());
+      deliver(() => this.#write(message, done));
+    }
+  }
 
-    const encoded: Bytes = encode(commandSchema, command);
-    this.#memory.execute(encoded, isRead(command), onAnswer);
-    if (!isRead(command)) this.onWrite();
-    if (isAnswered || command.kind !== 'changes') return;
-
-    this.#process.after(waitMs, () => {
-      this.#memory.cancel(onAnswer);
-      if (!isAnswered) this.#execute({ ...command, waits: false }, waitMs, done);
+  /** Returns a function that sends the reply. */
+  #write(message: Message, done: OnAnswer): () => void {
+    let answer: Answer | undefined;
+    this.#memory.execute(encode(commandSchema, message.command), false, (given) => {
+      answer = given;
     });
+
+    const changes = this.#feed.update();
+    if (changes.length > 0) for (const onWrite of this.#watchers) onWrite({ ...message, changes });
+
+    return () => done(answer);
   }
 
   #delayMs(): number {

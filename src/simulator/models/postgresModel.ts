@@ -1,4 +1,4 @@
-import { type Database, type DatabaseOrder, type DatabaseState, namesOf } from '../../apps/hosting/index.ts';
+import { type Database, type DatabaseOrder, type DatabaseState, isClosing, namesOf } from '../../apps/hosting/index.ts';
 import type { Random } from '../../foundation/base/index.ts';
 
 /** The files of a copy. They outlive a crash. */
@@ -56,6 +56,16 @@ export class PostgresModel {
     return this.#trappedMs !== undefined;
   }
 
+  /** A database that a restored copy is about to replace refuses them (PG-19). */
+  get acceptsClients(): boolean {
+    return this.#isOpen && !isClosing(this.#order!.record);
+  }
+
+  /** The length of its log. */
+  get position(): number {
+    return this.#host.disk?.log.length ?? 0;
+  }
+
   get state(): DatabaseState | undefined {
     const { disk } = this.#host;
     if (this.#order === undefined) return undefined;
@@ -79,12 +89,13 @@ export class PostgresModel {
   follow(order: DatabaseOrder): void {
     const isNewTerm = order.record.term !== this.#order?.record.term;
     this.#order = order;
+    if (isClosing(order.record)) this.#waiting = [];
     if (isNewTerm && (this.#role !== 'standby' || this.#host.disk?.lineage !== order.record.lineage)) this.stop();
   }
 
   /** Begins a commit, and returns its entry. Undefined unless it accepts clients. */
   commit(): number | undefined {
-    if (!this.#isOpen) return undefined;
+    if (!this.acceptsClients) return undefined;
 
     const entry = this.#host.newEntry();
     this.#waiting.push(this.#host.disk!.log.push(entry));

@@ -14,6 +14,8 @@ export interface Behaviour {
   readonly fault?: (task: Assignment) => string | undefined;
   /** Carries out a run, instead of letting `runMs` pass. */
   readonly execute?: (task: Assignment, run: SimulatedRun) => void;
+  /** Whether an instance must still wait, as for its folder. */
+  readonly mustWait?: (task: Assignment) => boolean;
   readonly startMs: number;
   readonly stopMs: number;
   readonly runMs: number;
@@ -84,6 +86,11 @@ export class SimulatedRunner implements Runner {
     };
   }
 
+  /** The assignments of the instances in one state. */
+  tasksIn(state: InstanceState): readonly Assignment[] {
+    return [...this.#instances.values()].flatMap((one) => (one.state === state ? one.task : []));
+  }
+
   watch(changed: () => void): void {
     this.#changed = changed;
   }
@@ -132,6 +139,7 @@ export class SimulatedRunner implements Runner {
     this.#become(instance, 'starting');
     this.#after(behaviour.startMs, () => {
       if (instance.state !== 'starting') return;
+      if (behaviour.mustWait?.(instance.task)) return this.#start(instance);
 
       const fault = behaviour.fault?.(instance.task);
       if (fault === undefined) return this.#become(instance, 'ready');

@@ -13,6 +13,11 @@ export class Stage {
     this.#runs.set(name, peer);
   }
 
+  /** A later application of this name numbers its releases anew. */
+  remove(app: string): void {
+    for (const name of this.#runs.keys()) if (name.startsWith(`${app} `)) this.#runs.delete(name);
+  }
+
   get runs(): readonly string[] {
     return [...this.#runs.keys()];
   }

@@ -5,6 +5,6 @@ export { type AppState, readAppState } from './appState.ts';
 export { type ChangeKind, claimAgainst, type Waiter, waitProblemOf, whenFree } from './claims.ts';
 export { waitPollMs } from './limits.ts';
 export { type CommitContext, type RunContext, type Workflow, wholeSystem } from './workflow.ts';
-export { reportOfWorkflow } from './workflowRecord.ts';
+export { reportOfWorkflow, type WorkflowRecord } from './workflowRecord.ts';
 export { addStop, removeStop } from './workflowStops.ts';
 export { type Cancellation, pastReturnText, Workflows } from './workflows.ts';

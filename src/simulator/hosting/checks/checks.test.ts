@@ -1,0 +1,204 @@
+/** Each check must catch a mutant of the product or of a model. */
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { AppController } from '../../../apps/hosting/appController.ts';
+import { idOfRecord } from '../../../apps/hosting/index.ts';
+import * as runRequests from '../../../apps/hosting/jobs/runRequests.ts';
+import * as stops from '../../../apps/hosting/stops.ts';
+import { success } from '../../../foundation/base/index.ts';
+import { rowOf } from '../../../peer/health/index.ts';
+import { LongOperations } from '../../../peer/process/longOperations/index.ts';
+import { Previews } from '../../../peer/process/previews/index.ts';
+import * as storeKeys from '../../../peer/process/previews/storeKeys.ts';
+import { StoreUser } from '../../../peer/process/storeRestore/storeUser.ts';
+import * as claims from '../../../peer/process/workflows/claims.ts';
+import * as workflowStops from '../../../peer/process/workflows/workflowStops.ts';
+import { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
+import { putOf, systemRecords } from '../../../store/records/index.ts';
+import { PostgresModel, SimulatedRunner } from '../../models/index.ts';
+import { appName, databaseName } from '../applications.ts';
+import { Commands } from '../commands.ts';
+import { DataModel } from '../dataModel.ts';
+import { deployShop, runHostingSeed } from '../hostingRun.ts';
+import { HostingWorld } from '../hostingWorld.ts';
+import { StoreBackupsModel } from '../storeBackupsModel.ts';
+import { Checks } from './checks.ts';
+
+const seedsMax = 20;
+const timeout = 600_000;
+
+afterEach(() => vi.restoreAllMocks());
+
+/** Replaces a function by `mutant`, which gets the original before the arguments. */
+function mutate(holder, name, mutant) {
+  const original = holder[name];
+
+  vi.spyOn(holder, name).mockImplementation(function (...args) {
+    return mutant(original.bind(this), ...args);
+  });
+}
+
+/** Runs seeds with these commands until each text has begun a violation. */
+async function expectViolations(commands, texts) {
+  let missing = texts;
+
+  for (let seed = 1; seed <= seedsMax && missing.length > 0; seed++) {
+    const { violations } = await runHostingSeed(seed, { commands });
+    missing = missing.filter((text) => !violations.some((one) => one.startsWith(text)));
+  }
+
+  expect(missing).toEqual([]);
+}
+
+describe('the seeds catch', { timeout }, () => {
+  test('commits that wait for no standby', async () => {
+    mutate(PostgresModel.prototype, 'follow', (follow, order) => {
+      const isNamed = order.record.sync !== '' && order.record.next === '';
+      follow(isNamed ? { ...order, record: { ...order.record, sync: '', isAlone: true } } : order);
+    });
+
+    await expectViolations(['scale'], ['OPS-1: a primary lacks']);
+  });
+
+  test('a conversion that leaves out the last write', async () => {
+    mutate(DataModel.prototype, 'install', (install, record, log) => install(record, log.slice(0, -1)));
+
+    await expectViolations(['convert'], ['OPS-1: a converted database lacks']);
+  });
+
+  test('restores that read the backups of another time', async () => {
+    mutate(StoreBackupsModel.prototype, 'fetch', (fetch, query, attempt) =>
+      fetch({ ...query, atMs: query.atMs - 5_000 }, attempt),
+    );
+
+    await expectViolations(
+      ['restore-store', 'restore-component'],
+      ['OPS-1: a restore has not given its component', 'OPS-10: a restore has ended with other keys'],
+    );
+  });
+
+  test('a cancellation that only reports success', async () => {
+    mutate(LongOperations.prototype, 'cancel', async () => success(undefined));
+
+    await expectViolations(
+      ['restore-database', 'restore-folder', 'cancel'],
+      ['OPS-2: a restore has replaced the database', 'OPS-2: a restore has replaced the folder'],
+    );
+  });
+
+  test('a job that is run now although it still runs', async () => {
+    mutate(runRequests, 'manualRunOf', (original, app, placed, ...rest) =>
+      original(app, { ...placed, runs: [] }, ...rest),
+    );
+
+    await expectViolations(['run-job'], ['OPS-3: a run of shop.report']);
+  });
+
+  test('changes that wait for no claim', async () => {
+    mutate(claims, 'waitProblemOf', () => undefined);
+
+    await expectViolations(
+      ['deploy', 'restore-database', 'restore-component'],
+      ['OPS-4: two operations', 'OPS-4: a release command', 'OPS-4: a restore has discarded the migration'],
+    );
+  });
+
+  test('an owner of a stop that ends all stops', async () => {
+    mutate(stops, 'withoutStop', (_, app) => stops.withoutStops(app));
+
+    await expectViolations(['stop', 'restore-store', 'preview'], ['OPS-5', 'OPS-10: preview was started']);
+  });
+
+  test('a manager that stops after the first release', async () => {
+    mutate(AppController.prototype, 'reconcile', (reconcile, input) =>
+      input.apps[0]?.app.live ? [] : reconcile(input),
+    );
+
+    await expectViolations(['deploy', 'scale'], ['OPS-6: the rollout', 'OPS-7: shop has another number']);
+  });
+
+  test('a table of conditions that misses a service without instances', async () => {
+    const text = 'OPS-7: the application is down';
+    mutate(SimulatedRunner.prototype, 'follow', (follow, order) =>
+      follow(performance.now() > 60_000 ? { ...order, assignments: [] } : order),
+    );
+
+    const { violations } = await runHostingSeed(1, { commands: ['scale'] });
+    expect(violations.filter((one) => one.startsWith(text))).toEqual([]);
+
+    mutate(rowOf({ id: 'service' }), 'find', () => []);
+    await expectViolations(['scale'], [text]);
+  });
+
+  test('a restore of the store that does not stop the application', async () => {
+    mutate(workflowStops, 'addStop', async () => true);
+    mutate(StoreUser.prototype, 'whenUnused', async () => undefined);
+
+    await expectViolations(
+      ['restore-store'],
+      [
+        'OPS-10: the application is not stopped',
+        'OPS-10: an instance has written',
+        'OPS-1: a restore discards a write',
+      ],
+    );
+  });
+
+  test('a preview that runs the jobs of production, and deletes its keys', async () => {
+    mutate(Previews.prototype, 'mark', (mark, name, plan, request) => mark(name, plan, { ...request, runsJobs: true }));
+    mutate(storeKeys, 'deleteStoreKeys', (original, root) => original(root, appName));
+
+    await expectViolations(['preview'], ['OPS-11: a job of production', 'OPS-1: a peer has changed keys']);
+  });
+
+  test('a database that accepts clients while a restore closes it', async () => {
+    mutate(PostgresModel.prototype, 'follow', (follow, order) =>
+      follow({ ...order, record: { ...order.record, restore: undefined } }),
+    );
+
+    await expectViolations(['restore-database'], ['PG-19']);
+  });
+});
+
+describe('the checks catch', { timeout }, () => {
+  const { apps, data, workflows } = systemRecords;
+  const recordOf = (world) => data.at(idOfRecord(world.database(databaseName)));
+  const deleteOf = ({ key }) => ({ kind: 'delete', keys: [key] });
+
+  /** Returns the violations after a machine has sent the command that `commandOf` returns. */
+  async function violationsOf(commandOf) {
+    const world = new HostingWorld(1);
+    new Checks(world);
+
+    await world.run(async () => {
+      await deployShop(world);
+      const command = await commandOf(world);
+
+      const node = world.machines.find(({ name }) => name !== world.workflows()[0]?.owner.peer);
+      const caller = { node, process: new VirtualProcess('mutant', world.scheduler, world.random) };
+      await new Promise((done) => world.records.call(caller, { command, timeoutMs: 5_000, tag: 0 }, done));
+    });
+
+    return [...world.log.violations];
+  }
+
+  test.each([
+    [
+      'OPS-1: the database was replaced without a restore',
+      (world) => putOf(recordOf(world), { ...world.database(databaseName), lineage: 'other' }),
+    ],
+    ['OPS-11: shop.db was deleted', (world) => deleteOf(recordOf(world))],
+    ['OPS-11: shop was removed', () => deleteOf(apps.at(appName))],
+    [
+      'OPS-9: a former owner has written the record of a workflow',
+      async (world) => {
+        await new Commands(world, 1).restoreStore('store', Date.now());
+        await world.until(() => world.workflows()[0]?.owner);
+
+        const [record] = world.workflows();
+        return putOf(workflows.at(record.id), { ...record, messages: ['late'] });
+      },
+    ],
+  ])('%s', async (violation, commandOf) => {
+    expect(await violationsOf(commandOf)).toEqual([violation]);
+  });
+});

@@ -1,0 +1,116 @@
+import type { Database, Folder, Restore } from '../../../apps/hosting/index.ts';
+import { databaseName, previewName, wikiDataName } from '../applications.ts';
+import type { HostingWorld } from '../hostingWorld.ts';
+import { watchRecord } from './recordChanges.ts';
+
+/** Checks how databases and the folder are replaced. */
+export class DataChecks {
+  readonly #world: HostingWorld;
+  /** The restores that have replaced the database of `shop`, each with the lineage that it has ended. */
+  readonly #switches: { readonly restore: Restore; readonly ended: string }[] = [];
+  /** The ids of the operations of which an operator has learnt that they have changed nothing. */
+  readonly #failed = new Set<string>();
+  /** The writes in the folder of `wiki` when it became a database, and the lineage of that. */
+  #converted: { readonly writes: readonly number[]; readonly lineage: string } | undefined;
+
+  constructor(world: HostingWorld) {
+    this.#world = world;
+
+    for (const name of [databaseName, wikiDataName, `${previewName}.db`]) {
+      const onChange = (before?: Database, after?: Database): void => this.#onDatabase(name, before, after);
+      watchRecord(world, () => world.database(name), onChange);
+    }
+
+    watchRecord(world, () => world.folder(wikiDataName), this.#onFolder.bind(this));
+  }
+
+  onFailed(id: string): void {
+    this.#failed.add(id);
+  }
+
+  /** A commit may be acknowledged shortly after its lineage has ended, so this is checked last. */
+  checkReplaced(): void {
+    for (const { restore, ended } of this.#switches) {
+      this.#checkMigrations(restore, ended);
+      this.#checkUndo(restore, ended);
+    }
+
+    this.#checkConversion();
+  }
+
+  #checkMigrations({ beganMs }: Restore, ended: string): void {
+    const { ledger, log } = this.#world;
+
+    for (const { schema, entry } of ledger.migrations)
+      if (ledger.acknowledgementOf(entry)?.lineage === ended && ledger.timeOf(entry) > beganMs!)
+        log.violate(`OPS-4: a restore has discarded the migration to schema ${schema}, which ran during it`);
+  }
+
+  #checkUndo({ undoMs }: Restore, ended: string): void {
+    const { ledger, backups, log } = this.#world;
+    const last = ledger.lastOf(ended);
+    if (undoMs === undefined || last === undefined) return;
+
+    const saved = backups.read(databaseName, undoMs);
+    if (typeof saved === 'string' || !saved.includes(last.log[last.position - 1]!))
+      log.violate('PG-19: the time that undoes a restore lacks a commit that was acknowledged');
+  }
+
+  #checkConversion(): void {
+    const { ledger, log } = this.#world;
+    if (this.#converted === undefined) return;
+
+    const { writes, lineage } = this.#converted;
+    const kept = ledger.lastOf(lineage)?.log;
+    if (kept !== undefined && !writes.every((write) => kept.includes(write)))
+      log.violate('OPS-1: a converted database lacks a write of its container');
+  }
+
+  #onDatabase(name: string, before: Database | undefined, after: Database | undefined): void {
+    const { ledger, log } = this.#world;
+    const isProduction = !name.startsWith(previewName);
+    if (textOf(after) !== textOf(before)) log.note('store', name, textOf(after));
+
+    if (after === undefined && isProduction) log.violate(`OPS-11: ${name} was deleted`);
+    if (before === undefined && after?.isConverted) this.#onConverted(after);
+    if (before === undefined || after === undefined || after.lineage === before.lineage) return;
+
+    // A new database begins again if its first primary fails.
+    if (after.origin === 'new' && ledger.lastOf(before.lineage) === undefined) return;
+
+    const { restore, lineage } = after;
+    if (restore?.lineage !== lineage) return log.violate('OPS-1: the database was replaced without a restore');
+    if (isProduction && restore.workflow !== undefined) log.violate(`OPS-11: the copy of data has replaced ${name}`);
+    if (name === databaseName) this.#switches.push({ restore, ended: before.lineage });
+
+    if (this.#failed.has(restore.workflow ?? restore.id!))
+      log.violate('OPS-2: a restore has replaced the database after its command had failed');
+  }
+
+  /** It keeps the list itself, so that later writes of the container count too. */
+  #onConverted({ lineage, primary }: Database): void {
+    const world = this.#world;
+    const machine = world.machines.find(({ name }) => name === primary)!;
+
+    this.#converted = { lineage, writes: machine.folders.get(world.folder(wikiDataName)!.id)!.writes };
+  }
+
+  #onFolder(before: Folder | undefined, after: Folder | undefined): void {
+    const { log } = this.#world;
+    const { id = '', phase } = after?.restore ?? {};
+    if (after === undefined) return log.violate(`OPS-11: the folder ${wikiDataName} was deleted`);
+    if (phase === before?.restore?.phase) return;
+
+    log.note('store', 'folder', `the restore is ${phase}`);
+    if (phase === 'installing' && this.#failed.has(id))
+      log.violate('OPS-2: a restore has replaced the folder after its command had failed');
+  }
+}
+
+function textOf(database: Database | undefined): string {
+  const { lineage, term, primary, sync, restore } = database ?? {};
+  const running = restore?.outcome === undefined ? restore : undefined;
+  const restoring = running && `${running.lineage} on ${running.peer}`;
+
+  return JSON.stringify({ lineage, term, primary, sync, restoring, closedMs: running?.closedMs });
+}

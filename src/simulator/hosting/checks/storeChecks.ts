@@ -1,0 +1,148 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { WorkflowRecord } from '../../../peer/process/workflows/index.ts';
+import { timeOfVersion } from '../../../store/state/index.ts';
+import { appName, storeName } from '../applications.ts';
+import type { HostingWorld } from '../hostingWorld.ts';
+import type { Write } from '../storeModel.ts';
+import { cartKeyOf, cartStateOf, writeOf, writesIn } from '../storeWrites.ts';
+import { type WorkflowChange, watchRecord, watchWorkflows } from './recordChanges.ts';
+import type { StartCommands } from './startCommands.ts';
+
+/** A restore of the store or of its component, past its point of no return. */
+interface Replacement {
+  readonly record: WorkflowRecord;
+  /** Its owners, each with the time of its takeover on the monotonic clock. */
+  readonly owners: { readonly peer: string; readonly term: number; readonly sinceMs: number }[];
+  /** The highest term that has changed a key. */
+  writtenTerm: number;
+  /** The states that it has given the component. */
+  readonly cartStates: (string | undefined)[];
+  /** An instance has written meanwhile, within a known limit. So the keys differ from the backup. */
+  isDisturbed: boolean;
+  end?: 'done' | 'abandoned';
+}
+
+const cartKey = cartKeyOf(storeName);
+
+/** Checks each change of the data in the store of `shop`. Fences and events are no data. */
+export class StoreChecks {
+  readonly #world: HostingWorld;
+  readonly #starts: StartCommands;
+  readonly #replacements: Replacement[] = [];
+  /** The restore that has left only some of the keys. */
+  #incomplete: Replacement | undefined;
+  /** The writes of instances, each with its time in milliseconds since 1970. */
+  readonly #instanceWrites: { readonly write: Write; readonly atMs: number }[] = [];
+
+  constructor(world: HostingWorld, starts: StartCommands) {
+    this.#world = world;
+    this.#starts = starts;
+
+    watchWorkflows(world, (change) => this.#onWorkflow(change));
+    watchRecord(world, () => world.app(appName), this.#checkStopped.bind(this));
+
+    world.keys.watch((write) => {
+      if (!write.changes.some(({ key }) => key === cartKey || writeOf(storeName, key) !== undefined)) return;
+
+      if (write.caller.instance === undefined) this.#onPeerWrite(write);
+      else this.#onInstanceWrite(write);
+    });
+  }
+
+  #onWorkflow({ before, after, ended }: WorkflowChange): void {
+    const record = (after ?? before)!;
+    if (record.app !== appName || !record.step.isPastReturn) return;
+
+    const replacement = this.#replacements.find((one) => one.record.id === record.id) ?? this.#begin(record);
+    if (replacement.owners.at(-1)?.term !== record.owner!.term)
+      replacement.owners.push({ ...record.owner!, sinceMs: performance.now() });
+
+    if (ended === undefined) return;
+
+    replacement.end = ended.state === 'done' ? 'done' : 'abandoned';
+    if (replacement.end === 'done') this.#checkResult(replacement);
+  }
+
+  #begin(record: WorkflowRecord): Replacement {
+    const replacement: Replacement = { record, owners: [], writtenTerm: 0, cartStates: [], isDisturbed: false };
+    this.#replacements.push(replacement);
+    if (record.kind !== 'store-restore') return replacement;
+
+    this.#incomplete = replacement;
+    this.#checkStopped();
+
+    for (const { write } of this.#instanceWrites.filter(({ atMs }) => atMs > undoMsOf(record)))
+      this.#onLateWrite(write, replacement, 'OPS-1: a restore discards a write that the time of its undo lacks');
+
+    return replacement;
+  }
+
+  #checkResult({ record, cartStates, isDisturbed }: Replacement): void {
+    const { history, log } = this.#world;
+    const wanted = history.stateAt((record.input as { readonly atMs: number }).atMs);
+    const wantedCart = cartStateOf(wanted.get(cartKey));
+
+    if (record.kind === 'component-restore') {
+      if (!isDeepStrictEqual(cartStates, [wantedCart]))
+        log.violate('OPS-1: a restore has not given its component the saved state exactly once');
+      return;
+    }
+
+    this.#incomplete = undefined;
+    const found = history.stateAt(Date.now());
+    const isWhole = isDeepStrictEqual(writesIn(storeName, found), writesIn(storeName, wanted));
+    if (!isDisturbed && (!isWhole || cartStateOf(found.get(cartKey)) !== wantedCart))
+      log.violate('OPS-10: a restore has ended with other keys than its backup has');
+  }
+
+  #checkStopped(): void {
+    const world = this.#world;
+    if (this.#incomplete === undefined || world.app(appName)?.isStopped) return;
+
+    if (this.#incomplete.end === 'abandoned' && this.#starts.has('start')) this.#incomplete = undefined;
+    else world.log.violate('OPS-10: the application is not stopped while its store has only some of its keys');
+  }
+
+  #onInstanceWrite(write: Write): void {
+    this.#instanceWrites.push({ write, atMs: Date.now() });
+
+    if (this.#incomplete !== undefined)
+      this.#onLateWrite(write, this.#incomplete, 'OPS-10: an instance has written to a store that is partly restored');
+  }
+
+  /** The store does not fence instances. So the stop reaches neither an absent machine nor a write that is on its way. */
+  #onLateWrite({ caller, sentMs }: Write, replacement: Replacement, violation: string): void {
+    const { log, machines, scheduler } = this.#world;
+    const { pausedUntilMs, cutUntilMs } = machines.find((machine) => machine === caller.node)!;
+    const wasAbsent = scheduler.startMs + Math.max(pausedUntilMs, cutUntilMs) > replacement.record.beganMs;
+    const wasOnItsWay = scheduler.startMs + sentMs < undoMsOf(replacement.record);
+    if (!wasAbsent && !wasOnItsWay) return log.violate(violation);
+
+    replacement.isDisturbed = true;
+    log.noteLimit(`OPS-10: ${wasAbsent ? 'an instance on an absent machine' : 'a slow write'} has reached a restore`);
+  }
+
+  #onPeerWrite({ caller, sentMs, changes }: Write): void {
+    const { log } = this.#world;
+    const ownerIn = ({ owners }: Replacement) =>
+      owners.findLast(({ peer, sinceMs }) => peer === caller.node.name && sinceMs <= sentMs);
+
+    const replacement = this.#replacements.findLast(ownerIn);
+    const lost = changes.flatMap(({ key }) => writeOf(storeName, key) ?? []);
+    if (replacement === undefined || (replacement.record.kind !== 'store-restore' && lost.length > 0))
+      return log.violate('OPS-1: a peer has changed keys of the store without a restore');
+
+    const { term } = ownerIn(replacement)!;
+    const isStillIncomplete = replacement.end === 'abandoned' && replacement === this.#incomplete;
+    if (term < replacement.writtenTerm || (replacement.end !== undefined && !isStillIncomplete))
+      log.violate(`OPS-9: a former owner of a ${replacement.record.kind} has changed keys`);
+
+    replacement.writtenTerm = Math.max(replacement.writtenTerm, term);
+    for (const { key, value } of changes) if (key === cartKey) replacement.cartStates.push(cartStateOf(value));
+  }
+}
+
+/** Returns the time up to which a restore of the store has saved the state that it replaces. */
+function undoMsOf({ state }: WorkflowRecord): number {
+  return timeOfVersion((state as { readonly mark: number }).mark);
+}
