@@ -1,0 +1,119 @@
+/** The part of the generic test that differs between the kinds of workflows. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { WorkflowKind } from '../../../management/httpApi/index.ts';
+import {
+  appName,
+  databaseName,
+  previewName,
+  shopPlan,
+  storeName,
+  storePlan,
+  wikiDataName,
+  wikiName,
+} from '../applications.ts';
+import type { Commands, Outcome } from '../commands.ts';
+import { deployShop, deployWiki } from '../hostingRun.ts';
+import type { HostingWorld } from '../hostingWorld.ts';
+import { quietMsMax, storeWriteMs } from '../limits.ts';
+import { cartKeyOf, cartStateOf, writesIn } from '../storeWrites.ts';
+
+export type Effect = 'whole' | 'none' | 'partial';
+
+export interface WorkflowCase {
+  /** Runs the command that begins the workflow. */
+  begin(commands: Commands): Promise<Outcome>;
+  /** Inspects the data after the world has settled. */
+  effect(): Effect;
+}
+
+/** Each deploys the applications that its workflow needs. */
+export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) => Promise<WorkflowCase>>> = {
+  async 'store-restore'(world) {
+    const atMs = await pastOfStore(world);
+    const writes = (timeMs: number): readonly number[] => [...writesIn(storeName, world.history.stateAt(timeMs))];
+    const saved = writes(atMs);
+    const before = writes(Date.now());
+
+    return {
+      begin: (commands) => commands.restoreStore('store', atMs),
+      effect() {
+        const left = before.filter((write) => writes(Date.now()).includes(write));
+        return effectOf(isDeepStrictEqual(left, saved), isDeepStrictEqual(left, before));
+      },
+    };
+  },
+
+  async 'component-restore'(world) {
+    const atMs = await pastOfStore(world);
+    const key = cartKeyOf(storeName);
+    const saved = cartStateOf(world.history.stateAt(atMs).get(key));
+
+    // Its instances go on changing it.
+    let returns = 0;
+    world.keys.watch(({ changes }) => {
+      returns += changes.filter((change) => change.key === key && cartStateOf(change.value) === saved).length;
+    });
+
+    return {
+      begin: (commands) => commands.restoreStore('component', atMs),
+      effect: () => effectOf(returns === 1, returns === 0),
+    };
+  },
+
+  async 'database-conversion'(world) {
+    await deployWiki(world);
+    const [first] = world.backups.readFolder(world.backups.snapshots[0]!.id);
+
+    return {
+      begin: (commands) => commands.convert(),
+      effect() {
+        const database = world.database(wikiDataName);
+        const isManaged = world.app(wikiName)!.releases.every(({ services }) => services[0]!.engine === 'postgres');
+        const hasData = database !== undefined && world.ledger.lastOf(database.lineage)?.log[0] === first;
+
+        return effectOf(isManaged && hasData, !isManaged && database === undefined);
+      },
+    };
+  },
+
+  async 'data-copy'(world) {
+    await deployShop(world);
+    const [first] = world.ledger.lastOf(world.database(databaseName)!.lineage)!.log;
+
+    return {
+      begin: (commands) => commands.deployPreview(shopPlan({ schema: 2, isFaulty: false }), 10 * quietMsMax),
+      effect() {
+        const { awaitsData, live } = world.app(previewName)!;
+        const { lineage, restore } = world.database(`${previewName}.db`) ?? {};
+        const hasData = lineage !== undefined && world.ledger.lastOf(lineage)?.log[0] === first;
+        const isRestoring = restore !== undefined && restore.outcome === undefined;
+
+        // Without its data the copy has never run, so nothing has seen its database.
+        return effectOf(!awaitsData && hasData && live > 0, awaitsData === true && live === 0 && !isRestoring);
+      },
+    };
+  },
+};
+
+/** Returns a time before and after which the instances have changed keys and the component. */
+async function pastOfStore(world: HostingWorld): Promise<number> {
+  await deployShop(world, storePlan());
+  const state = (): string | undefined => cartStateOf(world.history.stateAt(Date.now()).get(cartKeyOf(storeName)));
+
+  await world.until(() => state() !== undefined && world.stage.ready(appName, 'web') > 1);
+  const atMs = Date.now();
+  await pause(1);
+
+  const saved = cartStateOf(world.history.stateAt(atMs).get(cartKeyOf(storeName)));
+  await pause(storeWriteMs);
+  await world.until(() => state() !== saved);
+
+  return atMs;
+}
+
+function effectOf(isWhole: boolean, isNone: boolean): Effect {
+  if (isWhole === isNone) return 'partial';
+
+  return isWhole ? 'whole' : 'none';
+}
