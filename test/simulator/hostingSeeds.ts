@@ -1,11 +1,12 @@
 /** `npm run hosting-seeds`: runs seeds of the hosting world, and counts their violations by invariant. */
-import { Command, InvalidArgumentError } from 'commander';
-import { runHostingSeed } from '../../dist/simulator/hosting/index.js';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { type CommandName, commandNames, runHostingSeed } from '../../dist/simulator/hosting/index.js';
 
 interface Flags {
   readonly seed: number;
   readonly seeds?: number;
   readonly minutes?: number;
+  readonly commands?: readonly CommandName[];
   readonly trace?: boolean;
 }
 
@@ -32,7 +33,7 @@ function print(findings: Findings, count: number, prefix = ''): void {
     );
 }
 
-async function run({ seed: first, minutes, seeds = minutes ? Infinity : 1, trace }: Flags): Promise<void> {
+async function run({ seed: first, minutes, seeds = minutes ? Infinity : 1, commands, trace }: Flags): Promise<void> {
   const violations: Findings = new Map();
   const limits: Findings = new Map();
   const endMs = performance.now() + (minutes ?? Infinity) * 60_000;
@@ -41,7 +42,7 @@ async function run({ seed: first, minutes, seeds = minutes ? Infinity : 1, trace
 
   for (; count < seeds && performance.now() < endMs; count++) {
     const seed = first + count;
-    const report = await runHostingSeed(seed, { trace: trace ? {} : undefined });
+    const report = await runHostingSeed(seed, { commands, trace: trace ? {} : undefined });
     for (const line of report.trace) console.log(line);
 
     addTo(violations, report.violations, seed);
@@ -62,6 +63,7 @@ await new Command('npm run hosting-seeds --')
   .option('--seed <n>', 'the first seed', wholeNumberOf, 1)
   .option('--seeds <n>', 'the number of seeds (default: 1, or no limit with --minutes)', wholeNumberOf)
   .option('--minutes <n>', 'begin no further seed after this time', wholeNumberOf)
+  .addOption(new Option('--commands <names...>', 'the only commands of the operators').choices(commandNames))
   .option('--trace', 'print the commands, faults and changes of the records')
   .action(run)
   .parseAsync();

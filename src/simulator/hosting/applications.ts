@@ -2,6 +2,7 @@
 import { newService, parseAppFile } from '../../apps/hosting/document/index.ts';
 import { type AppPlan, dataNameOf } from '../../apps/hosting/index.ts';
 import { assert } from '../../foundation/base/index.ts';
+import { sleepAfterMs } from './limits.ts';
 import { migrationCommand } from './migration.ts';
 
 /** `shop` has instances, a database, a store, a release command and a job. `preview` is a copy of it. */
@@ -30,18 +31,22 @@ export interface Release {
   /** The version of the schema that its release command creates. */
   readonly schema: number;
   readonly isFaulty: boolean;
+  /** It sleeps without visitors. Its job then has a schedule that does not keep it awake. */
+  readonly maySleep?: boolean;
 }
 
-export function shopPlan({ schema, isFaulty }: Release): AppPlan {
-  return planOf(`
+export function shopPlan({ schema, isFaulty, maySleep }: Release): AppPlan {
+  const plan = planOf(`
 services:
   web: { command: ${isFaulty ? faultyCommand : 'serve'}, instances: 2, depends_on: [db, cache], secrets: [LEVEL] }
   db: { store: postgres }
   cache: { store: redis }
 release: ${migrationCommand(schema)}
 jobs:
-  ${jobName}: { command: ${jobCommand}, schedule: "* * * * *" }
+  ${jobName}: { command: ${jobCommand}, schedule: "${maySleep ? '0 3' : '* *'} * * *" }
 `);
+
+  return maySleep ? { ...plan, sleepAfterMs } : plan;
 }
 
 /** Returns `shop` with nothing but its instances and its store. It costs less time to simulate. */

@@ -25,7 +25,7 @@ import {
   wikiPlan,
 } from './applications.ts';
 import type { HostingWorld } from './hostingWorld.ts';
-import { followMs } from './limits.ts';
+import { followMs, rebootMsMax, visitMs } from './limits.ts';
 import type { SimulatedPeer } from './simulatedPeer.ts';
 
 /** `open`: the operator has pressed Ctrl-C, or lost contact. `refused`: a peer has answered the request with an error. */
@@ -148,6 +148,33 @@ export class Commands {
 
   convert(): Promise<Outcome> {
     return this.#submit((operations, client) => operations.convertDatabase(wikiName, 'db', client));
+  }
+
+  /** Drains a machine, and then restarts it. After Ctrl-C or a failure the operator undoes the drain. */
+  async drain(): Promise<Outcome> {
+    const { machines, random } = this.#world;
+    const machine = random.pick(machines);
+
+    const left = pause(Math.max(0, this.#endMs - performance.now()), undefined);
+    const outcome = await Promise.race([machine.request(({ drain }) => drain.run()), left]);
+    if (outcome?.kind !== 'drained') {
+      await machine.request(({ drain }) => drain.undo());
+      return outcome === undefined ? { kind: 'open' } : { kind: 'refused', reason: outcome.reason };
+    }
+
+    machine.crash();
+    await pause(random.below(rebootMsMax));
+    machine.start();
+    return { kind: 'done' };
+  }
+
+  /** Sends a request to the application, which wakes it from its sleep. */
+  async visit(): Promise<Outcome> {
+    const { machines, random } = this.#world;
+    random.pick(machines).visitedUntilMs = performance.now() + visitMs;
+
+    await pause(visitMs);
+    return { kind: 'done' };
   }
 
   /** `choose` gets the operations in progress. */

@@ -3,6 +3,7 @@ import {
   type DatabaseOrder,
   type DatabaseState,
   isClosing,
+  isResting,
   type Restore,
 } from '../../apps/hosting/index.ts';
 import { type Disk, type PostgresHost, PostgresModel } from '../models/index.ts';
@@ -53,8 +54,9 @@ export class DatabaseModel {
     const closedMs = this.#closedMs;
     const caughtUp = this.#caughtUp;
     const saved = archiver === this.#host.name && { backup, ...(caughtUp && { caughtUp }) };
+    const idle = this.#order.spec?.isIdle && ({ hasNoClients: true, isSaved: true } as const);
 
-    return { ...state, ...saved, ...(restored && { restored }), ...(closedMs && { closedMs }) };
+    return { ...state, ...saved, ...idle, ...(restored && { restored }), ...(closedMs && { closedMs }) };
   }
 
   get #outcome(): DatabaseState['restored'] {
@@ -87,7 +89,7 @@ export class DatabaseModel {
   }
 
   step(): void {
-    if (this.#order?.spec === undefined) return this.server.stop();
+    if (this.#order?.spec === undefined || isResting(this.#order)) return this.server.stop();
 
     this.server.step();
     this.#archive(this.#order);

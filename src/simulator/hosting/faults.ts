@@ -18,7 +18,7 @@ const faults: Readonly<Record<string, (machine: Machine, ms: number) => Promise<
     machine.cut(ms);
     await pause(ms);
   },
-  async drain(machine, ms) {
+  async 'hand-over'(machine, ms) {
     await machine.request(async (peer) => peer.setDrained(true));
     await pause(ms);
     await machine.request(async (peer) => peer.setDrained(false));

@@ -24,7 +24,7 @@ export interface HostingReport {
 export interface SeedOptions {
   readonly trace?: TraceFilter | undefined;
   /** The only commands of the operators. Missing: the seed chooses them. */
-  readonly commands?: readonly CommandName[];
+  readonly commands?: readonly CommandName[] | undefined;
 }
 
 /** Returns the commands with which the operators of a seed begin together. Consecutive seeds have all pairs. */
@@ -37,15 +37,18 @@ export async function runHostingSeed(seed: number, { trace, commands }: SeedOpti
   const world = new HostingWorld(seed, trace);
   const { random, log, stage } = world;
   const checks = new Checks(world);
-  const operators = new Operators(world, checks);
 
   // With few kinds of commands, a seed repeats and overlaps each of them often.
   const first = commands ? [random.pick(commands), random.pick(commands)] : firstCommandsOf(seed);
   const allowed = commands ?? [...first, ...random.shuffle(commandNames).slice(0, random.below(commandNames.length))];
 
+  const maySleep = allowed.includes('visit');
+  const operators = new Operators(world, checks, maySleep);
+
   await world.run(async () => {
     const needsWiki = allowed.includes('convert') || allowed.includes('restore-folder');
-    await Promise.all([deployShop(world), needsWiki && deployWiki(world)]);
+    const plan = shopPlan({ schema: 1, isFaulty: false, maySleep });
+    await Promise.all([deployShop(world, plan), needsWiki && deployWiki(world)]);
     checks.serving.start();
 
     const endMs = performance.now() + chaosMs;
@@ -88,8 +91,10 @@ function requireDone(outcome: Outcome): void {
   assert(outcome.kind === 'done', () => `a command has failed without a fault: ${JSON.stringify(outcome)}`);
 }
 
-/** Ends the stops that no workflow ends by itself. A stopped application does not continue its rollout. */
+/** Wakes all applications, and ends the stops that no workflow ends. A stopped application does not continue its rollout. */
 async function startShop(world: HostingWorld, checks: Checks): Promise<void> {
+  world.machines[0]!.visitedUntilMs = Number.POSITIVE_INFINITY;
+  world.isQuiet = true;
   await world.until(() => world.consensus.isAvailable);
 
   // A slow request may still stop it.

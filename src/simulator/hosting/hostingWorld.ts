@@ -31,6 +31,8 @@ export class HostingWorld implements Surroundings {
   readonly keys: StoreModel;
   readonly history: KeyHistory;
   readonly runWatch: RunWatch;
+  /** The faults have ended. Jobs then end at once, because waiting for them would only cost time. */
+  isQuiet = false;
   /** The process of all that is no machine. */
   readonly #outside: VirtualProcess;
 

@@ -24,6 +24,7 @@ export const migrationMsMax = 20_000;
 export const commitMsMax = 60_000;
 /** A job may outlast the minute until its next run. */
 export const jobMsMax = 80_000;
+export const jobStepMs = 500;
 
 /** The phase with faults and commands. After it, and at the start, the system must settle within `quietMsMax`. */
 export const chaosMs = 150_000;
@@ -55,3 +56,12 @@ export const previewMsMin = 20_000;
 export const previewMsMax = 120_000;
 /** An application without a ready instance needs a condition after this time. */
 export const unexplainedMsMax = 20_000;
+/** An application that may sleep does so after the first time without visitors. A visitor stays for the second. */
+export const sleepAfterMs = 10_000;
+export const visitMs = 10_000;
+/** A machine that was drained is switched off for up to this long. */
+export const rebootMsMax = 20_000;
+/** A peer learns of a change of the members within this time. */
+export const viewMs = 250;
+/** An operator presses Ctrl-C at the latest this long after the phase with faults. */
+export const lastPatienceMs = 15_000;

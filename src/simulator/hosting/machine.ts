@@ -22,6 +22,7 @@ export interface Surroundings extends Backend {
   readonly backups: BackupModel;
   readonly history: KeyHistory;
   readonly runWatch: RunWatch;
+  readonly isQuiet: boolean;
 }
 
 /** The programs of a machine, from its start to its crash. */
@@ -40,6 +41,8 @@ export class Machine {
   /** When its last pause and its last cut have ended or will end, on the monotonic clock. */
   pausedUntilMs = Number.NEGATIVE_INFINITY;
   cutUntilMs = Number.NEGATIVE_INFINITY;
+  /** Its ingress has a client of each application until this time. */
+  visitedUntilMs = Number.NEGATIVE_INFINITY;
   /** Its disk, by the ids of the data. */
   readonly databases = new Map<string, DatabaseFiles>();
   readonly folders = new Map<string, FolderFiles>();

@@ -9,7 +9,7 @@ import { PeerComponent, type PeerState } from '../../peer/index.ts';
 import { type CellReport, CellStatus } from '../../store/cell/index.ts';
 import { type Call, StorePort } from '../../store/router/index.ts';
 import type { ConsensusModel } from './consensusModel.ts';
-import { stepMs } from './limits.ts';
+import { viewMs } from './limits.ts';
 import type { Caller, StoreModel } from './storeModel.ts';
 
 /** The models that all peers share. */
@@ -73,7 +73,7 @@ const LowerLayers = component('lower layers', {
       if (statuses !== published) membership.emit.view(view);
 
       published = statuses;
-      world.timer.after(stepMs, tick);
+      world.timer.after(viewMs, tick);
     });
     context.onStart(() => tick.tell());
   },

@@ -6,7 +6,7 @@ import { shopPlan } from './applications.ts';
 import type { Checks } from './checks/checks.ts';
 import { Commands, type Outcome } from './commands.ts';
 import type { HostingWorld } from './hostingWorld.ts';
-import { commandPauseMsMax, patienceMsMax, previewMsMax, previewMsMin, rewindMsMax } from './limits.ts';
+import { commandPauseMsMax, lastPatienceMs, patienceMsMax, previewMsMax, previewMsMin, rewindMsMax } from './limits.ts';
 
 export const commandNames = [
   'deploy',
@@ -25,6 +25,8 @@ export const commandNames = [
   'restore-component',
   'preview',
   'convert',
+  'drain',
+  'visit',
 ] as const;
 export type CommandName = (typeof commandNames)[number];
 
@@ -45,8 +47,10 @@ export class Operators {
   readonly #running = new Map<string, CommandName>();
   /** The schema of the last commit of the application. */
   #schema = 1;
+  readonly #maySleep: boolean;
 
-  constructor(world: HostingWorld, checks: Checks) {
+  constructor(world: HostingWorld, checks: Checks, maySleep: boolean) {
+    this.#maySleep = maySleep;
     this.#world = world;
     this.#checks = checks;
     this.#random = world.random.fork();
@@ -62,10 +66,10 @@ export class Operators {
     await Promise.all(
       first.map(async (command, i) => {
         const operator = `operator-${i + 1}`;
-        await this.#run(operator, command);
+        await this.#run(operator, command, endMs);
 
         for (await this.#pause(); performance.now() < endMs; await this.#pause())
-          await this.#run(operator, this.#random.pick(allowed));
+          await this.#run(operator, this.#random.pick(allowed), endMs);
       }),
     );
   }
@@ -77,14 +81,15 @@ export class Operators {
     return pause(this.#random.chance(0.5) ? beatMs : this.#random.below(commandPauseMsMax));
   }
 
-  async #run(operator: string, name: CommandName): Promise<void> {
+  async #run(operator: string, name: CommandName, endMs: number): Promise<void> {
     const { log } = this.#world;
     for (const other of this.#running.values()) this.overlaps.add(nameOfPair([name, other]));
 
     this.#running.set(operator, name);
     log.note(operator, 'command', name);
 
-    const outcome = await this.#outcomeOf(name, new Commands(this.#world, this.#random.below(patienceMsMax)));
+    const patienceMs = Math.min(this.#random.below(patienceMsMax), endMs + lastPatienceMs - performance.now());
+    const outcome = await this.#outcomeOf(name, new Commands(this.#world, patienceMs));
     this.#running.delete(operator);
     log.note(operator, 'outcome', `${name}: ${Object.values(outcome).join(', ')}`);
   }
@@ -124,14 +129,16 @@ export class Operators {
       case 'restore-component':
         return commands.restoreStore('component', this.#pastMs());
       case 'convert':
-        return commands.convert();
+      case 'drain':
+      case 'visit':
+        return commands[name]();
     }
   }
 
   #nextPlan(): AppPlan {
     if (this.#random.chance(0.6)) this.#schema++;
 
-    return shopPlan({ schema: this.#schema, isFaulty: this.#random.chance(0.2) });
+    return shopPlan({ schema: this.#schema, isFaulty: this.#random.chance(0.2), maySleep: this.#maySleep });
   }
 
   #pastMs(): number {

@@ -15,7 +15,7 @@ import type { VirtualProcess } from '../../sdk/virtualTime/index.ts';
 import { type SimulatedRun, SimulatedRunner } from '../models/index.ts';
 import { faultyCommand, jobCommand, postgresMajor } from './applications.ts';
 import type { DataModel } from './dataModel.ts';
-import { copyMsMax, jobMsMax, stepMs, storeTimeoutMs, storeWriteMs, trialMsMax } from './limits.ts';
+import { copyMsMax, jobMsMax, jobStepMs, stepMs, storeTimeoutMs, storeWriteMs, trialMsMax } from './limits.ts';
 import type { Machine, Surroundings } from './machine.ts';
 import { migrate } from './migration.ts';
 import { writeCommand } from './storeWrites.ts';
@@ -40,6 +40,7 @@ export class RunnerModel implements Runner, ConversionRunner {
   #claims: MachineData['claims'] = {};
   /** The applications whose database is being copied. */
   readonly #converting: string[] = [];
+  #sleepers: NonNullable<RunnerOrder['sleepers']> = [];
   #reported = '';
 
   constructor(init: RunnerModelInit) {
@@ -67,7 +68,18 @@ export class RunnerModel implements Runner, ConversionRunner {
   get report(): RunnerReport {
     const { folders, pinned } = this.data;
 
-    return { ...this.#programs.report, containers, folders, pinned };
+    return { ...this.#programs.report, containers, folders, pinned, appUse: this.#appUse };
+  }
+
+  get #appUse(): RunnerReport['appUse'] {
+    const isVisited = this.#init.machine.visitedUntilMs > performance.now();
+    const uses = this.#sleepers.flatMap(({ app, phase }) => {
+      if (phase === 'closing' || phase === 'asleep') return [[app, isVisited ? 'wanted' : 'held']];
+
+      return isVisited || phase === 'waking' ? [] : [[app, 'unused']];
+    });
+
+    return uses.length === 0 ? undefined : Object.fromEntries(uses);
   }
 
   watch(changed: () => void): void {
@@ -82,6 +94,7 @@ export class RunnerModel implements Runner, ConversionRunner {
     const keepers = order.assignments.filter(({ keep }) => keep !== undefined);
     this.#claims = Object.fromEntries(keepers.map((task) => [folderNameOf(task), task.id]));
 
+    this.#sleepers = order.sleepers ?? [];
     this.data.specs = order.data ?? [];
     this.#programs.follow(order);
   }
@@ -146,8 +159,18 @@ export class RunnerModel implements Runner, ConversionRunner {
     };
     world.runWatch.onBegin({ task, machine, beganMs: performance.now(), isRunning: () => !hasExited && !isStopped() });
 
-    if (task.command === jobCommand) process.after(random.below(jobMsMax), () => isStopped() || run.exit());
+    if (task.command === jobCommand) void this.#runJobCommand(run);
     else void migrate(task.command, { ledger: world.ledger, random, run, primary: () => data.primaryOf(task.app) });
+  }
+
+  async #runJobCommand(run: SimulatedRun): Promise<void> {
+    const { process, world } = this.#init;
+    const endMs = performance.now() + process.random.below(jobMsMax);
+
+    do await pause(jobStepMs);
+    while (performance.now() < endMs && !world.isQuiet && !run.isStopped());
+
+    if (!run.isStopped()) run.exit();
   }
 
   #hasFolder(task: Assignment): boolean {

@@ -6,9 +6,11 @@ import { type LifecycleListener, startRoot } from '../../peer/process/core/root.
 import { HostedData } from '../../peer/process/data/index.ts';
 import { HostedApps } from '../../peer/process/hosting/index.ts';
 import { LongOperations } from '../../peer/process/longOperations/index.ts';
+import { Drain, DrainLock } from '../../peer/process/maintenance/index.ts';
 import { MaintenanceTerm, SystemPolicy } from '../../peer/process/records/index.ts';
 import { AppRuntime } from '../../peer/process/runtime/index.ts';
 import type { VirtualProcess } from '../../sdk/virtualTime/index.ts';
+import { observeHosting } from './drainSnapshot.ts';
 import type { Surroundings } from './machine.ts';
 import { ModelPeer } from './modelPeer.ts';
 import { RepositoryModel } from './repositoryModel.ts';
@@ -24,6 +26,8 @@ export interface SimulatedPeer {
   readonly operations: LongOperations;
   readonly policy: SystemPolicy;
   readonly repository: RepositoryModel;
+  readonly drain: Drain;
+  /** Hands over its work without any check, as before a stop. */
   setDrained(isDrained: boolean): void;
 }
 
@@ -73,7 +77,16 @@ export function startSimulatedPeer(caller: Caller, backend: Surroundings, runner
     data.setLeaving(isDrained);
   };
 
-  return { apps, data, operations, policy, repository, setDrained };
+  const lock = new DrainLock(root.records, name);
+  const drain = new Drain({
+    name,
+    lock,
+    setDrained,
+    observe: () => observeHosting(apps, operations),
+    commands: () => [],
+  });
+
+  return { apps, data, operations, policy, repository, drain, setDrained };
 }
 
 function systemOf({ name, scheduler, after }: VirtualProcess, log: RunLog): System {

@@ -66,6 +66,7 @@ export class Checks {
       isRollingOut(app) && app.rollout!.phase !== 'failing' && `OPS-6: the rollout of ${name} has not ended`,
       database?.restore && !database.restore.outcome && `OPS-6: the restore of ${database.name} has not ended`,
       hasOwnRun && `OPS-6: a run of ${name} has not ended`,
+      app.sleep !== undefined && `OPS-7: ${name} does not wake for a visitor`,
       app.isStopped && `OPS-7: ${name} is still stopped`,
       services.some((one) => world.stage.ready(name, one.name) !== (one.kind === 'store' ? 0 : wantedOf(app, one))) &&
         `OPS-7: ${name} has another number of instances than it should have`,

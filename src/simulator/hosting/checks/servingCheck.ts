@@ -26,12 +26,13 @@ export class ServingCheck {
     void this.#check();
   }
 
-  /** `selfman apps` shows a stop or a pause, and the loss of the store has conditions of its own. */
+  /** `selfman apps` shows a stop, a sleep or a pause, and the loss of the store has conditions of its own. */
   get #isSilentlyDown(): boolean {
     const world = this.#world;
-    const { isStopped, paused = [] } = world.app(appName) ?? {};
+    const { isStopped, sleep, paused = [] } = world.app(appName) ?? {};
+    const hasReason = isStopped || sleep !== undefined || paused.length > 0;
 
-    return world.consensus.isAvailable && !isStopped && paused.length === 0 && world.stage.ready(appName, 'web') === 0;
+    return world.consensus.isAvailable && !hasReason && world.stage.ready(appName, 'web') === 0;
   }
 
   async #check(): Promise<void> {

@@ -43,5 +43,5 @@ function textOf(app: App | undefined): string {
   const { live, rollout, paused } = app ?? {};
   const stops = app?.isStopped ? stopsOf(app).map(({ owner }) => owner) : undefined;
 
-  return JSON.stringify({ live, to: rollout?.to, phase: rollout?.phase, stops, paused });
+  return JSON.stringify({ live, to: rollout?.to, phase: rollout?.phase, stops, paused, sleep: app?.sleep?.phase });
 }
