@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HostingWorld } from './hostingWorld.ts';
-import { faultMsMax, faultPauseMsMax, slowShare } from './limits.ts';
+import { failureShare, faultMsMax, faultPauseMsMax, slowKeyShare, slowShare } from './limits.ts';
 import type { Machine } from './machine.ts';
 
 /** Each resolves when the machine is well again. */
@@ -29,7 +29,7 @@ const faults: Readonly<Record<string, (machine: Machine, ms: number) => Promise<
 export async function injectFaults(world: HostingWorld, endMs: number): Promise<void> {
   const random = world.random.fork();
   const begun: Promise<void>[] = [];
-  world.records.slowShare = slowShare;
+  setTroubled(world, true);
 
   for (await pause(random.below(faultPauseMsMax)); performance.now() < endMs; ) {
     const [name, inject] = random.pick(Object.entries(faults));
@@ -44,6 +44,13 @@ export async function injectFaults(world: HostingWorld, endMs: number): Promise<
     await pause(random.below(faultPauseMsMax));
   }
 
-  world.records.slowShare = 0;
+  setTroubled(world, false);
   await Promise.all(begun);
+}
+
+/** Turns on or off the faults that belong to no machine. */
+function setTroubled(world: HostingWorld, isOn: boolean): void {
+  world.records.slowShare = isOn ? slowShare : 0;
+  world.keys.slowShare = isOn ? slowKeyShare : 0;
+  world.failureShare = isOn ? failureShare : 0;
 }

@@ -33,6 +33,8 @@ export class HostingWorld implements Surroundings {
   readonly runWatch: RunWatch;
   /** The faults have ended. Jobs then end at once, because waiting for them would only cost time. */
   isQuiet = false;
+  /** The share of the reads of the store's backups, and of the copies of a conversion, that fail. */
+  failureShare = 0;
   /** The process of all that is no machine. */
   readonly #outside: VirtualProcess;
 

@@ -11,8 +11,10 @@ export const electionMsMax = 3_000;
 /** The usual delay of a message to or from the store, and that of a slow one. */
 export const latencyMsMax = 30;
 export const slowMsMax = 10_000;
-/** The share of slow messages while there are faults. */
+/** While there are faults: the share of slow messages about records and about keys, and of long steps that fail. */
 export const slowShare = 0.004;
+export const slowKeyShare = 0.02;
+export const failureShare = 0.1;
 
 /** The time in which a backup is restored, and for which a restore waits until the backups have its time. */
 export const restoreMsMin = 3_000;
@@ -36,6 +38,8 @@ export const commandPauseMsMax = 15_000;
 /** An operator reads the progress of a command this often, and presses Ctrl-C within `patienceMsMax`. */
 export const followMs = 500;
 export const patienceMsMax = 90_000;
+/** An operator who wants to cancel an operation waits this long for one. */
+export const cancelWaitMsMax = 15_000;
 /** A restore goes back by up to this time. */
 export const rewindMsMax = 20_000;
 

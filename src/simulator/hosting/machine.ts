@@ -23,6 +23,7 @@ export interface Surroundings extends Backend {
   readonly history: KeyHistory;
   readonly runWatch: RunWatch;
   readonly isQuiet: boolean;
+  readonly failureShare: number;
 }
 
 /** The programs of a machine, from its start to its crash. */

@@ -2,11 +2,21 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { AppPlan } from '../../apps/hosting/index.ts';
 import type { Random } from '../../foundation/base/index.ts';
 import type { OperationReport } from '../../management/httpApi/index.ts';
+import type { WorkflowRecord } from '../../peer/process/workflows/index.ts';
 import { shopPlan } from './applications.ts';
 import type { Checks } from './checks/checks.ts';
 import { Commands, type Outcome } from './commands.ts';
 import type { HostingWorld } from './hostingWorld.ts';
-import { commandPauseMsMax, lastPatienceMs, patienceMsMax, previewMsMax, previewMsMin, rewindMsMax } from './limits.ts';
+import {
+  cancelWaitMsMax,
+  commandPauseMsMax,
+  followMs,
+  lastPatienceMs,
+  patienceMsMax,
+  previewMsMax,
+  previewMsMin,
+  rewindMsMax,
+} from './limits.ts';
 
 export const commandNames = [
   'deploy',
@@ -158,8 +168,13 @@ export class Operators {
 
   async #cancel(commands: Commands): Promise<Outcome> {
     const random = this.#random;
-    const mayAbandon = random.chance(0.3);
+    const mayAbandon = random.chance(0.5);
     let chosen: OperationReport | undefined;
+
+    // Most operations are short, so the operator waits for one. Only a late one can be abandoned.
+    const isWanted = ({ step }: WorkflowRecord): boolean => !mayAbandon || step.isPastReturn;
+    const endMs = performance.now() + random.below(cancelWaitMsMax);
+    while (performance.now() < endMs && !this.#world.workflows().some(isWanted)) await pause(followMs);
 
     const outcome = await commands.cancel((all) => {
       chosen = all.length === 0 ? undefined : random.pick(all);

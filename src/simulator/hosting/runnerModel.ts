@@ -122,7 +122,7 @@ export class RunnerModel implements Runner, ConversionRunner {
   async convertDatabase(
     ...[source, _server, record, say, left]: Parameters<ConversionRunner['convertDatabase']>
   ): ReturnType<ConversionRunner['convertDatabase']> {
-    const { data } = this.#init;
+    const { data, process, world } = this.#init;
     const writes = [...data.folderOf(folderNameOf(source))!.files!.writes];
     say('Copying the database');
 
@@ -130,6 +130,7 @@ export class RunnerModel implements Runner, ConversionRunner {
     const isDone = await this.#work(copyMsMax, left);
     this.#converting.splice(this.#converting.indexOf(source.app), 1);
     if (!isDone) return failure('it was cancelled');
+    if (process.random.chance(world.failureShare)) return failure('the copy differs from its source');
 
     data.install(record, writes);
     return success(undefined);

@@ -24,7 +24,11 @@ export class StoreBackupsModel implements StoreBackups {
     await this.#work(signal);
 
     const saved = [...this.#world.history.stateAt(atMs)].filter(([key]) => selects(key));
+    const read = (): Promise<void> => this.#work(signal);
+
     async function* rows(): AsyncGenerator<Row> {
+      await read();
+
       for (const [key, value] of saved)
         yield { key: Buffer.from(key, 'latin1'), value: Buffer.from(value), expiresAtMs: undefined };
     }
@@ -43,7 +47,10 @@ export class StoreBackupsModel implements StoreBackups {
     return version;
   }
 
-  #work(signal: AbortSignal): Promise<void> {
-    return pause(this.#caller.process.random.between(stepMs, storeBackupMsMax), undefined, { signal });
+  async #work(signal: AbortSignal): Promise<void> {
+    const { random } = this.#caller.process;
+
+    await pause(random.between(stepMs, storeBackupMsMax), undefined, { signal });
+    if (random.chance(this.#world.failureShare)) throw new Error('the repository does not answer');
   }
 }
