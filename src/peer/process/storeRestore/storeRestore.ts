@@ -39,6 +39,8 @@ interface State {
   readonly wasRunning: boolean;
   /** A restore that has left the store with only some of its keys. */
   readonly earlier: UnfinishedRestore | undefined;
+  /** The application was stopped because of that restore. */
+  readonly wasIncomplete: boolean;
   /** The version up to which the backups have the replaced state. */
   readonly mark: number;
   readonly keys: number;
@@ -163,6 +165,13 @@ function stopOwnerOf(store: string): string {
 async function stopUser(tx: RecordTransaction, { input: { to }, by, say }: Commit): Promise<Partial<State>> {
   const app = appOfStore(to);
   const earlier = unfinishedIn(await tx.get(repository)).find(({ store }) => store === to);
+  const record = await tx.get(apps.at(app));
+
+  // A peer of an earlier version stops an application for a restore without saying so.
+  const wasIncomplete = (record === undefined ? [] : stopsOf(record)).some(
+    (stop) => stop.owner === stopOwnerOf(to) || (stop.by === undefined && earlier !== undefined),
+  );
+
   const wasRunning = await addStop(tx, app, {
     owner: stopOwnerOf(to),
     by,
@@ -170,11 +179,11 @@ async function stopUser(tx: RecordTransaction, { input: { to }, by, say }: Commi
   });
   if (wasRunning) say(`Stopping ${app}.`);
 
-  return { wasRunning, earlier };
+  return { wasRunning, earlier, wasIncomplete };
 }
 
 async function restartUser(tx: RecordTransaction, { input: { to }, state, say }: Commit): Promise<void> {
-  const isWhole = state.wasRunning || (state.wasRunning === false && state.earlier === undefined);
+  const isWhole = state.wasIncomplete === false;
   const outcome = isWhole ? await removeStop(tx, appOfStore(to), stopOwnerOf(to)) : undefined;
 
   if (outcome !== undefined) say(outcome);
