@@ -269,7 +269,17 @@ export {
 } from './service/index.ts';
 export { previewSleepAfterMs, wakeMsMax } from './sleep/limits.ts';
 export { type AppUse, type Sleeper, sleepWarningOf } from './sleep/sleepers.ts';
-export { operatorStop, type Stop, stopsOf, withData, withoutStop, withoutStops, withStop } from './stops.ts';
+export {
+  operatorStop,
+  type Stop,
+  stoppingStoresOf,
+  stopsOf,
+  storeStopOf,
+  withData,
+  withoutStop,
+  withoutStops,
+  withStop,
+} from './stops.ts';
 export {
   type AddressPart,
   addressPartsOf,

@@ -15,6 +15,20 @@ export interface Stop {
 /** The owner of a stop that `apps start` and `deploy` end. */
 export const operatorStop = 'operator';
 
+const storeStopPrefix = 'store ';
+
+/** The stop belongs to the store, so it outlasts an abandoned restore until another one succeeds (OPS-10). */
+export function storeStopOf(store: string): string {
+  return storeStopPrefix + store;
+}
+
+/** Returns the stores for whose restores an application is stopped. */
+export function stoppingStoresOf(app: App): readonly string[] {
+  return stopsOf(app).flatMap(({ owner }) =>
+    owner.startsWith(storeStopPrefix) ? owner.slice(storeStopPrefix.length) : [],
+  );
+}
+
 /** Returns the reasons apart from `awaitsData`. */
 export function stopsOf({ isStopped, stops = [], awaitsData }: App): readonly Stop[] {
   if (!isStopped) return [];

@@ -54,3 +54,23 @@ test('a cancelled restore leaves no stop of its own after apps start has accepte
 
     expect(stopOwnersIn(world)).toEqual(['operator']);
   }));
+
+test.each(['its fence', 'its first change'])(
+  'the owner of an abandoned restore changes no key after apps start: %s is late',
+  (late) =>
+    simulate(async ({ world, commands, start }) => {
+      const held = [];
+      const isLate = ({ caller, command }) => !caller.instance && (command.kind === 'put') === (late === 'its fence');
+      world.keys.intercept = (message) =>
+        held.length === 0 && isLate(message) ? (write) => held.push(write) : undefined;
+
+      void commands().restoreStore('store', Date.now());
+      while (held.length === 0) await pause(10);
+
+      expect(await commands().cancel(([restore]) => restore, true)).toEqual({ kind: 'done' });
+      expect(await start()).toEqual({ kind: 'done' });
+
+      held[0]()();
+      await pause(10_000);
+    }),
+);

@@ -4,6 +4,7 @@ import {
   manualRunOf,
   newApp,
   operatorStop,
+  stoppingStoresOf,
   withCancelledRuns,
   withoutStops,
   withPause,
@@ -16,6 +17,7 @@ import type { AppStore, Update } from '../runtime/index.ts';
 import { type AppState, claimAgainst, idOfRun, pastReturnText, waitProblemOf } from '../workflows/index.ts';
 
 type Outcome = Promise<Result<Changed, string>>;
+type RemoveFences = (stores: readonly string[]) => Promise<Result<undefined, string>>;
 
 export function unknownApp(name: string): string {
   return name.includes('.')
@@ -27,22 +29,38 @@ export function unknownApp(name: string): string {
 export class AppLifecycle {
   readonly #store: AppStore;
   readonly #changed: () => void;
+  readonly #removeFences: RemoveFences;
 
   /** `changed` makes the peer reconcile the applications at once. */
-  constructor(store: AppStore, changed: () => void) {
+  constructor(store: AppStore, changed: () => void, removeFences: RemoveFences) {
     this.#store = store;
     this.#changed = changed;
+    this.#removeFences = removeFences;
   }
 
   /** Ends all stops, also one that an abandoned workflow has left. It waits for operations on data (OPS-10). */
   start(name: string): Outcome {
-    return this.#change(name, (app, state) => {
+    return this.#start(name, []);
+  }
+
+  /** `fenced`: the stores to which no abandoned restore can write any more. */
+  async #start(name: string, fenced: readonly string[]): Outcome {
+    let open: readonly string[] = [];
+
+    const done = await this.#change(name, (app, state) => {
       const problem = app.isStopped ? waitProblemOf(state, 'start') : undefined;
       if (problem !== undefined) throw new Error(problem);
+
+      open = stoppingStoresOf(app).filter((store) => !fenced.includes(store));
+      if (open.length > 0) return { app };
 
       const sleep = app.sleep && ({ phase: 'waking', sinceMs: Date.now() } as const);
       return { app: { ...withoutStops(app), sleep } };
     });
+    if (!done.ok || open.length === 0) return done;
+
+    const removed = await this.#removeFences(open);
+    return removed.ok ? this.#start(name, [...fenced, ...open]) : removed;
   }
 
   /** It never waits, and ends all runs. The stop outlasts an operation in progress. */

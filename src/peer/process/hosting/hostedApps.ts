@@ -43,6 +43,7 @@ import { GeneratedSecrets } from './generatedSecrets.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
 import { completePlan, withKeptPriority } from './planCompletion.ts';
 import { buildRelease } from './releaseBuild.ts';
+import { removeRestoreFences } from './restoreFence.ts';
 import { ServiceTunnels } from './serviceTunnels.ts';
 
 export interface DeployOptions {
@@ -88,7 +89,7 @@ export class HostedApps {
     this.#store = new AppStore(root.records, async () => (await root.state()).view);
     const onChange = (): void => root.send(root.apps.reconcile);
     this.admin = new AppAdmin(this.#store, seal, onChange);
-    this.lifecycle = new AppLifecycle(this.#store, onChange);
+    this.lifecycle = new AppLifecycle(this.#store, onChange, (stores) => removeRestoreFences(root.bridge, stores));
     this.domains = new DomainAdmin(this.#store, onChange);
     this.generated = new GeneratedSecrets(this.#store, seal);
     this.tunnels = new ServiceTunnels(this.#store, runtime);

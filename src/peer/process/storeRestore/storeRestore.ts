@@ -1,4 +1,4 @@
-import { operatorStop, stopsOf, withoutStop } from '../../../apps/hosting/index.ts';
+import { operatorStop, stopsOf, storeStopOf, withoutStop } from '../../../apps/hosting/index.ts';
 import type { Row } from '../../../management/backup/lines/index.ts';
 import {
   callableKeyOf,
@@ -131,6 +131,8 @@ class StoreRestore {
     }
 
     const keys = await target.whileFenced(async () => {
+      // A fence counts only if it was written before the restore was abandoned, because `apps start` removes that one.
+      await context.save({});
       await target.clear(outlastsRestore);
       return writeRows(target, restoredRows());
     });
@@ -157,11 +159,6 @@ class StoreRestore {
   }
 }
 
-/** The stop belongs to the store, so it outlasts an abandoned restore until another one succeeds (OPS-10). */
-function stopOwnerOf(store: string): string {
-  return `store ${store}`;
-}
-
 async function stopUser(tx: RecordTransaction, { input: { to }, by, say }: Commit): Promise<Partial<State>> {
   const app = appOfStore(to);
   const earlier = unfinishedIn(await tx.get(repository)).find(({ store }) => store === to);
@@ -169,11 +166,11 @@ async function stopUser(tx: RecordTransaction, { input: { to }, by, say }: Commi
 
   // A peer of an earlier version stops an application for a restore without saying so.
   const wasIncomplete = (record === undefined ? [] : stopsOf(record)).some(
-    (stop) => stop.owner === stopOwnerOf(to) || (stop.by === undefined && earlier !== undefined),
+    (stop) => stop.owner === storeStopOf(to) || (stop.by === undefined && earlier !== undefined),
   );
 
   const wasRunning = await addStop(tx, app, {
-    owner: stopOwnerOf(to),
+    owner: storeStopOf(to),
     by,
     reason: `the restore of ${to} has not ended`,
   });
@@ -184,7 +181,7 @@ async function stopUser(tx: RecordTransaction, { input: { to }, by, say }: Commi
 
 async function restartUser(tx: RecordTransaction, { input: { to }, state, say }: Commit): Promise<void> {
   const isWhole = state.wasIncomplete === false;
-  const outcome = isWhole ? await removeStop(tx, appOfStore(to), stopOwnerOf(to)) : undefined;
+  const outcome = isWhole ? await removeStop(tx, appOfStore(to), storeStopOf(to)) : undefined;
 
   if (outcome !== undefined) say(outcome);
 }
@@ -219,7 +216,7 @@ async function finish(tx: RecordTransaction, { input, state, by, say }: Commit):
     await addStop(tx, name, { owner: operatorStop, by, reason: `it has timers or messages of ${from}` });
   }
 
-  const outcome = await removeStop(tx, name, stopOwnerOf(to));
+  const outcome = await removeStop(tx, name, storeStopOf(to));
   if (outcome !== undefined) say(outcome);
 }
 

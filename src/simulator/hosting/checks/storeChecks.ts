@@ -133,12 +133,19 @@ export class StoreChecks {
       return log.violate('OPS-1: a peer has changed keys of the store without a restore');
 
     const { term } = ownerIn(replacement)!;
-    const isStillIncomplete = replacement.end === 'abandoned' && replacement === this.#incomplete;
-    if (term < replacement.writtenTerm || (replacement.end !== undefined && !isStillIncomplete))
-      log.violate(`OPS-9: a former owner of a ${replacement.record.kind} has changed keys`);
+    const { end, record } = replacement;
+    if (end === 'abandoned' && record.kind === 'component-restore')
+      log.noteLimit('OPS-9: the one write of a component-restore has arrived after its abandonment');
+    else if (term < replacement.writtenTerm || end === 'done' || (end === 'abandoned' && !this.#isLeftBy(replacement)))
+      log.violate(`OPS-9: a former owner of a ${record.kind} has changed keys`);
 
     replacement.writtenTerm = Math.max(replacement.writtenTerm, term);
     for (const { key, value } of changes) if (key === cartKey) replacement.cartStates.push(cartStateOf(value));
+  }
+
+  /** Whether neither the application nor another restore has used the incomplete store of a restore yet. */
+  #isLeftBy(abandoned: Replacement): boolean {
+    return this.#incomplete === abandoned || this.#incomplete?.writtenTerm === 0;
   }
 }
 
