@@ -80,7 +80,10 @@ export class ChangeFeed {
   /** Returns a function that ends the wait, if the query waits for a change. */
   read(query: Query, done: Watch['done']): (() => void) | undefined {
     const page = this.#pageOf(query);
-    if (!query.waits || query.since === undefined || page.changes.length > 0) return void done(page);
+    if (!query.waits || query.since === undefined || page.changes.length > 0) {
+      done(page);
+      return undefined;
+    }
 
     const watch = { query, done };
     this.#watches.add(watch);
