@@ -150,6 +150,13 @@ export class Commands {
     return this.#submit((operations, client) => operations.convertDatabase(wikiName, 'db', client));
   }
 
+  /** `restore --take-over`, from the model of a lost system. */
+  recover(): Promise<Outcome> {
+    const command = { address: '/backups', password: 'key', printedBy: 'lost', allowsMissing: false, isTakeover: true };
+
+    return this.#submit((operations, client) => operations.recover(command, client));
+  }
+
   /** Drains a machine, and then restarts it. After Ctrl-C or a failure the operator undoes the drain. */
   async drain(): Promise<Outcome> {
     const { machines, random } = this.#world;

@@ -2,6 +2,7 @@ import { devNull } from 'node:os';
 import { AssertionError } from '../../foundation/base/index.ts';
 import { System } from '../../foundation/component/index.ts';
 import type { World } from '../../foundation/world/index.ts';
+import { Recovery } from '../../peer/process/backupRounds/index.ts';
 import { type LifecycleListener, startRoot } from '../../peer/process/core/root.ts';
 import { HostedData } from '../../peer/process/data/index.ts';
 import { HostedApps } from '../../peer/process/hosting/index.ts';
@@ -16,6 +17,7 @@ import { ModelPeer } from './modelPeer.ts';
 import { RepositoryModel } from './repositoryModel.ts';
 import type { RunLog } from './runLog.ts';
 import type { RunnerModel } from './runnerModel.ts';
+import { savedSystem } from './savedSystemModel.ts';
 import { StoreBackupsModel } from './storeBackupsModel.ts';
 import type { Caller } from './storeModel.ts';
 
@@ -69,7 +71,8 @@ export function startSimulatedPeer(caller: Caller, backend: Surroundings, runner
   const apps = new HostedApps(runtime, root, new MaintenanceTerm(root, name), world.log, data);
 
   const backups = new StoreBackupsModel(backend, caller);
-  const operations = new LongOperations({ peer: name, root, apps, data, seal, backups, runner });
+  const recovery = recoveryPartsOf({ records: root.records, seal, repository }, policy);
+  const operations = new LongOperations({ peer: name, root, apps, data, seal, backups, runner, recovery });
   operations.workflows.start();
 
   const setDrained = (isDrained: boolean): void => {
@@ -87,6 +90,23 @@ export function startSimulatedPeer(caller: Caller, backend: Surroundings, runner
   });
 
   return { apps, data, operations, policy, repository, drain, setDrained };
+}
+
+function recoveryPartsOf(
+  init: Omit<ConstructorParameters<typeof Recovery>[0], 'scratch' | 'signal'>,
+  policy: SystemPolicy,
+): ConstructorParameters<typeof LongOperations>[0]['recovery'] {
+  const withVideo = (): never => {
+    throw new AssertionError('the saved system has no video');
+  };
+
+  return {
+    policy,
+    streams: { restore: withVideo },
+    security: undefined,
+    recovery: new Recovery({ ...init, scratch: { use: withVideo }, signal: new AbortController().signal }),
+    openSource: async () => savedSystem,
+  };
 }
 
 function systemOf({ name, scheduler, after }: VirtualProcess, log: RunLog): System {

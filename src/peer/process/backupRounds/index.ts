@@ -1,4 +1,4 @@
 /** Scheduled backups into the repository, and their pruning. */
 
-export { newSystemAdvice, type Recovery, withRecovery } from './recovery.ts';
+export { newSystemAdvice, Recovery, withRecovery } from './recovery.ts';
 export { RepositoryService } from './repositoryService.ts';

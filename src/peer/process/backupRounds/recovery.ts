@@ -10,7 +10,9 @@ import { hashOfAddress, noRepository } from '../repository/index.ts';
 import type { BackupRoundsInit } from './backupRounds.ts';
 import { readInventory } from './inventory.ts';
 
-type RecoveryInit = Pick<BackupRoundsInit, 'records' | 'seal' | 'repository' | 'scratch' | 'signal'>;
+interface RecoveryInit extends Pick<BackupRoundsInit, 'records' | 'seal' | 'repository' | 'signal'> {
+  readonly scratch: Pick<BackupRoundsInit['scratch'], 'use'>;
+}
 
 /** `id` names the snapshots of the recovery. `isRehearsal`: the original system may still run. */
 export interface RecoveryRequest extends RepositoryAccess {

@@ -15,7 +15,7 @@ import type { RecoveryPlan, RecoverySource } from './recoverySource.ts';
 /** One attempt of a recovery whose plan is verified. */
 export interface Work {
   readonly host: RecoveryHost;
-  readonly context: Omit<RunContext<unknown, unknown>, 'input' | 'state' | 'save'>;
+  readonly context: Omit<RunContext<unknown, object>, 'input' | 'state'>;
   readonly source: RecoverySource;
   readonly plan: RecoveryPlan;
   /** It has seen all records. */
@@ -38,6 +38,8 @@ export async function restoreKeys({ host, context, source, plan, previews }: Wor
 
   const space = new StoreSpace(host.root.bridge, localApp, context.requireLease);
   const keys = await space.whileFenced(async () => {
+    // The fence of a former owner must not count.
+    await context.save({});
     await space.clearAll();
     return writeRows(space, currentRows());
   });

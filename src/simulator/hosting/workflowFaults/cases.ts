@@ -2,6 +2,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { WorkflowKind } from '../../../management/httpApi/index.ts';
+import { restoreFenceKey } from '../../../sdk/appSdk/core/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
 import {
   appName,
   databaseName,
@@ -16,6 +18,7 @@ import type { Commands, Outcome } from '../commands.ts';
 import { deployShop, deployWiki } from '../hostingRun.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { quietMsMax, storeWriteMs } from '../limits.ts';
+import { savedAppName, savedKeys, savedPolicyText } from '../savedSystemModel.ts';
 import { cartKeyOf, cartStateOf, writesIn } from '../storeWrites.ts';
 
 export type Effect = 'whole' | 'none' | 'partial';
@@ -91,6 +94,26 @@ export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) 
 
         // Without its data the copy has never run, so nothing has seen its database.
         return effectOf(!awaitsData && hasData && live > 0, awaitsData === true && live === 0 && !isRestoring);
+      },
+    };
+  },
+
+  async recovery(world) {
+    await world.until(() => world.consensus.isAvailable);
+
+    return {
+      begin: (commands) => commands.recover(),
+      effect() {
+        // The fence of a former owner may arrive late. It expires.
+        const keys = [...world.history.stateAt(Date.now()).keys()].filter((key) => key !== restoreFenceKey).sort();
+        const app = world.app(savedAppName);
+        const policy = world.records.read(systemRecords.policy);
+        const isWhole = isDeepStrictEqual(keys, savedKeys) && app?.isStopped === false;
+
+        return effectOf(
+          isWhole && policy?.text === savedPolicyText,
+          keys.length === 0 && app === undefined && policy === undefined,
+        );
       },
     };
   },
