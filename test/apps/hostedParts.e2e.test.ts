@@ -233,9 +233,10 @@ test('without a file, the values of .env reach a program that starts from a Proc
   expect(await apps.selfman('logs', 'plain', 'prepare')).toContain('migrated');
 });
 
-test('a job that hangs is shown in apps, why and the metrics', async () => {
+test('a job that hangs is shown in apps, why and the metrics', { timeout: 240_000 }, async () => {
+  // The rollback has ended its first run. The next begins within a minute, and is stuck a minute later.
   await expect
-    .poll(() => apps.selfman('apps'), { timeout: 90_000, interval: 2_000 })
+    .poll(() => apps.selfman('apps'), { timeout: 180_000, interval: 2_000 })
     .toMatch(/hang +job +stuck.* is stuck since/s);
   const why = /runs of the job hang are left out, because hang@\S+ is stuck .*last success: none/;
   await expect.poll(() => apps.selfman('why', 'shop'), { timeout: 10_000 }).toMatch(why);
@@ -254,7 +255,7 @@ test('apps stop returns when the instances have ended, and ends a job that hangs
   expect(running()).toEqual([false, false]);
   expect((await apps.app('shop'))!.runs.findLast(({ id }) => id.startsWith('hang@'))).toMatchObject({
     state: 'failed',
-    problem: 'its application was stopped',
+    problem: 'an operator at 127.0.0.1 stopped its application',
   });
 });
 
