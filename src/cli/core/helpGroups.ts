@@ -8,7 +8,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     apps: 'list, start, stop or remove applications',
     logs: 'show what an application prints',
     rollback: 'go back to an earlier release',
-    operations: 'list, follow or cancel deployments, restores and jobs',
+    operations: 'follow or cancel deployments, restores and jobs',
     secrets: 'set values that only an application sees',
     run: 'run a command beside an application',
     exec: 'open a shell in a running instance',
