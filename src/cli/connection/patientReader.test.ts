@@ -25,7 +25,7 @@ test('a rollout is followed to its outcome through a stall, a restart and a brok
     hangUp,
     (response) => response.writeHead(503).end(),
     (response) => response.write('[', () => response.destroy()),
-    (response) => response.end(JSON.stringify([{ name: 'shop', instances: [], rollout }])),
+    (response) => response.end(JSON.stringify([{ name: 'shop', instances: [], runs: [], rollout }])),
   );
 
   await expect(followRollout('shop', 1, flags)).rejects.toThrow('Nothing starts before the release command');
