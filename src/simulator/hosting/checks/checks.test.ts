@@ -23,7 +23,7 @@ import { HostingWorld } from '../hostingWorld.ts';
 import { StoreBackupsModel } from '../storeBackupsModel.ts';
 import { Checks } from './checks.ts';
 
-const seedsMax = 20;
+const seedsMax = 60;
 const timeout = 600_000;
 
 afterEach(() => vi.restoreAllMocks());
@@ -79,10 +79,8 @@ describe('the seeds catch', { timeout }, () => {
   test('a cancellation that only reports success', async () => {
     mutate(LongOperations.prototype, 'cancel', async () => success(undefined));
 
-    await expectViolations(
-      ['restore-database', 'restore-folder', 'cancel'],
-      ['OPS-2: a restore has replaced the database', 'OPS-2: a restore has replaced the folder'],
-    );
+    await expectViolations(['restore-database', 'cancel'], ['OPS-2: a restore has replaced the database']);
+    await expectViolations(['restore-folder', 'cancel'], ['OPS-2: a restore has replaced the folder']);
   });
 
   test('a job that is run now although it still runs', async () => {

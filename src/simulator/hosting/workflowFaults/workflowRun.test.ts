@@ -32,12 +32,12 @@ function onBegin(change) {
   });
 }
 
-/** Lets one function of a step do its work and then throw, once. */
-function failOnce(step, name) {
+/** Lets one function of a step do its work and then throw. A transaction with a conflict calls `commit` again. */
+function letFail(step, name, isOnce) {
   const original = step[name];
 
   step[name] = async (...args) => {
-    step[name] = original;
+    if (isOnce) step[name] = original;
     await original(...args);
     throw new Error('it was made to fail');
   };
@@ -73,7 +73,7 @@ describe.each(kinds)('%s', (kind) => {
     for (const [index, step] of steps.entries())
       for (const name of ['run', 'commit'].filter((one) => one in step)) {
         const isPastReturn = steps.slice(0, index + 1).some(({ isPointOfNoReturn }) => isPointOfNoReturn);
-        const spy = onBegin((workflow) => failOnce(workflow.steps[index], name));
+        const spy = onBegin((workflow) => letFail(workflow.steps[index], name, isPastReturn));
 
         const { end, problems } = await runWorkflow(kind);
         spy.mockRestore();
