@@ -11,6 +11,7 @@ import {
   RangeKeys,
   RingView,
   readAll,
+  restoreReceiptKey,
   restoringWork,
   ringPrefix,
   type StoredComponent,
@@ -20,10 +21,10 @@ import {
 import { timeOfVersion } from '../../../store/state/index.ts';
 import { counted } from '../../health/index.ts';
 import type { RunContext, Workflow } from '../workflows/index.ts';
-import { breakMsMax, componentTriesMax } from './limits.ts';
+import { breakMsMax, componentTriesMax, fenceKeptMs } from './limits.ts';
 import { type SavedKeys, textOf } from './storeBackups.ts';
 import type { StoreRestoreParts } from './storeRestore.ts';
-import { StoreSpace } from './storeSpace.ts';
+import { putOf, StoreSpace } from './storeSpace.ts';
 import { appOfStore } from './storeUser.ts';
 
 /** Without `--as` both addresses are equal. */
@@ -114,7 +115,7 @@ async function replaceComponent(space: StoreSpace, content: Content, { input, st
   const address = input.to;
   const events = space.prefix + RangeKeys.of(address).eventsOf(address.name);
   const wasExecuted = async (version: number): Promise<boolean> =>
-    (await space.askStored({ kind: 'get', key: events + stampOfRestore(version) })).kind !== 'missing';
+    (await space.ask({ kind: 'get', key: restoreReceiptKey(version) })).kind !== 'missing';
 
   let last = state.fenceVersion;
   for (let tries = 0; tries < componentTriesMax; tries++) {
@@ -132,7 +133,11 @@ async function replaceComponent(space: StoreSpace, content: Content, { input, st
     last = fenceVersion;
 
     const restore = { address, content, fenceVersion, current, rings: new RingView(rings), nowMs: Date.now() };
-    const answer = await space.ask({ kind: 'transaction', ...restoringWork(restore) });
+    const work = restoringWork(restore);
+    const expiry = { kind: 'after', afterMs: fenceKeptMs } as const;
+    const receipt = { ...putOf(restoreReceiptKey(fenceVersion), new Uint8Array()), expiry };
+
+    const answer = await space.ask({ kind: 'transaction', ...work, commands: [...work.commands, receipt] });
     if (answer.kind === 'executed') return finish(space, events, fenceVersion);
   }
 

@@ -1,6 +1,6 @@
 /** A restore that has changed no key yet fails after this long without a peer, because it would discard newer writes. */
 export const breakMsMax = 60_000;
-/** The fence of an abandoned restore is removed after this time. */
+/** The fence of an abandoned restore, and the receipt of a component's restore, are removed after this time. */
 export const fenceKeptMs = 7 * 86_400_000;
 /** An application counts as stopped after it has had no instance for the first time. The second is the pause after a failed read. */
 export const quietMs = 1_500;

@@ -42,6 +42,7 @@ export {
   outlastsRestore,
   restoredValue,
   restoreFenceKey,
+  restoreReceiptKey,
   restoringWork,
   stampOfRestore,
 } from './callable/restoredRecords.ts';

@@ -27,6 +27,11 @@ import {
 /** It exists while a restore replaces the keys of its store, and is never restored itself. */
 export const restoreFenceKey: Key = `${recordPrefix}restore`;
 
+/** It shows that the restore of a component with this fence was executed, also when its event has expired. */
+export function restoreReceiptKey(fenceVersion: number): Key {
+  return `selfman:restored:${sortable(fenceVersion)}`;
+}
+
 /** The tokens of loops must never go back, and their history stays true. */
 export function outlastsRestore(key: Key): boolean {
   return key.startsWith(componentKey('')) || key.startsWith(decisionPrefix);
