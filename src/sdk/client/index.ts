@@ -8,7 +8,7 @@ export type { EventualOptions, EventualPutOptions, PutOptions, ReadOptions } fro
 export type { Bound, RangeQuery } from './rangeQuery.ts';
 export type { SnapshotQuery } from './snapshot.ts';
 export { bridgeOf, type Page, Store, type StoreView, type WatchQuery } from './store.ts';
-export type { StoreError } from './storeError.ts';
+export { type StoreError, storeIsUnavailable } from './storeError.ts';
 export { type DetachedTransaction, detachedTransaction } from './transactions/detachedTransaction.ts';
 export type { LockNews } from './transactions/eagerLocks.ts';
 export type { Transaction, TransactionReadOptions } from './transactions/transaction.ts';

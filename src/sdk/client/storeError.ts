@@ -26,8 +26,11 @@ export function refused({ reason, blockedBy }: Reply & { readonly kind: 'refused
   return blockedBy === 'apart' ? invalid('malformed', reason) : unavailable(reason);
 }
 
+/** Begins the message of an error of the kind `unavailable`. */
+export const storeIsUnavailable = 'the store is not available';
+
 export function unavailable(reason: string): StoreError {
-  return { kind: 'unavailable', message: `the store is not available: ${reason}` };
+  return { kind: 'unavailable', message: `${storeIsUnavailable}: ${reason}` };
 }
 
 /** `remainingMs`: when the reservation ends if it is not renewed. */

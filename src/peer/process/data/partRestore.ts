@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type AnySet, dataNameOf } from '../../../apps/hosting/index.ts';
 import type { Result } from '../../../foundation/base/index.ts';
 import { type DataReport, disabledLines, outcomeIsOpen } from '../../../management/httpApi/index.ts';
+import { storeIsUnavailable } from '../../../sdk/client/index.ts';
 import { newDatabaseMsMax } from '../core/limits.ts';
 import { unreachable } from '../core/recordStore.ts';
 import { idOfRestore, type RunContext, waitPollMs } from '../workflows/index.ts';
@@ -10,6 +11,8 @@ import type { DataAdmin } from './dataAdmin.ts';
 import type { DatabaseRestoreRequest } from './databaseRestore.ts';
 
 type Run = Pick<RunContext<unknown, unknown>, 'id' | 'by' | 'say' | 'requireLease'>;
+
+const unanswered = [unreachable, storeIsUnavailable, outcomeIsOpen];
 
 export interface PartRestore extends DatabaseRestoreRequest {
   readonly kind: DataReport['kind'];
@@ -53,7 +56,7 @@ export async function whenAnswered<T>(request: () => Promise<Result<T, string>>,
 
     const result = await request();
     if (result.ok) return result.value;
-    if (result.error !== unreachable && !result.error.startsWith(outcomeIsOpen)) throw new Error(result.error);
+    if (!unanswered.some((words) => result.error.startsWith(words))) throw new Error(result.error);
   }
 }
 

@@ -49,8 +49,10 @@ export class WorkflowOwner {
     const renewal = setInterval(() => void this.#renew(), leaseRenewalMs).unref();
 
     for (let failures = 0; !signal.aborted; failures++) {
+      const { index } = this.#record.step;
       const problem = await this.#attempt();
       if (problem === undefined) continue;
+      if (this.#record.step.index > index) failures = 0;
 
       await this.#onFailure(problem, failures + 1).catch(() => undefined);
       const pauseMs = Math.min(stepRetryMsMax, stepRetryMs * 2 ** failures);
