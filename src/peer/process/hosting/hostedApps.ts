@@ -194,6 +194,10 @@ export class HostedApps {
     const unused = await this.admin.check(name, sent.plan, Object.keys(secrets?.values ?? {}));
     if (!unused.ok) return unused;
 
+    // The secrets of a deployment whose client leaves while it waits must not reach the next release.
+    const free = secrets && (await this.#whenFree(() => this.admin.checkFree(name), client));
+    if (free?.ok === false) return free;
+
     const marked = await this.#previews.mark(name, sent.plan, preview);
     if (!marked.ok) return marked;
 
@@ -245,6 +249,10 @@ export class HostedApps {
       return free.ok ? this.admin.deploy(name, deployment) : free;
     };
 
+    return this.#whenFree(attempt, client);
+  }
+
+  #whenFree<T>(attempt: () => Promise<Result<T, string>>, client: Client): Promise<Result<T, string>> {
     return whenFree(attempt, { left: client.left, say: (text) => printLine(client, text), mayWait: () => true });
   }
 
