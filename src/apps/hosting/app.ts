@@ -78,6 +78,8 @@ export interface Rollout {
   readonly undone?: { readonly release: number; readonly reason: string };
   /** In the phase `failing`: its prepare command has not succeeded. */
   readonly isUnprepared?: boolean;
+  /** An operator has ended it. Its prepare command neither begins nor leads to the next phase. */
+  readonly isCancelled?: true;
 }
 
 /** The range that an operator set with `selfman scale`, and the range in the file at that time. */

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { chooseFolderBackup } from '../../apps/hosting/index.ts';
-import type { DataReport } from '../../management/httpApi/index.ts';
+import { abandonedMidway, type DataReport } from '../../management/httpApi/index.ts';
 import { sinceMsOf } from '../apps/appLogs.ts';
 import { goesOnText, restorePatience } from '../apps/operationFollower.ts';
 import { parseServiceName } from '../apps/serviceName.ts';
@@ -75,6 +75,8 @@ async function whenRestored(name: string, id: string, reader: PatientReader): Pr
     const { restore } = report;
     if (restore?.id !== id) throw new Exit(1, 'Another restore has replaced this one.');
     if (restore.state === 'done') return report;
+    if (restore.state === 'failed' && restore.problem.endsWith(abandonedMidway))
+      throw new Exit(1, `The files may have been replaced: ${restore.problem}.`);
     if (restore.state === 'failed') throw new Exit(1, `Nothing was restored: ${restore.problem}.`);
 
     if (restore.problem !== '' && restore.problem !== said)

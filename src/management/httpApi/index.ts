@@ -81,6 +81,7 @@ export {
   roundTripTextOf,
 } from './network.ts';
 export {
+  abandonedMidway,
   isInProgress,
   mustWaitFor,
   mustWaitStatus,

@@ -57,3 +57,6 @@ export const mustWaitStatus = 423;
 
 /** A restore of a running application waits at most this long for another operation, because it discards newer writes. */
 export const restoreWaitMsMax = 60_000;
+
+/** Ends the problem of an operation that was given up past its point of no return. */
+export const abandonedMidway = 'abandoned it midway';

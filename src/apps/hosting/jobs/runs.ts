@@ -68,7 +68,7 @@ interface Due extends Pick<Run, 'id' | 'release' | 'command'> {
 }
 
 function preparation({ app, placed }: AppSnapshot): readonly Due[] {
-  if (app.isStopped || app.rollout === null || !isUnprepared(app.rollout)) return [];
+  if (app.isStopped || app.rollout === null || app.rollout.isCancelled || !isUnprepared(app.rollout)) return [];
 
   const release = releaseOf(app, app.rollout.to)!;
   const { number, prepare: command } = release;

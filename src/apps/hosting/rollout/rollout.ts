@@ -32,7 +32,7 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
 
   const fault = rollout.phase === 'failing' ? undefined : startFault(snapshot, release);
   if (fault !== undefined) return withEndedRollout(app, fault, wallMs);
-  if (app.isStopped) return app;
+  if (app.isStopped || rollout.isCancelled) return app;
 
   const to = (phase: RolloutPhase): App => enter(app, rollout, phase, wallMs);
   if (isUnprepared(rollout)) return afterPreparation(snapshot, release, to);

@@ -257,7 +257,7 @@ export class AppAdmin {
       refuseBesideData(state, phase === 'preparing');
 
       const rollout = { to: target.number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
-      const secrets = { ...generatedSecretsOf(app), ...secretsOf(target, 'application') };
+      const secrets = secretsAfterReturn(app, target);
       const reason = `${rolledBackBy} rolled back to v${target.number}`;
 
       return {
@@ -465,6 +465,11 @@ function refuseOpen(release: ReleaseContent | undefined): void {
 function secretsOf({ secrets }: ReleaseContent, owner: 'application' | 'release'): App['secrets'] {
   const ownerOf = (name: string): string => (name.startsWith(releaseValuePrefix) ? 'release' : 'application');
   return Object.fromEntries(Object.entries(secrets).filter(([name]) => ownerOf(name) === owner));
+}
+
+/** Returns the secrets of an application that goes back to one of its releases. */
+export function secretsAfterReturn(app: App, release: ReleaseContent): App['secrets'] {
+  return { ...generatedSecretsOf(app), ...secretsOf(release, 'application') };
 }
 
 function listedSecrets({ services, jobs }: AppPlan): readonly string[] {

@@ -1,16 +1,20 @@
 /** Cancels the operations that follow the records of applications and data. */
+
 import {
+  type App,
   idOfRecord,
   isRollingOut,
   type KeptFiles,
+  releaseOf,
   withCancelledRuns,
   withEndedRollout,
   withFailedConversion,
   withFailedRestore,
 } from '../../../apps/hosting/index.ts';
-import type { OperationReport } from '../../../management/httpApi/index.ts';
+import { abandonedMidway, type OperationReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
+import { secretsAfterReturn } from '../hosting/index.ts';
 import { type AppState, type Cancellation, cancelledBy, idOfRestore, pastReturnText } from '../workflows/index.ts';
 
 const { apps, data, placements } = systemRecords;
@@ -32,7 +36,7 @@ export function cancelRecorded(
     const set = sets.find((one) => idOfRestore(one) === id)!;
     tx.put(
       data.at(idOfRecord(set)),
-      withFailedRestore(set, operation.isPastReturn ? `${by} abandoned it midway` : reason),
+      withFailedRestore(set, operation.isPastReturn ? `${by} ${abandonedMidway}` : reason),
     );
     return undefined;
   }
@@ -49,7 +53,16 @@ export function cancelRecorded(
 
   const ending = withCancelledRuns(placed, reason, (one) => one.id === run);
   if (ending !== placed) tx.put(placements.at(name), ending);
-  if (isRollout) tx.put(apps.at(name), withEndedRollout(app, reason, Date.now()));
+  if (isRollout) tx.put(apps.at(name), withCancelledRollout(app, reason));
 
   return undefined;
+}
+
+/** A rollback has brought the secrets of its release, which the next deployment would get. */
+function withCancelledRollout(app: App, reason: string): App {
+  const ended = withEndedRollout(app, reason, Date.now());
+  const live = releaseOf(app, app.live);
+  if (live === undefined) return { ...ended, rollout: { ...ended.rollout!, isCancelled: true } };
+
+  return app.rollout!.rolledBackBy === undefined ? ended : { ...ended, secrets: secretsAfterReturn(app, live) };
 }

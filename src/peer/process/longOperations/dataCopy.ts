@@ -1,10 +1,10 @@
-import { dataNameOf, idOfRecord, withData, withFailedRestore } from '../../../apps/hosting/index.ts';
+import { dataNameOf, withData } from '../../../apps/hosting/index.ts';
 import type { AppReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import { type DataAdmin, restorePart, whenAnswered } from '../data/index.ts';
 import type { HostedApps } from '../hosting/index.ts';
-import { type CommitContext, type RunContext, readAppState, type Workflow } from '../workflows/index.ts';
+import type { CommitContext, RunContext, Workflow } from '../workflows/index.ts';
 import { notesOn, partsToCopy } from './copiedParts.ts';
 
 export interface DataCopyParts {
@@ -28,7 +28,7 @@ export function dataCopy(parts: DataCopyParts): Workflow<DataCopyInput> {
     version: 1,
     describe: ({ from, to }) => ({ app: to, title: `the copy of the data of ${from} to ${to}` }),
     steps: [
-      { text: 'restores the backups', run: (context) => copyAll(parts, context), commit: start, undo: endRestores },
+      { text: 'restores the backups', run: (context) => copyAll(parts, context), commit: start, undo: leaveStopped },
     ],
   };
 }
@@ -61,13 +61,7 @@ async function start(tx: RecordTransaction, { input }: Commit): Promise<void> {
   tx.put(record, withData(app));
 }
 
-/** Files that are being put in place stay. The application does not start with them by itself. */
-async function endRestores(tx: RecordTransaction, { id, input: { to }, say }: Commit): Promise<void> {
-  for (const set of (await readAppState(tx, to)).sets) {
-    const isRunning = set.kind === 'database' ? set.restore?.outcome === undefined : set.restore?.phase === 'fetching';
-    if (isRunning && set.restore?.workflow === id)
-      tx.put(systemRecords.data.at(idOfRecord(set)), withFailedRestore(set, 'the copy was not completed'));
-  }
-
+/** Its restores end with the workflow. The application does not start by itself with those that have succeeded. */
+async function leaveStopped(_: RecordTransaction, { input: { to }, say }: Commit): Promise<void> {
   say(`${to} stays stopped. Deploy it again, or start it without that data: selfman apps start ${to}`);
 }

@@ -149,10 +149,13 @@ export class LongOperations {
     return whenFree(begin, { ...client, mayWait: () => true });
   }
 
+  /** Each user may read the result. */
   async listWorkflows(): Promise<Result<readonly OperationReport[], string>> {
     const found = await this.#init.root.records.list(workflows);
 
-    return found.ok ? success([...found.value.values()].map(reportOfWorkflow)) : found;
+    if (!found.ok) return found;
+
+    return success([...found.value.values()].map((one) => this.workflows.withoutDetails(reportOfWorkflow(one))));
   }
 
   /** Returns those in progress and the last that have ended, the oldest first. */

@@ -1,4 +1,5 @@
 /** The operations on an application, derived from the records that they follow. */
+
 import {
   type AnySet,
   type App,
@@ -13,7 +14,7 @@ import {
   type Rollout,
   type Run,
 } from '../../../apps/hosting/index.ts';
-import type { OperationReport } from '../../../management/httpApi/index.ts';
+import { abandonedMidway, type OperationReport } from '../../../management/httpApi/index.ts';
 import type { AppState } from './appState.ts';
 import { reportOfWorkflow } from './workflowRecord.ts';
 
@@ -144,7 +145,7 @@ function databaseProgress({ restore }: Database): Progress {
 function folderProgress({ restore, primary: peer }: KeptFiles): Progress {
   const { phase, problem = '' } = restore!;
   if (phase === 'done') return { state: 'done' };
-  if (phase === 'failed') return failed(problem);
+  if (phase === 'failed') return { ...failed(problem), isPastReturn: problem.endsWith(abandonedMidway) || undefined };
 
   return phase === 'fetching'
     ? { state: 'running', step: 'fetches the files', peer }

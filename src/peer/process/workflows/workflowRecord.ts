@@ -1,3 +1,4 @@
+import { idOfRecord, isDataSet, withFailedRestore } from '../../../apps/hosting/index.ts';
 import type { OperationReport, WorkflowKind } from '../../../management/httpApi/index.ts';
 import { type ManagerRecord, systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
@@ -88,9 +89,20 @@ export async function endWorkflow(tx: RecordTransaction, record: WorkflowRecord,
   const earlier = [...(await tx.list(endedWorkflows)).values()].sort((a, b) => b.beganMs! - a.beganMs!);
   for (const old of earlier.slice(endedWorkflowsMax - 1)) tx.delete(endedWorkflows.at(old.id));
 
+  if (problem !== undefined) await failRestoresOf(tx, id, problem);
+
   tx.delete(workflows.at(id));
   tx.delete(workflowLeases.at(id));
   tx.put(endedWorkflows.at(id), report, { expiresAfterMs: endedKeptMs });
+}
+
+/** OPS-2: the restores that a workflow has begun end with it. Files that are being put in place stay. */
+async function failRestoresOf(tx: RecordTransaction, id: string, problem: string): Promise<void> {
+  for (const set of [...(await tx.list(systemRecords.data)).values()].filter(isDataSet)) {
+    const isRunning = set.kind === 'database' ? set.restore?.outcome === undefined : set.restore?.phase === 'fetching';
+    if (isRunning && set.restore?.workflow === id)
+      tx.put(systemRecords.data.at(idOfRecord(set)), withFailedRestore(set, problem));
+  }
 }
 
 declare module '../../../store/records/index.ts' {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
-import type { OperationReport } from '../../../management/httpApi/index.ts';
+import { abandonedMidway, type OperationReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
@@ -49,8 +49,9 @@ export class Workflows {
   /** Leaves out the messages of a workflow that only administrators may begin: they name keys and repositories. */
   withoutDetails(report: OperationReport): OperationReport {
     const isForAdmins = this.#init.all.some((one) => one.kind === report.kind && one.isForAdmins);
+    const problem = report.problem && `an administrator sees the cause with selfman operations follow ${report.id}`;
 
-    return isForAdmins ? { ...report, messages: undefined, problem: undefined } : report;
+    return isForAdmins ? { ...report, messages: undefined, problem } : report;
   }
 
   /** Lets this peer own workflows. */
@@ -105,7 +106,7 @@ export class Workflows {
 
     if (!record.step.isPastReturn)
       await undoWorkflow(tx, workflow, record, { state: 'cancelled', problem: `${by} cancelled it` });
-    else if (mayAbandon) await endWorkflow(tx, record, { state: 'failed', problem: `${by} abandoned it midway` });
+    else if (mayAbandon) await endWorkflow(tx, record, { state: 'failed', problem: `${by} ${abandonedMidway}` });
     else return pastReturnText(reportOfWorkflow(record));
 
     return undefined;

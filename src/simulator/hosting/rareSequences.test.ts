@@ -1,7 +1,7 @@
-/** Sequences after `cancel --abandon` that are too long for the seeds to find often. */
+/** Sequences that the seeds seldom reach. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { appName, storePlan } from './applications.ts';
+import { appName, shopPlan, storePlan } from './applications.ts';
 import { Checks } from './checks/checks.ts';
 import { Commands } from './commands.ts';
 import { deployShop } from './hostingRun.ts';
@@ -74,3 +74,57 @@ test.each(['its fence', 'its first change'])(
       await pause(10_000);
     }),
 );
+
+test('a component is restored only once, although its owner returns after its events have expired', () =>
+  simulate(async ({ world, commands }) => {
+    const atMs = Date.now();
+    await pause(10_000);
+
+    world.keys.intercept = ({ caller, command }) => {
+      if (caller.instance || command.kind !== 'transaction') return undefined;
+      world.keys.intercept = () => undefined;
+
+      return (execute) => {
+        execute();
+        for (const machine of world.machines) machine.crash();
+      };
+    };
+    void commands().restoreStore('component', atMs);
+    await world.until(() => world.machines.every(({ isRunning }) => !isRunning));
+    const [{ id }] = world.workflows();
+
+    await pause(150_000);
+    for (const machine of world.machines) machine.start();
+
+    await world.until(() => world.workflows().length === 0);
+    expect(world.endedWorkflow(id).state).toBe('done');
+  }));
+
+test('a cancelled rollback leaves the secrets of the live release', () =>
+  simulate(async ({ world, commands }) => {
+    await commands().setSecret('rotated');
+    const { secrets } = world.app(appName);
+
+    void commands().rollback();
+    for (let ms = 0; ms < 10_000 && !world.app(appName).rollout.rolledBackBy; ms++) await pause(1);
+    expect(await commands().cancel(([rollback]) => rollback, false)).toEqual({ kind: 'done' });
+
+    expect(world.app(appName).secrets).toEqual(secrets);
+  }));
+
+test('a first deployment that is cancelled before its release command does not go live', async () => {
+  const world = new HostingWorld(1);
+  const commands = new Commands(world, quietMsMax);
+
+  await world.run(async () => {
+    await commands.setSecret('info');
+    void commands.deploy(shopPlan({ schema: 1, isFaulty: false }));
+    for (let ms = 0; ms < 10_000 && !world.app(appName).rollout; ms++) await pause(1);
+
+    expect(world.runs(appName)).toEqual([]);
+    expect(await commands.cancel(([deployment]) => deployment, false)).toEqual({ kind: 'done' });
+    await pause(quietMsMax);
+  });
+
+  expect(world.app(appName).live).toBe(0);
+});
