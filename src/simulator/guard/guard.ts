@@ -77,7 +77,9 @@ class Watch {
     const holder: { stack?: string } = {};
     Error.captureStackTrace(holder, trap);
 
-    const stack = (holder.stack ?? '').split('\n').slice(1).join('\n');
+    // Node adds a frame if the process has further hooks for promises.
+    const frames = (holder.stack ?? '').split('\n').slice(1);
+    const stack = frames.filter((frame) => !frame.includes('node:internal/promise_hooks')).join('\n');
     this.#isInspecting = false;
 
     const place = `${what}\n${stack}`;
