@@ -150,6 +150,9 @@ async function showLive(app: AppReport, flags: PeerFlags): Promise<void> {
   if (warning !== undefined) console.error(warning);
   for (const line of liveWarnings(app)) console.error(line);
 
+  for (const { name } of app.services.filter(({ isPaused }) => isPaused))
+    console.error(`Warning: ${app.name}.${name} is paused, so this release has not started it.`);
+
   const open = app.instances.find(({ release, portWarning }) => release === app.release && portWarning !== undefined);
   if (open !== undefined)
     console.error(`${open.id} on ${open.peer} ${open.portWarning}. Let it listen on the address in HOST.`);

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { appName, shopPlan, storePlan } from './applications.ts';
 import { Checks } from './checks/checks.ts';
 import { Commands } from './commands.ts';
-import { deployShop } from './hostingRun.ts';
+import { deployShop, runHostingSeed } from './hostingRun.ts';
 import { HostingWorld } from './hostingWorld.ts';
 import { quietMsMax } from './limits.ts';
 
@@ -127,4 +127,10 @@ test('a first deployment that is cancelled before its release command does not g
   });
 
   expect(world.app(appName).live).toBe(0);
+});
+
+test('seed 129772077: a faulty release becomes live while its service is paused', { timeout: 60_000 }, async () => {
+  const { violations, limits } = await runHostingSeed(129772077, {});
+
+  expect({ violations, limits }).toEqual({ violations: [], limits: [expect.stringContaining('was paused')] });
 });

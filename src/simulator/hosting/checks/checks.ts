@@ -1,7 +1,8 @@
 import { isRestoring, isRollingOut, releaseOf, wantedOf } from '../../../apps/hosting/index.ts';
-import { appNames, databaseName, previewName, wikiDataName } from '../applications.ts';
+import { appName, appNames, databaseName, faultyCommand, previewName, wikiDataName } from '../applications.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { DataChecks } from './dataChecks.ts';
+import { watchRecord } from './recordChanges.ts';
 import { ServingCheck } from './servingCheck.ts';
 import { StartCommands } from './startCommands.ts';
 import { checkStops } from './stopChecks.ts';
@@ -14,11 +15,21 @@ export class Checks {
   readonly data: DataChecks;
   readonly serving: ServingCheck;
   readonly #world: HostingWorld;
+  /** The releases of `shop` that became live while its service was paused, so that no instance has tested them. */
+  readonly #untested = new Set<number>();
 
   constructor(world: HostingWorld) {
     this.#world = world;
     this.data = new DataChecks(world);
     this.serving = new ServingCheck(world);
+
+    watchRecord(
+      world,
+      () => world.app(appName),
+      (before, after) => {
+        if (after?.paused?.length && after.live !== before?.live) this.#untested.add(after.live);
+      },
+    );
 
     checkWorkflows(world);
     checkStops(world, this.starts);
@@ -61,14 +72,19 @@ export class Checks {
 
     const database = world.database(`${name}.db`);
     const services = releaseOf(app, app.live)?.services ?? [];
+    const isUntested = name === appName && this.#untested.has(app.live);
+    const canStart = !(isUntested && services.some(({ command }) => command === faultyCommand));
+    if (!canStart) world.log.noteLimit('OPS-7: a faulty release became live while its service was paused');
+
     const hasOwnRun = world.runs(name).some(({ state }) => state === 'placed' || state === 'begun');
     const problems = [
       isRollingOut(app) && app.rollout!.phase !== 'failing' && `OPS-6: the rollout of ${name} has not ended`,
       database?.restore && !database.restore.outcome && `OPS-6: the restore of ${database.name} has not ended`,
       hasOwnRun && `OPS-6: a run of ${name} has not ended`,
-      app.sleep !== undefined && `OPS-7: ${name} does not wake for a visitor`,
+      canStart && app.sleep !== undefined && `OPS-7: ${name} does not wake for a visitor`,
       app.isStopped && `OPS-7: ${name} is still stopped`,
-      services.some((one) => world.stage.ready(name, one.name) !== (one.kind === 'store' ? 0 : wantedOf(app, one))) &&
+      canStart &&
+        services.some((one) => world.stage.ready(name, one.name) !== (one.kind === 'store' ? 0 : wantedOf(app, one))) &&
         `OPS-7: ${name} has another number of instances than it should have`,
       database?.sync === '' && `OPS-7: ${database.name} has no standby`,
     ];
