@@ -129,7 +129,7 @@ test('a first deployment that is cancelled before its release command does not g
   expect(world.app(appName).live).toBe(0);
 });
 
-test('seed 129772077: a faulty release becomes live while its service is paused', { timeout: 60_000 }, async () => {
+test('seed 129772077: a faulty release becomes live while its service is paused', async () => {
   const { violations, limits } = await runHostingSeed(129772077, {});
 
   expect({ violations, limits }).toEqual({ violations: [], limits: [expect.stringContaining('was paused')] });
