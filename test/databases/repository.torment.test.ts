@@ -139,10 +139,10 @@ test('--to writes a data directory, and overwrites nothing', async () => {
   await expect(apps.restore('--to', cwd)).rejects.toThrow('is no empty directory');
 
   const lines = output.slice(output.indexOf('  pg_ctl')).trimEnd();
-  const statements = [countOrders, 'show max_logical_replication_workers', 'show cron.launch_active_jobs'];
+  const statements = [countOrders, 'show max_logical_replication_workers', 'show max_worker_processes'];
   const options = statements.map((one) => `-c '${one}'`).join(' ');
   const rows = runAsNobody(cwd, `trap 'pg_ctl -D copy stop' EXIT\n${lines} -At ${options}`);
-  expect(rows).toMatch(/^202000\n0\noff$/m);
+  expect(rows).toMatch(/^202000\n0\n0$/m);
 });
 
 test.each(damages)(

@@ -104,6 +104,9 @@ export interface DataReport {
 export interface DisabledAccess {
   readonly subscriptions: number;
   readonly cronJobs: number;
+  readonly timescaleJobs?: number;
+  /** The databases whose requests `pg_net` no longer sends. */
+  readonly netQueues?: number;
   /** The user mappings of foreign servers that have lost their password. */
   readonly userMappings: number;
 }
@@ -121,11 +124,13 @@ export function progressOfRestore(report: DataReport, id: string | undefined): R
 
 /** Returns the sentence about the access that a restore has disabled in the database `name`; none if it had none. */
 export function disabledLines(name: string, disabled: DisabledAccess | undefined): readonly string[] {
-  const { subscriptions = 0, cronJobs = 0, userMappings = 0 } = disabled ?? {};
+  const { subscriptions = 0, cronJobs = 0, timescaleJobs = 0, netQueues = 0, userMappings = 0 } = disabled ?? {};
   const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
   const parts = [
     subscriptions > 0 && count(subscriptions, 'subscription'),
     cronJobs > 0 && count(cronJobs, 'pg_cron job'),
+    timescaleJobs > 0 && count(timescaleJobs, 'TimescaleDB job'),
+    netQueues > 0 && 'the requests of pg_net',
     userMappings > 0 && count(userMappings, 'foreign server password'),
   ].filter(Boolean);
 

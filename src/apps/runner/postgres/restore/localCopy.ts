@@ -10,8 +10,8 @@ import { pairsFor } from './backupSearch.ts';
 import { rangeOf, unpackSnapshots } from './backupSources.ts';
 import { recoverySettings, settingsUpToMark } from './recovery.ts';
 
-/** The subscriptions and jobs in a copy would act for its original. A server without `pg_cron` ignores that setting. */
-const idleSettings = { max_logical_replication_workers: 0, 'cron.launch_active_jobs': 'off' } as const;
+/** The subscriptions and the workers of extensions in a copy would act for its original. */
+const idleSettings = { max_logical_replication_workers: 0, max_worker_processes: 0 } as const;
 
 /** A data directory that replays its log up to `atMs` at its first start. `role` also names its database. */
 export interface LocalCopy {
