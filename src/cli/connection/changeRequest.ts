@@ -52,7 +52,9 @@ export async function sendChange<T>(path: string, flags: PeerFlags, request: Cha
 }
 
 /** Throws if no peer answers. */
-async function answeringPeer(flags: PeerFlags): Promise<{ readonly url: string; readonly status: StatusReport }> {
+export async function answeringPeer(
+  flags: PeerFlags,
+): Promise<{ readonly url: string; readonly status: StatusReport }> {
   const status = await fetchJson<StatusReport>('/status', flags);
 
   return { url: lastAnswering()!, status };

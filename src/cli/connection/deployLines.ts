@@ -3,11 +3,10 @@ import { refusalIn } from '../../management/httpApi/client/index.ts';
 import type { DeployLine } from '../../management/httpApi/index.ts';
 import { Exit } from '../core/exit.ts';
 import { heartbeatMsMax } from '../core/limits.ts';
-import { openAdvice, openCode } from './changeRequest.ts';
+import { answeringPeer, openAdvice, openCode } from './changeRequest.ts';
 import { deployKeyIn } from './deployKey.ts';
-import { candidates, type PeerFlags, unreachable } from './httpClient.ts';
+import type { PeerFlags } from './httpClient.ts';
 import { fetchPeer } from './peerLogin.ts';
-import { noteFailure } from './silence.ts';
 
 /** A body and its type. */
 export interface Form {
@@ -35,7 +34,7 @@ export async function followLines(
   form: Form | undefined,
   { begun, output = process.stdout, stopped, afterBreak }: FollowOptions,
 ): Promise<Extract<DeployLine, { readonly kind: 'release' | 'exit' | 'error' }>> {
-  const { response, url } = await firstResponse(path, method, flags, form);
+  const { response, url } = await sendOnce(path, method, flags, form);
   if (!response.ok) throw new Exit(response.status === 400 ? 2 : 1, await refusalIn(response));
 
   for await (const line of linesOf(response, heartbeatMsMax, stopped)) {
@@ -90,21 +89,19 @@ export async function* linesOf(
   }
 }
 
-export async function firstResponse(
+/** Sends a request once, because a peer may have acted on it although its response is missing. */
+export async function sendOnce(
   path: string,
   method: 'PUT' | 'POST',
   flags: PeerFlags,
   form: Form | undefined,
 ): Promise<{ readonly response: Response; readonly url: string }> {
-  const urls = candidates(flags.http, flags.data);
+  const { url } = await answeringPeer(flags);
   const headers = { ...deployKeyIn(flags.data), ...(form && { 'content-type': form.type }) };
-  for (const url of urls) {
-    try {
-      return { response: await fetchPeer(url + path, { method, headers, ...(form && { body: form.body }) }), url };
-    } catch (error) {
-      // The next peer may be reachable.
-      noteFailure(url, error);
-    }
+
+  try {
+    return { response: await fetchPeer(url + path, { method, headers, ...(form && { body: form.body }) }), url };
+  } catch {
+    throw new Exit(openCode, `The peer has not answered. ${openAdvice}.`);
   }
-  throw new Exit(3, unreachable(urls, flags.data));
 }

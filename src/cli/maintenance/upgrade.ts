@@ -10,7 +10,7 @@ import {
 } from '../../management/httpApi/index.ts';
 import { hashOf, inspectPackage } from '../../peer/installer/index.ts';
 import { deployKeyIn } from '../connection/deployKey.ts';
-import { firstResponse } from '../connection/deployLines.ts';
+import { sendOnce } from '../connection/deployLines.ts';
 import { candidates, fetchFirst, fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
 import { progressPollMs, silenceMsMax } from './limits.ts';
@@ -69,7 +69,7 @@ async function begin(file: string, flags: UpgradeFlags): Promise<UpgradeReport> 
   const query = [flags.fetch && 'fetch', flags.allowDowntime && 'allow-downtime', flags.downgrade && 'downgrade']
     .filter(Boolean)
     .join('&');
-  const { response } = await firstResponse(`/upgrade/${hash}?${query}`, 'PUT', flags, {
+  const { response } = await sendOnce(`/upgrade/${hash}?${query}`, 'PUT', flags, {
     body,
     type: 'application/gzip',
   });

@@ -1,6 +1,6 @@
 import { levelFor } from '../../foundation/base/index.ts';
 import { refusalIn } from '../../management/httpApi/client/index.ts';
-import { firstResponse, linesOf } from '../connection/deployLines.ts';
+import { linesOf, sendOnce } from '../connection/deployLines.ts';
 import type { PeerFlags } from '../connection/httpClient.ts';
 import { checkLevel } from '../connection/levelCheck.ts';
 import { Exit } from '../core/exit.ts';
@@ -10,7 +10,7 @@ import { summaryOf } from './publish.ts';
 export async function endStream(name: string, flags: PeerFlags): Promise<void> {
   await checkLevel('tv end', levelFor.videoEvents, 'the current version', flags, 'changed');
 
-  const { response } = await firstResponse(`/tv/${encodeURIComponent(name)}/end`, 'POST', flags, undefined);
+  const { response } = await sendOnce(`/tv/${encodeURIComponent(name)}/end`, 'POST', flags, undefined);
   if (!response.ok) throw new Exit(1, await refusalIn(response));
 
   for await (const line of linesOf(response)) {
