@@ -32,7 +32,7 @@ export function endpointsOf(app: App, self: string, hosts: readonly Host[]): rea
   const release = baseOf(app);
   const coming = app.rollout?.phase === 'back' ? undefined : app.rollout?.to;
   const all = [app.live, coming ?? release, release].flatMap((number) => releaseOf(app, number)?.services ?? []);
-  if (all.map(endpointKindOf).every((kind) => kind !== 'container' && kind !== 'tcp')) return [];
+  if (all.every((service) => service.container === undefined && endpointKindOf(service) !== 'tcp')) return [];
 
   // The published ports of an application from before version 0.6.0 pass their connections on unread.
   const readsHttp = releaseOf(app, release)?.remembered?.followsHints;
