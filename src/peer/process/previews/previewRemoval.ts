@@ -8,7 +8,7 @@ import type { AppStore } from '../runtime/index.ts';
 import type { Preview } from './previews.ts';
 import { deleteStoreKeys } from './storeKeys.ts';
 
-const { apps, certificates, data, failedOrders, functions, previews } = systemRecords;
+const { apps, certificates, data, failedOrders, functions, previews, workflows } = systemRecords;
 
 /** Removes expired previews in two steps, each of which can be repeated: first the application, then its data. */
 export class PreviewRemoval {
@@ -66,11 +66,14 @@ export class PreviewRemoval {
     return success(done.value !== undefined);
   }
 
-  /** An instance that is still stopping could write keys again. */
+  /** An instance that is still stopping, or a restore, could write keys again. */
   async #deleteData(records: RecordStore, name: string): Promise<void> {
     const [hosts, all] = await Promise.all([this.#store.hosts(), this.#store.apps()]);
     if (all === undefined || hosts?.every(({ instances }) => instances.every(({ app }) => app !== name)) !== true)
       return;
+
+    const running = await records.list(workflows);
+    if (!running.ok || [...running.value.values()].some(({ app }) => app === name)) return;
 
     const isReplaced = all.some((app) => app.name === name && app.releases.length > 0);
     if (!isReplaced && !(await deleteStoreKeys(this.#root, name)).ok) return;
