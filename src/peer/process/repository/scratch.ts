@@ -5,6 +5,9 @@ import { usableSpaceIn } from '../../../foundation/base/index.ts';
 import { size } from '../../../management/httpApi/index.ts';
 import { scratchReserveBytes } from './limits.ts';
 
+/** After a cancellation restic may still write for a moment. */
+const removal = { recursive: true, force: true, maxRetries: 5 };
+
 /** Returns the folder for all files of the backups to a repository. `data`: the folder of the peer. */
 export function repositoryFolderIn(data: string): string {
   return resolve(data, 'repository');
@@ -26,7 +29,7 @@ export class Scratch {
     await this.requireRoom(bytes);
 
     const directory = await mkdtemp(join(this.#root, 'files-'));
-    return work(directory).finally(() => rm(directory, { recursive: true, force: true }));
+    return work(directory).finally(() => rm(directory, removal));
   }
 
   /** Returns an empty folder, which is removed when the signal aborts. */
