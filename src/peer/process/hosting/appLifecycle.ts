@@ -5,6 +5,8 @@ import {
   newApp,
   operatorStop,
   stoppingStoresOf,
+  stopsOf,
+  storeStopOf,
   withCancelledRuns,
   withoutStops,
   withPause,
@@ -106,7 +108,9 @@ export class AppLifecycle {
       const secrets = generatedSecretsOf(app);
       hasKeptSecrets =
         app.releases.some(({ remembered }) => remembered?.followsHints) && Object.keys(secrets).length > 0;
-      return { app: hasKeptSecrets ? { ...newApp(name), secrets } : undefined };
+
+      const kept = withStoreStopsOf(app, { ...newApp(name), secrets: hasKeptSecrets ? secrets : {} });
+      return { app: hasKeptSecrets || kept.isStopped ? kept : undefined };
     });
     if (!done.ok) return done;
 
@@ -123,6 +127,15 @@ export class AppLifecycle {
     this.#changed();
     return done.ok ? success({}) : done;
   }
+}
+
+/** OPS-10: the keys of an abandoned restore outlast their application, so its next deployment must not start. */
+function withStoreStopsOf(removed: App, rest: App): App {
+  const owners = removed.releases.length === 0 ? [] : stoppingStoresOf(removed).map(storeStopOf);
+
+  return stopsOf(removed)
+    .filter(({ owner }) => owners.includes(owner))
+    .reduce(withStop, rest);
 }
 
 function refuseDuringData(state: AppState): void {
