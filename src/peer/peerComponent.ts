@@ -1,4 +1,4 @@
-import { Apps, Hosting, type Runner } from '../apps/hosting/index.ts';
+import { Apps, Hosting, type HostingInit, type Runner, StoreAccess } from '../apps/hosting/index.ts';
 import { type Bytes, failure, levelFor, parse } from '../foundation/base/index.ts';
 import { type Context, component, type InsideRequired, type Ref } from '../foundation/component/index.ts';
 import {
@@ -81,7 +81,7 @@ export interface PeerComponentInit {
   /** Settings of the loops from the command line of this peer. */
   readonly loopOptions?: Partial<Settings>;
   readonly makeState: MakeState;
-  readonly gateway: Omit<GatewayInit, 'world' | 'scripts'>;
+  readonly gateway: Omit<GatewayInit, 'world' | 'scripts' | 'storeAccess'>;
   /** Runs the instances of applications. Missing: this peer runs none. */
   readonly runner?: Runner | undefined;
   /** Called after the view or the version of a peer has changed. */
@@ -130,6 +130,7 @@ class Assembly {
   readonly #withoutData = new PeersWithoutData();
   readonly #health = new HealthFacts();
   readonly #symptoms = new Symptoms();
+  readonly #storeAccess = new StoreAccess();
   readonly #localReads = new LocalReads();
   readonly #scripts: ProgramRunner;
   #view: View | undefined;
@@ -160,6 +161,7 @@ class Assembly {
     context.connect(this.#autopilot.provides.loops, context.inner.provides.loops);
     this.#hosting = hostingOf(context, init, this.#parts, {
       symptoms: this.#symptoms,
+      storeAccess: this.#storeAccess,
       hasJoined: () => this.#status !== undefined,
       level: () => this.#versions.level,
     });
@@ -291,7 +293,8 @@ class Assembly {
       scripts: this.#scripts,
     };
     const router = this.#context.create(Router, { ...common, eventual });
-    const gateway = this.#context.create(Gateway, { ...this.#init.gateway, world, scripts: this.#scripts });
+    const shared = { world, scripts: this.#scripts, storeAccess: this.#storeAccess };
+    const gateway = this.#context.create(Gateway, { ...this.#init.gateway, ...shared });
     connect(relay.provides.access, router.requires.network);
     connect(overlay.provides.membership, router.requires.membership);
     connect(router.provides.access, inner.provides.access);
@@ -448,7 +451,7 @@ function hostingOf(
   context: PeerContext,
   { platform, runner }: PeerComponentInit,
   parts: Outside,
-  standing: Pick<AutopilotInit, 'symptoms' | 'level' | 'hasJoined'>,
+  standing: Pick<HostingInit, 'symptoms' | 'storeAccess' | 'level' | 'hasJoined'>,
 ) {
   if (runner === undefined) return undefined;
 

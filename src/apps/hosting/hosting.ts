@@ -6,7 +6,7 @@ import { LoopControl, type Symptoms } from '../../management/autopilot/index.ts'
 import { type CellReport, CellStatus, isReservedCell, ledRecordCell } from '../../store/cell/index.ts';
 import { RecordClient, systemRecords, type WriteOutcome } from '../../store/records/index.ts';
 import { type Reply, StorePort } from '../../store/router/index.ts';
-import { isAsleep, isRollingOut } from './app.ts';
+import { type App, isAsleep, isRollingOut } from './app.ts';
 import { AppController, type Change, type ReconcileInput } from './appController.ts';
 import { adviceIn, noteChange } from './appDecisions.ts';
 import { AppRecords, type Stored, type StoredApp } from './appRecords.ts';
@@ -38,6 +38,7 @@ import { figuresOf, SharedFigures } from './scaling/sharedFigures.ts';
 import { TrafficHistory } from './scaling/trafficHistory.ts';
 import { sleepersIn } from './sleep/sleepers.ts';
 import type { SleepInput } from './sleep/sleepRules.ts';
+import type { StoreAccess } from './storeAccess.ts';
 import { StoreContact } from './storeContact.ts';
 
 export interface HostingInit {
@@ -45,6 +46,7 @@ export interface HostingInit {
   readonly self: PeerId;
   readonly runner: Runner;
   readonly symptoms: Symptoms;
+  readonly storeAccess: StoreAccess;
   /** Whether this peer belongs to a system. */
   readonly hasJoined: () => boolean;
   /** The feature level of the system. */
@@ -189,7 +191,13 @@ class HostingPeer {
     return this.#init.world.clock.wallMs();
   }
 
+  get #patientMs(): number {
+    return patientClockOf(this.#init.world).monotonicMs();
+  }
+
   #tick(): void {
+    this.#init.storeAccess.onTick(this.#view, this.#patientMs);
+
     // A read may take long. Instances that must not run without the store are stopped in time anyway.
     if (this.#isReconciling) this.#run();
     if (!this.#watch.isCalm || this.#nowMs - this.#passMs >= calmPassMs * almost) this.#reconcile();
@@ -212,12 +220,14 @@ class HostingPeer {
 
     this.#isReconciling = true;
     this.#passMs = this.#nowMs;
+    const askedMs = this.#patientMs;
     this.#records.read(this.#isCandidate || this.#init.level() < levelFor.hostStates, (stored) => {
       if (stored !== undefined) {
         if (this.#stored.hasFigures && !stored.hasFigures) this.#traffic = new TrafficHistory(calmMs);
         this.#stored = stored;
         this.#contact = new StoreContact(this.#init.world, this.#view);
-        this.#reports.learn(stored.hosts, patientClockOf(this.#init.world).monotonicMs());
+        this.#init.storeAccess.onRead(this.#apps, askedMs, this.#patientMs);
+        this.#reports.learn(stored.hosts, this.#patientMs);
         if (stored.hasFigures) this.#traffic.learn(this.#hosts(), this.#nowMs);
         this.#diagnose();
       }
@@ -262,7 +272,7 @@ class HostingPeer {
   /** Looks for peers on which a release fails that works elsewhere. */
   #diagnose(): void {
     const input = {
-      nowMs: patientClockOf(this.#init.world).monotonicMs(),
+      nowMs: this.#patientMs,
       isQuarantined: this.#control.isQuarantined,
       isOverloaded: (name: string) => this.#members().some(({ peer, isBehind }) => peer === name && isBehind),
     };
@@ -272,6 +282,10 @@ class HostingPeer {
     else this.#diagnoses.clear();
 
     this.#init.symptoms.failingHosts = this.#diagnoses.failingHosts;
+  }
+
+  get #apps(): readonly App[] {
+    return this.#placedApps.map(({ app }) => app);
   }
 
   get #placedApps(): readonly PlacedApp[] {
@@ -329,11 +343,7 @@ class HostingPeer {
   }
 
   #figures(): readonly ServiceFigures[] {
-    return figuresOf(
-      this.#placedApps.map(({ app }) => app),
-      this.#traffic,
-      this.#nowMs,
-    );
+    return figuresOf(this.#apps, this.#traffic, this.#nowMs);
   }
 
   #endLeaving(): void {
@@ -376,15 +386,12 @@ class HostingPeer {
     const input: ReconcileInput = {
       nowMs,
       wallMs: this.#wallMs,
-      busyMs: this.#nowMs - patientClockOf(this.#init.world).monotonicMs(),
+      busyMs: this.#nowMs - this.#patientMs,
       apps: this.#placedApps,
       hosts: this.#hosts(),
       alive: new Set(this.#view.peers.filter(isAlive).map(({ name }) => name)),
       isWhole: this.#view.peers.every((one) => isAlive(one) || one.status === 'left'),
-      backlogs: this.#backlogs.measure(
-        this.#placedApps.map(({ app }) => app),
-        this.#nowMs,
-      ),
+      backlogs: this.#backlogs.measure(this.#apps, this.#nowMs),
       diagnoses: this.#diagnoses,
       allowed: { instances: instancesMax, memoryBytes: instanceBytesMax },
       mayPlace: this.#control.mayAct('instances'),

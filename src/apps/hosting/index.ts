@@ -155,7 +155,7 @@ export { addressProblem, isOnlyReceiverOf, withRestoredClaims, withTransfer } fr
 export { droppedAddresses, droppedByDeployment, exposureWarnings } from './domains/exposure.ts';
 export { conflictsIn, namedBy, type Owner, ownerAt, ownersOf, recipientsOf, servedBy } from './domains/owners.ts';
 export type { Endpoint, EndpointInstance } from './endpoints.ts';
-export { Hosting } from './hosting.ts';
+export { Hosting, type HostingInit } from './hosting.ts';
 export {
   type AppPlacements,
   type FailedCheck,
@@ -280,6 +280,7 @@ export {
   withoutStops,
   withStop,
 } from './stops.ts';
+export { StoreAccess } from './storeAccess.ts';
 export {
   type AddressPart,
   addressPartsOf,

@@ -52,6 +52,7 @@ import { Channels, serveChannels } from './pubsub/localChannels.ts';
 import { pubsubProtocol } from './pubsub/messages.ts';
 import type { ProgramRunner } from './scripts/programRunner.ts';
 
+const closedStoreText = 'this peer has been out of contact, and the store may be in a restore';
 const tooManyClients = bytesOfText('-ERR max number of clients reached\r\n');
 
 export interface GatewayInit {
@@ -69,6 +70,8 @@ export interface GatewayInit {
   readonly users?: UserDirectory | undefined;
   /** The stores of applications, whose users see only keys of their own. */
   readonly stores?: StoreUsers | undefined;
+  /** Whether the user of a store may reach its keys now, on the patient clock. Missing: always. */
+  readonly storeAccess?: { isOpen(user: string, nowMs: number): boolean };
 }
 
 const provided = { channels: Channels };
@@ -137,6 +140,7 @@ class ClientRegistry implements ConnectionHost {
   });
   readonly #context: GatewayContext;
   readonly #figures: Figures;
+  readonly #storeAccess: GatewayInit['storeAccess'];
   readonly #commandContext: CommandContext;
   readonly #clients = new Map<ConnectionId, Client>();
   readonly #connections = new Map<ConnectionId, Connection>();
@@ -167,6 +171,7 @@ class ClientRegistry implements ConnectionHost {
   constructor(context: GatewayContext, init: GatewayInit) {
     this.#context = context;
     this.#clock = new TurnClock(init.world, (run) => context.atTurnEnd(run));
+    this.#storeAccess = init.storeAccess;
     this.#figures = init.figures;
     this.#figures.startedMs = init.world.clock.monotonicMs();
     this.#blockedClients = this.#makeWaiters();
@@ -382,6 +387,8 @@ class ClientRegistry implements ConnectionHost {
   callForLibrary(command: Command, call: ClientCall, replySlot: ReplySlot): void {
     if (call.callClass === 'poll')
       return this.#polls.add(command, call.timeoutMs, (reply) => replySlot.connection.onReply(replySlot, reply));
+    if (this.#isStoreClosed(replySlot)) return this.#refuseClosed(replySlot);
+
     this.#context.requires.access.emit.call({
       command,
       encoded: call.encoded,
@@ -395,6 +402,15 @@ class ClientRegistry implements ConnectionHost {
     });
   }
 
+  /** OPS-10. It is checked for each call, because a blocked client makes calls long after its request. */
+  #isStoreClosed({ connection: { client } }: ReplySlot): boolean {
+    return client.space !== '' && this.#storeAccess?.isOpen(client.user, this.#clock.patientMs) === false;
+  }
+
+  #refuseClosed(replySlot: ReplySlot): void {
+    this.#replies.tell({ kind: 'refused', tag: this.#enter(replySlot), reason: closedStoreText });
+  }
+
   /** Counts a command as in flight. Returns the tag for its call. */
   #enter(replySlot: ReplySlot): number {
     this.#inFlight.set(++this.#lastTag, replySlot);
@@ -405,6 +421,8 @@ class ClientRegistry implements ConnectionHost {
   }
 
   call(command: Command, replySlot: ReplySlot): void {
+    if (this.#isStoreClosed(replySlot)) return this.#refuseClosed(replySlot);
+
     const tag = this.#enter(replySlot);
     // Every field is named because this runs for each command, and spreading costs ten times as much.
     const { client } = replySlot.connection;

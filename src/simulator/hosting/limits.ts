@@ -43,10 +43,10 @@ export const cancelWaitMsMax = 15_000;
 /** A restore goes back by up to this time. */
 export const rewindMsMax = 20_000;
 
-/** An instance writes to its store this often, and each so many writes also change the component. */
+/** The pause between the writes of an instance to its store, and the number of writes for each change of the component. */
 export const storeWriteMs = 2_000;
 export const writesPerComponentChange = 3;
-export const storeTimeoutMs = 5_000;
+export const storeTimeoutMs = 4_000;
 /** The time in which keys are read from their backups, or saved there. */
 export const storeBackupMsMax = 3_000;
 /** The time for the trial of an image, the copy of a conversion, and the files of a restored folder. */

@@ -1,4 +1,4 @@
-import { Hosting, type Runner } from '../../apps/hosting/index.ts';
+import { Hosting } from '../../apps/hosting/index.ts';
 import { reservedFrom } from '../../foundation/base/index.ts';
 import { component } from '../../foundation/component/index.ts';
 import { featureLevel, Membership } from '../../foundation/membership/index.ts';
@@ -10,6 +10,7 @@ import { type CellReport, CellStatus } from '../../store/cell/index.ts';
 import { type Call, StorePort } from '../../store/router/index.ts';
 import type { ConsensusModel } from './consensusModel.ts';
 import { viewMs } from './limits.ts';
+import type { RunnerModel } from './runnerModel.ts';
 import type { Caller, StoreModel } from './storeModel.ts';
 
 /** The models that all peers share. */
@@ -24,7 +25,7 @@ export interface ModelPeerInit {
   readonly world: World;
   readonly caller: Caller;
   readonly backend: Backend;
-  readonly runner: Runner;
+  readonly runner: RunnerModel;
 }
 
 /** A peer whose hosting is real, and whose store and membership are models. */
@@ -39,6 +40,7 @@ export const ModelPeer = component('peer', {
       self: caller.node.name,
       runner,
       symptoms: new Symptoms(),
+      storeAccess: runner.storeAccess,
       hasJoined: () => true,
       level: () => featureLevel,
     });

@@ -6,6 +6,7 @@ import {
   type Runner,
   type RunnerOrder,
   type RunnerReport,
+  StoreAccess,
 } from '../../apps/hosting/index.ts';
 import type { DataMessage } from '../../apps/runner/index.ts';
 import { assert, failure, success } from '../../foundation/base/index.ts';
@@ -33,6 +34,8 @@ const containers = { isRoot: true, architecture: 'amd64', missing: [] };
 /** Models the runner of one peer: its instances, its runs, its data, and the jobs of a conversion. */
 export class RunnerModel implements Runner, ConversionRunner {
   readonly data = new RunnerData();
+  /** Its instances ask it in the place of the gateway. */
+  readonly storeAccess = new StoreAccess();
   readonly #init: RunnerModelInit;
   readonly #programs: SimulatedRunner;
   #hasBackupFolder = false;
@@ -207,9 +210,10 @@ export class RunnerModel implements Runner, ConversionRunner {
 
     for (const instance of this.#programs.tasksIn('ready'))
       for (const { service } of instance.uses.filter(({ isStore, isDatabase }) => isStore && !isDatabase)) {
-        if (instance.kind === 'run') continue;
+        const store = dataNameOf(instance.app, service);
+        if (instance.kind === 'run' || !this.storeAccess.isOpen(store, performance.now())) continue;
 
-        const command = writeCommand(dataNameOf(instance.app, service), world.ledger.newEntry());
+        const command = writeCommand(store, world.ledger.newEntry());
         const call = { command, timeoutMs: storeTimeoutMs, tag: 0 };
         world.keys.call({ node: machine, process, instance }, call, () => undefined);
       }

@@ -65,7 +65,9 @@ const { apps, data, endedWorkflows, placements, repository, upgrade, workflows }
 
 /** All workflows. The generic test takes each of them through its faults. */
 function definitionsOf({ root, apps: hosted, data: { admin }, seal, backups, runner, recovery }: LongOperationsInit) {
-  const ofStores = { bridge: root.bridge, apps: hosted, backups };
+  const lacksPeer = async (): Promise<boolean> =>
+    (await root.state()).view?.peers.some(({ status }) => status !== 'alive' && status !== 'left') ?? true;
+  const ofStores = { bridge: root.bridge, apps: hosted, backups, lacksPeer };
 
   return {
     storeRestore: storeRestore(ofStores),

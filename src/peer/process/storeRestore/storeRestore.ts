@@ -12,19 +12,17 @@ import { systemRecords } from '../../../store/records/index.ts';
 import { lastTimeUpTo } from '../../../store/state/index.ts';
 import { counted } from '../../health/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
-import type { HostedApps } from '../hosting/index.ts';
 import { type UnfinishedRestore, unfinishedIn, withUnfinished } from '../repository/index.ts';
 import { addStop, type CommitContext, type RunContext, removeStop, type Workflow } from '../workflows/index.ts';
 import { breakMsMax } from './limits.ts';
 import { writeRows } from './rowWriter.ts';
 import { type SavedKeys, type StoreBackups, textOf } from './storeBackups.ts';
 import { StoreSpace } from './storeSpace.ts';
-import { appOfStore, StoreUser } from './storeUser.ts';
+import { appOfStore, StoreUser, type StoreUserParts } from './storeUser.ts';
 
-export interface StoreRestoreParts {
+export interface StoreRestoreParts extends StoreUserParts {
   /** Reaches the keys of users. */
   readonly bridge: Bridge;
-  readonly apps: Pick<HostedApps, 'list'>;
   readonly backups: StoreBackups;
 }
 
@@ -155,7 +153,7 @@ class StoreRestore {
   }
 
   #userOf(name: string, context: Run): StoreUser {
-    return new StoreUser(this.#parts.apps, this.#spaceOf(name, context), context.signal);
+    return new StoreUser(this.#parts, this.#spaceOf(name, context), context.signal);
   }
 }
 

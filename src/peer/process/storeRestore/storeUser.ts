@@ -4,7 +4,7 @@ import { type AppReport, localApp } from '../../../management/httpApi/index.ts';
 import { leaseKey, memberKey, readAll } from '../../../sdk/appSdk/core/index.ts';
 import { poll } from '../core/timeLimit.ts';
 import type { HostedApps } from '../hosting/index.ts';
-import { leaseWaitMsMax, quietMs, reportRetryMs, stopMsMax } from './limits.ts';
+import { absentQuietMs, leaseWaitMsMax, quietMs, reportRetryMs, stopMsMax } from './limits.ts';
 import type { StoreSpace } from './storeSpace.ts';
 
 /** Returns the name under which a restore takes its claim. No application has the name of the store `local`. */
@@ -12,15 +12,21 @@ export function appOfStore(name: string): string {
   return name === localApp ? `(${localApp})` : partsOfDataName(name).app;
 }
 
+export interface StoreUserParts {
+  readonly apps: Pick<HostedApps, 'list'>;
+  /** Whether a peer is absent that has not left. Its instances are in no report. */
+  lacksPeer(): Promise<boolean>;
+}
+
 /** The application that uses a store. It must not see the store while only some keys are restored. */
 export class StoreUser {
   readonly #app: string;
-  readonly #apps: Pick<HostedApps, 'list'>;
+  readonly #parts: StoreUserParts;
   readonly #space: StoreSpace;
   readonly #signal: AbortSignal;
 
-  constructor(apps: Pick<HostedApps, 'list'>, space: StoreSpace, signal: AbortSignal) {
-    this.#apps = apps;
+  constructor(parts: StoreUserParts, space: StoreSpace, signal: AbortSignal) {
+    this.#parts = parts;
     this.#space = space;
     this.#signal = signal;
     this.#app = appOfStore(space.name);
@@ -49,7 +55,8 @@ export class StoreUser {
       const isBusy = app !== undefined && (app.instances.length > 0 || app.runs.some(({ state }) => state === 'begun'));
       if (isBusy) busyMs = performance.now();
 
-      return app === undefined || performance.now() - busyMs > quietMs || undefined;
+      const neededMs = (await this.#parts.lacksPeer()) ? absentQuietMs : quietMs;
+      return app === undefined || performance.now() - busyMs > neededMs || undefined;
     };
     if (!(await poll(hasEnded, stopMsMax))) throw new Error(`the instances of ${this.#app} do not stop`);
 
@@ -68,7 +75,7 @@ export class StoreUser {
     for (; ; await pause(reportRetryMs)) {
       this.#signal.throwIfAborted();
 
-      const reports = await this.#apps.list();
+      const reports = await this.#parts.apps.list();
       if (reports.ok) return reports.value.find(({ name }) => name === this.#app);
     }
   }

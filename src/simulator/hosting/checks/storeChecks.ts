@@ -3,6 +3,7 @@ import type { WorkflowRecord } from '../../../peer/process/workflows/index.ts';
 import { timeOfVersion } from '../../../store/state/index.ts';
 import { appName, storeName } from '../applications.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
+import { storeTimeoutMs } from '../limits.ts';
 import type { Write } from '../storeModel.ts';
 import { cartKeyOf, cartStateOf, writeOf, writesIn } from '../storeWrites.ts';
 import { type WorkflowChange, watchRecord, watchWorkflows } from './recordChanges.ts';
@@ -22,6 +23,12 @@ interface Replacement {
   end?: 'done' | 'abandoned';
 }
 
+/** `atMs`: its execution, in milliseconds since 1970. */
+interface InstanceWrite {
+  readonly write: Write;
+  readonly atMs: number;
+}
+
 const cartKey = cartKeyOf(storeName);
 
 /** Checks each change of the data in the store of `shop`. Fences and events are no data. */
@@ -31,8 +38,7 @@ export class StoreChecks {
   readonly #replacements: Replacement[] = [];
   /** The restore that has left only some of the keys. */
   #incomplete: Replacement | undefined;
-  /** The writes of instances, each with its time in milliseconds since 1970. */
-  readonly #instanceWrites: { readonly write: Write; readonly atMs: number }[] = [];
+  readonly #instanceWrites: InstanceWrite[] = [];
 
   constructor(world: HostingWorld, starts: StartCommands) {
     this.#world = world;
@@ -71,7 +77,7 @@ export class StoreChecks {
     this.#incomplete = replacement;
     this.#checkStopped();
 
-    for (const { write } of this.#instanceWrites.filter(({ atMs }) => atMs > undoMsOf(record)))
+    for (const write of this.#instanceWrites.filter(({ atMs }) => atMs > undoMsOf(record)))
       this.#onLateWrite(write, replacement, 'OPS-1: a restore discards a write that the time of its undo lacks');
 
     return replacement;
@@ -104,22 +110,21 @@ export class StoreChecks {
   }
 
   #onInstanceWrite(write: Write): void {
-    this.#instanceWrites.push({ write, atMs: Date.now() });
+    const late = { write, atMs: Date.now() };
+    this.#instanceWrites.push(late);
 
     if (this.#incomplete !== undefined)
-      this.#onLateWrite(write, this.#incomplete, 'OPS-10: an instance has written to a store that is partly restored');
+      this.#onLateWrite(late, this.#incomplete, 'OPS-10: an instance has written to a store that is partly restored');
   }
 
-  /** The store does not fence instances. So the stop reaches neither an absent machine nor a write that is on its way. */
-  #onLateWrite({ caller, sentMs }: Write, replacement: Replacement, violation: string): void {
-    const { log, machines, scheduler } = this.#world;
-    const { pausedUntilMs, cutUntilMs } = machines.find((machine) => machine === caller.node)!;
-    const wasAbsent = scheduler.startMs + Math.max(pausedUntilMs, cutUntilMs) > replacement.record.beganMs;
-    const wasOnItsWay = scheduler.startMs + sentMs < undoMsOf(replacement.record);
-    if (!wasAbsent && !wasOnItsWay) return log.violate(violation);
+  /** A restore cannot wait for a write that the network holds for longer than its sender waits. */
+  #onLateWrite({ write, atMs }: InstanceWrite, replacement: Replacement, violation: string): void {
+    const { log, scheduler } = this.#world;
+    const delayMs = atMs - scheduler.startMs - write.sentMs;
+    if (delayMs <= storeTimeoutMs) return log.violate(violation);
 
     replacement.isDisturbed = true;
-    log.noteLimit(`OPS-10: ${wasAbsent ? 'an instance on an absent machine' : 'a slow write'} has reached a restore`);
+    log.noteLimit('OPS-10: a write that the network has held for seconds has reached a restore');
   }
 
   #onPeerWrite({ caller, sentMs, changes }: Write): void {
