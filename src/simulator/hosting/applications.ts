@@ -3,7 +3,7 @@ import { newService, parseAppFile } from '../../apps/hosting/document/index.ts';
 import { type AppPlan, dataNameOf } from '../../apps/hosting/index.ts';
 import { assert } from '../../foundation/base/index.ts';
 import { sleepAfterMs } from './limits.ts';
-import { migrationCommand } from './migration.ts';
+import { migrationCommand } from './runner/migration.ts';
 
 /** `shop` has instances, a database, a store, a release command and a job. `preview` is a copy of it. */
 export const appName = 'shop';

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { hostingContract, storeContract } from '../../../test/contract/hosting.ts';
 import { databaseName, previewName, shopPlan, storeName, storePlan } from './applications.ts';
 import { watchWorkflows } from './checks/recordChanges.ts';
-import { Commands } from './commands.ts';
 import { deployShop } from './hostingRun.ts';
 import { HostingWorld } from './hostingWorld.ts';
 import { quietMsMax } from './limits.ts';
-import { writesIn } from './storeWrites.ts';
+import { Commands } from './operators/commands.ts';
+import { writesIn } from './store/storeWrites.ts';
 
 function modelOf(world) {
   const { ledger, backups } = world;

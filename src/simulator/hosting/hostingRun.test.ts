@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { firstCommandsOf, runHostingSeed } from './hostingRun.ts';
-import { commandPairs, nameOfPair } from './operators.ts';
+import { commandPairs, nameOfPair } from './operators/operators.ts';
 
 const timeout = 900_000;
 

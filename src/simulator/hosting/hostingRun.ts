@@ -3,11 +3,11 @@ import { assert } from '../../foundation/base/index.ts';
 import type { TraceFilter } from '../../foundation/world/simulated/index.ts';
 import { appName, databaseName, shopPlan, wikiDataName } from './applications.ts';
 import { Checks } from './checks/checks.ts';
-import { Commands, type Outcome } from './commands.ts';
 import { injectFaults } from './faults.ts';
 import { HostingWorld } from './hostingWorld.ts';
 import { chaosMs, quietMsMax, slowMsMax } from './limits.ts';
-import { type CommandName, commandNames, commandPairs, Operators } from './operators.ts';
+import { Commands, type Outcome } from './operators/commands.ts';
+import { type CommandName, commandNames, commandPairs, Operators } from './operators/operators.ts';
 
 export interface HostingReport {
   /** One sentence each, which begins with the name of its invariant. */

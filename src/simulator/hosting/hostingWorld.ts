@@ -7,15 +7,15 @@ import type { WorkflowRecord } from '../../peer/process/workflows/index.ts';
 import { Scheduler, useVirtualGlobals, VirtualProcess } from '../../sdk/virtualTime/index.ts';
 import { systemRecords } from '../../store/records/index.ts';
 import { Stage } from '../models/index.ts';
-import { BackupModel } from './backupModel.ts';
-import { ConsensusModel } from './consensusModel.ts';
-import { KeyHistory } from './keyHistory.ts';
+import { BackupModel } from './backups/backupModel.ts';
 import { Ledger } from './ledger.ts';
 import { quietMsMax, startMs, stepMs } from './limits.ts';
 import { Machine, type Surroundings } from './machine.ts';
 import { RunLog } from './runLog.ts';
 import { RunWatch } from './runWatch.ts';
-import { StoreModel } from './storeModel.ts';
+import { ConsensusModel } from './store/consensusModel.ts';
+import { KeyHistory } from './store/keyHistory.ts';
+import { StoreModel } from './store/storeModel.ts';
 
 /** Three machines whose peers run the real hosting code in virtual time. */
 export class HostingWorld implements Surroundings {

@@ -1,17 +1,17 @@
 import type { Random } from '../../foundation/base/index.ts';
 import { type Scheduler, VirtualProcess } from '../../sdk/virtualTime/index.ts';
 import type { PostgresModel, Stage } from '../models/index.ts';
-import type { BackupModel } from './backupModel.ts';
-import type { DatabaseFiles } from './databaseModel.ts';
-import { DataModel } from './dataModel.ts';
-import type { FolderFiles } from './folderModel.ts';
-import type { KeyHistory } from './keyHistory.ts';
+import type { BackupModel } from './backups/backupModel.ts';
 import type { Ledger } from './ledger.ts';
 import type { Backend } from './modelPeer.ts';
 import type { RunLog } from './runLog.ts';
-import { RunnerModel } from './runnerModel.ts';
+import type { DatabaseFiles } from './runner/databaseModel.ts';
+import { DataModel } from './runner/dataModel.ts';
+import type { FolderFiles } from './runner/folderModel.ts';
+import { RunnerModel } from './runner/runnerModel.ts';
 import type { RunWatch } from './runWatch.ts';
 import { type SimulatedPeer, startSimulatedPeer } from './simulatedPeer.ts';
+import type { KeyHistory } from './store/keyHistory.ts';
 
 export interface Surroundings extends Backend {
   readonly scheduler: Scheduler;

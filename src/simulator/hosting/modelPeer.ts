@@ -8,10 +8,10 @@ import { version } from '../../management/httpApi/index.ts';
 import { PeerComponent, type PeerState } from '../../peer/index.ts';
 import { type CellReport, CellStatus } from '../../store/cell/index.ts';
 import { type Call, StorePort } from '../../store/router/index.ts';
-import type { ConsensusModel } from './consensusModel.ts';
 import { viewMs } from './limits.ts';
-import type { RunnerModel } from './runnerModel.ts';
-import type { Caller, StoreModel } from './storeModel.ts';
+import type { RunnerModel } from './runner/runnerModel.ts';
+import type { ConsensusModel } from './store/consensusModel.ts';
+import type { Caller, StoreModel } from './store/storeModel.ts';
 
 /** The models that all peers share. */
 export interface Backend {

@@ -3,10 +3,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { appName, shopPlan, storePlan } from './applications.ts';
 import { Checks } from './checks/checks.ts';
-import { Commands } from './commands.ts';
 import { deployShop, runHostingSeed } from './hostingRun.ts';
 import { HostingWorld } from './hostingWorld.ts';
 import { quietMsMax } from './limits.ts';
+import { Commands } from './operators/commands.ts';
 
 /** Runs `body` after the first deployment, and expects that no check objects. */
 async function simulate(body) {

@@ -11,15 +11,15 @@ import { Drain, DrainLock } from '../../peer/process/maintenance/index.ts';
 import { MaintenanceTerm, SystemPolicy } from '../../peer/process/records/index.ts';
 import { AppRuntime } from '../../peer/process/runtime/index.ts';
 import type { VirtualProcess } from '../../sdk/virtualTime/index.ts';
+import { RepositoryModel } from './backups/repositoryModel.ts';
+import { savedSystem } from './backups/savedSystemModel.ts';
+import { StoreBackupsModel } from './backups/storeBackupsModel.ts';
 import { observeHosting } from './drainSnapshot.ts';
 import type { Surroundings } from './machine.ts';
 import { ModelPeer } from './modelPeer.ts';
-import { RepositoryModel } from './repositoryModel.ts';
 import type { RunLog } from './runLog.ts';
-import type { RunnerModel } from './runnerModel.ts';
-import { savedSystem } from './savedSystemModel.ts';
-import { StoreBackupsModel } from './storeBackupsModel.ts';
-import type { Caller } from './storeModel.ts';
+import type { RunnerModel } from './runner/runnerModel.ts';
+import type { Caller } from './store/storeModel.ts';
 
 /** The real services behind the HTTP API of a peer. */
 export interface SimulatedPeer {

@@ -16,11 +16,11 @@ import { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
 import { putOf, systemRecords } from '../../../store/records/index.ts';
 import { PostgresModel, SimulatedRunner } from '../../models/index.ts';
 import { appName, databaseName } from '../applications.ts';
-import { Commands } from '../commands.ts';
-import { DataModel } from '../dataModel.ts';
+import { StoreBackupsModel } from '../backups/storeBackupsModel.ts';
 import { deployShop, runHostingSeed } from '../hostingRun.ts';
 import { HostingWorld } from '../hostingWorld.ts';
-import { StoreBackupsModel } from '../storeBackupsModel.ts';
+import { Commands } from '../operators/commands.ts';
+import { DataModel } from '../runner/dataModel.ts';
 import { Checks } from './checks.ts';
 
 const seedsMax = 60;

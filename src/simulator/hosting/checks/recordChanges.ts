@@ -2,7 +2,7 @@
 import type { OperationReport } from '../../../management/httpApi/index.ts';
 import type { WorkflowRecord } from '../../../peer/process/workflows/index.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
-import type { Write } from '../storeModel.ts';
+import type { Write } from '../store/storeModel.ts';
 
 /** `before` is missing at the start of a workflow. At its end `ended` takes the place of `after`. */
 export interface WorkflowChange {

@@ -4,8 +4,8 @@ import { timeOfVersion } from '../../../store/state/index.ts';
 import { appName, storeName } from '../applications.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { storeTimeoutMs } from '../limits.ts';
-import type { Write } from '../storeModel.ts';
-import { cartKeyOf, cartStateOf, writeOf, writesIn } from '../storeWrites.ts';
+import type { Write } from '../store/storeModel.ts';
+import { cartKeyOf, cartStateOf, writeOf, writesIn } from '../store/storeWrites.ts';
 import { type WorkflowChange, watchRecord, watchWorkflows } from './recordChanges.ts';
 import type { StartCommands } from './startCommands.ts';
 

@@ -14,12 +14,12 @@ import {
   wikiDataName,
   wikiName,
 } from '../applications.ts';
-import type { Commands, Outcome } from '../commands.ts';
+import { savedAppName, savedKeys, savedPolicyText } from '../backups/savedSystemModel.ts';
 import { deployShop, deployWiki } from '../hostingRun.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { quietMsMax, storeWriteMs } from '../limits.ts';
-import { savedAppName, savedKeys, savedPolicyText } from '../savedSystemModel.ts';
-import { cartKeyOf, cartStateOf, writesIn } from '../storeWrites.ts';
+import type { Commands, Outcome } from '../operators/commands.ts';
+import { cartKeyOf, cartStateOf, writesIn } from '../store/storeWrites.ts';
 
 export type Effect = 'whole' | 'none' | 'partial';
 

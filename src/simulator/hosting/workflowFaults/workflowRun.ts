@@ -6,10 +6,10 @@ import type { Command } from '../../../store/command/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { Checks } from '../checks/checks.ts';
 import { watchWorkflows } from '../checks/recordChanges.ts';
-import { Commands, type Outcome } from '../commands.ts';
 import { HostingWorld } from '../hostingWorld.ts';
 import { quietMsMax, storeWriteMs } from '../limits.ts';
-import type { Delivery, Message } from '../storeModel.ts';
+import { Commands, type Outcome } from '../operators/commands.ts';
+import type { Delivery, Message } from '../store/storeModel.ts';
 import { type Effect, workflowCases } from './cases.ts';
 import { type WriteFaultName, writeFaults } from './writeFaults.ts';
 

@@ -1,10 +1,10 @@
 /** The faults that can meet one write of a workflow. None depends on its kind. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WorkflowRecord } from '../../../peer/process/workflows/index.ts';
-import { Commands } from '../commands.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { quietMsMax } from '../limits.ts';
 import type { Machine } from '../machine.ts';
+import { Commands } from '../operators/commands.ts';
 
 /** A write that has arrived at the store. */
 export interface HeldWrite {

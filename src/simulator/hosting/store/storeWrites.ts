@@ -1,10 +1,10 @@
 /** The numbered writes that instances make to their store. Each adds a key, and some also change the component. */
-import { type Bytes, encode, type Key } from '../../foundation/base/index.ts';
-import { decoded, noContent, RangeKeys, storedComponent } from '../../sdk/appSdk/core/index.ts';
-import type { Command, SimpleCommand } from '../../store/command/index.ts';
-import { storePrefixOf } from '../../store/records/index.ts';
-import { cart } from './applications.ts';
-import { writesPerComponentChange } from './limits.ts';
+import { type Bytes, encode, type Key } from '../../../foundation/base/index.ts';
+import { decoded, noContent, RangeKeys, storedComponent } from '../../../sdk/appSdk/core/index.ts';
+import type { Command, SimpleCommand } from '../../../store/command/index.ts';
+import { storePrefixOf } from '../../../store/records/index.ts';
+import { cart } from '../applications.ts';
+import { writesPerComponentChange } from '../limits.ts';
 
 const writePrefix = 'write:';
 

@@ -5,10 +5,10 @@ import {
   isClosing,
   isResting,
   type Restore,
-} from '../../apps/hosting/index.ts';
-import { type Disk, type PostgresHost, PostgresModel } from '../models/index.ts';
-import type { BackupModel } from './backupModel.ts';
-import { archiveWaitMs, restoreMsMax, restoreMsMin } from './limits.ts';
+} from '../../../apps/hosting/index.ts';
+import { type Disk, type PostgresHost, PostgresModel } from '../../models/index.ts';
+import type { BackupModel } from '../backups/backupModel.ts';
+import { archiveWaitMs, restoreMsMax, restoreMsMin } from '../limits.ts';
 
 /** The files of a database on one machine. They outlive a crash. */
 export interface DatabaseFiles extends PostgresHost {

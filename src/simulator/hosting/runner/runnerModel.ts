@@ -7,19 +7,19 @@ import {
   type RunnerOrder,
   type RunnerReport,
   StoreAccess,
-} from '../../apps/hosting/index.ts';
-import type { DataMessage } from '../../apps/runner/index.ts';
-import { assert, failure, success } from '../../foundation/base/index.ts';
-import type { ConversionRunner } from '../../peer/process/longOperations/index.ts';
-import { RunnerData } from '../../peer/process/runtime/index.ts';
-import type { VirtualProcess } from '../../sdk/virtualTime/index.ts';
-import { type SimulatedRun, SimulatedRunner } from '../models/index.ts';
-import { faultyCommand, jobCommand, postgresMajor } from './applications.ts';
+} from '../../../apps/hosting/index.ts';
+import type { DataMessage } from '../../../apps/runner/index.ts';
+import { assert, failure, success } from '../../../foundation/base/index.ts';
+import type { ConversionRunner } from '../../../peer/process/longOperations/index.ts';
+import { RunnerData } from '../../../peer/process/runtime/index.ts';
+import type { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
+import { type SimulatedRun, SimulatedRunner } from '../../models/index.ts';
+import { faultyCommand, jobCommand, postgresMajor } from '../applications.ts';
+import { copyMsMax, jobMsMax, jobStepMs, stepMs, storeTimeoutMs, storeWriteMs, trialMsMax } from '../limits.ts';
+import type { Machine, Surroundings } from '../machine.ts';
+import { writeCommand } from '../store/storeWrites.ts';
 import type { DataModel } from './dataModel.ts';
-import { copyMsMax, jobMsMax, jobStepMs, stepMs, storeTimeoutMs, storeWriteMs, trialMsMax } from './limits.ts';
-import type { Machine, Surroundings } from './machine.ts';
 import { migrate } from './migration.ts';
-import { writeCommand } from './storeWrites.ts';
 
 export interface RunnerModelInit {
   readonly machine: Machine;

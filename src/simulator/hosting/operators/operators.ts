@@ -1,12 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { AppPlan } from '../../apps/hosting/index.ts';
-import type { Random } from '../../foundation/base/index.ts';
-import type { OperationReport } from '../../management/httpApi/index.ts';
-import type { WorkflowRecord } from '../../peer/process/workflows/index.ts';
-import { shopPlan } from './applications.ts';
-import type { Checks } from './checks/checks.ts';
-import { Commands, type Outcome } from './commands.ts';
-import type { HostingWorld } from './hostingWorld.ts';
+import type { AppPlan } from '../../../apps/hosting/index.ts';
+import type { Random } from '../../../foundation/base/index.ts';
+import type { OperationReport } from '../../../management/httpApi/index.ts';
+import type { WorkflowRecord } from '../../../peer/process/workflows/index.ts';
+import { shopPlan } from '../applications.ts';
+import type { Checks } from '../checks/checks.ts';
+import type { HostingWorld } from '../hostingWorld.ts';
 import {
   cancelWaitMsMax,
   commandPauseMsMax,
@@ -16,7 +15,8 @@ import {
   previewMsMax,
   previewMsMin,
   rewindMsMax,
-} from './limits.ts';
+} from '../limits.ts';
+import { Commands, type Outcome } from './commands.ts';
 
 export const commandNames = [
   'deploy',

@@ -1,6 +1,6 @@
-import type { Snapshot } from '../../management/backup/index.ts';
-import type { Disk } from '../models/index.ts';
-import type { Ledger } from './ledger.ts';
+import type { Snapshot } from '../../../management/backup/index.ts';
+import type { Disk } from '../../models/index.ts';
+import type { Ledger } from '../ledger.ts';
 
 /** A base backup with the commits after it. Times are in milliseconds since 1970. */
 interface Chain {

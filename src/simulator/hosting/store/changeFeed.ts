@@ -6,8 +6,8 @@ import {
   type Key,
   partitionPoint,
   type Range,
-} from '../../foundation/base/index.ts';
-import type { MemoryStore } from '../../sdk/virtualTime/index.ts';
+} from '../../../foundation/base/index.ts';
+import type { MemoryStore } from '../../../sdk/virtualTime/index.ts';
 import {
   type Answer,
   type ChangePosition,
@@ -15,8 +15,8 @@ import {
   type Command,
   command as commandSchema,
   isBefore,
-} from '../../store/command/index.ts';
-import type { RecordCodec } from '../../store/records/index.ts';
+} from '../../../store/command/index.ts';
+import type { RecordCodec } from '../../../store/records/index.ts';
 
 /** Without a value the key is gone. */
 export type KeyChange = Pick<ChangeRow, 'kind' | 'key' | 'value'>;

@@ -1,18 +1,18 @@
-import type { Assignment } from '../../apps/hosting/index.ts';
-import { encode, type Range } from '../../foundation/base/index.ts';
-import { MemoryStore, type VirtualProcess } from '../../sdk/virtualTime/index.ts';
+import type { Assignment } from '../../../apps/hosting/index.ts';
+import { encode, type Range } from '../../../foundation/base/index.ts';
+import { MemoryStore, type VirtualProcess } from '../../../sdk/virtualTime/index.ts';
 import {
   type Answer,
   type Command,
   command as commandSchema,
   isRead,
   unnamedOperation,
-} from '../../store/command/index.ts';
-import type { RecordFamily, RecordRef } from '../../store/records/index.ts';
-import type { Call, Reply } from '../../store/router/index.ts';
+} from '../../../store/command/index.ts';
+import type { RecordFamily, RecordRef } from '../../../store/records/index.ts';
+import type { Call, Reply } from '../../../store/router/index.ts';
+import { latencyMsMax, slowMsMax, stepMs } from '../limits.ts';
 import { ChangeFeed, type KeyChange } from './changeFeed.ts';
 import type { ConsensusModel, Node } from './consensusModel.ts';
-import { latencyMsMax, slowMsMax, stepMs } from './limits.ts';
 
 /** A peer between its start and its crash, or an instance on it. */
 export interface Caller {

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Row } from '../../management/backup/lines/index.ts';
-import type { Attempt, SavedKeys, SavedKeysQuery, StoreBackups } from '../../peer/process/storeRestore/index.ts';
-import { lastVersionAt } from '../../store/state/index.ts';
-import { stepMs, storeBackupMsMax } from './limits.ts';
-import type { Surroundings } from './machine.ts';
-import type { Caller } from './storeModel.ts';
+import type { Row } from '../../../management/backup/lines/index.ts';
+import type { Attempt, SavedKeys, SavedKeysQuery, StoreBackups } from '../../../peer/process/storeRestore/index.ts';
+import { lastVersionAt } from '../../../store/state/index.ts';
+import { stepMs, storeBackupMsMax } from '../limits.ts';
+import type { Surroundings } from '../machine.ts';
+import type { Caller } from '../store/storeModel.ts';
 
 /** Models the snapshots and the change log of the store. They have each change since the start of the world. */
 export class StoreBackupsModel implements StoreBackups {

@@ -1,5 +1,5 @@
-import { success } from '../../foundation/base/index.ts';
-import { SystemRepository } from '../../peer/process/repository/index.ts';
+import { success } from '../../../foundation/base/index.ts';
+import { SystemRepository } from '../../../peer/process/repository/index.ts';
 import type { BackupModel } from './backupModel.ts';
 
 /** The real record of the repository, with the snapshots of the model in place of those of restic. */

@@ -1,9 +1,9 @@
-import { type Database, type DataOrder, type MachineData, partsOfDataName } from '../../apps/hosting/index.ts';
-import type { Random } from '../../foundation/base/index.ts';
-import type { PostgresModel } from '../models/index.ts';
+import { type Database, type DataOrder, type MachineData, partsOfDataName } from '../../../apps/hosting/index.ts';
+import type { Random } from '../../../foundation/base/index.ts';
+import type { PostgresModel } from '../../models/index.ts';
+import type { Machine, Surroundings } from '../machine.ts';
 import { type DatabaseFiles, DatabaseModel } from './databaseModel.ts';
 import { FolderModel } from './folderModel.ts';
-import type { Machine, Surroundings } from './machine.ts';
 
 /** Models the copies of all databases and folders on one machine, from its start to its crash. */
 export class DataModel {

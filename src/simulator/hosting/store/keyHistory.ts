@@ -1,4 +1,4 @@
-import type { Bytes, Key } from '../../foundation/base/index.ts';
+import type { Bytes, Key } from '../../../foundation/base/index.ts';
 import type { KeyChange } from './changeFeed.ts';
 import type { StoreModel } from './storeModel.ts';
 

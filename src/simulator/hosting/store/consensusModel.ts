@@ -1,7 +1,7 @@
-import type { Random } from '../../foundation/base/index.ts';
-import type { PeerInfo, View } from '../../foundation/membership/index.ts';
-import { detectionMsMax, electionMsMax, suspicionMs } from './limits.ts';
-import type { RunLog } from './runLog.ts';
+import type { Random } from '../../../foundation/base/index.ts';
+import type { PeerInfo, View } from '../../../foundation/membership/index.ts';
+import { detectionMsMax, electionMsMax, suspicionMs } from '../limits.ts';
+import type { RunLog } from '../runLog.ts';
 
 /** A machine as the network sees it. */
 export interface Node {

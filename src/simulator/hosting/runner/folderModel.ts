@@ -1,7 +1,7 @@
-import type { Folder, FolderState } from '../../apps/hosting/index.ts';
-import type { Random } from '../../foundation/base/index.ts';
-import { copyMsMax, folderBackupMs, folderWriteMs } from './limits.ts';
-import type { Machine, Surroundings } from './machine.ts';
+import type { Folder, FolderState } from '../../../apps/hosting/index.ts';
+import type { Random } from '../../../foundation/base/index.ts';
+import { copyMsMax, folderBackupMs, folderWriteMs } from '../limits.ts';
+import type { Machine, Surroundings } from '../machine.ts';
 
 /** The files of a folder. They outlive a crash. */
 export interface FolderFiles {

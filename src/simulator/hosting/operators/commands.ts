@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type AnySet, type AppPlan, dataNameOf } from '../../apps/hosting/index.ts';
-import { assert, failure, type Result, success } from '../../foundation/base/index.ts';
-import { parsePolicy } from '../../management/autopilot/document/index.ts';
+import { type AnySet, type AppPlan, dataNameOf } from '../../../apps/hosting/index.ts';
+import { assert, failure, type Result, success } from '../../../foundation/base/index.ts';
+import { parsePolicy } from '../../../management/autopilot/document/index.ts';
 import {
   type Changed,
   isInProgress,
@@ -10,9 +10,9 @@ import {
   type OperationReport,
   outcomeIsOpen,
   progressOfRestore,
-} from '../../management/httpApi/index.ts';
-import type { LongOperations, Submitter } from '../../peer/process/longOperations/index.ts';
-import { idOfRestore } from '../../peer/process/workflows/index.ts';
+} from '../../../management/httpApi/index.ts';
+import type { LongOperations, Submitter } from '../../../peer/process/longOperations/index.ts';
+import { idOfRestore } from '../../../peer/process/workflows/index.ts';
 import {
   appName,
   cart,
@@ -23,10 +23,10 @@ import {
   wikiDataName,
   wikiName,
   wikiPlan,
-} from './applications.ts';
-import type { HostingWorld } from './hostingWorld.ts';
-import { followMs, rebootMsMax, visitMs } from './limits.ts';
-import type { SimulatedPeer } from './simulatedPeer.ts';
+} from '../applications.ts';
+import type { HostingWorld } from '../hostingWorld.ts';
+import { followMs, rebootMsMax, visitMs } from '../limits.ts';
+import type { SimulatedPeer } from '../simulatedPeer.ts';
 
 /** `open`: the operator has pressed Ctrl-C, or lost contact. `refused`: a peer has answered the request with an error. */
 export type Outcome =

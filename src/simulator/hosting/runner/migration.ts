@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Random } from '../../foundation/base/index.ts';
-import type { PostgresModel, SimulatedRun } from '../models/index.ts';
-import type { Acknowledged, Ledger } from './ledger.ts';
-import { commitMsMax, migrationMsMax, migrationMsMin, stepMs } from './limits.ts';
+import type { Random } from '../../../foundation/base/index.ts';
+import type { PostgresModel, SimulatedRun } from '../../models/index.ts';
+import type { Acknowledged, Ledger } from '../ledger.ts';
+import { commitMsMax, migrationMsMax, migrationMsMin, stepMs } from '../limits.ts';
 
 export interface MigrationHost {
   readonly ledger: Ledger;

@@ -1,12 +1,12 @@
 /** Models the repository of a lost system that had keys, a policy and an application without a release. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { newApp } from '../../apps/hosting/index.ts';
-import type { BackupPart } from '../../management/backup/index.ts';
-import { type Snapshot, type SystemRecord, storePart, systemPart } from '../../management/backup/index.ts';
-import type { Row } from '../../management/backup/lines/index.ts';
-import type { RecoverySource } from '../../peer/process/recovery/index.ts';
-import { nameOfRecord, type RecordRef, systemRecords } from '../../store/records/index.ts';
-import { stepMs } from './limits.ts';
+import { newApp } from '../../../apps/hosting/index.ts';
+import type { BackupPart } from '../../../management/backup/index.ts';
+import { type Snapshot, type SystemRecord, storePart, systemPart } from '../../../management/backup/index.ts';
+import type { Row } from '../../../management/backup/lines/index.ts';
+import type { RecoverySource } from '../../../peer/process/recovery/index.ts';
+import { nameOfRecord, type RecordRef, systemRecords } from '../../../store/records/index.ts';
+import { stepMs } from '../limits.ts';
 
 export const savedKeys: readonly string[] = ['saved:1', 'saved:2', 'saved:3'];
 export const savedAppName = 'saved';
