@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { orThrow } from '../../src/foundation/base/index.ts';
+import { Repository } from '../../src/management/backup/repository/index.ts';
 import { BackupRounds } from '../../src/peer/process/backupRounds/backupRounds.ts';
 import { PartBackups } from '../../src/peer/process/backupRounds/partBackups.ts';
 import { SecretSeal } from '../../src/peer/process/core/secretSeal.ts';
@@ -44,7 +45,13 @@ beforeAll(async () => {
   const { records } = root;
   const seal = new SecretSeal(undefined);
   orThrow(await records.put(systemRecords.streams.at('talk'), { name: 'talk', id: 'v1', source: { kind: 'file' } }));
-  repository = new SystemRepository({ records, seal, folder, systemId: () => 'one' });
+  repository = new SystemRepository({
+    records,
+    seal,
+    folder,
+    open: (access, options) => new Repository(access, options),
+    systemId: () => 'one',
+  });
 
   const entry = { status: () => Promise.reject(new Error('no cell answers')) };
   const scratch = new Scratch(join(folder, 'scratch'));

@@ -14,14 +14,6 @@ export const resourceMutants: readonly StoryMutant[] = [
     ...sleep,
   },
   {
-    name: 'a closing application takes clients',
-    about: 'A peer reports that it holds new clients, and still forwards them (SLEEP-1).',
-    file: 'apps/runner/links/appClients.ts',
-    find: 'return isHolding(this.#entries.get(app)?.sleeper);',
-    replace: "return this.#entries.get(app)?.sleeper?.phase === 'asleep';",
-    story: 'apps/hosting/sleep/sleepRaces.test.ts',
-  },
-  {
     name: 'asleep through a job',
     about: 'A job does not wake its application (SLEEP-2).',
     find: 'return isNear || !placed',

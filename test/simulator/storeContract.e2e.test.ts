@@ -1,10 +1,12 @@
-/** Real peers and restic pass the contract of the store's backups in the hosting world. */
+/** Real peers and restic pass the contracts of the store's backups in the hosting world. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, test } from 'vitest';
+import { Repository } from '../../src/management/backup/repository/index.ts';
 import { type HostedStore, storeContract } from '../contract/hosting.ts';
+import { checkRepository } from '../contract/repository.ts';
 import { HostedApps } from '../fixtures/peers/hostedApps.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'selfman-store-contract-'));
@@ -51,3 +53,9 @@ afterAll(async () => {
 });
 
 test.each(Object.entries(storeContract))('%s', { timeout: 300_000 }, (_, run) => run(store));
+
+test('restic keeps, lists and removes snapshots', () => {
+  const own = mkdtempSync(join(folder, 'restic-'));
+
+  return checkRepository(new Repository({ address: join(own, 'repository'), password: 'key' }), own);
+});

@@ -4,7 +4,6 @@
  */
 export const slowTests = [
   'src/apps/hosting/overload/fairShares.test.ts',
-  'src/apps/hosting/sleep/sleepRaces.test.ts',
   'src/apps/runner/blocks/disk/fileDisk.test.ts',
   'src/apps/runner/copier/sending/{sender,sqliteFile}.test.ts',
   'src/apps/runner/ingress/ingress.test.ts',

@@ -1,11 +1,13 @@
 import { resolve } from 'node:path';
 import { textOfAuthorities } from '../../foundation/security/index.ts';
 import { type FileBudget, fileBudget, openFileLimit } from '../../foundation/world/real/index.ts';
+import { Repository } from '../../management/backup/repository/index.ts';
 import type { PeerFetch } from '../../management/httpApi/client/index.ts';
 import type { StatusReport } from '../../management/httpApi/index.ts';
 import { json, Store, textKey } from '../../sdk/client/index.ts';
 import { Cells, memberDeadMs as usualDeadMs } from '../../store/cell/index.ts';
 import { readNote, removeNote, writeNote } from '../folder/index.ts';
+import { install } from '../installer/index.ts';
 import { RepositoryService } from './backupRounds/index.ts';
 import { BackupSchedule, BackupStatus, backupHost } from './backups/index.ts';
 import { isLastPeer, type LeaveOutcome } from './core/leaveOutcome.ts';
@@ -106,6 +108,7 @@ export class Peer {
       log,
       spool: parts.spool,
       systemId: () => this.#systemId ?? '',
+      open: (access, options) => new Repository(access, options),
       manager,
       policy: this.#policy,
       entry: { ...own, onWait: () => undefined },
@@ -386,7 +389,7 @@ export class Peer {
 
     return new Maintenance(
       { root, status: this.#status, health: this.#health, apps: this.#apps, fetch: this.#fetch },
-      { name: this.name, data: this.data, log: platform.world.log, setDrained: (is) => this.setDrained(is) },
+      { name: this.name, data: this.data, log: platform.world.log, install, setDrained: (is) => this.setDrained(is) },
     );
   }
 

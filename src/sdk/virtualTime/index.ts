@@ -3,4 +3,9 @@
 export { MemoryStore } from './memoryStore.ts';
 export { real } from './realTime.ts';
 export { currentPlace, Scheduler, VirtualProcess } from './scheduler.ts';
-export { areGlobalsHidden, testProcessName, useVirtualGlobals } from './virtualGlobals.ts';
+export {
+  areGlobalsHidden,
+  replace as replaceInSimulation,
+  testProcessName,
+  useVirtualGlobals,
+} from './virtualGlobals.ts';

@@ -17,7 +17,7 @@ import {
   operationGroup,
   operationResult,
 } from '../../store/command/index.ts';
-import { type CellState, makeState, type RowReader } from '../../store/state/index.ts';
+import { type CellState, type ChangeLog, makeState, type RowReader } from '../../store/state/index.ts';
 
 /** Gets no answer if a reservation blocks the command. */
 type OnAnswer = (answer: Answer | undefined) => void;
@@ -35,8 +35,8 @@ export class MemoryStore {
   #sessions = 0;
   #sequence = 0;
 
-  constructor(nowMs: () => number, range: Range = fullRange) {
-    this.#state = makeState({ storage: emptyEngine, cell: '1', range });
+  constructor(nowMs: () => number, range: Range = fullRange, changeLog?: ChangeLog) {
+    this.#state = makeState({ storage: emptyEngine, cell: '1', range, changeLog });
     this.#nowMs = nowMs;
     this.#state.raise({ epoch: 1, index: ++this.#index }, Math.max(...Object.values(levelFor)));
   }

@@ -47,7 +47,8 @@ function simulatedProcess(): VirtualProcess | undefined {
   return process?.scheduler.isOver ? undefined : process;
 }
 
-function replace(holder: object, name: string, replacement: Replacement): () => void {
+/** Code outside of a simulation still gets the original. Returns the function that puts that back. */
+export function replace(holder: object, name: string, replacement: Replacement): () => void {
   return install(holder, name, {
     apply(original, self, args) {
       const process = simulatedProcess();

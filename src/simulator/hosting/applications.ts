@@ -22,6 +22,11 @@ export const appNames = [appName, previewName, wikiName];
 
 /** Instances with this command exit soon after their start. */
 export const faultyCommand = 'crash';
+/** Instances with this command become ready, and fail at `checkoutPath`. */
+export const brokenCommand = 'serve-wrongly';
+export const checkoutPath = '/checkout';
+/** This path has a rate. */
+export const loginPath = '/login';
 /** Runs with this command only let time pass. */
 export const jobCommand = 'work';
 
@@ -31,16 +36,27 @@ export interface Release {
   /** The version of the schema that its release command creates. */
   readonly schema: number;
   readonly isFaulty: boolean;
+  /** It has `brokenCommand`, unless it is faulty. */
+  readonly isBroken?: boolean;
+  /** Its instances follow its traffic. */
+  readonly scales?: boolean;
   /** It sleeps without visitors. Its job then has a schedule that does not keep it awake. */
   readonly maySleep?: boolean;
 }
 
-export function shopPlan({ schema, isFaulty, maySleep }: Release): AppPlan {
+export function shopPlan({ schema, isFaulty, isBroken, scales, maySleep }: Release): AppPlan {
+  const working = isBroken ? brokenCommand : 'serve';
   const plan = planOf(`
 services:
-  web: { command: ${isFaulty ? faultyCommand : 'serve'}, instances: 2, depends_on: [db, cache], secrets: [LEVEL] }
+  web:
+    command: ${isFaulty ? faultyCommand : working}
+    ${scales ? 'instances: 2-4\n    goal: p99 < 250 ms' : 'instances: 2'}
+    depends_on: [db, cache]
+    secrets: [LEVEL]
+    rate_limits: { GET ${loginPath}: 3 per minute }
   db: { store: postgres }
   cache: { store: redis }
+priority: 10
 release: ${migrationCommand(schema)}
 jobs:
   ${jobName}: { command: ${jobCommand}, schedule: "${maySleep ? '0 3' : '* *'} * * *" }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { hostingContract, storeContract } from '../../../test/contract/hosting.ts';
+import { checkRepository } from '../../../test/contract/repository.ts';
 import { databaseName, previewName, shopPlan, storeName, storePlan } from './applications.ts';
 import { watchWorkflows } from './checks/recordChanges.ts';
 import { deployShop } from './hostingRun.ts';
@@ -98,4 +99,10 @@ test.each(Object.entries(storeContract))('%s', async (_, run) => {
   });
 
   expect([...world.log.violations]).toEqual([]);
+});
+
+test('the repository keeps, lists and removes snapshots', () => {
+  const world = new HostingWorld(1);
+
+  return world.run(() => checkRepository(world.repository.open(undefined), world.directory));
 });

@@ -1,6 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HostingWorld } from './hostingWorld.ts';
-import { failureShare, faultMsMax, faultPauseMsMax, slowKeyShare, slowShare } from './limits.ts';
+import {
+  failureShare,
+  faultMsMax,
+  faultPauseMsMax,
+  repositoryFailureShare,
+  slowKeyShare,
+  slowShare,
+} from './limits.ts';
 import type { Machine } from './machine.ts';
 
 /** Each resolves when the machine is well again. */
@@ -17,6 +24,11 @@ const faults: Readonly<Record<string, (machine: Machine, ms: number) => Promise<
   async cut(machine, ms) {
     machine.cut(ms);
     await pause(ms);
+  },
+  async 'memory shortage'(machine, ms) {
+    machine.isShortOfMemory = true;
+    await pause(ms);
+    machine.isShortOfMemory = false;
   },
   async 'hand-over'(machine, ms) {
     await machine.request(async (peer) => peer.setDrained(true));
@@ -53,4 +65,5 @@ function setTroubled(world: HostingWorld, isOn: boolean): void {
   world.records.slowShare = isOn ? slowShare : 0;
   world.keys.slowShare = isOn ? slowKeyShare : 0;
   world.failureShare = isOn ? failureShare : 0;
+  world.repository.failureShare = isOn ? repositoryFailureShare : 0;
 }

@@ -1,13 +1,17 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { assert } from '../../foundation/base/index.ts';
 import type { TraceFilter } from '../../foundation/world/simulated/index.ts';
+import { isUnderWay } from '../../management/httpApi/index.ts';
+import { hasBase } from '../../peer/process/repository/index.ts';
+import { systemRecords } from '../../store/records/index.ts';
 import { appName, databaseName, shopPlan, wikiDataName } from './applications.ts';
 import { Checks } from './checks/checks.ts';
 import { injectFaults } from './faults.ts';
 import { HostingWorld } from './hostingWorld.ts';
-import { chaosMs, quietMsMax, slowMsMax } from './limits.ts';
+import { chaosMs, quietMsMax, revertMsMax, sleepAfterMs, slowMsMax } from './limits.ts';
 import { Commands, type Outcome } from './operators/commands.ts';
 import { type CommandName, commandNames, commandPairs, Operators } from './operators/operators.ts';
+import { sendRequest } from './operators/visitors.ts';
 
 export interface HostingReport {
   /** One sentence each, which begins with the name of its invariant. */
@@ -27,9 +31,12 @@ export interface SeedOptions {
   readonly commands?: readonly CommandName[] | undefined;
 }
 
+/** A prime above the number of commands. So a few consecutive seeds already differ in both of their first commands. */
+const pairStride = 101;
+
 /** Returns the commands with which the operators of a seed begin together. Consecutive seeds have all pairs. */
 export function firstCommandsOf(seed: number): readonly CommandName[] {
-  return commandPairs[seed % commandPairs.length]!;
+  return commandPairs[(seed * pairStride) % commandPairs.length]!;
 }
 
 /** Runs one seed: a first deployment, then faults and commands, then a quiet phase. */
@@ -38,16 +45,17 @@ export async function runHostingSeed(seed: number, { trace, commands }: SeedOpti
   const { random, log, stage } = world;
   const checks = new Checks(world);
 
-  // With few kinds of commands, a seed repeats and overlaps each of them often.
+  // With few kinds of commands, a seed repeats and overlaps each of them often. An upgrade would double its time.
   const first = commands ? [random.pick(commands), random.pick(commands)] : firstCommandsOf(seed);
-  const allowed = commands ?? [...first, ...random.shuffle(commandNames).slice(0, random.below(commandNames.length))];
+  const further = commandNames.filter((name) => name !== 'upgrade');
+  const allowed = commands ?? [...first, ...random.shuffle(further).slice(0, random.below(further.length))];
 
-  const maySleep = allowed.includes('visit');
+  const maySleep = allowed.includes('visit') && seed % 2 === 1;
   const operators = new Operators(world, checks, maySleep);
 
   await world.run(async () => {
     const needsWiki = allowed.includes('convert') || allowed.includes('restore-folder');
-    const plan = shopPlan({ schema: 1, isFaulty: false, maySleep });
+    const plan = shopPlan({ schema: 1, isFaulty: false, scales: allowed.includes('visit'), maySleep });
     await Promise.all([deployShop(world, plan), needsWiki && deployWiki(world)]);
     checks.serving.start();
 
@@ -55,6 +63,8 @@ export async function runHostingSeed(seed: number, { trace, commands }: SeedOpti
     await Promise.all([operators.work(first, allowed, endMs), injectFaults(world, endMs)]);
 
     await startShop(world, checks);
+    await endUpgrade(world);
+    if (maySleep) setInterval(() => void sendRequest(world, { client: 'monitor', url: '/' }), sleepAfterMs / 2);
     await checks.settle();
   });
 
@@ -67,23 +77,33 @@ export async function runHostingSeed(seed: number, { trace, commands }: SeedOpti
   };
 }
 
-/** Resolves when the application serves, and its database has a backup. */
+export async function setBackupPolicy(world: HostingWorld): Promise<void> {
+  const policy = 'backup: { folder: /backups, repository: /repository, every: 1m, keep: 2 }';
+
+  requireDone(await new Commands(world, quietMsMax).setPolicy(policy));
+}
+
+/** Resolves when the application serves, and its store and database have a backup. */
 export async function deployShop(world: HostingWorld, plan = shopPlan({ schema: 1, isFaulty: false })): Promise<void> {
   const commands = new Commands(world, quietMsMax);
-  requireDone(await commands.setPolicy('backup: { folder: /backups, keep: 7 }'));
+  await setBackupPolicy(world);
   requireDone(await commands.setSecret('info'));
   requireDone(await commands.deploy(plan));
 
   const database = world.database(databaseName);
-  const hasBackup = await world.until(() => !database || world.backups.beganMsOf(database.lineage) !== undefined);
-  assert(hasBackup, 'the database has no backup without a fault');
+  const hasBackups = await world.until(
+    () =>
+      hasBase(world.records.read(systemRecords.repository)) &&
+      (!database || world.backups.beganMsOf(database.lineage) !== undefined),
+  );
+  assert(hasBackups, 'the store or the database has no backup without a fault');
 }
 
 /** Resolves when its container runs, and its folder has a backup. */
 export async function deployWiki(world: HostingWorld): Promise<void> {
   requireDone(await new Commands(world, quietMsMax).deployWiki());
 
-  const hasBackup = await world.until(() => world.backups.snapshots.some(({ name }) => name === wikiDataName));
+  const hasBackup = await world.until(() => world.repository.snapshots.some(({ name }) => name === wikiDataName));
   assert(hasBackup, 'the folder has no backup without a fault');
 }
 
@@ -91,9 +111,8 @@ function requireDone(outcome: Outcome): void {
   assert(outcome.kind === 'done', () => `a command has failed without a fault: ${JSON.stringify(outcome)}`);
 }
 
-/** Wakes all applications, and ends the stops that no workflow ends. A stopped application does not continue its rollout. */
+/** Ends the stops that no workflow ends. A stopped application does not continue its rollout. */
 async function startShop(world: HostingWorld, checks: Checks): Promise<void> {
-  world.machines[0]!.visitedUntilMs = Number.POSITIVE_INFINITY;
   world.isQuiet = true;
   await world.until(() => world.consensus.isAvailable);
 
@@ -103,4 +122,13 @@ async function startShop(world: HostingWorld, checks: Checks): Promise<void> {
 
   for (let attempts = 0; attempts < 3 && world.app(appName)?.isStopped; attempts++)
     await checks.starts.allow('start', () => new Commands(world, quietMsMax).change('start'));
+}
+
+/** An upgrade waits for a rollout that keeps failing. The operator then cancels it. */
+async function endUpgrade(world: HostingWorld): Promise<void> {
+  const hasEnded = (): boolean => world.upgrade() === undefined || !isUnderWay(world.upgrade()!);
+  if (await world.until(hasEnded)) return;
+
+  await new Commands(world, quietMsMax).cancelUpgrade(world.upgrade()!.id);
+  if (!(await world.until(hasEnded, revertMsMax))) world.log.violate('OPS-6: a cancelled upgrade has not ended');
 }

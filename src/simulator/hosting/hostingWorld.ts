@@ -1,13 +1,17 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type App, type Database, type Folder, idOfSet, type Run } from '../../apps/hosting/index.ts';
 import { Random, reservedFrom } from '../../foundation/base/index.ts';
 import type { TraceFilter } from '../../foundation/world/simulated/index.ts';
-import type { OperationReport } from '../../management/httpApi/index.ts';
+import type { OperationReport, UpgradeReport } from '../../management/httpApi/index.ts';
 import type { WorkflowRecord } from '../../peer/process/workflows/index.ts';
 import { Scheduler, useVirtualGlobals, VirtualProcess } from '../../sdk/virtualTime/index.ts';
 import { systemRecords } from '../../store/records/index.ts';
 import { Stage } from '../models/index.ts';
 import { BackupModel } from './backups/backupModel.ts';
+import { RepositoryModel } from './backups/repositoryModel.ts';
 import { Ledger } from './ledger.ts';
 import { quietMsMax, startMs, stepMs } from './limits.ts';
 import { Machine, type Surroundings } from './machine.ts';
@@ -16,14 +20,18 @@ import { RunWatch } from './runWatch.ts';
 import { ConsensusModel } from './store/consensusModel.ts';
 import { KeyHistory } from './store/keyHistory.ts';
 import { StoreModel } from './store/storeModel.ts';
+import { useVirtualFiles } from './virtualFiles.ts';
 
 /** Three machines whose peers run the real hosting code in virtual time. */
 export class HostingWorld implements Surroundings {
   readonly scheduler = new Scheduler(startMs);
   readonly stage = new Stage();
+  /** It has the files of all peers, until the end of `run`. */
+  readonly directory = mkdtempSync(join(tmpdir(), 'selfman-world-'));
   readonly random: Random;
   readonly log: RunLog;
   readonly ledger: Ledger;
+  readonly repository = new RepositoryModel();
   readonly backups: BackupModel;
   readonly machines: readonly Machine[];
   readonly consensus: ConsensusModel;
@@ -33,7 +41,7 @@ export class HostingWorld implements Surroundings {
   readonly runWatch: RunWatch;
   /** The faults have ended. Jobs then end at once, because waiting for them would only cost time. */
   isQuiet = false;
-  /** The share of the reads of the store's backups, and of the copies of a conversion, that fail. */
+  /** The share of the copies of conversions that fail. */
   failureShare = 0;
   /** The process of all that is no machine. */
   readonly #outside: VirtualProcess;
@@ -43,7 +51,7 @@ export class HostingWorld implements Surroundings {
     this.#outside = new VirtualProcess('outside', this.scheduler, this.random.fork());
     this.log = new RunLog(this.scheduler, trace);
     this.ledger = new Ledger(this.log);
-    this.backups = new BackupModel(this.ledger);
+    this.backups = new BackupModel(this.ledger, this.repository);
 
     this.machines = ['a', 'b', 'c'].map((name) => new Machine(name, this, this.random.fork()));
     this.consensus = new ConsensusModel(this.machines, this.random.fork(), this.log);
@@ -70,6 +78,10 @@ export class HostingWorld implements Surroundings {
     return this.records.read(systemRecords.data.at(idOfSet('folder', name))) as Folder | undefined;
   }
 
+  upgrade(): UpgradeReport | undefined {
+    return this.records.read(systemRecords.upgrade);
+  }
+
   workflows(): readonly WorkflowRecord[] {
     return this.records.list(systemRecords.workflows);
   }
@@ -81,6 +93,7 @@ export class HostingWorld implements Surroundings {
   /** Starts the machines, and lets time pass until `body` has ended. Call it once. */
   async run<T>(body: () => Promise<T>): Promise<T> {
     const restoreGlobals = useVirtualGlobals();
+    const restoreFiles = useVirtualFiles();
     try {
       const result = this.#outside.enter(async () => {
         for (const machine of this.machines) machine.start();
@@ -97,13 +110,15 @@ export class HostingWorld implements Surroundings {
       return await result;
     } finally {
       this.scheduler.end();
+      restoreFiles();
       restoreGlobals();
+      rmSync(this.directory, { recursive: true });
     }
   }
 
-  /** Returns whether a condition has come true within `quietMsMax`. */
-  async until(holds: () => boolean): Promise<boolean> {
-    for (const endMs = performance.now() + quietMsMax; performance.now() < endMs; await pause(5 * stepMs))
+  /** Returns whether a condition has come true in time. */
+  async until(holds: () => boolean, msMax = quietMsMax): Promise<boolean> {
+    for (const endMs = performance.now() + msMax; performance.now() < endMs; await pause(5 * stepMs))
       if (holds()) return true;
 
     return false;

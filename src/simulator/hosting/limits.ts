@@ -1,3 +1,4 @@
+export const systemId = 'simulated';
 /** The wall clock at the start of a run. */
 export const startMs = Date.UTC(2030, 0, 1);
 /** Models look at their surroundings this often. */
@@ -15,6 +16,8 @@ export const slowMsMax = 10_000;
 export const slowShare = 0.004;
 export const slowKeyShare = 0.02;
 export const failureShare = 0.1;
+/** The same for the messages to and from the repository. One restore needs about twenty. */
+export const repositoryFailureShare = 0.01;
 
 /** The time in which a backup is restored, and for which a restore waits until the backups have its time. */
 export const restoreMsMin = 3_000;
@@ -31,6 +34,8 @@ export const jobStepMs = 500;
 /** The phase with faults and commands. After it, and at the start, the system must settle within `quietMsMax`. */
 export const chaosMs = 150_000;
 export const quietMsMax = 300_000;
+/** On the way back from an upgrade each peer may wait five minutes for its turn. */
+export const revertMsMax = 20 * 60_000;
 export const faultPauseMsMax = 40_000;
 export const faultMsMax = 30_000;
 
@@ -47,8 +52,13 @@ export const rewindMsMax = 20_000;
 export const storeWriteMs = 2_000;
 export const writesPerComponentChange = 3;
 export const storeTimeoutMs = 4_000;
-/** The time in which keys are read from their backups, or saved there. */
-export const storeBackupMsMax = 3_000;
+/** The time in which a request reaches the repository, or its response the peer. */
+export const resticMsMax = 500;
+/** The time after which a request to an absent peer fails. */
+export const connectMsMax = 3_000;
+/** The time in which a package of Selfman is installed, and in which a peer restarts with it. */
+export const installMsMax = 5_000;
+export const restartMs = 2_000;
 /** The time for the trial of an image, the copy of a conversion, and the files of a restored folder. */
 export const trialMsMax = 3_000;
 export const copyMsMax = 8_000;
@@ -63,8 +73,28 @@ export const unexplainedMsMax = 20_000;
 /** An application that may sleep does so after the first time without visitors. A visitor stays for the second. */
 export const sleepAfterMs = 10_000;
 export const visitMs = 10_000;
+/** The pause between the requests of a customer, and that of a flooding client after a refusal. */
+export const visitPauseMsMax = 400;
+export const refusalPauseMs = 1_000;
+export const floodConnections = 80;
+/** A latecomer waits this long for the application to fall asleep, and its request takes the second time. */
+export const closingWaitMsMax = 20_000;
+export const longPollMs = 2_000;
+/** The processor time of a request, and the interval in which the fair shares decide. */
+export const requestWorkMs = 40;
+export const shareTickMs = 25;
+/** A request waits this long for an instance. */
+export const targetWaitMsMax = 3_000;
+/** For this long after the return of a machine, decisions that were taken without it may still have effects. */
+export const absenceEffectMs = 30_000;
+/** The memory of an instance, of a machine, and what a shortage leaves to the instances of that. */
+export const instanceBytes = 2 ** 28;
+export const machineBytes = 2 ** 32;
+export const shortBytes = 2.5 * instanceBytes;
 /** A machine that was drained is switched off for up to this long. */
 export const rebootMsMax = 20_000;
+/** Parts of a peer that this world lacks read the policy this often. */
+export const policyMs = 5_000;
 /** A peer learns of a change of the members within this time. */
 export const viewMs = 250;
 /** An operator presses Ctrl-C at the latest this long after the phase with faults. */

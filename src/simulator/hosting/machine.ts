@@ -1,17 +1,23 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Random } from '../../foundation/base/index.ts';
+import { ProgramFolder } from '../../peer/folder/index.ts';
+import type { ProgramHost } from '../../peer/process/maintenance/index.ts';
 import { type Scheduler, VirtualProcess } from '../../sdk/virtualTime/index.ts';
 import type { PostgresModel, Stage } from '../models/index.ts';
 import type { BackupModel } from './backups/backupModel.ts';
+import type { RepositoryModel } from './backups/repositoryModel.ts';
 import type { Ledger } from './ledger.ts';
-import type { Backend } from './modelPeer.ts';
+import { restartMs } from './limits.ts';
+import type { Backend } from './peer/modelPeer.ts';
+import { hashOfPackage } from './peer/programModel.ts';
+import { type SimulatedPeer, startSimulatedPeer } from './peer/simulatedPeer.ts';
 import type { RunLog } from './runLog.ts';
 import type { DatabaseFiles } from './runner/databaseModel.ts';
 import { DataModel } from './runner/dataModel.ts';
 import type { FolderFiles } from './runner/folderModel.ts';
 import { RunnerModel } from './runner/runnerModel.ts';
 import type { RunWatch } from './runWatch.ts';
-import { type SimulatedPeer, startSimulatedPeer } from './simulatedPeer.ts';
-import type { KeyHistory } from './store/keyHistory.ts';
 
 export interface Surroundings extends Backend {
   readonly scheduler: Scheduler;
@@ -19,8 +25,9 @@ export interface Surroundings extends Backend {
   readonly machines: readonly Machine[];
   readonly stage: Stage;
   readonly ledger: Ledger;
+  readonly directory: string;
+  readonly repository: RepositoryModel;
   readonly backups: BackupModel;
-  readonly history: KeyHistory;
   readonly runWatch: RunWatch;
   readonly isQuiet: boolean;
   readonly failureShare: number;
@@ -39,26 +46,44 @@ interface Boot {
 /** A machine with one peer, its programs and its disk. */
 export class Machine {
   readonly name: string;
+  /** The data folder of its peer. */
+  readonly directory: string;
+  isDrained = false;
   /** When its last pause and its last cut have ended or will end, on the monotonic clock. */
   pausedUntilMs = Number.NEGATIVE_INFINITY;
   cutUntilMs = Number.NEGATIVE_INFINITY;
-  /** Its ingress has a client of each application until this time. */
-  visitedUntilMs = Number.NEGATIVE_INFINITY;
+  /** Another program takes most of its memory. */
+  isShortOfMemory = false;
   /** Its disk, by the ids of the data. */
   readonly databases = new Map<string, DatabaseFiles>();
   readonly folders = new Map<string, FolderFiles>();
   readonly #world: Surroundings;
   readonly #random: Random;
+  /** The process in which it waits for a restart. */
+  readonly #supervisor: VirtualProcess;
   #boot: Boot | undefined;
 
   constructor(name: string, world: Surroundings, random: Random) {
     this.name = name;
     this.#world = world;
     this.#random = random;
+    this.#supervisor = new VirtualProcess(name, world.scheduler, random.fork());
+
+    this.directory = join(world.directory, name);
+    mkdirSync(this.directory);
+  }
+
+  /** The package that a start after a crash runs; undefined for the first one. */
+  get committedHash(): string | undefined {
+    return new ProgramFolder(this.directory).committed?.hash;
   }
 
   get isRunning(): boolean {
     return this.#boot !== undefined;
+  }
+
+  get absentUntilMs(): number {
+    return Math.max(this.pausedUntilMs, this.cutUntilMs);
   }
 
   get isCut(): boolean {
@@ -72,15 +97,25 @@ export class Machine {
   }
 
   start(): void {
+    this.#startPackage(this.committedHash);
+  }
+
+  #startPackage(hash: string | undefined, failure?: string): void {
     if (this.#boot !== undefined) return;
+    if (hash === hashOfPackage('crashing')) return this.#startPackage(this.committedHash, 'it has crashed');
+
+    const restart: ProgramHost['restart'] = (next, problem) => {
+      this.crash();
+      this.#supervisor.after(restartMs, () => this.#startPackage(next, problem));
+    };
+    const program = { running: hash, globalVersion: '0.0.0', failure, restart };
 
     const process = new VirtualProcess(this.name, this.#world.scheduler, this.#random.fork());
-    const caller = { node: this, process };
 
     process.enter(() => {
       const data = new DataModel(this, process.random, this.#world);
       const runner = new RunnerModel({ machine: this, process, data, world: this.#world });
-      const peer = startSimulatedPeer(caller, this.#world, runner);
+      const peer = startSimulatedPeer({ machine: this, process, program, runner, world: this.#world });
       this.#boot = { process, data, runner, peer, requests: new Set() };
     });
   }
@@ -90,6 +125,7 @@ export class Machine {
     if (boot === undefined) return;
 
     this.#boot = undefined;
+    this.isDrained = false;
     boot.process.isDead = true;
     boot.runner.end();
     for (const end of boot.requests) end();
@@ -123,11 +159,14 @@ export class Machine {
     });
   }
 
+  reaches(other: Machine): boolean {
+    return other === this || (other.isReachable && !this.isCut);
+  }
+
   /** Returns the server of a database on a peer, if this machine reaches it now. */
   reach(peer: string, id: string): PostgresModel | undefined {
     const other = this.#world.machines.find(({ name }) => name === peer)!;
-    const isReached = other === this || (other.isReachable && !this.isCut);
 
-    return isReached ? other.#boot?.data.serverOf(id) : undefined;
+    return this.reaches(other) ? other.#boot?.data.serverOf(id) : undefined;
   }
 }

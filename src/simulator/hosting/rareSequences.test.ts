@@ -1,12 +1,17 @@
 /** Sequences that the seeds seldom reach. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { expect, test } from 'vitest';
-import { appName, shopPlan, storePlan } from './applications.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { StoreAccess } from '../../apps/hosting/index.ts';
+import { systemRecords } from '../../store/records/index.ts';
+import { appName, shopPlan, storeName, storePlan, wikiDataName } from './applications.ts';
 import { Checks } from './checks/checks.ts';
-import { deployShop, runHostingSeed } from './hostingRun.ts';
+import { deployShop, deployWiki, setBackupPolicy } from './hostingRun.ts';
 import { HostingWorld } from './hostingWorld.ts';
 import { quietMsMax } from './limits.ts';
 import { Commands } from './operators/commands.ts';
+import { isMark } from './store/storeWrites.ts';
+
+const absenceMs = 70_000;
 
 /** Runs `body` after the first deployment, and expects that no check objects. */
 async function simulate(body) {
@@ -60,7 +65,8 @@ test.each(['its fence', 'its first change'])(
   (late) =>
     simulate(async ({ world, commands, start }) => {
       const held = [];
-      const isLate = ({ caller, command }) => !caller.instance && (command.kind === 'put') === (late === 'its fence');
+      const isLate = ({ caller, command }) =>
+        !caller.instance && !isMark(command) && (command.kind === 'put') === (late === 'its fence');
       world.keys.intercept = (message) =>
         held.length === 0 && isLate(message) ? (write) => held.push(write) : undefined;
 
@@ -81,7 +87,7 @@ test('a component is restored only once, although its owner returns after its ev
     await pause(10_000);
 
     world.keys.intercept = ({ caller, command }) => {
-      if (caller.instance || command.kind !== 'transaction') return undefined;
+      if (caller.instance || command.kind !== 'transaction' || isMark(command)) return undefined;
       world.keys.intercept = () => undefined;
 
       return (execute) => {
@@ -129,8 +135,100 @@ test('a first deployment that is cancelled before its release command does not g
   expect(world.app(appName).live).toBe(0);
 });
 
-test('seed 129772077: a faulty release becomes live while its service is paused', async () => {
-  const { violations, limits } = await runHostingSeed(129772077, {});
+const restoreDuring = (fault) =>
+  simulate(async ({ world }) => {
+    const [{ peer }] = world.records.read(systemRecords.placements.at(appName)).instances;
+    const absent = world.machines.find(({ name }) => name === peer);
+    const atMs = Date.now();
+    absent[fault](absenceMs);
 
-  expect({ violations, limits }).toEqual({ violations: [], limits: [expect.stringContaining('was paused')] });
+    // The restore stays in its last step until the machine has been back for a while.
+    world.keys.intercept = ({ caller, command }) => {
+      if (caller.instance || command.kind !== 'transaction' || !world.workflows()[0]?.step.isPastReturn)
+        return undefined;
+      return (execute) => void pause(Math.max(0, atMs + absenceMs + 5_000 - Date.now())).then(() => execute()());
+    };
+
+    await pause(10_000);
+    const request = { store: storeName, atMs, target: { store: storeName } };
+    const client = { by: 'an operator', left: new AbortController().signal, say: async () => undefined };
+    const other = world.machines.find((machine) => machine !== absent);
+    const begun = await other.request(({ operations }) => operations.restoreStore(request, client));
+
+    await world.until(() => world.workflows().length === 0);
+    expect(world.endedWorkflow(begun.value).state).toBe('done');
+    expect(Date.now() - atMs).toBeGreaterThan(absenceMs);
+    expect([...world.log.limits]).toEqual([]);
+  });
+
+test.each(['cut', 'pause'])('OPS-10: no instance writes after a %s that ends during a restore', async (fault) => {
+  await restoreDuring(fault);
+
+  const mutant = vi.spyOn(StoreAccess.prototype, 'isOpen').mockReturnValue(true);
+  onTestFinished(() => mutant.mockRestore());
+  await expect(restoreDuring(fault)).rejects.toMatchObject({
+    actual: expect.stringContaining('an instance has written'),
+  });
+});
+
+test('the stop of an abandoned restore outlasts the removal of its application', async () => {
+  const world = new HostingWorld(1);
+  const commands = () => new Commands(world, quietMsMax);
+
+  await world.run(async () => {
+    await deployShop(world, storePlan());
+    void commands().restoreStore('store', Date.now());
+    while (!world.workflows()[0]?.step.isPastReturn) await pause(10);
+    await commands().cancel(([restore]) => restore, true);
+
+    expect(await world.machines[0].request(({ apps }) => apps.remove(appName))).toMatchObject({ ok: true });
+    await new Commands(world, 20_000).deploy(storePlan());
+  });
+
+  expect(world.app(appName).releases).toHaveLength(1);
+  expect(stopOwnersIn(world)).toEqual(['store shop.cache']);
+});
+
+test('a folder returns to its absent primary when its restore on another peer is cancelled', async () => {
+  const world = new HostingWorld(1);
+  const checks = new Checks(world);
+  const folder = () => world.folder(wikiDataName);
+
+  await world.run(async () => {
+    await setBackupPolicy(world);
+    await deployWiki(world);
+    const { primary } = folder();
+    const holder = world.machines.find(({ name }) => name === primary);
+    holder.crash();
+    await pause(15_000);
+
+    await new Commands(world, 0).restore('folder', Date.now());
+    expect(folder().primary).not.toBe(primary);
+    expect(await new Commands(world, quietMsMax).cancel(([restore]) => restore, false)).toEqual({ kind: 'done' });
+
+    holder.start();
+    await checks.settle();
+    expect(folder().primary).toBe(primary);
+  });
+
+  expect([...world.log.violations]).toEqual([]);
+});
+
+test('a faulty release that becomes live while its service is paused counts as a known limit', async () => {
+  const world = new HostingWorld(1);
+  const checks = new Checks(world);
+  const commands = () => new Commands(world, quietMsMax);
+
+  await world.run(async () => {
+    await deployShop(world);
+    await commands().setPaused(true);
+    await commands().deploy(shopPlan({ schema: 1, isFaulty: true }));
+    await commands().setPaused(false);
+
+    world.isQuiet = true;
+    await checks.settle();
+  });
+
+  expect([...world.log.violations]).toEqual([]);
+  expect([...world.log.limits]).toEqual([expect.stringContaining('was paused')]);
 });

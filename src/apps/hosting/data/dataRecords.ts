@@ -159,6 +159,8 @@ export interface FolderRestore extends RestoreOrigin {
   readonly id: string;
   readonly snapshot: Pick<Snapshot, 'id' | 'data' | 'toMs' | 'bytes'>;
   readonly phase: 'fetching' | 'installing' | 'done' | 'failed';
+  /** The absent primary of a copied folder, which gets that back unless the restored files are installed. */
+  readonly movedFrom?: string | undefined;
   /** Why it has failed, or a defect that the files already had when they were saved. */
   readonly problem?: string | undefined;
   readonly warning?: string | undefined;

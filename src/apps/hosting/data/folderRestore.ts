@@ -74,7 +74,8 @@ export function advanceRestore(folder: Folder, { fetched, hasData }: FolderState
     return { record: { ...folder, restore: { ...restore, ...fetched, phase: 'failed' } } };
 
   const nextTerm = { term: folder.term + 1, isNew: false, openFor: '', current: [] };
-  return { record: { ...folder, ...nextTerm, restore: { ...restore, ...fetched, phase: 'installing' } } };
+  const installing = { ...restore, ...fetched, phase: 'installing', movedFrom: undefined } as const;
+  return { record: { ...folder, ...nextTerm, restore: installing } };
 }
 
 /** The same for a volume. The verified files wait within it, so any primary can install them. */

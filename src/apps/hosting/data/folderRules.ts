@@ -41,13 +41,19 @@ export function withFailover(folder: Folder, primary: string): Folder {
 /** The decision of one peer about a folder. The folder follows the instance that claims it. */
 export function decideFolder(folder: Folder, situation: Situation): Step<Folder> | undefined {
   const { self } = situation;
+  const { restore } = folder;
+
+  // OPS-2: a restore that has failed leaves the folder with the peer that has its files.
+  if (restore?.phase === 'failed' && restore.movedFrom !== undefined)
+    return { record: { ...withHolder(folder, restore.movedFrom), restore: { ...restore, movedFrom: undefined } } };
+
   if (folder.primary !== self.peer) return takeOver(folder, situation);
 
   const own = self.folders[folder.id];
   if (own?.term !== folder.term) return undefined;
 
   const restored = advanceRestore(folder, own);
-  if (restored !== undefined || !own.hasData) return restored;
+  if (restored !== undefined || !own.hasData || restore?.movedFrom !== undefined) return restored;
 
   const openFor = self.claims[folder.name] ?? '';
   const { hasVolumes } = own;

@@ -53,6 +53,9 @@ export function assertFolderStep(before: Folder, after: Folder, { self }: Situat
   // A new folder has no data yet.
   if (after.primary === before.primary || before.isNew) return;
 
+  // Nothing has opened the folder since its restore has moved it.
+  if (after.primary === before.restore?.movedFrom) return;
+
   if (before.primary === self.peer) {
     const isSettled = self.folders[before.id]?.settled.includes(after.primary) === true;
     assert(isSettled && before.openFor === '', 'KEEP-2: a planned move goes only to a copy that has everything');

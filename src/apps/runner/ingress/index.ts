@@ -1,11 +1,13 @@
 /** The HTTP proxy in front of instances. */
 
 export type { Backend, Outcome } from './backend.ts';
+export { chooseRelease } from './canaryRouting.ts';
 export type { HostCertificate } from './certificates.ts';
 export { forward, newPool, type ResponseObserver } from './forward.ts';
 export { Ingress } from './ingress.ts';
 export { drainMsMax } from './limits.ts';
 export { PeerLinks } from './peerLinks.ts';
+export { ReleaseWatch } from './releaseWatch.ts';
 export { RequestLog } from './requestLog.ts';
 export { RequestTracker } from './requestTracker.ts';
 export { affinityKeyOf } from './sessionAffinity.ts';

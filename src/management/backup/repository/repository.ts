@@ -39,6 +39,9 @@ export interface RepositoryOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The methods that a peer's own backups use. The hosting world has a model of them. */
+export type SnapshotStore = Pick<Repository, 'prepare' | 'list' | 'save' | 'restore' | 'remove' | 'tidy'>;
+
 /** A line of `restic backup --json`. */
 interface Progress {
   readonly bytes_done?: number;

@@ -3,7 +3,7 @@ import { levelFor } from '../../../foundation/base/index.ts';
 import type { BackupPolicy, PolicyRecord } from '../../../management/autopilot/index.ts';
 import { Backoff } from '../../../management/backup/cycle/index.ts';
 import { countTrials, isPruningDue, isRoundDue, nextRound, RunClock } from '../../../management/backup/index.ts';
-import { Repository, RepositoryError } from '../../../management/backup/repository/index.ts';
+import { RepositoryError } from '../../../management/backup/repository/index.ts';
 import { hasFinishedRound } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { Origin } from '../../backupFiles/index.ts';
@@ -90,9 +90,12 @@ export class BackupRounds {
     if (!record.ok) throw new Error(record.error);
 
     const access = { address, password: seal.open(record.value.password) };
-    await new Repository(access, { signal }).prepare().catch((error: Error) => {
-      throw error instanceof RepositoryError && error.kind === 'wrong key' ? new Error(foreignRepository) : error;
-    });
+    await repository
+      .open({ access }, signal)
+      .prepare()
+      .catch((error: Error) => {
+        throw error instanceof RepositoryError && error.kind === 'wrong key' ? new Error(foreignRepository) : error;
+      });
 
     const fresh = {
       problem: undefined,

@@ -1,7 +1,7 @@
 import type { RepositoryOrder } from '../../../apps/hosting/index.ts';
 import { BackupCycle, type BackupSteps } from '../../../management/backup/cycle/index.ts';
 import { type BackupPart, isOfRound, singleSnapshot, startSeries } from '../../../management/backup/index.ts';
-import { Repository } from '../../../management/backup/repository/index.ts';
+import type { SnapshotStore } from '../../../management/backup/repository/index.ts';
 import type { Scratch, SystemRepository } from '../repository/index.ts';
 import { asClause, type PartState } from '../repository/index.ts';
 
@@ -99,8 +99,8 @@ export class PartBackups {
     });
   }
 
-  #open({ access, cache }: RepositoryOrder): Repository {
-    return new Repository(access, { cache, signal: this.#init.signal });
+  #open(order: RepositoryOrder): SnapshotStore {
+    return this.#init.repository.open(order, this.#init.signal);
   }
 
   /** `former`: the id of the snapshot that the record had when a backup began. */

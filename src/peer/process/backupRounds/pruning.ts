@@ -8,7 +8,6 @@ import {
   nextSequence,
   otherWriter,
 } from '../../../management/backup/index.ts';
-import { Repository } from '../../../management/backup/repository/index.ts';
 import type { RepositoryRecord, SystemRepository } from '../repository/index.ts';
 import { backlogMs } from '../repository/index.ts';
 import type { PartReport } from './inventory.ts';
@@ -25,7 +24,7 @@ interface PruningRequest {
 export async function prune({ repository, order, parts, settings, signal }: PruningRequest): Promise<void> {
   const { system, dueMs } = order;
   const { pruned, expired: pending, trials, unusedImages = {} } = repository.record ?? {};
-  const restic = new Repository(order.access, { cache: order.cache, signal });
+  const restic = repository.open(order, signal);
   const { snapshots, damage } = await restic.list();
   if (damage !== undefined) throw new Error(damage);
 

@@ -2,7 +2,6 @@ import type { FileSource } from '../../../apps/hosting/index.ts';
 import { isDataSet } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { RepositoryAccess } from '../../../management/backup/index.ts';
-import { Repository } from '../../../management/backup/repository/index.ts';
 import type { RecoveryPhase } from '../../../management/httpApi/index.ts';
 import { checkVideoFolder, moveVideoFolder } from '../../../video/server/index.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
@@ -93,7 +92,7 @@ export class Recovery {
     if (order === undefined) throw new Error(noRepository);
 
     await scratch.use(bytes, async (directory) => {
-      await new Repository(order.access, { signal }).restore(snapshot, directory);
+      await this.#init.repository.open({ access: order.access }, signal).restore(snapshot, directory);
       await checkVideoFolder(directory, index);
       await moveVideoFolder(directory, folder);
     });

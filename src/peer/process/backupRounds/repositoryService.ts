@@ -4,7 +4,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { Backoff } from '../../../management/backup/cycle/index.ts';
 import { locationOf, type RepositoryAccess } from '../../../management/backup/index.ts';
-import { Repository } from '../../../management/backup/repository/index.ts';
 import type { BackupPartReport, RepositoryReport } from '../../../management/httpApi/index.ts';
 import { LogProgress, type RangeProgress } from '../../../store/state/index.ts';
 import { frameOfChunk } from '../../backupFiles/index.ts';
@@ -149,7 +148,7 @@ export class RepositoryService {
     if (order?.dueMs === undefined || prunedMs === this.#tidiedMs || !existsSync(order.cache)) return;
 
     const tidy = async (): Promise<void> => {
-      await new Repository(order.access, { cache: order.cache, signal: this.#stopping.signal }).tidy();
+      await this.repository.open(order, this.#stopping.signal).tidy();
       this.#tidiedMs = prunedMs;
     };
     this.#tidying.start(String(prunedMs), this.#stopping.signal, tidy);

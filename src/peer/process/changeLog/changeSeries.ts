@@ -1,7 +1,7 @@
 import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { changesPart, nextSequence, type SnapshotLabel } from '../../../management/backup/index.ts';
-import type { Repository } from '../../../management/backup/repository/index.ts';
+import type { SnapshotStore } from '../../../management/backup/repository/index.ts';
 import { type ChangeChunk, LogProgress, lastTimeUpTo, type RangeProgress } from '../../../store/state/index.ts';
 import { frameOfChunk, pieceNameOf } from '../../backupFiles/index.ts';
 import { seriesBytesMax, seriesPiecesMax } from './limits.ts';
@@ -62,7 +62,7 @@ export class ChangeSeries {
   }
 
   /** Ends the open piece, and makes a snapshot whose sequence number is above `baseSequence`. */
-  async upload(repository: Repository, baseSequence: number): Promise<void> {
+  async upload(repository: SnapshotStore, baseSequence: number): Promise<void> {
     const { system, chain, folder } = this.#init;
     const { closedVersion } = this.progress;
     const earlier = this.#last === undefined ? (await repository.list()).snapshots : [this.#last];

@@ -4,7 +4,6 @@ import type { RepositoryOrder } from '../../../apps/hosting/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
 import { Backoff } from '../../../management/backup/cycle/index.ts';
 import { uploadPauseMs } from '../../../management/backup/index.ts';
-import { Repository } from '../../../management/backup/repository/index.ts';
 import type { Origin } from '../../backupFiles/index.ts';
 import type { Scratch, SystemRepository } from '../repository/index.ts';
 import { asClause, type ChangesRecord, closedVersionOf, hasBase, newChain } from '../repository/index.ts';
@@ -95,7 +94,7 @@ export class ChangeUploads {
 
     const isDue = isComplete && (isWanted || beganMs - this.#uploadedMs >= uploadPauseMs(false));
     if (series.hasChanges || isDue) {
-      await series.upload(new Repository(order.access, { cache: order.cache, signal }), this.#baseSequence);
+      await series.upload(repository.open(order, signal), this.#baseSequence);
       this.#uploadedMs = beganMs;
 
       const { ranges, closedVersion } = series.progress;

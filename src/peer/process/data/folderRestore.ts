@@ -73,9 +73,10 @@ export async function beginFolderRestore(
 
     const { id, data: owner, toMs, bytes } = chosen.value;
     const snapshot = { id, data: owner, toMs, bytes };
+    const movedFrom = present?.kind === 'folder' ? formerPrimaryOf(present, target.value) : undefined;
     const folder: KeptFiles = {
       ...target.value,
-      restore: { ...origin, id: host.newId(), snapshot, phase: 'fetching' },
+      restore: { ...origin, id: host.newId(), snapshot, phase: 'fetching', movedFrom },
     };
     tx.put(record, folder);
 
@@ -83,6 +84,11 @@ export async function beginFolderRestore(
   });
 
   return done.ok ? done.value : done;
+}
+
+/** Returns the peer that has the present files, if the restore runs on another one. */
+function formerPrimaryOf({ primary, isNew, restore }: Folder, target: KeptFiles): string | undefined {
+  return restore?.movedFrom ?? (isNew || target.primary === primary ? undefined : primary);
 }
 
 /** Returns the record of a folder that is on no peer yet. */

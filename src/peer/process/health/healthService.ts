@@ -126,7 +126,11 @@ export class HealthService {
   }
 
   async report(age: 'current' | 'recent'): Promise<HealthReport> {
-    return assess(await this.observe(await this.readStored(age)));
+    return this.assess(await this.readStored(age));
+  }
+
+  async assess(stored: StoredObservation): Promise<HealthReport> {
+    return assess(await this.observe(stored));
   }
 
   /** Adds its conditions to each application. */
@@ -134,7 +138,7 @@ export class HealthService {
     if (apps.length === 0) return apps;
 
     const stored = (await withTimeLimit(this.readStored('recent'), componentsMsMax)) ?? unknownSources;
-    const { conditions } = assess(await this.observe({ ...stored, apps }));
+    const { conditions } = await this.assess({ ...stored, apps });
     return apps.map((app) => ({ ...app, conditions: conditions.filter((one) => one.app === app.name) }));
   }
 

@@ -1,8 +1,7 @@
 /** Drains and upgrades. */
 
-export { Drain } from './drain.ts';
-export { DrainLock } from './drainLock.ts';
 export { drainRequestMs } from './limits.ts';
-export { Maintenance } from './maintenance.ts';
+export { Maintenance, type MaintenanceHost } from './maintenance.ts';
+export type { SystemAccess } from './systemObserver.ts';
 export { underWayText } from './upgradeAdmin.ts';
 export type { ProgramHost } from './upgradeSteps.ts';

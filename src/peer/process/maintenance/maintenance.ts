@@ -3,7 +3,7 @@ import type { UpgradeReport } from '../../../management/httpApi/index.ts';
 import { ProgramFolder } from '../../folder/index.ts';
 import { Drain, type DrainHost } from './drain.ts';
 import { DrainLock } from './drainLock.ts';
-import { PackageStore } from './packageStore.ts';
+import { type Installer, PackageStore } from './packageStore.ts';
 import { observeSystem, type SystemAccess } from './systemObserver.ts';
 import { UpgradeAdmin } from './upgradeAdmin.ts';
 import { UpgradeLoop } from './upgradeLoop.ts';
@@ -12,6 +12,7 @@ import type { ProgramHost } from './upgradeSteps.ts';
 export interface MaintenanceHost extends Pick<DrainHost, 'name' | 'setDrained'> {
   readonly data: string;
   readonly log: Log;
+  readonly install: Installer;
 }
 
 /** The drain of this peer, and its part in upgrades. */
@@ -38,7 +39,7 @@ export class Maintenance {
       commands: () => peer.apps.runner?.commands ?? [],
     });
     this.upgrades = new UpgradeAdmin(peer);
-    this.packages = new PackageStore(peer, this.#folder);
+    this.packages = new PackageStore(peer, this.#folder, host.install);
   }
 
   get canUpgrade(): boolean {

@@ -5,20 +5,23 @@ import { failure, type Result, success } from '../../../foundation/base/index.ts
 import { runningPeer } from '../../../management/httpApi/client/index.ts';
 import type { UpgradeReport } from '../../../management/httpApi/index.ts';
 import { type ProgramFolder, packageArchive } from '../../folder/index.ts';
-import { hashOf, install } from '../../installer/index.ts';
+import { hashOf, type install } from '../../installer/index.ts';
 import { busyPollMs, downloadMsMax, downloadRetryMsMax } from './limits.ts';
 import type { SystemAccess } from './systemObserver.ts';
 
 export type Packed = Uint8Array<ArrayBuffer>;
+export type Installer = typeof install;
 
 /** The packages of upgrades on this peer. It gets a missing one from any other peer. */
 export class PackageStore {
   readonly #peer: SystemAccess;
   readonly #folder: ProgramFolder;
+  readonly #install: Installer;
   /** From an operator, until it is installed. */
   #upload: { readonly hash: string; readonly packed: Packed } | undefined;
 
-  constructor(peer: SystemAccess, folder: ProgramFolder) {
+  constructor(peer: SystemAccess, folder: ProgramFolder, installer: Installer) {
+    this.#install = installer;
     this.#peer = peer;
     this.#folder = folder;
   }
@@ -50,7 +53,7 @@ export class PackageStore {
 
       this.#folder.create();
       await this.#folder.keepOnly(running);
-      return await install(packed, this.#folder.pathOf(hash), { mayFetch, signal });
+      return await this.#install(packed, this.#folder.pathOf(hash), { mayFetch, signal });
     } finally {
       // After a cancellation the upload may already belong to the next upgrade.
       if (!signal.aborted) this.#upload = undefined;

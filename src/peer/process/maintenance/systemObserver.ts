@@ -2,7 +2,6 @@ import { unplaceableWithout } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { PeerFetch } from '../../../management/httpApi/client/index.ts';
 import { cellsAtLeaders } from '../../../management/httpApi/client/index.ts';
-import { assess } from '../../health/index.ts';
 import { type PeerProblem, problemsOf, type SystemSnapshot } from '../../maintenance/index.ts';
 import { unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
@@ -15,8 +14,8 @@ import { responseMsMax } from './limits.ts';
 /** The parts of a peer through which maintenance sees the system. */
 export interface SystemAccess {
   readonly root: Root;
-  readonly status: CachedReport;
-  readonly health: HealthService;
+  readonly status: Pick<CachedReport, 'get'>;
+  readonly health: Pick<HealthService, 'readStored' | 'assess' | 'machineReport'>;
   readonly apps: HostedApps;
   readonly fetch: PeerFetch;
 }
@@ -29,7 +28,7 @@ export async function observeHealth({ health }: SystemAccess): Promise<Result<Ob
   const { apps, streams, workflows } = stored;
   if (apps === undefined || streams === undefined || workflows === undefined) return failure(unreachable);
 
-  const report = assess(await health.observe(stored));
+  const report = await health.assess(stored);
   return success({ apps: apps.filter(({ isStopped }) => !isStopped), streams, workflows, health: report });
 }
 

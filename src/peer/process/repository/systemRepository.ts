@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { RepositoryOrder } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { nextRound } from '../../../management/backup/index.ts';
-import { Repository } from '../../../management/backup/repository/index.ts';
+import { nextRound, type RepositoryAccess } from '../../../management/backup/index.ts';
+import type { RepositoryOptions, SnapshotStore } from '../../../management/backup/repository/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordStore } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
@@ -16,6 +16,7 @@ export interface SystemRepositoryInit {
   /** The folder for caches and scratch files. */
   readonly folder: string;
   systemId(): string;
+  open(access: RepositoryAccess, options: RepositoryOptions): SnapshotStore;
 }
 
 export const noRepository =
@@ -74,14 +75,21 @@ export class SystemRepository {
     return record.address !== undefined && seal.canOpen(record.address) && seal.open(record.address) === address;
   }
 
+  /** Without `cache` restic has none. The signal ends all its work. */
+  open(
+    { access, cache }: { readonly access: RepositoryAccess; readonly cache?: string },
+    signal?: AbortSignal,
+  ): SnapshotStore {
+    return this.#init.open(access, { cache, signal });
+  }
+
   /** Runs restic on this machine. Concurrent callers share one run. */
-  async list(): Promise<Result<Awaited<ReturnType<Repository['list']>>, string>> {
+  async list(): Promise<Result<Awaited<ReturnType<SnapshotStore['list']>>, string>> {
     const found = await this.read();
     if (!found.ok) return found;
     if (this.order === undefined) return failure(found.value?.problem ?? noRepository);
 
-    const repository = new Repository(this.order.access, { cache: this.order.cache });
-    this.#listing ??= repository
+    this.#listing ??= this.open(this.order)
       .list()
       .then(success, ({ message }: Error) => failure(message))
       .finally(() => {

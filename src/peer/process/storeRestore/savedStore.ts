@@ -1,12 +1,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ancestorsAt, type Snapshot } from '../../../management/backup/index.ts';
-import type { Repository } from '../../../management/backup/repository/index.ts';
+import type { SnapshotStore } from '../../../management/backup/repository/index.ts';
 import { type FetchedStore, fetchStore, type StoreQuery, StoreRefusal } from '../../backupFiles/index.ts';
 import { fetchesMax } from './limits.ts';
 
 interface SavedStoreQuery extends Omit<StoreQuery, 'snapshots' | 'nextMs'> {
-  readonly repository: Repository;
+  readonly repository: SnapshotStore;
   /** When the system began to write there. The systems that it has taken over from have the earlier times. */
   readonly openedMs?: number | undefined;
 }

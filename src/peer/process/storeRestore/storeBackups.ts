@@ -1,6 +1,5 @@
 import type { Key } from '../../../foundation/base/index.ts';
 import type { Row } from '../../../management/backup/lines/index.ts';
-import { Repository } from '../../../management/backup/repository/index.ts';
 import { lastTimeUpTo, lastVersionAt } from '../../../store/state/index.ts';
 import { type Damage, type FetchedStore, readStoreFiles, StoreRefusal } from '../../backupFiles/index.ts';
 import { saveChangesNow } from '../changeLog/index.ts';
@@ -82,7 +81,7 @@ export class RepositoryBackups implements StoreBackups {
     if (order?.dueMs === undefined) throw new Error(noRepository);
 
     return fetchSavedStore({
-      repository: new Repository(order.access, { cache: order.cache, signal }),
+      repository: repository.open(order, signal),
       system: order.system,
       openedMs: repository.record?.openedMs,
       atMs,

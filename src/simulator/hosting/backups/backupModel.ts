@@ -1,6 +1,8 @@
-import type { Snapshot } from '../../../management/backup/index.ts';
+import type { Folder, RepositoryOrder } from '../../../apps/hosting/index.ts';
+import { type RepositoryState, singleSnapshot, startSeries } from '../../../management/backup/index.ts';
 import type { Disk } from '../../models/index.ts';
 import type { Ledger } from '../ledger.ts';
+import type { RepositoryModel } from './repositoryModel.ts';
 
 /** A base backup with the commits after it. Times are in milliseconds since 1970. */
 interface Chain {
@@ -13,15 +15,15 @@ interface Chain {
   closedMs?: number;
 }
 
-/** Models backups that all peers reach: a chain for each lineage of a database, and snapshots of folders. */
+/** Models the backups that runners make: a chain for each lineage of a database, and snapshots of folders. */
 export class BackupModel {
-  /** The newest first. */
-  readonly snapshots: Snapshot[] = [];
+  readonly #repository: RepositoryModel;
   readonly #ledger: Ledger;
   readonly #chains = new Map<string, Chain>();
   readonly #files = new Map<string, readonly number[]>();
 
-  constructor(ledger: Ledger) {
+  constructor(ledger: Ledger, repository: RepositoryModel) {
+    this.#repository = repository;
     this.#ledger = ledger;
   }
 
@@ -56,11 +58,11 @@ export class BackupModel {
     return atMs === Number.POSITIVE_INFINITY || atMs <= (chain.closedMs ?? 0) ? saved : 'incomplete';
   }
 
-  saveFolder({ name, id: data }: { readonly name: string; readonly id: string }, writes: readonly number[]): void {
-    const id = String(this.snapshots.length).padStart(64, '0');
-    const time = { fromMs: Date.now(), toMs: Date.now() };
+  saveFolder({ name, id: data }: Folder, writes: readonly number[], { system, dueMs, runMs }: RepositoryOrder): void {
+    const repository = this.#repository;
+    const start = startSeries(repository.snapshots, { dueMs: dueMs!, runMs }, Date.now());
+    const { id } = repository.add({ system, kind: 'folder', name, data, ...singleSnapshot(start), bytes: 1 });
 
-    this.snapshots.unshift({ id, system: 'simulated', kind: 'folder', name, data, series: id, ...time, bytes: 1 });
     this.#files.set(id, [...writes]);
   }
 
@@ -68,4 +70,9 @@ export class BackupModel {
   readFolder(snapshot: string): number[] {
     return [...this.#files.get(snapshot)!];
   }
+}
+
+/** Returns the report of a part that was saved and tested in a round. */
+export function stateOfRound(dueMs: number): RepositoryState {
+  return { fullMs: dueMs, savedMs: dueMs, round: dueMs, bytes: 1, check: { atMs: dueMs, series: String(dueMs) } };
 }

@@ -4,11 +4,15 @@ import { AppController } from '../../../apps/hosting/appController.ts';
 import { idOfRecord } from '../../../apps/hosting/index.ts';
 import * as runRequests from '../../../apps/hosting/jobs/runRequests.ts';
 import * as stops from '../../../apps/hosting/stops.ts';
+import { AppClients } from '../../../apps/runner/links/index.ts';
 import { success } from '../../../foundation/base/index.ts';
 import { rowOf } from '../../../peer/health/index.ts';
+import * as upgradeRecord from '../../../peer/maintenance/upgradeRecord.ts';
+import * as upgradeRules from '../../../peer/maintenance/upgradeRules.ts';
 import { LongOperations } from '../../../peer/process/longOperations/index.ts';
 import { Previews } from '../../../peer/process/previews/index.ts';
 import * as storeKeys from '../../../peer/process/previews/storeKeys.ts';
+import { RepositoryBackups } from '../../../peer/process/storeRestore/index.ts';
 import { StoreUser } from '../../../peer/process/storeRestore/storeUser.ts';
 import * as claims from '../../../peer/process/workflows/claims.ts';
 import * as workflowStops from '../../../peer/process/workflows/workflowStops.ts';
@@ -16,7 +20,6 @@ import { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
 import { putOf, systemRecords } from '../../../store/records/index.ts';
 import { PostgresModel, SimulatedRunner } from '../../models/index.ts';
 import { appName, databaseName } from '../applications.ts';
-import { StoreBackupsModel } from '../backups/storeBackupsModel.ts';
 import { deployShop, runHostingSeed } from '../hostingRun.ts';
 import { HostingWorld } from '../hostingWorld.ts';
 import { Commands } from '../operators/commands.ts';
@@ -66,7 +69,7 @@ describe('the seeds catch', { timeout }, () => {
   });
 
   test('restores that read the backups of another time', async () => {
-    mutate(StoreBackupsModel.prototype, 'fetch', (fetch, query, attempt) =>
+    mutate(RepositoryBackups.prototype, 'fetch', (fetch, query, attempt) =>
       fetch({ ...query, atMs: query.atMs - 5_000 }, attempt),
     );
 
@@ -139,6 +142,29 @@ describe('the seeds catch', { timeout }, () => {
         'OPS-1: a restore discards a write',
       ],
     );
+  });
+
+  test('an ingress that forwards clients while its application falls asleep', async () => {
+    mutate(AppClients.prototype, 'isHeld', () => false);
+
+    await expectViolations(['visit'], ['SLEEP-1']);
+  });
+
+  test('peers that restart for an upgrade out of turn', async () => {
+    mutate(upgradeRules, 'nextStep', (nextStep, upgrade, own) => {
+      const isInstalled = upgrade.phase === 'running' && upgradeRecord.entryOf(upgrade, own.name).state === 'installed';
+      return isInstalled ? { kind: 'mark', state: 'restarting' } : nextStep(upgrade, own);
+    });
+
+    await expectViolations(['upgrade'], ['UP-4']);
+  });
+
+  test('an upgrade that is done when its first peer has restarted', async () => {
+    mutate(upgradeRecord, 'withState', (withState, upgrade, name, state) =>
+      state === 'restarting' ? { ...upgrade, phase: 'done' } : withState(upgrade, name, state),
+    );
+
+    await expectViolations(['upgrade'], ['UP-6: a faulty package']);
   });
 
   test('a preview that runs the jobs of production, and deletes its keys', async () => {

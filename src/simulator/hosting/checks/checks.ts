@@ -7,6 +7,7 @@ import { ServingCheck } from './servingCheck.ts';
 import { StartCommands } from './startCommands.ts';
 import { checkStops } from './stopChecks.ts';
 import { StoreChecks } from './storeChecks.ts';
+import { checkUpgrades } from './upgradeChecks.ts';
 import { checkWorkflows } from './workflowChecks.ts';
 
 /** All checks of a run. Most of them follow each write to the records and the keys. */
@@ -32,6 +33,7 @@ export class Checks {
     );
 
     checkWorkflows(world);
+    checkUpgrades(world);
     checkStops(world, this.starts);
     new StoreChecks(world, this.starts);
   }

@@ -1,16 +1,20 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { RoutedPlan } from '../../../apps/hosting/document/index.ts';
 import { type AnySet, type AppPlan, dataNameOf } from '../../../apps/hosting/index.ts';
 import { assert, failure, type Result, success } from '../../../foundation/base/index.ts';
 import { parsePolicy } from '../../../management/autopilot/document/index.ts';
 import {
   type Changed,
+  hasFinishedRound,
   isInProgress,
   isRollingOut,
+  isUnderWay,
   mustWaitFor,
   type OperationReport,
   outcomeIsOpen,
   progressOfRestore,
 } from '../../../management/httpApi/index.ts';
+import { withFailure } from '../../../peer/maintenance/index.ts';
 import type { LongOperations, Submitter } from '../../../peer/process/longOperations/index.ts';
 import { idOfRestore } from '../../../peer/process/workflows/index.ts';
 import {
@@ -25,8 +29,9 @@ import {
   wikiPlan,
 } from '../applications.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
-import { followMs, rebootMsMax, visitMs } from '../limits.ts';
-import type { SimulatedPeer } from '../simulatedPeer.ts';
+import { followMs, rebootMsMax } from '../limits.ts';
+import { hashOfPackage, type PackageKind } from '../peer/programModel.ts';
+import type { SimulatedPeer } from '../peer/simulatedPeer.ts';
 
 /** `open`: the operator has pressed Ctrl-C, or lost contact. `refused`: a peer has answered the request with an error. */
 export type Outcome =
@@ -48,14 +53,45 @@ export class Commands {
     this.#endMs = performance.now() + patienceMs;
   }
 
-  /** It also creates the record of the repository, as the first round of backups does. */
   setPolicy(text: string): Promise<Outcome> {
     const values = parsePolicy(text);
     assert(values.ok, 'the policy of a simulation is valid');
 
-    return this.#send(async ({ policy, repository }) => {
-      await repository.update(() => ({}));
-      return policy.write(text, values.value);
+    return this.#send(({ policy }) => policy.write(text, values.value));
+  }
+
+  /** `backups now`. */
+  backUp(): Promise<Outcome> {
+    return this.#send(
+      ({ backups }) => backups.repository.beginRound(),
+      (dueMs) =>
+        this.#follow(async ({ backups }) => {
+          const report = await backups.report();
+          if (!report.ok || report.value!.dueMs! < dueMs) return success('running');
+
+          const { parts, dueMs: currentMs } = report.value!;
+          return success(parts.every((part) => hasFinishedRound(part, currentMs!)) ? 'done' : 'running');
+        }),
+    );
+  }
+
+  /** It does not follow the upgrade, which takes minutes. */
+  upgrade(kind: PackageKind, allowsDowntime: boolean): Promise<Outcome> {
+    const hash = hashOfPackage(kind);
+
+    return this.#send(async ({ maintenance }) => {
+      const begun = await maintenance.upgrades.begin({ hash, version: kind, mayFetch: false, allowsDowntime });
+      if (begun.ok) maintenance.packages.add(hash, new TextEncoder().encode(kind));
+
+      return begun;
+    });
+  }
+
+  cancelUpgrade(id: string): Promise<Outcome> {
+    return this.#send(async ({ maintenance }) => {
+      const changed = await maintenance.upgrades.change(id, (upgrade) => withFailure(upgrade, `${by} cancelled it`));
+
+      return changed === undefined ? failure(outcomeIsOpen) : success(changed);
     });
   }
 
@@ -161,11 +197,13 @@ export class Commands {
   async drain(): Promise<Outcome> {
     const { machines, random } = this.#world;
     const machine = random.pick(machines);
+    const upgrade = this.#world.upgrade();
+    if (upgrade && isUnderWay(upgrade)) return { kind: 'refused', reason: 'an upgrade is under way' };
 
     const left = pause(Math.max(0, this.#endMs - performance.now()), undefined);
-    const outcome = await Promise.race([machine.request(({ drain }) => drain.run()), left]);
+    const outcome = await Promise.race([machine.request(({ maintenance }) => maintenance.drain.run()), left]);
     if (outcome?.kind !== 'drained') {
-      await machine.request(({ drain }) => drain.undo());
+      await machine.request(({ maintenance }) => maintenance.drain.undo());
       return outcome === undefined ? { kind: 'open' } : { kind: 'refused', reason: outcome.reason };
     }
 
@@ -175,13 +213,20 @@ export class Commands {
     return { kind: 'done' };
   }
 
-  /** Sends a request to the application, which wakes it from its sleep. */
-  async visit(): Promise<Outcome> {
-    const { machines, random } = this.#world;
-    random.pick(machines).visitedUntilMs = performance.now() + visitMs;
+  /** Moves the primary of the database, without a loss. */
+  lead(peer: string): Promise<Outcome> {
+    return this.#send(({ data }) => data.admin.lead(databaseName, peer, false));
+  }
 
-    await pause(visitMs);
-    return { kind: 'done' };
+  setDomains(domains: readonly string[]): Promise<Outcome> {
+    const change = (plan: RoutedPlan) =>
+      success({ ...plan, services: plan.services.map((one) => (one.name === 'web' ? { ...one, domains } : one)) });
+
+    return this.#change(({ apps }) => apps.admin.changeDomains(appName, change, true, by));
+  }
+
+  removePreview(): Promise<Outcome> {
+    return this.#send(({ apps }) => apps.remove(previewName));
   }
 
   /** `choose` gets the operations in progress. */

@@ -3,7 +3,7 @@ import type { AppPlan } from '../../../apps/hosting/index.ts';
 import type { Random } from '../../../foundation/base/index.ts';
 import type { OperationReport } from '../../../management/httpApi/index.ts';
 import type { WorkflowRecord } from '../../../peer/process/workflows/index.ts';
-import { shopPlan } from '../applications.ts';
+import { previewName, shopPlan } from '../applications.ts';
 import type { Checks } from '../checks/checks.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import {
@@ -16,7 +16,9 @@ import {
   previewMsMin,
   rewindMsMax,
 } from '../limits.ts';
+import { packageKinds } from '../peer/programModel.ts';
 import { Commands, type Outcome } from './commands.ts';
+import { visitorKinds, visitors } from './visitors.ts';
 
 export const commandNames = [
   'deploy',
@@ -37,6 +39,10 @@ export const commandNames = [
   'convert',
   'drain',
   'visit',
+  'lead',
+  'domains',
+  'back-up',
+  'upgrade',
 ] as const;
 export type CommandName = (typeof commandNames)[number];
 
@@ -112,7 +118,7 @@ export class Operators {
       case 'deploy':
         return starts.allow(name, () => commands.deploy(this.#nextPlan()));
       case 'preview':
-        return commands.deployPreview(this.#nextPlan(), random.between(previewMsMin, previewMsMax));
+        return this.#changePreview(commands);
       case 'start':
         return starts.allow(name, () => commands.change(name));
       case 'stop':
@@ -138,17 +144,35 @@ export class Operators {
         return commands.restoreStore('store', this.#pastMs());
       case 'restore-component':
         return commands.restoreStore('component', this.#pastMs());
+      case 'back-up':
+        return commands.backUp();
+      case 'upgrade':
+        return commands.upgrade(random.chance(0.5) ? 'good' : random.pick(packageKinds), random.chance(0.5));
       case 'convert':
       case 'drain':
-      case 'visit':
         return commands[name]();
+      case 'visit':
+        return visitors[random.pick(visitorKinds)](this.#world).then(() => ({ kind: 'done' }));
+      case 'lead':
+        return commands.lead(random.pick(this.#world.machines).name);
+      case 'domains':
+        return commands.setDomains(random.pick([[], ['shop.example.org']]));
     }
   }
 
   #nextPlan(): AppPlan {
-    if (this.#random.chance(0.6)) this.#schema++;
+    const random = this.#random;
+    if (random.chance(0.6)) this.#schema++;
 
-    return shopPlan({ schema: this.#schema, isFaulty: this.#random.chance(0.2), maySleep: this.#maySleep });
+    const [isFaulty, isBroken, scales] = [random.chance(0.2), random.chance(0.3), random.chance(0.3)];
+    return shopPlan({ schema: this.#schema, isFaulty, isBroken, scales, maySleep: this.#maySleep });
+  }
+
+  #changePreview(commands: Commands): Promise<Outcome> {
+    const random = this.#random;
+    if (this.#world.app(previewName) !== undefined && random.chance(0.2)) return commands.removePreview();
+
+    return commands.deployPreview(this.#nextPlan(), random.between(previewMsMin, previewMsMax));
   }
 
   #pastMs(): number {

@@ -1,12 +1,20 @@
-import { type Database, type DataOrder, type MachineData, partsOfDataName } from '../../../apps/hosting/index.ts';
+import {
+  type Database,
+  type DataOrder,
+  type MachineData,
+  partsOfDataName,
+  type RepositoryOrder,
+} from '../../../apps/hosting/index.ts';
 import type { Random } from '../../../foundation/base/index.ts';
 import type { PostgresModel } from '../../models/index.ts';
+import { stateOfRound } from '../backups/backupModel.ts';
 import type { Machine, Surroundings } from '../machine.ts';
 import { type DatabaseFiles, DatabaseModel } from './databaseModel.ts';
 import { FolderModel } from './folderModel.ts';
 
 /** Models the copies of all databases and folders on one machine, from its start to its crash. */
 export class DataModel {
+  repository: RepositoryOrder | undefined;
   readonly #machine: Machine;
   readonly #random: Random;
   readonly #world: Surroundings;
@@ -21,9 +29,16 @@ export class DataModel {
   }
 
   get states(): Pick<MachineData, 'databases' | 'folders'> {
+    const dueMs = this.repository?.dueMs;
+    const saved = dueMs === undefined ? {} : { repository: stateOfRound(dueMs) };
+
     return {
-      databases: Object.fromEntries([...this.#databases].map(([id, { state }]) => [id, state!])),
-      folders: Object.fromEntries([...this.#folders].map(([id, { state }]) => [id, state])),
+      databases: Object.fromEntries(
+        [...this.#databases].map(([id, { state }]) => [id, state?.backup ? { ...state, ...saved } : state!]),
+      ),
+      folders: Object.fromEntries(
+        [...this.#folders].map(([id, { state }]) => [id, state.hasData ? { ...state, ...saved } : state]),
+      ),
     };
   }
 

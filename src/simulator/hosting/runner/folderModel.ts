@@ -1,4 +1,4 @@
-import type { Folder, FolderState } from '../../../apps/hosting/index.ts';
+import type { Folder, FolderState, RepositoryOrder } from '../../../apps/hosting/index.ts';
 import type { Random } from '../../../foundation/base/index.ts';
 import { copyMsMax, folderBackupMs, folderWriteMs } from '../limits.ts';
 import type { Machine, Surroundings } from '../machine.ts';
@@ -77,7 +77,7 @@ export class FolderModel {
   }
 
   /** Lets time pass for the container that uses it. */
-  use(): void {
+  use(repository: RepositoryOrder | undefined): void {
     const nowMs = performance.now();
     const { writes } = this.files!;
 
@@ -86,9 +86,9 @@ export class FolderModel {
       writes.push(this.#world.ledger.newEntry());
     }
 
-    if (nowMs >= this.#backupMs) {
+    if (nowMs >= this.#backupMs && repository?.dueMs !== undefined) {
       this.#backupMs = nowMs + folderBackupMs;
-      this.#world.backups.saveFolder(this.#record, writes);
+      this.#world.backups.saveFolder(this.#record, writes, repository);
     }
   }
 }

@@ -15,10 +15,22 @@ import { RunnerData } from '../../../peer/process/runtime/index.ts';
 import type { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
 import { type SimulatedRun, SimulatedRunner } from '../../models/index.ts';
 import { faultyCommand, jobCommand, postgresMajor } from '../applications.ts';
-import { copyMsMax, jobMsMax, jobStepMs, stepMs, storeTimeoutMs, storeWriteMs, trialMsMax } from '../limits.ts';
+import {
+  copyMsMax,
+  instanceBytes,
+  jobMsMax,
+  jobStepMs,
+  machineBytes,
+  shortBytes,
+  stepMs,
+  storeTimeoutMs,
+  storeWriteMs,
+  trialMsMax,
+} from '../limits.ts';
 import type { Machine, Surroundings } from '../machine.ts';
 import { writeCommand } from '../store/storeWrites.ts';
 import type { DataModel } from './dataModel.ts';
+import { IngressModel } from './ingressModel.ts';
 import { migrate } from './migration.ts';
 
 export interface RunnerModelInit {
@@ -36,6 +48,7 @@ export class RunnerModel implements Runner, ConversionRunner {
   readonly data = new RunnerData();
   /** Its instances ask it in the place of the gateway. */
   readonly storeAccess = new StoreAccess();
+  readonly ingress: IngressModel;
   readonly #init: RunnerModelInit;
   readonly #programs: SimulatedRunner;
   #hasBackupFolder = false;
@@ -43,7 +56,7 @@ export class RunnerModel implements Runner, ConversionRunner {
   #claims: MachineData['claims'] = {};
   /** The applications whose database is being copied. */
   readonly #converting: string[] = [];
-  #sleepers: NonNullable<RunnerOrder['sleepers']> = [];
+  #changed: () => void = () => undefined;
   #reported = '';
 
   constructor(init: RunnerModelInit) {
@@ -64,28 +77,42 @@ export class RunnerModel implements Runner, ConversionRunner {
       after: process.after,
     });
 
+    const ready = () => this.#programs.tasksIn('ready');
+    this.ingress = new IngressModel({ machine: init.machine, world, ready, onChange: () => this.#changed() });
+
     setInterval(() => this.#step(), stepMs);
     setInterval(() => this.#writeToStores(), storeWriteMs);
   }
 
   get report(): RunnerReport {
     const { folders, pinned } = this.data;
+    const { report } = this.#programs;
 
-    return { ...this.#programs.report, containers, folders, pinned, appUse: this.#appUse };
+    return { ...report, ...this.ingress.report, ...this.#memoryOf(report), containers, folders, pinned };
   }
 
-  get #appUse(): RunnerReport['appUse'] {
-    const isVisited = this.#init.machine.visitedUntilMs > performance.now();
-    const uses = this.#sleepers.flatMap(({ app, phase }) => {
-      if (phase === 'closing' || phase === 'asleep') return [[app, isVisited ? 'wanted' : 'held']];
+  #memoryOf({ instances }: RunnerReport): Pick<RunnerReport, 'memory' | 'machineMemory'> {
+    const running = instances.filter(({ state, service }) => state === 'ready' && service !== '');
+    const memory = running.map(({ app, service, id }) => ({
+      app,
+      service,
+      id,
+      bytes: instanceBytes,
+      ownBytes: instanceBytes,
+    }));
+    const leftBytes = this.#init.machine.isShortOfMemory ? shortBytes : machineBytes;
 
-      return isVisited || phase === 'waking' ? [] : [[app, 'unused']];
-    });
-
-    return uses.length === 0 ? undefined : Object.fromEntries(uses);
+    return {
+      memory,
+      machineMemory: {
+        totalBytes: machineBytes,
+        availableBytes: Math.max(0, leftBytes - running.length * instanceBytes),
+      },
+    };
   }
 
   watch(changed: () => void): void {
+    this.#changed = changed;
     this.#programs.watch(changed);
   }
 
@@ -97,7 +124,7 @@ export class RunnerModel implements Runner, ConversionRunner {
     const keepers = order.assignments.filter(({ keep }) => keep !== undefined);
     this.#claims = Object.fromEntries(keepers.map((task) => [folderNameOf(task), task.id]));
 
-    this.#sleepers = order.sleepers ?? [];
+    this.ingress.follow(order);
     this.data.specs = order.data ?? [];
     this.#programs.follow(order);
   }
@@ -106,6 +133,7 @@ export class RunnerModel implements Runner, ConversionRunner {
     this.data.onOrder(order);
     this.#reported = '';
     this.#hasBackupFolder = order.backup !== undefined;
+    this.#init.data.repository = order.repository;
     this.#init.data.follow(order);
   }
 
@@ -188,7 +216,7 @@ export class RunnerModel implements Runner, ConversionRunner {
     data.step();
 
     for (const task of this.#programs.tasksIn('ready'))
-      if (task.keep !== undefined && this.#hasFolder(task)) data.folderOf(folderNameOf(task))!.use();
+      if (task.keep !== undefined && this.#hasFolder(task)) data.folderOf(folderNameOf(task))!.use(data.repository);
 
     this.#report();
   }

@@ -58,6 +58,11 @@ export class ChangeFeed {
     return value?.decoded as T | undefined;
   }
 
+  /** In the order of the keys. */
+  entries(): readonly (readonly [Key, Bytes])[] {
+    return [...this.#values.keys()].sort().map((key) => [key, this.#values.get(key)!.bytes]);
+  }
+
   keysIn(range: Range): readonly Key[] {
     return [...this.#values.keys()].filter((key) => contains(range, key));
   }

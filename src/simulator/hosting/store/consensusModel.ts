@@ -1,6 +1,6 @@
 import type { Random } from '../../../foundation/base/index.ts';
 import type { PeerInfo, View } from '../../../foundation/membership/index.ts';
-import { detectionMsMax, electionMsMax, suspicionMs } from '../limits.ts';
+import { detectionMsMax, electionMsMax, suspicionMs, systemId } from '../limits.ts';
 import type { RunLog } from '../runLog.ts';
 
 /** A machine as the network sees it. */
@@ -8,6 +8,8 @@ export interface Node {
   readonly name: string;
   /** It runs, is not paused, and is not cut off. */
   readonly isReachable: boolean;
+  /** It hands over its work, and so its leadership. */
+  readonly isDrained: boolean;
 }
 
 /** Models what hosting sees of membership and consensus: late views, and a leader while there is a majority. */
@@ -42,6 +44,9 @@ export class ConsensusModel {
     if (this.isAvailable) this.#electedMs = nowMs + this.#random.between(electionMsMax / 3, electionMsMax);
     else if (nowMs >= this.#electedMs) this.#elect(reachable);
 
+    if (this.isAvailable && this.#leader!.isDrained)
+      this.#leader = reachable.find((one) => !one.isDrained) ?? this.#leader;
+
     for (const node of reachable) {
       this.#knownLeaders.set(node, this.#leader);
 
@@ -52,8 +57,12 @@ export class ConsensusModel {
     }
   }
 
+  leaderKnownTo(node: Node): Node | undefined {
+    return this.#knownLeaders.get(node);
+  }
+
   believesToLead(node: Node): boolean {
-    return this.#knownLeaders.get(node) === node;
+    return this.leaderKnownTo(node) === node;
   }
 
   viewOf(self: Node): View {
@@ -75,7 +84,7 @@ export class ConsensusModel {
       };
     });
 
-    return { systemId: 'simulated', self: self.name, number: 0, peers };
+    return { systemId, self: self.name, number: 0, peers };
   }
 
   #statusOf(pair: string): PeerInfo['status'] {

@@ -2,7 +2,7 @@ import type { Bytes, Key } from '../../../foundation/base/index.ts';
 import type { KeyChange } from './changeFeed.ts';
 import type { StoreModel } from './storeModel.ts';
 
-/** All changes of the keys of users. The backups and the checks read past states from it. */
+/** All changes of the keys of users. The checks read past states from it. */
 export class KeyHistory {
   readonly #changes: (KeyChange & { readonly atMs: number })[] = [];
 

@@ -1,6 +1,7 @@
 import type { Assignment } from '../../../apps/hosting/index.ts';
 import { encode, type Range } from '../../../foundation/base/index.ts';
 import { MemoryStore, type VirtualProcess } from '../../../sdk/virtualTime/index.ts';
+import type { PinnedSnapshot } from '../../../store/cell/index.ts';
 import {
   type Answer,
   type Command,
@@ -12,6 +13,7 @@ import type { RecordFamily, RecordRef } from '../../../store/records/index.ts';
 import type { Call, Reply } from '../../../store/router/index.ts';
 import { latencyMsMax, slowMsMax, stepMs } from '../limits.ts';
 import { ChangeFeed, type KeyChange } from './changeFeed.ts';
+import { ChangeReplay } from './changeReplay.ts';
 import type { ConsensusModel, Node } from './consensusModel.ts';
 
 /** A peer between its start and its crash, or an instance on it. */
@@ -45,6 +47,8 @@ export class StoreModel {
   slowShare = 0;
   /** Returns undefined for a write that travels as usual. */
   intercept: (message: Message) => Delivery | undefined = () => undefined;
+  readonly changes = new ChangeReplay();
+  readonly #range: Range;
   readonly #memory: MemoryStore;
   readonly #feed: ChangeFeed;
   readonly #process: VirtualProcess;
@@ -52,10 +56,14 @@ export class StoreModel {
   readonly #watchers: ((write: Write) => void)[] = [];
 
   constructor(range: Range, process: VirtualProcess, consensus: ConsensusModel) {
-    this.#memory = new MemoryStore(() => process.scheduler.nowMs, range);
+    this.#range = range;
+    this.#memory = new MemoryStore(() => process.scheduler.nowMs, range, this.changes.log);
     this.#feed = new ChangeFeed(this.#memory, range);
     this.#process = process;
     this.#consensus = consensus;
+
+    // So its change log has a place before the first real write.
+    this.#memory.execute(encode(commandSchema, { kind: 'delete', keys: [range.from] }), false, () => undefined);
   }
 
   /** Calls `onWrite` after each write that has changed a key. */
@@ -70,6 +78,16 @@ export class StoreModel {
 
   list<T>(family: RecordFamily<T>): readonly T[] {
     return this.#feed.keysIn(family.range).map((key) => this.#feed.valueOf(key, family.codec)!);
+  }
+
+  /** Returns the present keys as one page for a backup. They are all plain, and have no expiries. */
+  pin(cell: string): PinnedSnapshot {
+    const logPlace = this.changes.place;
+    const at = { cell, ...this.#range, epoch: 1, index: logPlace?.index ?? 0, timeMs: Date.now() };
+    const rows = this.#feed.entries().map(([key, value]) => ({ key, kind: 'plain', value }));
+    const page = { rows, stagingKeys: [], more: false };
+
+    return { at, logPlace, read: () => page, close: () => undefined } as unknown as PinnedSnapshot;
   }
 
   /** Like the router, it waits for a leader until the timeout. What it has sent may be executed after that. */

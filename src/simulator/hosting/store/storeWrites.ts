@@ -26,6 +26,11 @@ export function writesIn(store: string, state: ReadonlyMap<Key, Bytes>): Readonl
   return new Set([...state.keys()].flatMap((key) => writeOf(store, key) ?? []));
 }
 
+/** Whether the change log has sent a command to learn the present version. It changes nothing. */
+export function isMark(command: Command): boolean {
+  return command.kind === 'transaction' && command.commands[0]?.kind === 'exists';
+}
+
 export function cartKeyOf(store: string): Key {
   return storePrefixOf(store) + RangeKeys.of(cart).record(cart.name);
 }

@@ -15,7 +15,7 @@ import {
   wikiName,
 } from '../applications.ts';
 import { savedAppName, savedKeys, savedPolicyText } from '../backups/savedSystemModel.ts';
-import { deployShop, deployWiki } from '../hostingRun.ts';
+import { deployShop, deployWiki, setBackupPolicy } from '../hostingRun.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { quietMsMax, storeWriteMs } from '../limits.ts';
 import type { Commands, Outcome } from '../operators/commands.ts';
@@ -65,8 +65,9 @@ export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) 
   },
 
   async 'database-conversion'(world) {
+    await setBackupPolicy(world);
     await deployWiki(world);
-    const [first] = world.backups.readFolder(world.backups.snapshots[0]!.id);
+    const [first] = world.backups.readFolder(world.repository.snapshots.find(({ kind }) => kind === 'folder')!.id);
 
     return {
       begin: (commands) => commands.convert(),

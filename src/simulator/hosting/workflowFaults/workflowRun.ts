@@ -10,6 +10,7 @@ import { HostingWorld } from '../hostingWorld.ts';
 import { quietMsMax, storeWriteMs } from '../limits.ts';
 import { Commands, type Outcome } from '../operators/commands.ts';
 import type { Delivery, Message } from '../store/storeModel.ts';
+import { isMark } from '../store/storeWrites.ts';
 import { type Effect, workflowCases } from './cases.ts';
 import { type WriteFaultName, writeFaults } from './writeFaults.ts';
 
@@ -63,7 +64,8 @@ class WorkflowRun {
     await world.run(async () => {
       const { begin, effect } = await workflowCases[kind](world);
       records.intercept = (message) => (this.#isOwnRecordWrite(message) ? this.#onWrite(message) : undefined);
-      keys.intercept = (message) => (message.caller.instance === undefined ? this.#onWrite(message) : undefined);
+      keys.intercept = (message) =>
+        message.caller.instance === undefined && !isMark(message.command) ? this.#onWrite(message) : undefined;
 
       const outcome = await begin(new Commands(world, quietMsMax));
       await world.until(() => world.workflows().length === 0);

@@ -1,17 +1,17 @@
-import { Hosting } from '../../apps/hosting/index.ts';
-import { reservedFrom } from '../../foundation/base/index.ts';
-import { component } from '../../foundation/component/index.ts';
-import { featureLevel, Membership } from '../../foundation/membership/index.ts';
-import type { World } from '../../foundation/world/index.ts';
-import { Symptoms } from '../../management/autopilot/index.ts';
-import { version } from '../../management/httpApi/index.ts';
-import { PeerComponent, type PeerState } from '../../peer/index.ts';
-import { type CellReport, CellStatus } from '../../store/cell/index.ts';
-import { type Call, StorePort } from '../../store/router/index.ts';
-import { viewMs } from './limits.ts';
-import type { RunnerModel } from './runner/runnerModel.ts';
-import type { ConsensusModel } from './store/consensusModel.ts';
-import type { Caller, StoreModel } from './store/storeModel.ts';
+import { Hosting } from '../../../apps/hosting/index.ts';
+import { reservedFrom } from '../../../foundation/base/index.ts';
+import { component } from '../../../foundation/component/index.ts';
+import { featureLevel, Membership } from '../../../foundation/membership/index.ts';
+import type { World } from '../../../foundation/world/index.ts';
+import { Symptoms } from '../../../management/autopilot/index.ts';
+import { version } from '../../../management/httpApi/index.ts';
+import { PeerComponent, type PeerState } from '../../../peer/index.ts';
+import { type CellHint, type CellReport, CellStatus } from '../../../store/cell/index.ts';
+import { type Call, StorePort } from '../../../store/router/index.ts';
+import { viewMs } from '../limits.ts';
+import type { RunnerModel } from '../runner/runnerModel.ts';
+import type { ConsensusModel } from '../store/consensusModel.ts';
+import type { Caller, StoreModel } from '../store/storeModel.ts';
 
 /** The models that all peers share. */
 export interface Backend {
@@ -92,7 +92,7 @@ function stateOf(init: ModelPeerInit): PeerState {
   return {
     view: init.backend.consensus.viewOf(init.caller.node),
     replicas: [recordCellOf(init)],
-    cells: [],
+    cells: [{ from: '', to: reservedFrom } as CellHint],
     versions: { level: featureLevel, of: () => ({ program: version, level: featureLevel }) },
     health: { of: () => undefined },
     absences: { sinceMs: () => undefined },
