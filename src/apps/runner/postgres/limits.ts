@@ -84,3 +84,5 @@ export const pageRecheckMs = 10_000;
 /** The pages that it reads meanwhile, of each file and of all. */
 export const sampledPagesPerFile = 16;
 export const sampledPagesMax = 2_000;
+/** How often a server looks whether the client of a running statement is still there. */
+export const clientCheckMs = 200;

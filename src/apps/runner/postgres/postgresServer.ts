@@ -5,7 +5,14 @@ import { ErrorTail, type ProcessGroup, processes, signal, spaceOf } from '../mac
 import { int32, message, requestCodes } from './gate/wireMessages.ts';
 import { queryMsMax, serverSilentMs, shutdownMsMax } from './limits.ts';
 import type { PostgresHome } from './postgresHome.ts';
-import { logSettings, maintenanceOf, type Settings, sessionOptions, superuser } from './settings.ts';
+import {
+  clientCheckSettings,
+  logSettings,
+  maintenanceOf,
+  type Settings,
+  sessionOptions,
+  superuser,
+} from './settings.ts';
 
 /** One run of a PostgreSQL server. */
 export class PostgresServer {
@@ -69,7 +76,8 @@ export class PostgresServer {
 
   async #write(settings: Settings): Promise<void> {
     const text = this.#textOf(settings);
-    await this.home.writeSettings(this.#ofLog, { ...this.#fixed, ...settings });
+    const defaults = { ...this.#ofLog, ...clientCheckSettings(this.home.record.major) };
+    await this.home.writeSettings(defaults, { ...this.#fixed, ...settings });
 
     this.#ofRole = settings;
     this.#text = text;

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type Database, noPeer, type PostgresOptions, partsOfDataName } from '../../hosting/index.ts';
-import { connectionsMax, followedLogBytesMin, keptLogBytesMax, keptLogShareMax } from './limits.ts';
+import { clientCheckMs, connectionsMax, followedLogBytesMin, keptLogBytesMax, keptLogShareMax } from './limits.ts';
 
 /** No application can have this name. */
 export const superuser = '_selfman';
@@ -79,6 +79,14 @@ export function hostSettings(memoryBytes: number, installed: readonly string[]):
     shared_preload_libraries: installed.includes('pg_stat_statements') ? 'pg_stat_statements' : '',
     'pg_stat_statements.track': 'none',
   };
+}
+
+/**
+ * OPS-3: PostgreSQL would finish the statement of a migration that was ended, commit it, and hold its locks meanwhile.
+ * Version 13 lacks this setting.
+ */
+export function clientCheckSettings(major: number): Settings {
+  return major < 14 ? {} : { client_connection_check_interval: clientCheckMs };
 }
 
 /** Returns how much log a copy keeps while all follow. One that is further behind is copied again at less cost. */
