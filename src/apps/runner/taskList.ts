@@ -234,7 +234,10 @@ export class TaskList {
   #beginRun(task: CommandTask, folder: string): Command {
     const log = this.#machine.logIn(folder);
     const command = new Command(task, folder, this.#workloads, { print: (chunk) => log.write(chunk) });
-    void command.code.then((code) => code !== 0 && log.note(`The run ended: ${command.report.problem}`));
+    const endText = (): string =>
+      command.wasStopped ? 'The run was stopped.' : `The run ended: ${command.report.problem}`;
+
+    void command.code.then((code) => code !== 0 && log.note(endText()));
     return command;
   }
 

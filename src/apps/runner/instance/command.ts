@@ -39,6 +39,10 @@ export class Command extends Instance<CommandTask> {
     this.#claim?.release();
   }
 
+  get wasStopped(): boolean {
+    return this.isStopping && this.#failure === undefined;
+  }
+
   /** Stops it. Unless it has ended, it fails with `problem`, whatever its exit code. */
   async fail(problem: string): Promise<void> {
     this.#failure = problem;
