@@ -109,6 +109,15 @@ test('applications move with a backup, and stay stopped until an operator starts
   expect(JSON.parse(textOfBytes(saved.value))).toMatchObject({ isStopped: true, live: 1 });
 });
 
+test('a restored application keeps the stops of an operator and of an incomplete store, and no others', async () => {
+  const old = await start('old');
+  const stops = [{ owner: 'operator', by: 'user ann' }, { owner: 'store shop.cache' }, { owner: 'c0ffee00' }];
+  await restored(old, [recordOf('app/shop', { ...newApp('shop'), isStopped: true, stops })]);
+
+  const saved = (await savedRecords(old)).records.find(({ name }) => name === 'app/shop')!;
+  expect(JSON.parse(textOfBytes(saved.value)).stops).toEqual(stops.slice(0, 2));
+});
+
 test('a record that no backup has, or with an invalid value, is refused with all others', async () => {
   const peer = await start('a');
   const good = recordOf('holds', ['merge']);

@@ -1,4 +1,10 @@
-import { type App, operatorStop, withRestoredClaims } from '../../../apps/hosting/index.ts';
+import {
+  type App,
+  operatorStop,
+  stoppingStoresOf,
+  storeStopOf,
+  withRestoredClaims,
+} from '../../../apps/hosting/index.ts';
 import { textOfBytes } from '../../../foundation/base/index.ts';
 import { type Decision, type PolicyRecord, textOfDecision } from '../../../management/autopilot/index.ts';
 import type { SystemRecord } from '../../../management/backup/index.ts';
@@ -84,10 +90,20 @@ function isApp(value: unknown): boolean {
   return typeof name === 'string' && Array.isArray(releases);
 }
 
-/** A restored application runs when an operator starts it: the one that was saved may still run elsewhere. */
+/**
+ * A restored application runs when an operator starts it: the one that was saved may still run elsewhere. It keeps the
+ * stop of an operator, and that of a store which was saved in the middle of its restore (OPS-10).
+ */
 function stopped(app: App): App {
   const rollout = app.live === 0 ? app.rollout : null;
-  return { ...app, isStopped: true, stops: [{ owner: operatorStop, reason: 'it comes from a backup' }], rollout };
+  const saved = app.isStopped ? (app.stops ?? []) : [];
+  const own = saved.find(({ owner }) => owner === operatorStop) ?? {
+    owner: operatorStop,
+    reason: 'it comes from a backup',
+  };
+  const stores = stoppingStoresOf(app).map(storeStopOf);
+
+  return { ...app, isStopped: true, stops: [own, ...saved.filter(({ owner }) => stores.includes(owner))], rollout };
 }
 
 function isListOfNames(value: unknown): boolean {

@@ -3,6 +3,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Stream } from '../../../apps/hosting/index.ts';
 import { isFirst, type Row } from '../../../management/backup/lines/index.ts';
 import { localApp } from '../../../management/httpApi/index.ts';
+import { restoreFenceKey } from '../../../sdk/appSdk/core/index.ts';
+import { appStoresRange, storePrefixOf } from '../../../store/records/index.ts';
 import type { PreviewFilter } from '../../backupFiles/index.ts';
 import { counted } from '../../health/index.ts';
 import { restorePart, whenAnswered } from '../data/index.ts';
@@ -28,10 +30,13 @@ export interface Work {
 export async function restoreKeys({ host, context, source, plan, previews }: Work): Promise<void> {
   if (plan.verified.every(({ kind }) => kind !== 'store')) return;
 
+  const partialStores: string[] = [];
   let expired = 0;
   async function* currentRows(): AsyncGenerator<Row> {
     for await (const row of previews.rows(source.keysOf(plan))) {
-      if ((row.expiresAtMs ?? Infinity) > Date.now()) yield row;
+      const fenced = storeFencedBy(row);
+      if (fenced !== undefined) partialStores.push(fenced);
+      else if ((row.expiresAtMs ?? Infinity) > Date.now()) yield row;
       else if (isFirst(row)) expired++;
     }
   }
@@ -44,9 +49,19 @@ export async function restoreKeys({ host, context, source, plan, previews }: Wor
     return writeRows(space, currentRows());
   });
 
+  await context.save({ partialStores });
   await context.say(
     `Restored ${counted(keys, 'key')}.${expired === 0 ? '' : ` ${expired} more have expired since they were saved.`}`,
   );
+}
+
+/** OPS-10: a store that was saved with its fence was in the middle of a restore. */
+function storeFencedBy({ key }: Row): string | undefined {
+  const text = key.toString('latin1');
+  if (!text.endsWith(restoreFenceKey)) return undefined;
+
+  const [store] = text.slice(appStoresRange.from.length).split(':');
+  return text === storePrefixOf(store!) + restoreFenceKey ? store : undefined;
 }
 
 export async function restoreParts({ host, context, source, plan, atMs = Infinity }: Work): Promise<void> {

@@ -9,7 +9,8 @@ import { newSystemAdvice, withRecovery } from '../backupRounds/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import { whenAnswered } from '../data/index.ts';
-import { type CommitContext, type RunContext, type Workflow, wholeSystem } from '../workflows/index.ts';
+import { incompleteStopOf } from '../storeRestore/index.ts';
+import { addStop, type CommitContext, type RunContext, type Workflow, wholeSystem } from '../workflows/index.ts';
 import { recoveryAttemptsMax } from './limits.ts';
 import type { RecoveryHost } from './recoveryHost.ts';
 import type { RecoveryChoice, RecoveryPlan, RecoverySource } from './recoverySource.ts';
@@ -31,6 +32,8 @@ interface State {
   /** How far an earlier command had come. */
   readonly phase: RecoveryPhase;
   readonly appsToStart: readonly string[];
+  /** The stores whose backups have only some of their keys. */
+  readonly partialStores: readonly string[];
 }
 
 type Run = RunContext<RecoveryInput, State>;
@@ -190,7 +193,15 @@ async function noteData(tx: RecordTransaction): Promise<void> {
 }
 
 /** An application that an operator has stopped meanwhile stays stopped. */
-async function startApps(tx: RecordTransaction, { state, say }: Commit): Promise<void> {
+async function startApps(tx: RecordTransaction, { state, by, say }: Commit): Promise<void> {
+  for (const store of state.partialStores ?? []) {
+    const { app } = partsOfDataName(store);
+    await addStop(tx, app, incompleteStopOf(store, by));
+    say(
+      `Warning: ${store} was saved in the middle of a restore, so ${app} stays stopped. Restore that store to an earlier time.`,
+    );
+  }
+
   for (const name of state.appsToStart!) {
     const app = await tx.get(apps.at(name));
     if (app === undefined || app.stops?.some(({ by }) => by !== undefined)) continue;

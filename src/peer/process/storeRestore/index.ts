@@ -10,6 +10,6 @@ export {
   type SavedKeysQuery,
   type StoreBackups,
 } from './storeBackups.ts';
-export { storeRestore } from './storeRestore.ts';
+export { incompleteStopOf, storeRestore } from './storeRestore.ts';
 export { StoreSpace } from './storeSpace.ts';
 export { appOfStore } from './storeUser.ts';

@@ -1,4 +1,4 @@
-import { operatorStop, stopsOf, storeStopOf, withoutStop } from '../../../apps/hosting/index.ts';
+import { operatorStop, type Stop, stopsOf, storeStopOf, withoutStop } from '../../../apps/hosting/index.ts';
 import type { Row } from '../../../management/backup/lines/index.ts';
 import {
   callableKeyOf,
@@ -157,6 +157,10 @@ class StoreRestore {
   }
 }
 
+export function incompleteStopOf(store: string, by: string): Stop & { readonly by: string } {
+  return { owner: storeStopOf(store), by, reason: `${store} is not completely restored` };
+}
+
 async function stopUser(tx: RecordTransaction, { input: { to }, by, say }: Commit): Promise<Partial<State>> {
   const app = appOfStore(to);
   const earlier = unfinishedIn(await tx.get(repository)).find(({ store }) => store === to);
@@ -167,11 +171,7 @@ async function stopUser(tx: RecordTransaction, { input: { to }, by, say }: Commi
     (stop) => stop.owner === storeStopOf(to) || (stop.by === undefined && earlier !== undefined),
   );
 
-  const wasRunning = await addStop(tx, app, {
-    owner: storeStopOf(to),
-    by,
-    reason: `the restore of ${to} has not ended`,
-  });
+  const wasRunning = await addStop(tx, app, incompleteStopOf(to, by));
   if (wasRunning) say(`Stopping ${app}.`);
 
   return { wasRunning, earlier, wasIncomplete };
