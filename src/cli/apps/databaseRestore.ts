@@ -48,6 +48,9 @@ export async function restoreDatabase(name: string, flags: DatabaseRestoreFlags)
   return to === undefined ? replaceDatabase(as, name, atMs, flags) : writeDirectory(resolve(to), name, atMs, flags);
 }
 
+const noUndoWarning =
+  'Warning: the backups may lack the last commits of the replaced database, so this restore has no exact undo. Its files stay for a day in the folders of its peers, with "replaced" in their path.';
+
 async function replaceDatabase(
   name: string,
   from: string,
@@ -88,6 +91,7 @@ async function replaceDatabase(
     console.log(
       `To undo this restore: selfman backups restore --database ${name} --at ${new Date(restore.undoMs).toISOString()}`,
     );
+  else if (id !== undefined) console.error(noUndoWarning);
 
   const apps = atMs === undefined || from !== name ? [] : await follower.read<readonly AppReport[]>('/apps');
   for (const own of apps.filter((one) => one.name === app && hasMigratedAfter(one, atMs!)))
