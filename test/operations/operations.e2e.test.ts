@@ -97,6 +97,47 @@ test.each([
   expect(await deployment.outcome()).toEqual({ code: 1, text: expect.stringContaining(reason) });
 });
 
+test('OPS-3: the statement of a cancelled migration ends with it, and is not committed', async () => {
+  const statements = () => sql("select pid from pg_stat_activity where query like 'update prices%'");
+  const deployment = deploy("psql -c 'update prices set n = 0; select pg_sleep(600)'");
+  await expect.poll(statements, patience).toHaveLength(1);
+
+  await system.selfman('operations', 'cancel', 'shop');
+  await expect.poll(statements, patience).toEqual([]);
+
+  expect([await deployment.ended, await sql('select n from prices')]).toEqual([1, [{ n: 500 }]]);
+});
+
+test('OPS-12: waiting secrets keep their order, and apps stop ends a waiting deployment', async () => {
+  const hung = await deploy('echo migrating; sleep 86402').untilPrinted('migrating');
+  const waiting = await deploy().untilPrinted('Waiting for');
+  const changes = [];
+  for (const value of ['first', 'second', 'third'])
+    changes.push(await system.begin(['secrets', 'set', 'shop', 'LEVEL'], value).untilPrinted('Waiting for'));
+
+  await system.selfman('apps', 'stop', 'shop');
+  expect([await hung.ended, await waiting.outcome()]).toEqual([
+    1,
+    { code: 1, text: expect.stringContaining('stopped shop') },
+  ]);
+
+  for (const change of changes) await change.succeeded();
+  await deploy().succeeded();
+  expect((await system.selfman('run', 'shop', '--', 'printenv', 'LEVEL')).trim()).toBe('third');
+});
+
+test('a build is listed, and can be cancelled', async () => {
+  const build = system.deploy('slow', {
+    'selfman.yaml': 'build: sleep 86403\nservices: { web: { command: sleep 1 } }',
+  });
+  await expect.poll(() => processesWith('sleep 86403').length, patience).toBeGreaterThan(0);
+  expect(await system.selfman('operations', 'slow')).toMatch(/next release of slow +an operator .* builds/);
+
+  await system.selfman('operations', 'cancel', 'slow');
+  expect(await build.outcome()).toEqual({ code: 1, text: expect.stringContaining('cancelled it') });
+  await expect.poll(() => processesWith('sleep 86403'), patience).toEqual([]);
+});
+
 test('OPS-5: a stopped application stays stopped through a secret and a rollback, and says who has stopped it', async () => {
   await system.selfman('apps', 'stop', 'shop');
 

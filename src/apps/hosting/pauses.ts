@@ -9,7 +9,9 @@ export function withPause(app: App, service: string, isPaused: boolean): App {
   const able = release?.services.filter((one) => hasInstances(one) && !isStepIn(release, one)) ?? [];
   const names = able.map(({ name }) => name);
   if (!names.includes(service))
-    throw new Error(`${app.name} has no service ${service} that can pause. There are ${names.join(', ') || 'none'}`);
+    throw new Error(
+      `${app.name} has no service ${service} that can pause. Only these can: ${names.join(', ') || 'none'}`,
+    );
 
   const others = app.paused?.filter((name) => name !== service && names.includes(name)) ?? [];
   const paused = isPaused ? [...others, service] : others;

@@ -1,4 +1,4 @@
-/** Who has stopped an application, and why. Older peers know only `isStopped`, so that field decides. */
+/** The stops of an application, with their requesters and reasons. Older peers know only `isStopped`, so that field decides. */
 import type { App } from './app.ts';
 
 /** One reason why an application is stopped. It runs again when none is left (OPS-5). */

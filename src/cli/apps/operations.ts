@@ -14,12 +14,17 @@ interface ListFlags extends PeerFlags {
 /** Shows the operations in progress, or with `all` also the last that have ended. */
 export async function listOperations(app: string | undefined, { all, json, ...flags }: ListFlags): Promise<void> {
   const shown = (await readOperations(flags)).filter(
-    (one) => (all || isInProgress(one)) && one.app === (app ?? one.app),
+    (one) => (all ? !hasBecomeRelease(one) : isInProgress(one)) && one.app === (app ?? one.app),
   );
   if (json) return printJson(shown);
   if (shown.length > 0) return console.log(operationsTable(shown));
 
   console.log(all ? 'There are no operations.' : 'No operation is in progress. --all shows those that have ended.');
+}
+
+/** The deployment then has its own row. */
+function hasBecomeRelease({ kind, state }: OperationReport): boolean {
+  return kind === 'pending-change' && state === 'done';
 }
 
 export function operationsTable(operations: readonly OperationReport[]): string {
@@ -69,13 +74,15 @@ export async function cancel(
   );
 }
 
-/** `name`: an id, or an application with one operation in progress. */
+/** `name`: an id, or an application with one operation in progress. Changes that wait for that do not count. */
 async function operationNamed(name: string, flags: PeerFlags): Promise<OperationReport> {
   const all = await readOperations(flags);
   const exact = all.find(({ id }) => id === name);
   if (exact !== undefined) return exact;
 
-  const [found, other] = all.filter((one) => isInProgress(one) && (one.app === name || one.id.startsWith(`${name}@`)));
+  const own = all.filter((one) => isInProgress(one) && (one.app === name || one.id.startsWith(`${name}@`)));
+  const begun = own.filter(({ kind }) => kind !== 'pending-change');
+  const [found, other] = begun.length > 0 ? begun : own;
   if (found === undefined) throw new Exit(1, `No operation of ${name} is in progress. selfman operations lists them.`);
   if (other !== undefined)
     throw new Exit(2, `${name} has several operations. Name one by its ID: selfman operations ${found.app}`);

@@ -1,6 +1,13 @@
+import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { refusalIn } from '../../management/httpApi/client/index.ts';
-import { mustWaitFor, mustWaitStatus, type StatusReport } from '../../management/httpApi/index.ts';
+import {
+  changeIdBytes,
+  changeIdHeader,
+  mustWaitFor,
+  mustWaitStatus,
+  type StatusReport,
+} from '../../management/httpApi/index.ts';
 import { Exit } from '../core/exit.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
 import { changeRetryMs, workMsMax } from '../core/limits.ts';
@@ -27,10 +34,11 @@ export async function sendChange<T>(path: string, flags: PeerFlags, request: Cha
   const { method = 'POST', body, mayWait = () => true } = request;
   const bytes = body === undefined ? undefined : new TextEncoder().encode(body);
   const beganMs = performance.now();
+  const id = randomBytes(changeIdBytes).toString('hex');
 
   for (let said: string | undefined; ; await pause(changeRetryMs)) {
     const { url, status } = await answeringPeer(flags);
-    const headers = { ...deployKeyIn(flags.data), prefer: 'wait=0' };
+    const headers = { ...deployKeyIn(flags.data), prefer: 'wait=0', [changeIdHeader]: id };
 
     setInterruptNote(`${openAdvice}.`);
     const response = await fetchFirst([url], path, method, bytes, headers, workMsMax);

@@ -7,7 +7,7 @@ import type { StreamReport } from './streams.ts';
 export interface AppReport {
   readonly name: string;
   readonly isStopped: boolean;
-  /** Who has stopped it, when, and why unless by `apps stop`. Missing from older peers. */
+  /** The requester and the time of each stop, and its reason unless that is `apps stop`. Missing from older peers. */
   readonly stops?: readonly {
     readonly by?: string | undefined;
     readonly atMs?: number | undefined;

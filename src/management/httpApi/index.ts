@@ -82,6 +82,8 @@ export {
 } from './network.ts';
 export {
   abandonedMidway,
+  changeIdBytes,
+  changeIdHeader,
   isInProgress,
   mustWaitFor,
   mustWaitStatus,

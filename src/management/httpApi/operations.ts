@@ -7,6 +7,7 @@ export interface OperationReport {
   readonly id: string;
   readonly kind:
     | WorkflowKind
+    | 'pending-change'
     | 'deployment'
     | 'rollback'
     | 'run'
@@ -21,7 +22,7 @@ export interface OperationReport {
   /** The requester, and the time in milliseconds since 1970. Missing if an older peer or the system has begun it. */
   readonly by?: string | undefined;
   readonly beganMs?: number | undefined;
-  /** `waiting`: it goes on when its application is started. */
+  /** `waiting`: it goes on when its application is started, or when its turn has come. */
   readonly state: 'running' | 'waiting' | 'done' | 'failed' | 'cancelled';
   /** Its current step, such as `runs the release command`. Missing after its end. */
   readonly step?: string | undefined;
@@ -54,6 +55,10 @@ export const outcomeIsOpen = 'the outcome is open';
 
 /** The status of a response to a change that must wait. */
 export const mustWaitStatus = 423;
+
+/** A client that repeats a waiting change names it in this header, by that many random bytes in hexadecimal. */
+export const changeIdHeader = 'selfman-change';
+export const changeIdBytes = 4;
 
 /** A restore of a running application waits at most this long for another operation, because it discards newer writes. */
 export const restoreWaitMsMax = 60_000;

@@ -100,7 +100,7 @@ export interface StoredSources {
   readonly components: ReadonlyMap<string, number>;
   /** The active ones, with the names of their peers. */
   readonly quarantines: readonly Quarantine[];
-  /** Those in progress. */
+  /** Only the workflows in progress. */
   readonly workflows: readonly OperationReport[];
 }
 

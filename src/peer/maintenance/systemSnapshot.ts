@@ -14,7 +14,7 @@ export interface SystemSnapshot {
   /** Without the stopped ones. */
   readonly apps: readonly AppReport[];
   readonly streams: readonly StreamReport[];
-  /** Those in progress. */
+  /** Only the workflows in progress. */
   readonly workflows: readonly OperationReport[];
   readonly health: Pick<HealthReport, 'conditions' | 'survives'>;
   /** `resolved`: the peers whose addresses visitors may still get from DNS. `problem`: why those cannot change. */

@@ -1,14 +1,18 @@
 /** Sequences that the seeds seldom reach. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { StoreAccess } from '../../apps/hosting/index.ts';
-import { systemRecords } from '../../store/records/index.ts';
+import { StoreAccess, stoppingStoresOf } from '../../apps/hosting/index.ts';
+import { restoreFenceKey } from '../../sdk/appSdk/core/index.ts';
+import { storePrefixOf, systemRecords } from '../../store/records/index.ts';
 import { appName, shopPlan, storeName, storePlan, wikiDataName } from './applications.ts';
+import { savedAppName, savedSystem } from './backups/savedSystemModel.ts';
 import { Checks } from './checks/checks.ts';
 import { deployShop, deployWiki, setBackupPolicy } from './hostingRun.ts';
 import { HostingWorld } from './hostingWorld.ts';
 import { quietMsMax } from './limits.ts';
 import { Commands } from './operators/commands.ts';
+import { DataModel } from './runner/dataModel.ts';
+import { migrationCommand } from './runner/migration.ts';
 import { isMark } from './store/storeWrites.ts';
 
 const absenceMs = 70_000;
@@ -118,6 +122,35 @@ test('a cancelled rollback leaves the secrets of the live release', () =>
     expect(world.app(appName).secrets).toEqual(secrets);
   }));
 
+/** Begins deployments with the schemas 3, 4 and 5 behind a migration. Returns the order in which their releases came. */
+async function deployInTurns({ world, commands }) {
+  const deployments = [];
+  await commands().deploy(shopPlan({ schema: 1, isFaulty: false }));
+
+  // Without its primary the migration waits.
+  const hold = vi.spyOn(DataModel.prototype, 'primaryOf').mockReturnValue(undefined);
+  onTestFinished(() => hold.mockRestore());
+  void commands().deploy(shopPlan({ schema: 2, isFaulty: false }));
+  await world.until(() => world.runs(appName).some(({ id, state }) => id.startsWith('prepare') && state === 'begun'));
+
+  for (const schema of [3, 4, 5]) {
+    deployments.push(commands().deploy(shopPlan({ schema, isFaulty: false })));
+    await pause(1_130);
+  }
+
+  hold.mockRestore();
+  await Promise.all(deployments);
+  return world
+    .app(appName)
+    .releases.slice(-3)
+    .map(({ prepare }) => prepare);
+}
+
+test('OPS-12: waiting deployments keep their order', () =>
+  simulate(async (context) => {
+    expect(await deployInTurns(context)).toEqual([3, 4, 5].map(migrationCommand));
+  }));
+
 test('a first deployment that is cancelled before its release command does not go live', async () => {
   const world = new HostingWorld(1);
   const commands = new Commands(world, quietMsMax);
@@ -128,7 +161,9 @@ test('a first deployment that is cancelled before its release command does not g
     for (let ms = 0; ms < 10_000 && !world.app(appName).rollout; ms++) await pause(1);
 
     expect(world.runs(appName)).toEqual([]);
-    expect(await commands.cancel(([deployment]) => deployment, false)).toEqual({ kind: 'done' });
+    expect(await commands.cancel((all) => all.find(({ kind }) => kind === 'deployment'), false)).toEqual({
+      kind: 'done',
+    });
     await pause(quietMsMax);
   });
 
@@ -167,7 +202,7 @@ test.each(['cut', 'pause'])('OPS-10: no instance writes after a %s that ends dur
   const mutant = vi.spyOn(StoreAccess.prototype, 'isOpen').mockReturnValue(true);
   onTestFinished(() => mutant.mockRestore());
   await expect(restoreDuring(fault)).rejects.toMatchObject({
-    actual: expect.stringContaining('an instance has written'),
+    actual: expect.arrayContaining([expect.stringContaining('an instance has written')]),
   });
 });
 
@@ -187,6 +222,22 @@ test('the stop of an abandoned restore outlasts the removal of its application',
 
   expect(world.app(appName).releases).toHaveLength(1);
   expect(stopOwnersIn(world)).toEqual(['store shop.cache']);
+});
+
+test('OPS-10: a recovery leaves an application stopped whose store was saved in the middle of a restore', async () => {
+  const world = new HostingWorld(1);
+  const fence = Buffer.from(storePrefixOf(`${savedAppName}.cache`) + restoreFenceKey);
+  const keys = vi.spyOn(savedSystem, 'keysOf').mockImplementation(async function* () {
+    yield { key: fence, value: Buffer.alloc(0), expiresAtMs: undefined };
+  });
+  onTestFinished(() => keys.mockRestore());
+
+  await world.run(async () => {
+    await world.until(() => world.consensus.isAvailable);
+    expect(await new Commands(world, quietMsMax).recover()).toEqual({ kind: 'done' });
+  });
+
+  expect(stoppingStoresOf(world.app(savedAppName))).toEqual([`${savedAppName}.cache`]);
 });
 
 test('a folder returns to its absent primary when its restore on another peer is cancelled', async () => {

@@ -85,6 +85,8 @@ const rows = {
   workflows: { name: 'hosting/workflow/active/', type: 'json', isSaved: false },
   workflowLeases: { name: 'hosting/workflow/lease/', type: 'json', isSaved: false },
   endedWorkflows: { name: 'hosting/workflow/ended/', type: 'json', isSaved: false },
+  /** By application: the changes that build or wait for their turn. */
+  pendingChanges: { name: 'hosting/pending/', type: 'json', isSaved: false },
   /** The restore of a store that a peer below `levelFor.workflows` runs. It expires unless that peer renews it. */
   storeRestore: { name: 'hosting/store-restore', type: 'json', isSaved: false },
   /** The peer that orders certificates and writes regular backups. */

@@ -45,7 +45,14 @@ import { type Changed, mustWaitFor, outcomeIsOpen } from '../../../management/ht
 import { unreachable } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import type { AppStore, Update } from '../runtime/index.ts';
-import { type AppState, claimAgainst, pastReturnText, waitProblemOf } from '../workflows/index.ts';
+import {
+  type AppState,
+  claimAgainst,
+  pastReturnText,
+  releaseProblemOf,
+  withCancelledDeployments,
+  withDoneChange,
+} from '../workflows/index.ts';
 import { unknownApp } from './appLifecycle.ts';
 import { unnamedLosses, wouldUndoDomains } from './appSetup.ts';
 import { withSecretsAsVariables } from './releaseVariables.ts';
@@ -69,6 +76,8 @@ export interface Deployment {
   readonly before?: App | undefined;
   /** The requester. */
   readonly by?: string | undefined;
+  /** The id of its `Turn`. */
+  readonly turn?: string | undefined;
 }
 
 /** Values by their names; undefined removes a secret. */
@@ -77,6 +86,7 @@ export type SecretChanges = Readonly<Record<string, string | undefined>>;
 /** A new release. `make` may throw a sentence. */
 interface ReleaseRequest {
   readonly by: string | undefined;
+  readonly turn?: string | undefined;
   /** It may name new domains. */
   readonly hasDomains: boolean;
   /** It has new files, and starts an application that an operator has stopped. */
@@ -104,7 +114,10 @@ export class AppAdmin {
   }
 
   /** Stores the files before the release, so that its instances find them. Returns its number. */
-  async deploy(name: string, { plan, packed, values = {}, before, by }: Deployment): Promise<Result<number, string>> {
+  async deploy(
+    name: string,
+    { plan, packed, values = {}, before, by, turn }: Deployment,
+  ): Promise<Result<number, string>> {
     if (packed.length > releaseBytesMax)
       return failure(`the files are larger than ${releaseBytesMax / 1_048_576} MB when they are packed`);
 
@@ -138,7 +151,13 @@ export class AppAdmin {
       return failure(saved.error.startsWith(outcomeIsOpen) ? unreachable : saved.error);
     }
 
-    const request = { by, hasDomains: addressesIn(plan).length > 0, isDeployment: true, make: contentFor } as const;
+    const request = {
+      by,
+      turn,
+      hasDomains: addressesIn(plan).length > 0,
+      isDeployment: true,
+      make: contentFor,
+    } as const;
     const released = await this.#release(name, request);
     if (released.ok) return success(released.value!.rollout!.to);
 
@@ -185,16 +204,16 @@ export class AppAdmin {
   }
 
   /** Fails while a new release would have to wait. That is cheaper than an attempt to deploy. */
-  async checkFree(name: string): Promise<Result<undefined, string>> {
+  async checkFree(name: string, turn: string): Promise<Result<undefined, string>> {
     const state = await this.#store.stateOf(name);
-    const problem = state.ok ? waitProblemOf(state.value, 'release') : state.error;
+    const problem = state.ok ? releaseProblemOf(state.value, turn) : state.error;
 
     return problem === undefined ? success(undefined) : failure(problem);
   }
 
   /** Adds a release, and begins to replace the one that serves. Returns the application if it has got one. */
   async #release(name: string, request: ReleaseRequest): Promise<Result<App | undefined, string>> {
-    const { by, hasDomains, isDeployment, prepare = (app) => app, make } = request;
+    const { by, turn, hasDomains, isDeployment, prepare = (app) => app, make } = request;
     let dropped: readonly string[] | undefined;
 
     const onChange = (state: AppState, all: readonly App[]): Update => {
@@ -203,7 +222,7 @@ export class AppAdmin {
       dropped = undefined;
       if (content === undefined) return { app };
 
-      const problem = addressProblem(name, content, all) ?? waitProblemOf(state, 'release');
+      const problem = addressProblem(name, content, all) ?? releaseProblemOf(state, turn);
       if (problem !== undefined) throw new Error(problem);
 
       const services = withUnchanged(content, releaseOf(app, app.live), (a, b) => this.#seal.isSame(a, b));
@@ -212,7 +231,11 @@ export class AppAdmin {
       const files = new Set(next.releases.map((release) => release.files));
       dropped = app.releases.map((release) => release.files).filter((one) => !files.has(one));
 
-      return { app: isDeployment ? withoutStop(next, operatorStop) : next };
+      const left = withDoneChange(state.pending ?? [], turn);
+      if (!isDeployment) return { app: next, pending: left };
+
+      const pending = withCancelledDeployments(left, 'a later deployment has replaced it', turn);
+      return { app: withoutStop(next, operatorStop), pending };
     };
 
     // Only a release with a domain depends on other applications, whose changes would make it try again.
@@ -226,8 +249,8 @@ export class AppAdmin {
   }
 
   /**
-   * Returns to an earlier release, with its files, settings and secrets, and ends the runs of other releases. It never
-   * waits. `rolledBackBy`: the requester.
+   * Returns to an earlier release, with its files, settings and secrets, and ends pending deployments and the runs of
+   * other releases. It never waits. `rolledBackBy`: the requester.
    */
   async rollback(
     name: string,
@@ -263,6 +286,7 @@ export class AppAdmin {
       return {
         app: { ...app, rollout: { ...rollout, rolledBackBy }, secrets },
         placed: withCancelledRuns(placed, reason, (run) => run.release !== target.number),
+        pending: withCancelledDeployments(state.pending ?? [], reason),
       };
     });
     this.#changed();
@@ -362,7 +386,13 @@ export class AppAdmin {
   }
 
   /** Like `storeSecrets`, but a deployed application gets a new release with them. A stopped one stays stopped. */
-  async setSecrets(name: string, values: SecretChanges, isAdmin = true, by?: string): Promise<Result<Changed, string>> {
+  async setSecrets(
+    name: string,
+    values: SecretChanges,
+    isAdmin = true,
+    by?: string,
+    turn?: string,
+  ): Promise<Result<Changed, string>> {
     const make = (app: App): ReleaseContent | undefined => {
       // A release that does not start may be waiting for just this secret.
       const current = currentRelease(app);
@@ -377,7 +407,7 @@ export class AppAdmin {
 
     let last!: Release;
     const prepare = (app: App): App => this.#withSecrets(app, values, isAdmin);
-    const released = await this.#release(name, { by, hasDomains: false, prepare, make });
+    const released = await this.#release(name, { by, turn, hasDomains: false, prepare, make });
     if (!released.ok) return released;
     if (released.value === undefined) return success({});
 

@@ -16,7 +16,14 @@ import {
 import { type Result, success } from '../../../foundation/base/index.ts';
 import type { Changed } from '../../../management/httpApi/index.ts';
 import type { AppStore, Update } from '../runtime/index.ts';
-import { type AppState, claimAgainst, idOfRun, pastReturnText, waitProblemOf } from '../workflows/index.ts';
+import {
+  type AppState,
+  claimAgainst,
+  idOfRun,
+  pastReturnText,
+  waitProblemOf,
+  withCancelledDeployments,
+} from '../workflows/index.ts';
 
 type Outcome = Promise<Result<Changed, string>>;
 type RemoveFences = (stores: readonly string[]) => Promise<Result<undefined, string>>;
@@ -65,9 +72,10 @@ export class AppLifecycle {
     return removed.ok ? this.#start(name, [...fenced, ...open]) : removed;
   }
 
-  /** It never waits, and ends all runs. The stop outlasts an operation in progress. */
+  /** It never waits, and ends all runs and pending deployments. The stop outlasts an operation in progress. */
   stop(name: string, by: string): Outcome {
-    return this.#change(name, (app, { placed }) => ({
+    return this.#change(name, (app, { placed, pending = [] }) => ({
+      pending: withCancelledDeployments(pending, `${by} stopped ${name}`),
       app: withStop(app, { owner: operatorStop, by, atMs: Date.now() }),
       placed: withCancelledRuns(placed, `${by} stopped its application`, () => true),
     }));
@@ -110,7 +118,8 @@ export class AppLifecycle {
         app.releases.some(({ remembered }) => remembered?.followsHints) && Object.keys(secrets).length > 0;
 
       const kept = withStoreStopsOf(app, { ...newApp(name), secrets: hasKeptSecrets ? secrets : {} });
-      return { app: hasKeptSecrets || kept.isStopped ? kept : undefined };
+      const pending = withCancelledDeployments(state.pending ?? [], `${name} was removed`);
+      return { app: hasKeptSecrets || kept.isStopped ? kept : undefined, pending };
     });
     if (!done.ok) return done;
 

@@ -33,7 +33,7 @@ import { PreviewRemoval, type PreviewRequest, Previews } from '../previews/index
 import type { MaintenanceTerm } from '../records/index.ts';
 import type { AppRuntime, HostRunner } from '../runtime/index.ts';
 import { AppStore, type Client, printLine } from '../runtime/index.ts';
-import { whenFree } from '../workflows/index.ts';
+import { Turn, type Waiter, whenFree } from '../workflows/index.ts';
 import { AppAdmin, type CommandRequest, type Deployment, type SecretChanges } from './appAdmin.ts';
 import { AppLifecycle } from './appLifecycle.ts';
 import { appReports } from './appReports.ts';
@@ -55,6 +55,14 @@ export interface DeployOptions {
   readonly preview?: PreviewRequest;
   /** The login is only for some applications, so it must not displace others. */
   readonly keepsPriority?: boolean;
+}
+
+export interface SecretsRequest {
+  readonly values: SecretChanges;
+  readonly isAdmin: boolean;
+  /** The requester. */
+  readonly by: string;
+  readonly id?: string | undefined;
 }
 
 /** The applications, as one peer runs them and shows them to operators. */
@@ -186,17 +194,37 @@ export class HostedApps {
   }
 
   /** Builds the files, if `build` says how, and deploys them. Returns the number of the release. */
-  async deploy(
+  deploy(name: string, request: Deployment & DeployOptions, client: Client): Promise<Result<number, string>> {
+    const turn = new Turn(this.#root, { app: name, kind: 'deployment', by: request.by, step: 'building' });
+    const left = AbortSignal.any([client.left, turn.signal]);
+
+    return turn.during(() => this.#deploy(name, { ...request, turn: turn.id }, { ...client, left }, turn));
+  }
+
+  /** Sets secrets in the order of their requests. `id`: see `TurnRequest`. */
+  setSecrets(
+    name: string,
+    { values, isAdmin, by, id }: SecretsRequest,
+    waiter: Waiter,
+  ): Promise<Result<Changed, string>> {
+    const turn = new Turn(this.#root, { app: name, kind: 'secrets', by, step: 'waiting', id });
+
+    return turn.during(() => whenFree(() => this.admin.setSecrets(name, values, isAdmin, by, turn.id), waiter));
+  }
+
+  async #deploy(
     name: string,
     { build, mayLeaveData, preview = {}, keepsPriority, secrets, ...sent }: Deployment & DeployOptions,
     client: Client,
+    turn: Turn,
   ): Promise<Result<number, string>> {
     const unused = await this.admin.check(name, sent.plan, Object.keys(secrets?.values ?? {}));
     if (!unused.ok) return unused;
 
     // The secrets of a deployment whose client leaves while it waits must not reach the next release.
-    const free = secrets && (await this.#whenFree(() => this.admin.checkFree(name), client));
+    const free = secrets && (await this.#whenFree(() => this.admin.checkFree(name, turn.id), client, turn));
     if (free?.ok === false) return free;
+    await turn.setStep('building');
 
     const marked = await this.#previews.mark(name, sent.plan, preview);
     if (!marked.ok) return marked;
@@ -231,29 +259,31 @@ export class HostedApps {
       await printLine(client, line);
     for (const line of exposureWarnings(before ?? newApp(name), deployment.plan)) await printLine(client, line);
 
-    if (build === '') return this.#release(name, deployment, client);
+    if (build === '') return this.#release(name, deployment, client, turn);
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
 
     try {
       const packed = await buildRelease(this.runner, this.#runtime.folder, { ...deployment, app: name, build }, client);
       if (client.left.aborted) return failure('the client has left');
-      return await this.#release(name, { ...deployment, packed }, client);
+      return await this.#release(name, { ...deployment, packed }, client, turn);
     } catch (error) {
       return failure((error as Error).message);
     }
   }
 
-  #release(name: string, deployment: Deployment, client: Client): Promise<Result<number, string>> {
+  #release(name: string, deployment: Deployment, client: Client, turn: Turn): Promise<Result<number, string>> {
     const attempt = async (): Promise<Result<number, string>> => {
-      const free = await this.admin.checkFree(name);
+      const free = await this.admin.checkFree(name, turn.id);
       return free.ok ? this.admin.deploy(name, deployment) : free;
     };
 
-    return this.#whenFree(attempt, client);
+    return this.#whenFree(attempt, client, turn);
   }
 
-  #whenFree<T>(attempt: () => Promise<Result<T, string>>, client: Client): Promise<Result<T, string>> {
-    return whenFree(attempt, { left: client.left, say: (text) => printLine(client, text), mayWait: () => true });
+  #whenFree<T>(attempt: () => Promise<Result<T, string>>, client: Client, turn: Turn): Promise<Result<T, string>> {
+    const say = (text: string): Promise<void> => turn.setStep('waiting').then(() => printLine(client, text));
+
+    return whenFree(attempt, { left: client.left, say, mayWait: () => true });
   }
 
   /** The data of an application stays, unless it is a preview. */

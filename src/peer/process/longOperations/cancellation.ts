@@ -15,7 +15,15 @@ import { abandonedMidway, type OperationReport } from '../../../management/httpA
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import { secretsAfterReturn } from '../hosting/index.ts';
-import { type AppState, type Cancellation, cancelledBy, idOfRestore, pastReturnText } from '../workflows/index.ts';
+import {
+  type AppState,
+  type Cancellation,
+  cancelledBy,
+  idOfRestore,
+  pastReturnText,
+  putPendingChanges,
+  withCancelledChanges,
+} from '../workflows/index.ts';
 
 const { apps, data, placements } = systemRecords;
 
@@ -31,6 +39,15 @@ export function cancelRecorded(
   const reason = cancelledBy(by);
   if (kind === 'store-restore') return `${operation.title} runs on a peer of an earlier version. Wait for its end`;
   if (operation.isPastReturn && !mayAbandon) return pastReturnText(operation);
+
+  if (kind === 'pending-change') {
+    putPendingChanges(
+      tx,
+      name,
+      withCancelledChanges(state.pending!, reason, (one) => one.id === id),
+    );
+    return undefined;
+  }
 
   if (kind === 'database-restore' || kind === 'folder-restore') {
     const set = sets.find((one) => idOfRestore(one) === id)!;

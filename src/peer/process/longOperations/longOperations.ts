@@ -31,6 +31,7 @@ import {
 import {
   type Cancellation,
   operationsOn,
+  pendingOperations,
   readAppState,
   reportOfWorkflow,
   type Waiter,
@@ -61,7 +62,7 @@ export interface Submitter extends Omit<Waiter, 'mayWait'> {
 
 type Begun = Promise<Result<string, string>>;
 
-const { apps, data, endedWorkflows, placements, repository, upgrade, workflows } = systemRecords;
+const { apps, data, endedWorkflows, pendingChanges, placements, repository, upgrade, workflows } = systemRecords;
 
 /** All workflows. The generic test takes each of them through its faults. */
 function definitionsOf({ root, apps: hosted, data: { admin }, seal, backups, runner, recovery }: LongOperationsInit) {
@@ -166,11 +167,12 @@ export class LongOperations {
 
     // In this order, a workflow that ends meanwhile is in one of the two lists.
     const active = await records.list(workflows);
-    const [ended, known, placed, stored, upgrading] = await Promise.all([
+    const [ended, known, placed, stored, upgrading, pending] = await Promise.all([
       ...([records.list(endedWorkflows), records.list(apps), records.list(placements)] as const),
-      ...([records.list(data), records.get(upgrade)] as const),
+      ...([records.list(data), records.get(upgrade), records.list(pendingChanges)] as const),
     ]);
-    if (!active.ok || !ended.ok || !known.ok || !placed.ok || !stored.ok || !upgrading.ok) return failure(unreachable);
+    if (!active.ok || !ended.ok || !known.ok || !placed.ok || !stored.ok || !upgrading.ok || !pending.ok)
+      return failure(unreachable);
 
     const sets = [...stored.value.values()].filter(isDataSet);
     const appOf = ({ name }: AnySet): string => partsOfDataName(name).app;
@@ -182,6 +184,7 @@ export class LongOperations {
     const running = [...active.value.values()].filter(({ id }) => !ended.value.has(id)).map(reportOfWorkflow);
     const all = [
       ...ofApps,
+      ...[...pending.value].flatMap(([app, changes]) => pendingOperations(app, changes, Date.now())),
       ...running,
       ...ended.value.values(),
       ...(upgrading.value ? [reportOfUpgrade(upgrading.value)] : []),
@@ -194,7 +197,7 @@ export class LongOperations {
     const { root } = this.#init;
     if (app === undefined) return failure('an upgrade is cancelled with selfman upgrade --cancel');
 
-    const endsRun = kind === 'run' || kind === 'deployment';
+    const endsRun = kind === 'run' || kind === 'deployment' || kind === 'rollback';
     if (endsRun && !(await reachesLevel(root, levelFor.workflows)))
       return failure('some peers run an earlier version. Upgrade them first');
 
@@ -203,7 +206,8 @@ export class LongOperations {
       const workflow = state.workflows.find((one) => one.id === id);
       if (workflow !== undefined) return this.workflows.cancel(tx, workflow, request);
 
-      const operation = operationsOn(state).find((one) => one.id === id && isInProgress(one));
+      const all = [...operationsOn(state), ...pendingOperations(app, state.pending ?? [], Date.now())];
+      const operation = all.find((one) => one.id === id && isInProgress(one));
       return operation === undefined ? 'it has ended already' : cancelRecorded(tx, state, operation, request);
     });
     this.#changed();

@@ -13,7 +13,7 @@ import { attempt, failure, type Result, success } from '../../../foundation/base
 import { type Changed, type DeployLine, previewSecondsMax } from '../../../management/httpApi/index.ts';
 import { appSetupMsMax, secretsBytesMax } from '../core/limits.ts';
 import { unreachable } from '../core/recordStore.ts';
-import type { AppAdmin, DeployOptions, SecretChanges } from '../hosting/index.ts';
+import type { DeployOptions, HostedApps, SecretChanges } from '../hosting/index.ts';
 import {
   checked,
   flag,
@@ -36,7 +36,7 @@ import {
   tokenOf,
   uploadFormIn,
 } from '../http/index.ts';
-import { changeResponse, waitingResponse } from './changeResponse.ts';
+import { changeIdOf, changeResponse, waiterOf, waitingResponse } from './changeResponse.ts';
 
 /** Applications can read more than most clients of this port, so changes need the deploy key. */
 const change = { role: 'operate', needsDeployKey: true, forTokens: 'app' } as const;
@@ -198,7 +198,7 @@ export const appOperations: readonly Operation[] = [
     route: 'POST /apps/:name/secrets',
     bodyBytesMax: secretsBytesMax,
     summary: 'Sets secrets from JSON with names and values. null removes one',
-    run: ({ apps }, _, context) => setSecrets(apps.admin, context),
+    run: ({ apps }, _, context) => setSecrets(apps, context),
   }),
   operation({
     ...codeChange,
@@ -238,13 +238,17 @@ export async function replyTo(result: Result<Changed, string> | Promise<Result<C
   return changeResponse(await result);
 }
 
-async function setSecrets(admin: AppAdmin, context: Context): Promise<Response> {
+async function setSecrets(apps: HostedApps, context: Context): Promise<Response> {
   const values = secretsIn(await context.req.text());
   if (!values.ok) return changeResponse(values);
 
-  return waitingResponse(context, () =>
-    admin.setSecrets(nameOf(context), values.value, isAdmin(context), requesterOf(context)),
-  );
+  const request = {
+    values: values.value,
+    isAdmin: isAdmin(context),
+    by: requesterOf(context),
+    id: changeIdOf(context),
+  };
+  return replyTo(apps.setSecrets(nameOf(context), request, waiterOf(context)));
 }
 
 function secretsIn(json: string): Result<SecretChanges, string> {

@@ -1,10 +1,16 @@
 import type { Context } from 'hono';
 import type { Result } from '../../../foundation/base/index.ts';
-import { mustWaitFor, mustWaitStatus, outcomeIsOpen } from '../../../management/httpApi/index.ts';
+import {
+  changeIdBytes,
+  changeIdHeader,
+  mustWaitFor,
+  mustWaitStatus,
+  outcomeIsOpen,
+} from '../../../management/httpApi/index.ts';
 import { changeWaitMsMax } from '../core/limits.ts';
 import { onlyForAdmins } from '../hosting/index.ts';
 import { jsonOr, reply } from '../http/index.ts';
-import { whenFree } from '../workflows/index.ts';
+import { type Waiter, whenFree } from '../workflows/index.ts';
 
 type Outcome = Result<unknown, string>;
 
@@ -18,10 +24,21 @@ export function changeResponse(done: Outcome): Response {
   return jsonOr('Nothing has changed', done, status);
 }
 
-/** Holds a request while another operation has the claim. A client that waits by itself sends `Prefer: wait=0`. */
+/** Holds a request while another operation has the claim. */
 export async function waitingResponse(context: Context, attempt: () => Promise<Outcome>): Promise<Response> {
-  const waitMsMax = /\bwait=0\b/.test(context.req.header('prefer') ?? '') ? 0 : changeWaitMsMax;
-  const mayWait = (waitedMs: number): boolean => waitedMs < waitMsMax;
+  return changeResponse(await whenFree(attempt, waiterOf(context)));
+}
 
-  return changeResponse(await whenFree(attempt, { left: context.req.raw.signal, say: async () => undefined, mayWait }));
+/** A client that waits by itself sends `Prefer: wait=0`. */
+export function waiterOf(context: Context): Waiter {
+  const waitMsMax = /\bwait=0\b/.test(context.req.header('prefer') ?? '') ? 0 : changeWaitMsMax;
+
+  return { left: context.req.raw.signal, say: async () => undefined, mayWait: (waitedMs) => waitedMs < waitMsMax };
+}
+
+/** Returns the id by which such a client keeps its turn. An invalid one counts as missing. */
+export function changeIdOf(context: Context): string | undefined {
+  const id = context.req.header(changeIdHeader);
+
+  return id?.length === 2 * changeIdBytes && /^[0-9a-f]+$/.test(id) ? id : undefined;
 }

@@ -5,7 +5,7 @@ import type { View } from '../../../foundation/membership/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { filesPauseMs } from '../core/limits.ts';
 import type { RecordStore, RecordTransaction } from '../core/recordStore.ts';
-import { type AppState, readAppState } from '../workflows/index.ts';
+import { type AppState, putPendingChanges, readAppState } from '../workflows/index.ts';
 
 const { apps, deployKey, files, hostReports, placements } = systemRecords;
 const deployKeyBytes = 24;
@@ -17,6 +17,7 @@ type Changed = Result<App | undefined, string>;
 export interface Update {
   readonly app: App | undefined;
   readonly placed?: AppPlacements | undefined;
+  readonly pending?: AppState['pending'];
 }
 
 /** The records of applications, for operators. */
@@ -86,8 +87,13 @@ export class AppStore {
       const [state, all] = await Promise.all([readAppState(tx, name), needsAll ? tx.list(apps) : new Map()]);
 
       return () => {
-        const { app, placed } = change(state, [...all.values()]);
-        return { app, placed: placed === state.placed ? undefined : placed };
+        const { app, placed, pending } = change(state, [...all.values()]);
+
+        return {
+          app,
+          placed: placed === state.placed ? undefined : placed,
+          pending: pending === state.pending ? undefined : pending,
+        };
       };
     });
   }
@@ -110,7 +116,8 @@ export class AppStore {
       if (known === undefined && (await tx.list(apps)).size >= appsMax)
         return failure(`a system has at most ${appsMax} applications. Remove one first`);
 
-      const { app, placed } = update;
+      const { app, placed, pending } = update;
+      if (pending?.length) putPendingChanges(tx, name, pending);
       if (placed !== undefined) tx.put(placements.at(name), placed);
       if (app === undefined) tx.delete(record);
       else tx.put(record, app);

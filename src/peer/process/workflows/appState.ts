@@ -8,6 +8,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
+import type { PendingChange } from './pendingChanges.ts';
 import { wholeSystem } from './workflow.ts';
 import type { WorkflowRecord } from './workflowRecord.ts';
 
@@ -19,6 +20,7 @@ export interface AppState {
   readonly placed: AppPlacements;
   readonly sets: readonly AnySet[];
   readonly workflows: readonly WorkflowRecord[];
+  readonly pending?: readonly PendingChange[] | undefined;
   readonly olderRestore?: OlderRestore | undefined;
 }
 
@@ -29,23 +31,25 @@ interface OlderRestore {
   readonly app: string | undefined;
 }
 
-const { apps, data, placements, storeRestore, workflows } = systemRecords;
+const { apps, data, pendingChanges, placements, storeRestore, workflows } = systemRecords;
 
 export async function readAppState(tx: RecordTransaction, name: string): Promise<AppState> {
   const setsOf = (kind: 'database' | 'folder') => tx.list(data.below(idOfSet(kind, `${name}.`)));
-  const [app, placed = noPlacements, databases, folders, all, older] = await Promise.all([
+  const [app, placed = noPlacements, databases, folders, all, older, pending] = await Promise.all([
     tx.get(apps.at(name)),
     tx.get(placements.at(name)),
     setsOf('database'),
     setsOf('folder'),
     tx.list(workflows),
     tx.get(storeRestore),
+    tx.get(pendingChanges.at(name)),
   ]);
 
   return {
     name,
     app,
     placed,
+    pending,
     sets: [...databases.values(), ...folders.values()].filter(isDataSet),
     workflows: [...all.values()].filter((one) => [one.app, name].includes(wholeSystem) || one.app === name),
     olderRestore: older?.app === name ? older : undefined,

@@ -6,6 +6,7 @@ import { mustWaitFor, type OperationReport, originOf } from '../../../management
 import { idOfRun, operationsOn } from './appOperations.ts';
 import type { AppState } from './appState.ts';
 import { waitPollMs } from './limits.ts';
+import { cancellationOf, turnProblemOf } from './pendingChanges.ts';
 
 /**
  * `start` waits for operations on data. `release` also waits for a release command. `data` also waits until a
@@ -40,6 +41,15 @@ export function waitProblemOf(state: AppState, change: ChangeKind): string | und
     ? 'To follow that: selfman operations follow'
     : 'To end that: selfman operations cancel';
   return `${mustWaitFor}${originOf(claim)}. ${advice} ${claim.id}`;
+}
+
+/** The same for a new release, which also waits for its turn, and may have been cancelled. */
+export function releaseProblemOf(state: AppState, turn: string | undefined): string | undefined {
+  const { name, pending = [] } = state;
+
+  return (
+    cancellationOf(pending, turn) ?? waitProblemOf(state, 'release') ?? turnProblemOf(name, pending, turn, Date.now())
+  );
 }
 
 export interface Waiter {

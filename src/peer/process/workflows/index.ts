@@ -2,8 +2,17 @@
 
 export { cancelledBy, idOfRestore, idOfRun, operationsOn } from './appOperations.ts';
 export { type AppState, readAppState } from './appState.ts';
-export { type ChangeKind, claimAgainst, type Waiter, waitProblemOf, whenFree } from './claims.ts';
+export { type ChangeKind, claimAgainst, releaseProblemOf, type Waiter, waitProblemOf, whenFree } from './claims.ts';
 export { waitPollMs } from './limits.ts';
+export {
+  type PendingChange,
+  pendingOperations,
+  putPendingChanges,
+  withCancelledChanges,
+  withCancelledDeployments,
+  withDoneChange,
+} from './pendingChanges.ts';
+export { Turn } from './turn.ts';
 export { type CommitContext, type RunContext, type Workflow, wholeSystem } from './workflow.ts';
 export { reportOfWorkflow, type WorkflowRecord } from './workflowRecord.ts';
 export { addStop, removeStop } from './workflowStops.ts';

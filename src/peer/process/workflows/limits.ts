@@ -22,3 +22,12 @@ export const messageLengthMax = 1_000;
 
 /** How often a change that waits, or a request that follows a workflow, reads the records. */
 export const waitPollMs = 500;
+
+/** The changes of one application that build or wait. */
+export const pendingChangesMax = 64;
+/** The peer of such a change renews its entry this often. After the second time without that, others go first. */
+export const pendingRenewalMs = 2_500;
+export const pendingSilentMsMax = 10_000;
+/** Its end is shown for the first time. The list expires after the second. */
+export const pendingKeptMs = 60_000;
+export const pendingListKeptMs = 86_400_000;

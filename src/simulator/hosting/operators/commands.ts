@@ -5,6 +5,7 @@ import { assert, failure, type Result, success } from '../../../foundation/base/
 import { parsePolicy } from '../../../management/autopilot/document/index.ts';
 import {
   type Changed,
+  changeIdBytes,
   hasFinishedRound,
   isInProgress,
   isRollingOut,
@@ -130,7 +131,10 @@ export class Commands {
   }
 
   setSecret(value: string): Promise<Outcome> {
-    return this.#change(({ apps }) => apps.admin.setSecrets(appName, { LEVEL: value }));
+    const request = { values: { LEVEL: value }, isAdmin: true, by, id: this.#world.random.hex(2 * changeIdBytes) };
+    const waiter = { ...this.#client(), mayWait: () => false };
+
+    return this.#change(({ apps }) => apps.setSecrets(appName, request, waiter));
   }
 
   rollback(): Promise<Outcome> {
