@@ -1,5 +1,8 @@
 /** The types of the HTTP API, shared by servers and clients. */
 
+export { type AuditReport, auditShownMax, type RotationReport } from './access/audit.ts';
+export type { NewToken, TokenReport } from './access/tokens.ts';
+export { type LoginReport, passwordBytes, setUserCommand, userInLine } from './access/users.ts';
 export type { AlertNotification, AlertTestReport } from './alerts.ts';
 export { type DataReport, type DisabledAccess, disabledLines, progressOfRestore } from './appData.ts';
 export type {
@@ -24,7 +27,6 @@ export {
   terminalSilenceMsMax,
   terminalTypePattern,
 } from './apps.ts';
-export { type AuditReport, auditShownMax, type RotationReport } from './audit.ts';
 export {
   type BackupPartReport,
   hasFinishedRound,
@@ -120,7 +122,6 @@ export {
   uploadPartBytes,
 } from './streams.ts';
 export { otherSystemStatus, systemHeader } from './systemHeader.ts';
-export type { NewToken, TokenReport } from './tokens.ts';
 export {
   isUnderWay,
   packageBytesMax,
@@ -129,5 +130,4 @@ export {
   type UpgradeState,
   type UpgradeStatus,
 } from './upgrade.ts';
-export { type LoginReport, passwordBytes, setUserCommand, userInLine } from './users.ts';
 export { isOlder, version } from './version.ts';
