@@ -15,7 +15,10 @@ export async function overlapReleases(system: System, machine: Machine): Promise
   ]);
 
   const problems = outcomes.flatMap((one) => (one.status === 'rejected' ? String(one.reason) : []));
-  if (problems.length === outcomes.length || !problems.every((text) => text.includes('was deployed meanwhile')))
+  if (
+    problems.length === outcomes.length ||
+    !problems.every((text) => /was deployed meanwhile|a later deployment has replaced it/.test(text))
+  )
     throw new Error(problems.join('\n'));
 
   const overlaps = await machine.selfman('run shop -- psql -Atc "select count(*) from overlaps_seen"', commandMsMax);

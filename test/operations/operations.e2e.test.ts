@@ -23,14 +23,16 @@ jobs:
   mail: { command: sleep 86401, schedule: '0 0 1 1 *' }
 `;
 
-function deploy(release?: string, ...options: string[]) {
-  const files = {
-    'selfman.yaml': release === undefined ? plan : `${plan}release: sh -e migrate.sh\n`,
+function filesOf(text: string, release?: string) {
+  return {
+    'selfman.yaml': release === undefined ? text : `${text}release: sh -e migrate.sh\n`,
     'server.cjs': "require('http').createServer((_, response) => response.end('ok')).listen(process.env.PORT)",
     'migrate.sh': release ?? '',
   };
+}
 
-  return system.deploy('shop', files, ...options);
+function deploy(release?: string, ...options: string[]) {
+  return system.deploy('shop', filesOf(plan, release), ...options);
 }
 
 async function urlOf(variable: string, peer = system.apps.processes.peers.find(({ isRunning }) => isRunning)!) {
@@ -122,7 +124,7 @@ test('OPS-12: waiting secrets keep their order, and apps stop ends a waiting dep
   ]);
 
   for (const change of changes) await change.succeeded();
-  await deploy().succeeded();
+  await system.deploy('shop', filesOf(plan.replace('instances: 1', 'instances: 1, secrets: [LEVEL]'))).succeeded();
   expect((await system.selfman('run', 'shop', '--', 'printenv', 'LEVEL')).trim()).toBe('third');
 });
 
