@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { StoreAccess, stoppingStoresOf } from '../../apps/hosting/index.ts';
+import * as pendingChanges from '../../peer/process/workflows/pendingChanges.ts';
 import { restoreFenceKey } from '../../sdk/appSdk/core/index.ts';
 import { storePrefixOf, systemRecords } from '../../store/records/index.ts';
 import { appName, shopPlan, storeName, storePlan, wikiDataName } from './applications.ts';
@@ -146,10 +147,14 @@ async function deployInTurns({ world, commands }) {
     .map(({ prepare }) => prepare);
 }
 
-test('OPS-12: waiting deployments keep their order', () =>
-  simulate(async (context) => {
-    expect(await deployInTurns(context)).toEqual([3, 4, 5].map(migrationCommand));
-  }));
+test('OPS-12: waiting deployments keep their order', async () => {
+  const inOrder = [3, 4, 5].map(migrationCommand);
+  await simulate(async (context) => expect(await deployInTurns(context)).toEqual(inOrder));
+
+  const mutant = vi.spyOn(pendingChanges, 'turnProblemOf').mockReturnValue(undefined);
+  onTestFinished(() => mutant.mockRestore());
+  await simulate(async (context) => expect(await deployInTurns(context)).not.toEqual(inOrder));
+});
 
 test('a first deployment that is cancelled before its release command does not go live', async () => {
   const world = new HostingWorld(1);
