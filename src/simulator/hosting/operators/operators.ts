@@ -164,8 +164,8 @@ export class Operators {
     const random = this.#random;
     if (random.chance(0.6)) this.#schema++;
 
-    const [isFaulty, isBroken, scales] = [random.chance(0.2), random.chance(0.3), random.chance(0.3)];
-    return shopPlan({ schema: this.#schema, isFaulty, isBroken, scales, maySleep: this.#maySleep });
+    const traits = { isFaulty: random.chance(0.2), isBroken: random.chance(0.3), scales: random.chance(0.3) };
+    return shopPlan({ ...traits, schema: this.#schema, maySleep: this.#maySleep });
   }
 
   #changePreview(commands: Commands): Promise<Outcome> {

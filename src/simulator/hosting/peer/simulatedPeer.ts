@@ -88,7 +88,13 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
   const apps = new HostedApps(runtime, root, manager, world.log, data);
 
   const operations = new LongOperations({
-    ...{ peer: name, root, apps, data, seal, backups: storeBackups, runner },
+    peer: name,
+    root,
+    apps,
+    data,
+    seal,
+    backups: storeBackups,
+    runner,
     recovery: {
       policy,
       recovery,
