@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { mutants } from './mutants.ts';
+import { sampleOf } from './sample.ts';
 import { seedMutants } from './seedMutants.ts';
 import { mutate, Workshop } from './workshop.ts';
 
@@ -8,7 +9,7 @@ beforeAll(() => workshop.open());
 afterAll(() => workshop.close());
 
 describe.concurrent('a protocol that is wrong is caught, and the right one is not:', () => {
-  for (const mutant of seedMutants) {
+  for (const mutant of sampleOf(seedMutants, 2)) {
     const { name, scenario, firstSeed, seeds } = mutant;
     test(`${name} (${scenario}, at most ${seeds} seeds)`, async () => {
       await workshop.make(mutant);

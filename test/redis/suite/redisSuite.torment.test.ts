@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Processes, portOf } from '../../fixtures/peers/processes.ts';
+import { sized } from '../../fixtures/size.ts';
 import { redisSource } from './debianSource.ts';
 import { differences, leftOut } from './differences.ts';
 
@@ -11,6 +12,10 @@ const types = readdirSync(join(source, 'tests/unit/type'))
   .filter((file) => file !== 'list-common.tcl')
   .map((file) => `type/${file.replace('.tcl', '')}`);
 const others = 'expire keyspace scan multi protocol scripting functions pubsub sort bitops hyperloglog geo'.split(' ');
+const units = sized({
+  small: 'type/incr expire keyspace multi protocol functions pubsub'.split(' '),
+  large: [...types, ...others],
+});
 let processes: Processes;
 
 beforeAll(async () => {
@@ -32,7 +37,7 @@ function runUnit(unit: string): Promise<string> {
 
 test('at most 27 tests differ', () => expect(Object.values(differences).flat().length).toBeLessThanOrEqual(27));
 
-test.each([...types, ...others])(
+test.each(units)(
   "Redis' tests of %s pass, except those that are listed",
   async (unit) => {
     const output = await runUnit(unit);
