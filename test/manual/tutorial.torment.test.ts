@@ -5,6 +5,7 @@ import { builtCommit } from '../fixtures/builtCommit.ts';
 import { readme, root } from '../fixtures/checkout.ts';
 import { writeFiles } from '../fixtures/containers/projects.ts';
 import { pause } from '../fixtures/peers/processes.ts';
+import { sized } from '../fixtures/size.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
@@ -118,7 +119,7 @@ async function signDuring({ machines, clients }, work: Promise<unknown>): Promis
   return signed;
 }
 
-test.each(starts)(
+test.each(sized({ small: [], large: starts }))(
   'the tutorial works on machines that were set up by hand from $from',
   { timeout: testMsMax },
   async ({ checkout, to, next }) => {

@@ -5,8 +5,9 @@ import { program } from '../fixtures/peers/hostedApps.ts';
 import { contentsOf } from '../fixtures/peers/keyContents.ts';
 import { outcomeOf, Processes } from '../fixtures/peers/processes.ts';
 import { startRedis } from '../fixtures/peers/redisServer.ts';
+import { sized } from '../fixtures/size.ts';
 
-const keyCount = Number(process.env.IMPORT_KEYS ?? 1_000_000);
+const keyCount = sized({ small: 60_000, large: 1_000_000 });
 const databases = [0, 3, 15];
 const pageKeys = 1_000;
 const hangMs = 3_600_000;

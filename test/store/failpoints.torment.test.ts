@@ -7,6 +7,7 @@ import { type Failpoint, failpoints } from '../../src/store/cell/failpoints.ts';
 import type { PeerProcess } from '../fixtures/peers/peerProcess.ts';
 import { Processes, pause, portOf, run, until } from '../fixtures/peers/processes.ts';
 import { Swarm } from '../fixtures/peers/swarm.ts';
+import { sized } from '../fixtures/size.ts';
 
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 const clients = 12;
@@ -139,28 +140,30 @@ async function untilWhole(): Promise<void> {
   );
 }
 
+/** The small size has the second step of each operation. The scenario `failpoints` of the simulator has all. */
+const steps = sized<readonly Failpoint[]>({
+  small: failpoints.filter((one) => one.includes('/2 ')),
+  large: failpoints,
+});
+
 describe('every peer that reaches a step dies there', () => {
-  test.each(failpoints)(
-    '%s: nothing acknowledged is lost, and all comes right',
-    { timeout: 180_000 },
-    async (failpoint) => {
-      const swarm = new Swarm(
-        failpoint.split(' ')[0]!,
-        processes.peers.map(({ redis }) => redis),
-      );
-      swarm.start(clients);
-      expect(await dieAt(failpoint)).toBeGreaterThan(0);
-      await untilWhole();
-      const enough = swarm.writes + 50;
-      await until('more writes', async () => swarm.writes >= enough || undefined);
-      await swarm.stop();
-      for (const peer of processes.peers) expect(await swarm.readAll(peer.redis)).toBeGreaterThan(0);
-      expect(checkLinearizable(swarm.history)).toEqual([]);
-      for (let n = 1; n <= operations; n++) {
-        // A write to two cells at once is in both or in neither.
-        const both = await redis('MGET', `a${n}`, `z${n}`);
-        expect(['both\nboth\n', '\n\n']).toContain(both);
-      }
-    },
-  );
+  test.each(steps)('%s: nothing acknowledged is lost, and all comes right', { timeout: 180_000 }, async (failpoint) => {
+    const swarm = new Swarm(
+      failpoint.split(' ')[0]!,
+      processes.peers.map(({ redis }) => redis),
+    );
+    swarm.start(clients);
+    expect(await dieAt(failpoint)).toBeGreaterThan(0);
+    await untilWhole();
+    const enough = swarm.writes + 50;
+    await until('more writes', async () => swarm.writes >= enough || undefined);
+    await swarm.stop();
+    for (const peer of processes.peers) expect(await swarm.readAll(peer.redis)).toBeGreaterThan(0);
+    expect(checkLinearizable(swarm.history)).toEqual([]);
+    for (let n = 1; n <= operations; n++) {
+      // A write to two cells at once is in both or in neither.
+      const both = await redis('MGET', `a${n}`, `z${n}`);
+      expect(['both\nboth\n', '\n\n']).toContain(both);
+    }
+  });
 });

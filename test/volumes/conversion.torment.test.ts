@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { processesOf } from '../../bench/hosting/data/dataSystem.mjs';
 import { attempt } from '../../src/foundation/base/index.ts';
+import { sized } from '../fixtures/size.ts';
 import { imageIn, mountIn } from '../fixtures/testBed/volumeFiles.ts';
 import { FolderSystem, patience, replacedOn, shellApp } from './copiedFolders/shellApp.ts';
 
@@ -14,13 +15,15 @@ const runs = (peer, text) =>
   processesOf(peer).some((pid) => attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.includes(text));
 
 /** Each application is converted until one step has begun. */
-const steps = {
+const allSteps = {
   ordered: async (apps, _peer, app) => (await apps.data(app)).isConverting,
   formatting: (_apps, peer, app) => existsSync(imageIn(peer.data, `${app}.web`)),
   copying: (_apps, peer, app) => existsSync(join(mountIn(peer.data, `${app}.web`), 'draft/deep')),
   verifying: (_apps, peer) => runs(peer, 'tar --compare'),
   verified: (_apps, peer, app) => existsSync(join(mountIn(peer.data, `${app}.web`), 'own/files')),
 };
+
+const steps = sized({ small: { copying: allSteps.copying }, large: allSteps });
 
 test('a conversion whose machine is killed at any step loses nothing (VOL-10)', { timeout: 1_800_000 }, async () => {
   const apps = await FolderSystem.of(3);
@@ -32,7 +35,7 @@ test('a conversion whose machine is killed at any step loses nothing (VOL-10)', 
     await apps.inside(fill, app);
     digests[app] = await apps.inside(digest, app);
   }
-  await expect(convert('ordered')).rejects.toThrow('not all peers with a copy can mount volumes');
+  await expect(convert('copying')).rejects.toThrow('not all peers with a copy can mount volumes');
 
   vi.unstubAllEnvs();
   for (const peer of apps.running) {
@@ -66,5 +69,5 @@ test('a conversion whose machine is killed at any step loses nothing (VOL-10)', 
     );
   }
 
-  await expect(convert('ordered')).rejects.toThrow('is a volume already');
+  await expect(convert('copying')).rejects.toThrow('is a volume already');
 });
