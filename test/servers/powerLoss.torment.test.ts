@@ -2,10 +2,14 @@ import { expect, test } from 'vitest';
 import { guestForTests, guestMsMax } from '../fixtures/guest/guestForTests.ts';
 import { unit } from '../fixtures/guest/guestServer.ts';
 import { interruptDeployments } from '../fixtures/guest/interruptedDeployments.ts';
+import { durationOf, losePowerDuring, momentsIn } from '../fixtures/guest/powerLoss.ts';
 import { pause } from '../fixtures/peers/processes.ts';
+import { sized } from '../fixtures/size.ts';
 
 const guest = guestForTests();
 const { server, apps } = guest;
+/** The number of power losses during each kind of action. */
+const losses = sized({ small: 2, large: 8 });
 
 /** Twice the time that the manual promises, and far less than the 30 s after which the kernel writes by itself. */
 const unsyncedMs = 4_000;
@@ -27,8 +31,12 @@ test('a power loss drops unsynced files, except the older ones of kept folders a
   expect(await apps.shell('pulled', 'cat /data/unsynced')).toBe('kept');
 });
 
-test('power losses during deployments of a process lose nothing', { timeout: guestMsMax }, () =>
-  interruptDeployments(guest, 'notes', 8),
+test.for([
+  ['deployments of a process', 'notes'],
+  ['pulls', 'pulled'],
+  ['builds', 'built'],
+] as const)('power losses during %s lose nothing', { timeout: guestMsMax }, ([, app]) =>
+  interruptDeployments(guest, app, losses),
 );
 
 test('the empty files that an earlier version has left are replaced', { timeout: guestMsMax }, async () => {
@@ -40,4 +48,17 @@ test('the empty files that an earlier version has left are replaced', { timeout:
     systemctl start ${unit}`);
 
   await apps.expectAllServe();
+});
+
+test('power losses during backups lose nothing, and the next backup is verified', { timeout: guestMsMax }, async () => {
+  const backUp = () => server.run('selfman backups now');
+
+  await server.writeFiles('.', { 'policy.yaml': 'backup:\n  repository: /var/backups/selfman\n' });
+  await server.run('selfman policy set policy.yaml');
+  await backUp();
+
+  for (const momentMs of momentsIn(await durationOf(apps, backUp), losses))
+    await losePowerDuring(guest, momentMs, backUp);
+
+  await backUp();
 });

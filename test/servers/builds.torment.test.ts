@@ -1,7 +1,0 @@
-import { test } from 'vitest';
-import { guestForTests, guestMsMax } from '../fixtures/guest/guestForTests.ts';
-import { interruptDeployments } from '../fixtures/guest/interruptedDeployments.ts';
-
-const guest = guestForTests();
-
-test('power losses during builds lose nothing', { timeout: guestMsMax }, () => interruptDeployments(guest, 'built', 4));
