@@ -6,6 +6,7 @@ import { join, relative } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { ask, program } from '../fixtures/peers/hostedApps.ts';
 import { run } from '../fixtures/peers/processes.ts';
+import { sized } from '../fixtures/size.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { hashesIn, LonePeer } from './lonePeer.ts';
 
@@ -95,20 +96,26 @@ function fileOf(kind: string, copy: string): string {
 
 const kinds = ['config', 'keys', 'snapshots', 'index', 'data', 'small pack'];
 
-test.each(kinds.flatMap((kind) => Object.keys(damages).map((damage) => [kind, damage])))(
-  '%s is %s',
-  async (kind, damage) => {
-    const copy = copyOfRepository();
-    damages[damage]!(fileOf(kind, copy));
+const cases = sized({
+  small: [
+    ['snapshots', 'truncated'],
+    ['index', 'removed'],
+    ['data', 'altered'],
+  ],
+  large: kinds.flatMap((kind) => Object.keys(damages).map((damage) => [kind, damage])),
+});
 
-    const { code, errors } = await target.outcome([...restore, '--from', copy]);
-    if (code === 0) return expectRestored();
+test.each(cases)('%s is %s', async (kind, damage) => {
+  const copy = copyOfRepository();
+  damages[damage]!(fileOf(kind, copy));
 
-    console.log(errors.trim().split('\n').at(-1));
-    expect(errors).toContain('Nothing was restored');
-    await expectUnchanged();
-  },
-);
+  const { code, errors } = await target.outcome([...restore, '--from', copy]);
+  if (code === 0) return expectRestored();
+
+  console.log(errors.trim().split('\n').at(-1));
+  expect(errors).toContain('Nothing was restored');
+  await expectUnchanged();
+});
 
 test('a wrong key is refused', async () => {
   const wrong = join(folder, 'wrong.json');

@@ -3,7 +3,13 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { fillSystem } from '../../bench/console/largeSystem.mjs';
 import type { OverviewReport } from '../../src/management/httpApi/index.ts';
 import { Processes } from '../fixtures/peers/processes.ts';
+import { sized } from '../fixtures/size.ts';
 import { ConsolePage, launchBrowser } from './consolePage.ts';
+
+const { cells, keys } = sized({ small: { cells: 300, keys: 100_000 }, large: { cells: 3_000, keys: 1_000_000 } });
+const keysPerCell = Math.ceil(keys / cells);
+const keyAt = (index: number) => `user:${String(index).padStart(7, '0')}`;
+const shown = (count: number) => count.toLocaleString('en-US');
 
 let processes: Processes;
 let browser: Browser;
@@ -12,7 +18,7 @@ let url: string;
 beforeAll(async () => {
   [processes, browser] = await Promise.all([Processes.start(1), launchBrowser()]);
   url = `http://${processes.peers[0]!.http}/`;
-  await fillSystem(processes.peers[0]!, 3_000, 1_000_000);
+  await fillSystem(processes.peers[0]!, cells, keys);
 }, 900_000);
 
 afterAll(async () => {
@@ -20,23 +26,23 @@ afterAll(async () => {
   await processes?.stop();
 });
 
-test('with 3,000 cells and a million keys the views stay small, and any cell or key can be found', async () => {
+test(`with ${cells} cells and ${keys} keys the views stay small, and any cell or key can be found`, async () => {
   const ui = await ConsolePage.open(browser, url);
   const expectSmall = async (): Promise<void> => expect(await ui.page.locator('main *').count()).toBeLessThan(1_000);
-  await ui.sees('1 peer, 3,000 cells');
+  await ui.sees(`1 peer, ${shown(cells)} cells`);
   await expectSmall();
   await ui.picture('many-cells');
   await ui.visit('Peers and cells');
-  await ui.sees('1 to 50 of 3,001');
+  await ui.sees(`1 to 50 of ${shown(cells + 1)}`);
   await expectSmall();
-  await ui.page.getByLabel('Filter cells').fill('user:0668000');
-  await ui.sees('user:0668000 … user:0668334');
+  await ui.page.getByLabel('Filter cells').fill(keyAt(200 * keysPerCell));
+  await ui.sees(`${keyAt(200 * keysPerCell)} … ${keyAt(201 * keysPerCell)}`);
   await ui.visit('Data');
   await ui.page.getByRole('link', { name: 'zone:', exact: true }).click();
   await ui.page.getByRole('link', { name: 'zone:last' }).waitFor();
-  await ui.page.getByLabel('Prefix', { exact: true }).fill('user:09999');
+  await ui.page.getByLabel('Prefix', { exact: true }).fill(keyAt(keys - 100).slice(0, -2));
   await ui.page.keyboard.press('Enter');
-  await ui.page.getByRole('link', { name: 'user:0999900' }).click();
+  await ui.page.getByRole('link', { name: keyAt(keys - 100) }).click();
   await ui.sees('string, 5 B');
   await expectSmall();
   expect(ui.complaints).toEqual([]);
@@ -56,7 +62,7 @@ test('the picture of 100 peers fits on one screen', async () => {
   const body = `data: ${JSON.stringify({ ...real, peers })}\n\n`;
   await ui.page.route('**/overview?watch', (route) => route.fulfill({ contentType: 'text/event-stream', body }));
   await ui.page.reload();
-  expect((await ui.card('100 peers, 3,000 cells').boundingBox())!.height).toBeLessThan(600);
+  expect((await ui.card(`100 peers, ${shown(cells)} cells`).boundingBox())!.height).toBeLessThan(600);
   expect(await ui.accessibilityProblems()).toEqual([]);
   await ui.picture('many-peers');
 });

@@ -7,6 +7,7 @@ import { buildahOf } from '../fixtures/containers/buildahVersions.ts';
 import { runnerOf, startWithImages } from '../fixtures/containers/containerBed.ts';
 import { deployFiles, type Files, runIn, shellOf, writeFiles } from '../fixtures/containers/projects.ts';
 import type { Registry } from '../fixtures/containers/registry.ts';
+import { sized } from '../fixtures/size.ts';
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { processesIn } from '../fixtures/testBed/namespaceProcesses.ts';
@@ -57,7 +58,12 @@ HEALTHCHECK CMD touch /tmp/checked
 FROM missing
 `;
 
-describe.each(['Debian 13', 'conda-forge', 'Debian 12'] as const)('with the buildah of %s', (origin) => {
+const origins = sized<readonly (keyof typeof buildahOf)[]>({
+  small: ['Debian 12'],
+  large: ['Debian 13', 'conda-forge', 'Debian 12'],
+});
+
+describe.each(origins)('with the buildah of %s', (origin) => {
   beforeAll(() => useBuildahOf(origin), testMsMax);
 
   test('an ordinary Dockerfile works, and only changed steps run again', options, async () => {

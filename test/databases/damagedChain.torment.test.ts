@@ -1,6 +1,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { sized } from '../fixtures/size.ts';
 import {
   addOrders,
   countOrders,
@@ -96,16 +97,22 @@ const files = {
   'the last segment': () => segments().at(-1)!,
 };
 const cases = Object.entries(files).flatMap(([file, pathOf]) => damages.map((how) => ({ file, how, pathOf })));
+const sample = cases.filter(({ file, how }) =>
+  ['base.tar altered', 'a middle segment removed', 'the last segment truncated'].includes(`${file} ${how}`),
+);
 
-test.each(cases)('with $file $how, a restore is right or changes nothing', async ({ how, pathOf }) => {
-  onTestFinished(damage(pathOf(), how));
-  await apps.sql('delete from orders where n > 5');
+test.each(sized({ small: sample, large: cases }))(
+  'with $file $how, a restore is right or changes nothing',
+  async ({ how, pathOf }) => {
+    onTestFinished(damage(pathOf(), how));
+    await apps.sql('delete from orders where n > 5');
 
-  for (const words of [[], ['--at', at]]) {
-    const output = await restore(...words).catch(String);
-    const isRefused = output.includes('Nothing was restored');
+    for (const words of [[], ['--at', at]]) {
+      const output = await restore(...words).catch(String);
+      const isRefused = output.includes('Nothing was restored');
 
-    expect(await apps.sql(countOrders), output).toBe(String(isRefused ? 5 : rows));
-    if (!isRefused) return;
-  }
-});
+      expect(await apps.sql(countOrders), output).toBe(String(isRefused ? 5 : rows));
+      if (!isRefused) return;
+    }
+  },
+);

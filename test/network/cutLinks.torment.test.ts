@@ -12,11 +12,15 @@ import type { TestBed } from '../fixtures/testBed/testBed.ts';
 const outageGoalMs = 10_000;
 /** Time enough for a late failover to show. */
 const cutMsMin = 20_000;
-const links = [
-  ['a', 'b'],
-  ['a', 'c'],
-  ['b', 'c'],
-];
+const links = sized({
+  small: [['a', 'b']],
+  large: [
+    ['a', 'b'],
+    ['a', 'c'],
+    ['b', 'c'],
+  ],
+});
+const directions = links.flatMap((link) => [link, link.toReversed()]);
 
 /** Checks by the byte counters that the log of the database goes straight to each copy. */
 async function expectDirectReplication(bed: TestBed): Promise<void> {
@@ -51,15 +55,6 @@ test.each(links)('everything works with the link %s-%s cut both ways', { timeout
 
   await untilForwarded(bed, one, other);
   await expectEverythingWorks(bed);
-});
-
-const directions = sized({
-  small: [
-    ['a', 'b'],
-    ['b', 'c'],
-    ['c', 'a'],
-  ],
-  large: links.flatMap((link) => [link, link.toReversed()]),
 });
 
 test.each(directions)('everything works with a cut from %s to %s', { timeout: testMsMax }, async (from, to) => {

@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { sized } from '../fixtures/size.ts';
 import { programIn, scriptIn } from '../manual/guideBlock.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -68,13 +69,7 @@ function expectToWork(project: string): void {
 }
 
 test(
-  'installed from a git URL the package runs the examples of the manual',
-  () => expectToWork(projectWith('from-git', `git+file://${folder}/repository`)),
-  installMsMax,
-);
-
-test(
-  'npm pack in a fresh clone makes a tarball that does, and the folder itself can be installed',
+  'npm pack in a fresh clone makes a tarball that runs the examples of the manual, and the folder itself can be installed',
   () => {
     const checkout = clone('packed');
     const [{ filename }] = JSON.parse(run(checkout, 'npm', 'pack', '--json')) as [{ filename: string }];
@@ -84,8 +79,9 @@ test(
   installMsMax,
 );
 
-test(
-  'a file URL of a fresh clone works as well',
-  () => expectToWork(projectWith('from-file-url', `file://${clone('fresh')}`)),
-  installMsMax,
+/** npm builds the package for each of them, with the same script as above. */
+const urls = Object.entries({ git: () => `git+file://${folder}/repository`, file: () => `file://${clone('fresh')}` });
+
+test.for(sized({ small: [], large: urls }))('a %s URL works as well', { timeout: installMsMax }, ([kind, url]) =>
+  expectToWork(projectWith(`from-${kind}-url`, url())),
 );

@@ -3,13 +3,15 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { outcomeOf, Processes, pause, until } from '../../fixtures/peers/processes.ts';
+import { sized } from '../../fixtures/size.ts';
 import { Queue, Worker } from '../libraries/bullmqClasses.ts';
 
 /** A job writes the file `ID` to the folder `marks` and fails. Its retry writes the length of its text to `ID.done`. */
 type Library = (url: string, marks: string) => { add(first: number, end: number): Promise<void> };
 
 const jobsPerRound = 100;
-const rounds = 3;
+const rounds = sized({ small: 1, large: 3 });
+const drainedJobs = sized({ small: 10_000, large: 100_000 });
 const textBytes = 50_000;
 const patience = { timeout: 900_000 };
 
@@ -110,16 +112,16 @@ test.each(Object.keys(libraries))(
   },
 );
 
-test('BullMQ drains a queue of 100,000 jobs', patience, async () => {
+test(`BullMQ drains a queue of ${drainedJobs} jobs`, patience, async () => {
   const processes = await startPeers();
   const queue = queueAt(`redis://${processes.peers[1].redis}`);
-  await addJobs(queue, 100_000, 1);
-  expect(await queue.getWaitingCount()).toBe(100_000);
+  await addJobs(queue, drainedJobs, 1);
+  expect(await queue.getWaitingCount()).toBe(drainedJobs);
 
   await queue.drain();
 
   expect(await queue.getWaitingCount()).toBe(0);
-  expect(await queue.getJob('77777')).toBeUndefined();
+  expect(await queue.getJob('7777')).toBeUndefined();
 });
 
 test(
