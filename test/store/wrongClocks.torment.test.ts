@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { recoverFromTotalLoss, setUpBackups } from '../fixtures/containers/containerBed.ts';
 import { deployFiles } from '../fixtures/containers/projects.ts';
 import { pause } from '../fixtures/peers/processes.ts';
+import { sized } from '../fixtures/size.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
@@ -32,10 +33,12 @@ async function write(machine: Machine, note: string): Promise<void> {
   await redis(machine, `SET note ${note}`);
 }
 
-test.each([
+const errors = [
   { errorMs: 300 * dayMs, text: '300 days ahead of' },
   { errorMs: -300 * dayMs, text: '300 days behind' },
-])(
+];
+
+test.each(sized({ small: errors.slice(0, 1), large: errors }))(
   'jobs and backups go on after the clock of the manager was $text the others',
   { timeout: testMsMax },
   async ({ errorMs, text }) => {

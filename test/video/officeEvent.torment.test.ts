@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { run } from '../fixtures/peers/processes.ts';
+import { sized } from '../fixtures/size.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { browserIn } from '../fixtures/testBed/browser.ts';
 import { admitPort } from '../fixtures/testBed/firewall.ts';
@@ -15,68 +16,74 @@ const copiesMax = 1.3;
 /** The event has three parts of this length, with a fault between them. */
 const partSeconds = 30;
 
-test.for([
+const places = [
   { place: 'inside the company', hasNat: false },
   { place: 'beyond a NAT', hasNat: true },
-])('an office watches an event through faults, with peers $place', { timeout: testMsMax }, async ({ hasNat }) => {
-  const bed = bedForTest({ machines: 5 });
-  const [a, b, , laptop, router] = bed.machines as [Machine, Machine, Machine, Machine, Machine];
-  const office = new Office(bed, router, hasNat);
-  await Promise.all([startPeers(bed), writeSource(laptop)]);
+];
 
-  const options = `--record --private --renditions 180 --sites ${hasNat ? `${router.address}/32` : officeRange}=north`;
-  const printed = await a.selfman(`tv publish --listen srt://0.0.0.0:9000 ${options}`);
-  const send = ({ address }: Machine) => {
-    const url = `srt://${address}:9000${/\?passphrase=\S+/.exec(printed)![0]}`;
-    expect.soft(printed).toContain(url);
-    return laptop.spawn(`ffmpeg -nostdin -v quiet -re -i source.ts -c copy -f mpegts '${url}'`);
-  };
+test.for(sized({ small: places.slice(0, 1), large: places }))(
+  'an office watches an event through faults, with peers $place',
+  { timeout: testMsMax },
+  async ({ hasNat }) => {
+    const bed = bedForTest({ machines: 5 });
+    const [a, b, , laptop, router] = bed.machines as [Machine, Machine, Machine, Machine, Machine];
+    const office = new Office(bed, router, hasNat);
+    await Promise.all([startPeers(bed), writeSource(laptop)]);
 
-  const { pathname } = new URL(await a.selfman('tv link live'));
-  const browsers = await Promise.all(office.desks.map((desk) => browserIn(bed, desk)));
-  const pages = await Promise.all(browsers.map((one) => PlayerPage.open(one, `http://${a.host}${pathname}`)));
-  const allSay = (text: string) => Promise.all(pages.map((page) => page.says(text)));
-  const allPlay = async () => {
-    for (let seconds = 0; seconds < partSeconds; seconds += 10) {
-      await Promise.all(pages.map((page) => page.plays(10)));
-    }
-  };
-  await allSay('has not begun');
-  for (const page of pages) expect(await localCandidate(page)).toMatch(/\.local$/);
+    const options = `--record --private --renditions 180 --sites ${hasNat ? `${router.address}/32` : officeRange}=north`;
+    const printed = await a.selfman(`tv publish --listen srt://0.0.0.0:9000 ${options}`);
+    const send = ({ address }: Machine) => {
+      const url = `srt://${address}:9000${/\?passphrase=\S+/.exec(printed)![0]}`;
+      expect.soft(printed).toContain(url);
+      return laptop.spawn(`ffmpeg -nostdin -v quiet -re -i source.ts -c copy -f mpegts '${url}'`);
+    };
 
-  const before = office.fetchedBytes();
-  const first = send(a);
-  await allPlay();
+    const { pathname } = new URL(await a.selfman('tv link live'));
+    const browsers = await Promise.all(office.desks.map((desk) => browserIn(bed, desk)));
+    const pages = await Promise.all(browsers.map((one) => PlayerPage.open(one, `http://${a.host}${pathname}`)));
+    const allSay = (text: string) => Promise.all(pages.map((page) => page.says(text)));
+    const allPlay = async () => {
+      for (let seconds = 0; seconds < partSeconds; seconds += 10) {
+        await Promise.all(pages.map((page) => page.plays(10)));
+      }
+    };
+    await allSay('has not begun');
+    for (const page of pages) expect(await localCandidate(page)).toMatch(/\.local$/);
 
-  bed.network.cut(laptop.name, a.name);
-  await allSay('is paused');
-  first.kill('SIGKILL');
-  bed.network.heal();
-  const second = send(a);
-  await allPlay();
+    const before = office.fetchedBytes();
+    const first = send(a);
+    await allPlay();
 
-  expect(JSON.parse(await b.selfman('tv list --json'))[0].ingest).toBe(a.name);
-  await a.powerOff();
-  second.kill('SIGKILL');
-  send(b);
-  await allPlay();
+    bed.network.cut(laptop.name, a.name);
+    await allSay('is paused');
+    first.kill('SIGKILL');
+    bed.network.heal();
+    const second = send(a);
+    await allPlay();
 
-  await b.selfman('tv end live');
-  await allSay('has ended');
+    expect(JSON.parse(await b.selfman('tv list --json'))[0].ingest).toBe(a.name);
+    await a.powerOff();
+    second.kill('SIGKILL');
+    send(b);
+    await allPlay();
 
-  // The router's count has the start, both faults and all headers.
-  const fetched = office.fetchedBytes().map((bytes, i) => bytes - before[i]!);
-  const copyBytes = await bytesOfRecording(bed, `http://${b.host}${pathname}`);
-  const copies = fetched.map((bytes) => bytes / copyBytes);
-  console.log(`Copies for each subnet: ${copies.map((one) => one.toFixed(2)).join(', ')}`);
-  expect.soft(hasNat ? Math.max(...copies) : copies[0]! + copies[1]!).toBeLessThanOrEqual(copiesMax);
+    await b.selfman('tv end live');
+    await allSay('has ended');
 
-  await Promise.all(browsers.slice(1).map((one) => one.close()));
-  await expectRecordingInStep(pages[0]!);
-  await b.selfman('tv export live event.mp4');
-  await expectInStep(join(b.home, 'event.mp4'), partSeconds - 2);
-  expect(pages.flatMap(({ errors }) => errors)).toEqual([]);
-});
+    // The router's count has the start, both faults and all headers.
+    const fetched = office.fetchedBytes().map((bytes, i) => bytes - before[i]!);
+    const copyBytes = await bytesOfRecording(bed, `http://${b.host}${pathname}`);
+    const copies = fetched.map((bytes) => bytes / copyBytes);
+    console.log(`Copies for each subnet: ${copies.map((one) => one.toFixed(2)).join(', ')}`);
+    expect.soft(hasNat ? Math.max(...copies) : copies[0]! + copies[1]!).toBeLessThanOrEqual(copiesMax);
+
+    await Promise.all(browsers.slice(1).map((one) => one.close()));
+    await expectRecordingInStep(pages[0]!);
+    await b.selfman('tv export live event.mp4');
+    await expectInStep(join(b.home, 'event.mp4'), partSeconds - 2);
+    expect(pages.flatMap(({ errors }) => errors)).toEqual([]);
+  },
+);
 
 async function startPeers(bed: TestBed): Promise<void> {
   for (const { namespace } of bed.machines.slice(0, 3)) {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { sized } from '../../fixtures/size.ts';
 import { FolderSystem, filesOn, patience, replacedOn, shellApp } from './shellApp.ts';
 
 vi.setConfig({ testTimeout: 600_000 });
@@ -29,12 +30,14 @@ async function backUp(apps: FolderSystem): Promise<string> {
 const restore = (apps: FolderSystem, ...words: string[]) => apps.selfman(['restore', '--folder', 'shop.web', ...words]);
 const restoreNewest = (apps: FolderSystem) => restore(apps, '--at', new Date().toISOString());
 
-test.each([
-  ['jail', 'copier'],
-  ['user', 'copier'],
+const layouts = [
   ['jail', 'volume'],
+  ['user', 'copier'],
+  ['jail', 'copier'],
   ['user', 'volume'],
-] as const)(
+] as const;
+
+test.each(layouts.slice(0, sized({ small: 2, large: layouts.length })))(
   'a folder is restored in place, under another name and to a directory (%s, %s)',
   async (isolation, storage) => {
     const apps = await FolderSystem.of(3, isolation, storage);
