@@ -88,7 +88,7 @@ async function answersOf(system) {
 }
 
 /** Runs the whole experiment and returns its measurements. */
-export async function growLargeStore(keys = 2_000_000) {
+async function growLargeStore(keys) {
   const system = new RealSystem();
   try {
     for (let i = 0; i < 3; i++) await system.add();
@@ -112,7 +112,7 @@ export async function growLargeStore(keys = 2_000_000) {
 export const experiment = {
   title: 'A store of 2 GB grows from three to five peers, and loses two',
   async run() {
-    const { held, spread, healed, missing, answers, differences } = await growLargeStore();
+    const { held, spread, healed, missing, answers, differences } = await growLargeStore(2_000_000);
     const row = (what, { seconds, p99Ms, errors }) => [what, seconds, p99Ms, errors];
     const ratio = spread.p99Ms / held.p99Ms;
     const errors = held.errors + spread.errors + healed.errors;
