@@ -56,6 +56,24 @@ test('a client that waits for an element gets one of its own store', () => {
   expect(data.replies()).toBe('*2\r\n$5\r\nqueue\r\n$3\r\njob\r\n');
 });
 
+test('OPS-10: a closed store refuses its commands, and gives nothing to a client that was waiting', () => {
+  const gateway = new TestGateway(undefined, undefined, stores);
+  const [waiting, writing] = [storeClient(gateway), storeClient(gateway)];
+  const everybody = gateway.connect();
+  waiting.send('BLPOP queue 0\r\n');
+
+  gateway.closedStores.add('shop.data');
+  expect(said(writing, 'SET a 1')).toMatch(/^-CLUSTERDOWN this peer has been out of contact/);
+  expect(said(storeClient(gateway, 'shop.cache'), 'SET a 1')).toBe('+OK\r\n');
+
+  expect(said(everybody, 'RPUSH selfman:store:shop.data:queue job')).toBe(':1\r\n');
+  gateway.pass(2_000);
+  expect(waiting.replies()).toMatch(/^-CLUSTERDOWN/);
+
+  gateway.closedStores.clear();
+  expect([said(writing, 'EXISTS a'), said(writing, 'LLEN queue')]).toEqual([':0\r\n', ':1\r\n']);
+});
+
 const words = (
   'a b c list set hash sorted a* * ? f 0 1 2 -1 100 [a (a [z - + -inf +inf LIMIT COUNT MATCH STORE KEYS WEIGHTS ' +
   'AGGREGATE SUM NX XX GT LT GET EX PX KEEPTTL REPLACE COPY LEFT RIGHT BEFORE BYLEX BYSCORE REV WITHSCORES TYPE string DB'
