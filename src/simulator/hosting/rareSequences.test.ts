@@ -124,7 +124,7 @@ test('a cancelled rollback leaves the secrets of the live release', () =>
   }));
 
 /** Begins deployments with the schemas 3, 4 and 5 behind a migration. Returns the order in which their releases came. */
-async function deployInTurns({ world, commands }) {
+async function deployInTurns({ world, commands }, pauseMs) {
   const deployments = [];
   await commands().deploy(shopPlan({ schema: 1, isFaulty: false }));
 
@@ -136,7 +136,7 @@ async function deployInTurns({ world, commands }) {
 
   for (const schema of [3, 4, 5]) {
     deployments.push(commands().deploy(shopPlan({ schema, isFaulty: false })));
-    await pause(1_130);
+    await pause(pauseMs);
   }
 
   hold.mockRestore();
@@ -147,13 +147,22 @@ async function deployInTurns({ world, commands }) {
     .map(({ prepare }) => prepare);
 }
 
+/** The waiting deployments poll, so the pause between their starts decides which of them first sees the claim free. */
+async function ordersOfDeployments() {
+  const orders = new Set();
+  for (const pauseMs of [1_130, 1_290, 1_410, 1_470])
+    await simulate(async (context) => orders.add(String(await deployInTurns(context, pauseMs))));
+
+  return [...orders];
+}
+
 test('OPS-12: waiting deployments keep their order', async () => {
-  const inOrder = [3, 4, 5].map(migrationCommand);
-  await simulate(async (context) => expect(await deployInTurns(context)).toEqual(inOrder));
+  const inOrder = String([3, 4, 5].map(migrationCommand));
+  expect(await ordersOfDeployments()).toEqual([inOrder]);
 
   const mutant = vi.spyOn(pendingChanges, 'turnProblemOf').mockReturnValue(undefined);
   onTestFinished(() => mutant.mockRestore());
-  await simulate(async (context) => expect(await deployInTurns(context)).not.toEqual(inOrder));
+  expect(await ordersOfDeployments()).not.toEqual([inOrder]);
 });
 
 test('a first deployment that is cancelled before its release command does not go live', async () => {
