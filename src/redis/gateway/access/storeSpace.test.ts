@@ -58,7 +58,8 @@ test('a client that waits for an element gets one of its own store', () => {
 
 test('OPS-10: a closed store refuses its commands, and gives nothing to a client that was waiting', () => {
   const gateway = new TestGateway(undefined, undefined, stores);
-  const [waiting, writing] = [storeClient(gateway), storeClient(gateway)];
+  const waiting = storeClient(gateway);
+  const writing = storeClient(gateway);
   const everybody = gateway.connect();
   waiting.send('BLPOP queue 0\r\n');
 
