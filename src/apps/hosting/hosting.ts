@@ -11,6 +11,8 @@ import { AppController, type Change, type ReconcileInput } from './appController
 import { adviceIn, noteChange } from './appDecisions.ts';
 import { AppRecords, type Stored, type StoredApp } from './appRecords.ts';
 import { CalmWatch } from './calmWatch.ts';
+import type { StoreAccess } from './contact/storeAccess.ts';
+import { StoreContact } from './contact/storeContact.ts';
 import { CrashRecorder } from './crashRecorder.ts';
 import type { DataMember } from './data/situation.ts';
 import { hostReportOf } from './hostReport.ts';
@@ -38,8 +40,6 @@ import { figuresOf, SharedFigures } from './scaling/sharedFigures.ts';
 import { TrafficHistory } from './scaling/trafficHistory.ts';
 import { sleepersIn } from './sleep/sleepers.ts';
 import type { SleepInput } from './sleep/sleepRules.ts';
-import type { StoreAccess } from './storeAccess.ts';
-import { StoreContact } from './storeContact.ts';
 
 export interface HostingInit {
   readonly world: World;

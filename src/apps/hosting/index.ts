@@ -27,6 +27,7 @@ export {
 } from './app.ts';
 export { CalmWatch } from './calmWatch.ts';
 export { capacityFor } from './capacity.ts';
+export { StoreAccess } from './contact/storeAccess.ts';
 export {
   convertedRecord,
   convertedSince,
@@ -280,7 +281,6 @@ export {
   withoutStops,
   withStop,
 } from './stops.ts';
-export { StoreAccess } from './storeAccess.ts';
 export {
   type AddressPart,
   addressPartsOf,

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { levelFor } from '../../foundation/base/index.ts';
 import type { View } from '../../foundation/membership/index.ts';
 import type { World } from '../../foundation/world/index.ts';
+import { StoreContact } from './contact/storeContact.ts';
 import { busyStopMs, onceStopMs } from './limits.ts';
-import { StoreContact } from './storeContact.ts';
 
 const viewWith = (status: string): View => ({ peers: [{ id: 'b#1', status }] }) as unknown as View;
 

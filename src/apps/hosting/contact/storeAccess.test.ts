@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { newApp } from './app.ts';
-import { storeStopOf, withStop } from './stops.ts';
+import { newApp } from '../app.ts';
+import { storeStopOf, withStop } from '../stops.ts';
 import { StoreAccess } from './storeAccess.ts';
 
 const running = [newApp('shop')];

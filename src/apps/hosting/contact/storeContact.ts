@@ -1,8 +1,8 @@
-import { levelFor } from '../../foundation/base/index.ts';
-import type { View } from '../../foundation/membership/index.ts';
-import { patientClockOf, type World } from '../../foundation/world/index.ts';
-import { busyStopMs, onceStopMs } from './limits.ts';
-import { isAlive } from './peerReports.ts';
+import { levelFor } from '../../../foundation/base/index.ts';
+import type { View } from '../../../foundation/membership/index.ts';
+import { patientClockOf, type World } from '../../../foundation/world/index.ts';
+import { busyStopMs, onceStopMs } from '../limits.ts';
+import { isAlive } from '../peerReports.ts';
 
 /** One successful read of the records. It permits this peer for a while to run instances that must exist only once. */
 export class StoreContact {

@@ -1,8 +1,8 @@
-import type { View } from '../../foundation/membership/index.ts';
-import type { App } from './app.ts';
-import { onceStopMs } from './limits.ts';
-import { isAlive } from './peerReports.ts';
-import { stoppingStoresOf } from './stops.ts';
+import type { View } from '../../../foundation/membership/index.ts';
+import type { App } from '../app.ts';
+import { onceStopMs } from '../limits.ts';
+import { isAlive } from '../peerReports.ts';
+import { stoppingStoresOf } from '../stops.ts';
 
 /**
  * OPS-10: whether the instances on this peer may use their stores. A restore does not wait for a peer that is cut off
