@@ -1,4 +1,4 @@
-/** What a peer relies on in a repository. It runs on restic, and on the model of the hosting world. */
+/** The contract of a repository. It runs on restic, and on the model of the hosting world. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
