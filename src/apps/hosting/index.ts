@@ -173,7 +173,7 @@ export {
   type Run,
   type Traffic,
 } from './instance.ts';
-export { hasEnded, isPreparation, type JobStatus, jobStatusesOf } from './jobs/jobStatus.ts';
+export { hasEnded, isPreparation, type JobStatus, jobStatusesOf, wasCancelled } from './jobs/jobStatus.ts';
 export { keeperFor } from './jobs/keeper.ts';
 export { modelOf } from './jobs/runModel.ts';
 export { manualRunOf, withCancelledRuns } from './jobs/runRequests.ts';

@@ -123,6 +123,8 @@ export interface AppReport {
     readonly state: 'placed' | 'begun' | 'done' | 'failed' | 'lost';
     readonly atMs: number;
     readonly problem: string;
+    /** It has `failed` because an operator has ended it. */
+    readonly isCancelled?: true;
   }[];
   /** Names of the secrets that have a value. */
   readonly secrets: readonly string[];

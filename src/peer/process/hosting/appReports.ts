@@ -23,6 +23,7 @@ import {
   noPlacements,
   type PlacedApp,
   type Rollout,
+  type Run,
   recipientsOf,
   regressionOf,
   releaseOf,
@@ -34,6 +35,7 @@ import {
   textOfAddress,
   textOfRegression,
   wantedOf,
+  wasCancelled,
 } from '../../../apps/hosting/index.ts';
 import { kindOf, publicPortsOf } from '../../../apps/hosting/service/index.ts';
 import type { AppReport, DataReport } from '../../../management/httpApi/index.ts';
@@ -98,7 +100,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
         };
       }),
       jobs: (release?.jobs ?? []).map((job) => jobReport(job, statuses)),
-      runs: placed.runs.map(({ id, peer, state, atMs, problem }) => ({ id, peer, state, atMs, problem })),
+      runs: placed.runs.map(runReportOf),
       secrets: Object.keys(secrets),
       ...(conflicts.length > 0 && { conflicts }),
       ingresses: hosts.map(({ peer, ingress }) => ({ peer, address: ingress })),
@@ -221,4 +223,10 @@ function serviceReport(app: App, service: Service, figures: readonly ServiceFigu
     goalMs,
     ...rates,
   };
+}
+
+function runReportOf(run: Run): AppReport['runs'][number] {
+  const { id, peer, state, atMs, problem } = run;
+
+  return { id, peer, state, atMs, problem, ...(wasCancelled(run) && { isCancelled: true }) };
 }

@@ -13,6 +13,7 @@ import {
   preparationOf,
   type Rollout,
   type Run,
+  wasCancelled,
 } from '../../../apps/hosting/index.ts';
 import { abandonedMidway, type OperationReport } from '../../../management/httpApi/index.ts';
 import type { AppState } from './appState.ts';
@@ -113,8 +114,8 @@ function runOperation(app: string, run: Run): OperationReport {
 
 function runProgress(run: Run): Progress {
   if (run.state === 'done') return { state: 'done' };
-  if (hasEnded(run))
-    return run.problem === run.cancellation ? { state: 'cancelled', problem: run.problem } : failed(run.problem);
+  if (wasCancelled(run)) return { state: 'cancelled', problem: run.problem };
+  if (hasEnded(run)) return failed(run.problem);
 
   const command = isPreparation(run) ? 'the release command' : 'its command';
   const verb = run.cancellation !== undefined ? 'stops' : run.state === 'placed' ? 'starts' : 'runs';

@@ -127,10 +127,7 @@ function jobsOf(app: AppReport, login: LoginReport): JSX.Element[] {
       'Runs',
       ['Run', 'Peer', 'Time', 'State'],
       app.runs.toReversed(),
-      ({ id, peer, atMs, state, problem }) => [
-        ...[logLink(app, id, login), peer, moment(atMs)],
-        h('span', { class: 'text' }, problem === '' ? state : toned('bad', `${state}: ${problem}`)),
-      ],
+      (run) => [logLink(app, run.id, login), run.peer, moment(run.atMs), stateOfRun(run)],
       'No runs yet.',
     ),
   ];
@@ -138,7 +135,14 @@ function jobsOf(app: AppReport, login: LoginReport): JSX.Element[] {
 
 /** Returns the problem of a job whose last finished run did not succeed. */
 function lastFailureOf({ runs }: AppReport, job: string): JSX.Element | undefined {
-  const last = runs.findLast(({ id, state }) => id.startsWith(`${job}@`) && state !== 'placed' && state !== 'begun');
-  if (last === undefined || last.state === 'done') return undefined;
-  return h('span', { class: 'text' }, toned('bad', `${last.state}: ${last.problem}`));
+  const own = runs.filter(({ id, isCancelled }) => id.startsWith(`${job}@`) && !isCancelled);
+  const last = own.findLast(({ state }) => state !== 'placed' && state !== 'begun');
+
+  return last === undefined || last.state === 'done' ? undefined : stateOfRun(last);
+}
+
+function stateOfRun({ state, problem, isCancelled }: AppReport['runs'][number]): JSX.Element {
+  if (isCancelled) return h('span', { class: 'text' }, `cancelled: ${problem}`);
+
+  return h('span', { class: 'text' }, problem === '' ? state : toned('bad', `${state}: ${problem}`));
 }
