@@ -11,6 +11,8 @@ export interface RecoveryChoice {
   /** Milliseconds since 1970. Missing: the latest. */
   readonly atMs?: number | undefined;
   readonly allowsMissing: boolean;
+  /** The id of the plan that the same command has begun earlier. */
+  readonly begunPlan?: string | undefined;
 }
 
 /** The snapshots that a recovery takes. All were read and verified before the system changes (BACKUP-4). */

@@ -25,6 +25,7 @@ import {
 } from '../../backupFiles/index.ts';
 import type { Scratch } from '../repository/index.ts';
 import type { Attempt } from '../storeRestore/index.ts';
+import { planIdOf, snapshotsForPlan } from './planId.ts';
 import type { OpenSource, RecoveryChoice, RecoveryPlan, RecoverySource, SavedRecords } from './recoverySource.ts';
 
 /** The snapshots from which a plan is made. */
@@ -62,7 +63,7 @@ class RepositorySource implements RecoverySource {
   async plan(choice: RecoveryChoice, check: (id: string) => Promise<void>): Promise<RecoveryPlan> {
     const from = await this.#candidatesFor(choice);
     const { snapshots, system, allowsMissing } = from;
-    const id = system.id + (snapshotOf(from, storePart)?.id ?? '');
+    const id = planIdOf(system, snapshotOf(from, storePart));
     await check(id);
 
     await this.#announce(system, from);
@@ -123,14 +124,16 @@ class RepositorySource implements RecoverySource {
     system: named,
     atMs = Infinity,
     allowsMissing,
+    begunPlan,
   }: RecoveryChoice): Promise<Candidates> {
-    const { snapshots, damage } = await this.#repository.list();
+    const { snapshots: all, damage } = await this.#repository.list();
+    const snapshots = begunPlan === undefined ? all : snapshotsForPlan(all, begunPlan);
     if (damage !== undefined && !allowsMissing)
       throw new Error(
         `a snapshot cannot be read, and it may be the newest: ${damage}. To use the others, add --allow-missing`,
       );
 
-    const system = snapshotAt(snapshots, named ?? onlyWriter(snapshots, atMs) ?? printedBy, systemPart, atMs);
+    const system = snapshotAt(snapshots, named ?? onlyWriter(all, atMs) ?? printedBy, systemPart, atMs);
     if (system === undefined)
       throw new Error(`there is no backup of the system${atMs === Infinity ? '' : ' at that time'}. ${listAdvice}`);
 

@@ -100,7 +100,8 @@ class TotalRecovery {
   async verify(context: Run): Promise<Partial<State>> {
     const { input } = context;
     const source = await this.#sourceOf(context);
-    const plan = await source.plan(input, async (id) => void (await this.#phaseOf(id, context)));
+    const choice = { ...input, begunPlan: await this.#begunRehearsal(context) };
+    const plan = await source.plan(choice, async (id) => void (await this.#phaseOf(id, context)));
 
     const records = await source.recordsOf(plan);
     await checkRecords(records);
@@ -147,6 +148,14 @@ class TotalRecovery {
       await restoreSteering(work, (await this.#accessOf(context)).address);
       for (const line of closingLines(work)) await context.say(line);
     });
+  }
+
+  /** Returns the plan of a rehearsal that is repeated. Production goes on saving meanwhile. */
+  async #begunRehearsal(context: Run): Promise<string | undefined> {
+    const { request, isTakeover } = context.input;
+    const { recovery } = (await whenAnswered(() => this.#host.root.records.get(repository), context)) ?? {};
+
+    return !isTakeover && recovery?.request === request ? recovery.id : undefined;
   }
 
   /** Throws unless the system is new, or was interrupted in this same recovery. */

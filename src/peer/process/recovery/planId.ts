@@ -1,0 +1,15 @@
+import type { Snapshot } from '../../../management/backup/index.ts';
+
+/** A plan is known by the snapshots of its records and its keys, which a repeated command must not exchange. */
+export function planIdOf(system: Snapshot, store: Snapshot | undefined): string {
+  return system.id + (store?.id ?? '');
+}
+
+/** Leaves out the other snapshots of records and keys, so that the same plan results. Returns all if one of its own is gone. */
+export function snapshotsForPlan(all: readonly Snapshot[], planId: string): readonly Snapshot[] {
+  const system = all.find(({ id, kind }) => kind === 'system' && planId.startsWith(id));
+  const store = all.find(({ id, kind }) => kind === 'store' && planId.endsWith(id));
+  if (system === undefined || planIdOf(system, store) !== planId) return all;
+
+  return all.filter((one) => one === system || one === store || (one.kind !== 'system' && one.kind !== 'store'));
+}
