@@ -2,6 +2,7 @@ import { Redis } from 'ioredis';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Random } from '../../src/foundation/base/index.ts';
 import { pause } from '../fixtures/peers/processes.ts';
+import { sized } from '../fixtures/size.ts';
 import { collections, filling, largeShape, smallShape } from '../redis/differential/collectionRequests.ts';
 import { Comparison } from '../redis/differential/comparison.ts';
 import { backedUp, now, started } from './backedUpSystem.ts';
@@ -54,7 +55,7 @@ test('random commands of all types are restored to each time, from two base back
   const { selfman, restore, exported } = await backedUp(comparison.processes);
 
   const moments = [];
-  for (let round = 1; round <= 6; round++) {
+  for (const round of sized({ small: [2, 3, 5], large: [1, 2, 3, 4, 5, 6] })) {
     const backup = round === 3 && selfman('backups', 'now');
     await comparison.whileSplitting(['m', 'b', 'as'], 700, change(round));
     await backup;
@@ -105,13 +106,15 @@ test('accounts have their total at each time over splits and leaders, and a tota
   });
 
   const beganMs = Date.now();
-  for (const [i, peer] of [...system.peers, ...system.peers].entries()) {
+  const kills = sized({ small: 3, large: 6 });
+  for (let i = 0; i < kills; i++) {
+    const peer = system.peers[i % 3]!;
     await selfman('split', 'bdfceg'[i]!).catch(() => undefined);
     await peer.kill();
     await pause(8_000);
     await peer.start();
     await system.untilWhole();
-    if (i === 3) await selfman('merge', 'b').catch(() => undefined);
+    if (i === Math.floor(kills / 2)) await selfman('merge', 'b').catch(() => undefined);
     await pause(12_000);
   }
 
@@ -140,7 +143,7 @@ test('accounts have their total at each time over splits and leaders, and a tota
   console.log(`The store lost the last ${Math.round((lostMs - lastMs) / 1_000)} s of ${ticks.length} transfers.`);
   expect(lostMs - lastMs).toBeLessThan(lossMsMax);
 
-  for (let atMs = beganMs + 5_000; atMs < lastMs; atMs += 13_000) {
+  for (let atMs = beganMs + 5_000; atMs < lastMs; atMs += sized({ small: 29_000, large: 13_000 })) {
     const reachedMs = await recovered('--at', new Date(atMs).toISOString());
     expect(reachedMs).toBeLessThanOrEqual(atMs);
     expect(reachedMs).toBeGreaterThan(ticks.findLast((ms) => ms < atMs - 10_000) ?? 0);

@@ -9,7 +9,8 @@ import { eventually, expectNotes, untilCopiesFollow } from '../fixtures/testBed/
 import { deployNotes, expectVideoPlays, publishVideo } from '../fixtures/testBed/systemCheck.ts';
 
 const commandMsMax = 600_000;
-const lossMsMax = 5 * 60_000;
+/** The manual promises a minute, plus the time of an upload. */
+const lossMsMax = 2 * 60_000;
 
 test('one command restores every kind of data after all machines were destroyed under load', {
   timeout: 2 * testMsMax,
