@@ -28,13 +28,19 @@ secrets: { db: { file: db.txt } }`,
   db:
     image: postgres:15
     command: postgres -c shared_preload_libraries=pg_cron
-    environment: { POSTGRES_PASSWORD: top }`,
+    environment: { POSTGRES_PASSWORD: top }
+  plain:
+    image: postgres:15
+    command: postgres -c shared_preload_libraries=pg_cron
+    environment: { POSTGRES_PASSWORD: top }
+    x-selfman: { store: false }`,
 };
 
 // Both lead to a socket that does not exist. The owner of the subscription is no superuser, so it needs a password.
 const reachOutside = `create extension postgres_fdw;
   create server erp foreign data wrapper postgres_fdw options (host '/nowhere');
   create user mapping for postgres server erp options (user 'erp', password 'secret');
+  create foreign table stock (count int) server erp;
   create subscription orders connection 'host=/nowhere password=secret' publication orders with (connect = false);
   create role clerk;
   alter subscription orders owner to clerk;
@@ -43,17 +49,20 @@ const listOutside = 'select subenabled, subslotname, subconninfo, umoptions from
 const attached = 't|orders|host=/nowhere password=secret|{user=erp,password=secret}';
 const detached = 'f|||{user=erp}';
 const listJobs = 'select active from cron.job';
+const countCronWorkers = "select count(*) from pg_stat_activity where backend_type = 'pg_cron launcher'";
 
 const bed = bedForFile({ machines: 1 });
 
 const selfman = async (words) => (await bed.first.selfman(`${words} < /dev/null`, commandMsMax)).trim();
 const psql = (app, text) => selfman(`exec ${app}.db psql -XqAtwc ${shellWord(text)}`);
+const cronWorkersOf = (app) => selfman(`exec ${app}.plain psql -U postgres -XAtc ${shellWord(countCronWorkers)}`);
 
-async function restoreInPlace(database: string): Promise<string> {
+/** Returns the command that restores the newest backup of a part in place. */
+async function restoreCommand(kind, name) {
   const { snapshots } = JSON.parse(await selfman('backups --key recovery.json --json'));
-  const { id } = snapshots.find(({ kind, name }) => kind === 'database' && name === database);
+  const { id } = snapshots.find((one) => one.kind === kind && one.name === name);
 
-  return selfman(`backups restore --database ${database} --snapshot ${id}`);
+  return `backups restore --${kind} ${name} --snapshot ${id}`;
 }
 
 test('a copy has its own passwords, and reaches no server of production', async () => {
@@ -75,6 +84,7 @@ test('a copy has its own passwords, and reaches no server of production', async 
 
   expect(await psql('shop-pr', listOutside)).toBe(detached);
   expect(await psql('shop', listOutside)).toBe(attached);
+  await expect(psql('shop-pr', 'table stock')).rejects.toThrow('has no handler');
 
   await expect(bed.first.run('timeout 20 env SELFMAN_DATA=./a selfman proxy shop-pr.db')).rejects.toThrow(
     '//postgres:other@',
@@ -91,20 +101,43 @@ test('a restore to another name disables the jobs of pg_cron, and one in place k
   expect(await selfman('backups restore --database clock.db --as spare.db')).toMatch(/spare.db, .*: 1 pg_cron job\./);
   expect(await psql('spare', listJobs)).toBe('f');
 
-  expect(await restoreInPlace('clock.db')).not.toContain('Disabled');
+  expect(await selfman(await restoreCommand('database', 'clock.db'))).not.toContain('Disabled');
   expect(await psql('clock', listJobs)).toBe('t');
+});
 
+test('PostgreSQL on a volume starts no background workers in a copy', async () => {
+  expect(await selfman('backups restore --folder clock.plain --as spare.plain')).toContain('the background workers');
+
+  await eventually(async () => expect(await cronWorkersOf('spare')).toBe('0'));
+  expect(await cronWorkersOf('clock')).toBe('1');
+});
+
+test('the backup of other data with the same name gives a copy each time, unless it is taken over', async () => {
+  const commands = [await restoreCommand('database', 'clock.db'), await restoreCommand('folder', 'clock.plain')];
   await selfman('apps remove spare');
+  await selfman('apps remove clock');
+  for (const name of ['clock.db', 'clock.plain']) await eventually(() => selfman(`apps delete-data ${name}`));
+  await selfman('deploy ./clock');
+
+  for (const command of [...commands, commands[0]]) expect(await selfman(command)).toMatch(/Disabled .* --take-over/);
+  expect(await psql('clock', listJobs)).toBe('f');
+
+  for (const command of commands) expect(await selfman(`${command} --take-over`)).not.toContain('Disabled');
+  expect(await psql('clock', listJobs)).toBe('t');
+  await eventually(async () => expect(await cronWorkersOf('clock')).toBe('1'));
+
   await selfman('backups now');
 });
 
 test('a rehearsal disables subscriptions and jobs, also in a later restore, and a takeover keeps them', async () => {
   const readOutside = async () => [await psql('shop', listOutside), await psql('clock', listJobs)];
 
-  expect(await recoverFromTotalLoss(bed, '')).toMatch(/shop.db, .*: 1 subscription, 1 foreign server password\./);
+  const rehearsal = await recoverFromTotalLoss(bed, '');
+  expect(rehearsal).toMatch(/shop.db, .*: 1 subscription, 1 foreign server password, 1 foreign-data wrapper\./);
+  expect(rehearsal).toMatch(/clock.plain, .*: the background workers/);
   expect(await readOutside()).toEqual([detached, 'f']);
 
-  expect(await restoreInPlace('clock.db')).toContain('1 pg_cron job');
+  expect(await selfman(await restoreCommand('database', 'clock.db'))).toContain('1 pg_cron job');
 
   expect(await recoverFromTotalLoss(bed)).not.toContain('Disabled');
   expect(await readOutside()).toEqual([attached, 't']);

@@ -6,7 +6,6 @@ import { attempt, shellWord } from '../../foundation/base/index.ts';
 import {
   type AppReport,
   type DataReport,
-  disabledLines,
   progressOfRestore,
   type RepositoryReport,
 } from '../../management/httpApi/index.ts';
@@ -18,7 +17,7 @@ import { setInterruptNote } from '../core/interruptNote.ts';
 import { deployPollMs, newDatabaseMsMax } from '../core/limits.ts';
 import { change, reportOf } from './appData.ts';
 import { sinceMsOf } from './appLogs.ts';
-import { checkCanDisable } from './disabledAccess.ts';
+import { checkCanDisable, printDisabled, sparesOthers } from './disabledAccess.ts';
 import { goesOnText, restorePatience } from './operationFollower.ts';
 import { parseServiceName } from './serviceName.ts';
 
@@ -26,6 +25,7 @@ export interface DatabaseRestoreFlags extends PeerFlags {
   /** Missing: the end of the backup. */
   readonly at?: string | undefined;
   readonly snapshot?: string | undefined;
+  readonly takeOver?: boolean | undefined;
   /** The database, or the directory on this machine, that gets the data instead. */
   readonly as?: string | undefined;
   readonly to?: string | undefined;
@@ -71,6 +71,7 @@ async function replaceDatabase(
 
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
   const query = new URLSearchParams({ at: at ?? 'end', ...(snapshot && { snapshot }), ...(from !== name && { from }) });
+  if (sparesOthers(flags)) query.set('spare-others', '');
 
   const { restore: id } = await change(app, service, `/restore?${query}`, flags, {
     mayWait: restorePatience(app, flags),
@@ -85,7 +86,7 @@ async function replaceDatabase(
   const { restore, major } = await whenRestored(name, id, follower);
   const end = restore?.endMs === undefined ? '' : `, with the commits up to ${new Date(restore.endMs).toISOString()}`;
   console.log(`${name} is restored${end}.`);
-  for (const line of disabledLines(name, restore?.disabled)) console.log(line);
+  printDisabled(name, restore?.disabled, flags);
   if (major !== report.major) console.log(`It now runs PostgreSQL ${major}, the version of its backup.`);
   if (restore?.undoMs !== undefined)
     console.log(

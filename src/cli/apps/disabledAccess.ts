@@ -1,4 +1,5 @@
 import { levelFor } from '../../foundation/base/index.ts';
+import { type DisabledAccess, disabledLines } from '../../management/httpApi/index.ts';
 import type { PeerFlags } from '../connection/httpClient.ts';
 import { reachesLevel } from '../connection/levelCheck.ts';
 import { Exit } from '../core/exit.ts';
@@ -11,4 +12,21 @@ export async function checkCanDisable(subject: string, flags: PeerFlags): Promis
     1,
     `Nothing was restored: ${subject} needs the current version on all peers, to disable the subscriptions and jobs in a database. Upgrade them first.`,
   );
+}
+
+interface CopyFlags {
+  readonly snapshot?: string | undefined;
+  readonly as?: string | undefined;
+  readonly takeOver?: boolean | undefined;
+}
+
+/** Whether a named backup gives a copy if it is that of other data, which may still run. */
+export function sparesOthers({ snapshot, as, takeOver }: CopyFlags): boolean {
+  return snapshot !== undefined && as === undefined && !takeOver;
+}
+
+export function printDisabled(name: string, disabled: DisabledAccess | undefined, flags: CopyFlags): void {
+  const advice = sparesOthers(flags) ? ' If the original is gone, repeat this restore with --take-over.' : '';
+
+  for (const line of disabledLines(name, disabled)) console.log(line + advice);
 }

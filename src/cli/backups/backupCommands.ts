@@ -37,10 +37,6 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
     'restore one database, kept folder, store or component, or all data into a new system',
   )
     .argument('[file]', 'the recovery file: restores all data, by default from the latest backups')
-    .option(
-      '--take-over',
-      'the old system is gone: start its applications, and continue its backups, alerts and certificate',
-    )
     .option(...from)
     .option('--system <id>', 'the system to restore, if several have written backups side by side')
     .option(

@@ -5,13 +5,13 @@ import { type RecoveryFlags, recover } from './recovery.ts';
 
 const usage =
   'Name either the recovery file, to restore a whole system, or one of --database, --folder and --store with APP.SERVICE. ' +
-  'Only --at applies to both kinds of restore.';
+  'Only --at and --take-over apply to both kinds of restore.';
 
 /** Restores the whole system with a recovery file, or else one part of it. */
 export async function restoreBackups(file: string | undefined, flags: RecoveryFlags & PartFlags): Promise<void> {
-  const { from, system, takeOver, allowMissing } = flags;
+  const { from, system, allowMissing } = flags;
   if (file !== undefined && !isForPart(flags)) return recover(file, flags);
-  if ((file ?? from ?? system ?? takeOver ?? allowMissing) !== undefined) throw new Exit(2, usage);
+  if ((file ?? from ?? system ?? allowMissing) !== undefined) throw new Exit(2, usage);
 
   return restorePart(flags, usage);
 }

@@ -13,6 +13,8 @@ export async function restorePart(flags: PartFlags & PeerFlags, usage: string): 
   if (component !== undefined && store === undefined)
     throw new Exit(2, '--component needs its store: --store APP.SERVICE.');
   if ([database, folder, store].filter((name) => name !== undefined).length !== 1) throw new Exit(2, usage);
+  if (flags.takeOver && (flags.snapshot === undefined || (flags.as ?? flags.to) !== undefined))
+    throw new Exit(2, 'For a database or a folder, --take-over needs --snapshot, and neither --as nor --to.');
 
   if (database !== undefined) await (await import('../apps/databaseRestore.ts')).restoreDatabase(database, flags);
   if (folder !== undefined) await (await import('../folders/folderRestore.ts')).restoreFolder(folder, flags);

@@ -42,7 +42,7 @@ const again =
 
 export async function restore(path: string | undefined, flags: RestoreFlags): Promise<void> {
   const { at, intoFilled, withSystem } = flags;
-  if (path !== undefined && at === undefined && !isForPart(flags)) return restoreFile(path, flags);
+  if (path !== undefined && (at ?? flags.takeOver) === undefined && !isForPart(flags)) return restoreFile(path, flags);
   if ((path ?? intoFilled ?? withSystem) !== undefined) throw new Exit(2, usage);
 
   return restorePart(flags, usage);

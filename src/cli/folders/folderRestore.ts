@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { chooseFolderBackup } from '../../apps/hosting/index.ts';
 import { abandonedMidway, type DataReport } from '../../management/httpApi/index.ts';
 import { sinceMsOf } from '../apps/appLogs.ts';
+import { printDisabled, sparesOthers } from '../apps/disabledAccess.ts';
 import { goesOnText, restorePatience } from '../apps/operationFollower.ts';
 import { parseServiceName } from '../apps/serviceName.ts';
 import { sendChange } from '../connection/changeRequest.ts';
@@ -18,6 +19,7 @@ export interface FolderRestoreFlags extends PeerFlags {
   /** Missing: the newest backup. */
   readonly at?: string | undefined;
   readonly snapshot?: string | undefined;
+  readonly takeOver?: boolean | undefined;
   /** The folder, or the directory on this machine, that gets the files instead. */
   readonly as?: string | undefined;
   readonly to?: string | undefined;
@@ -53,6 +55,7 @@ async function replaceFolder(
   const query = new URLSearchParams({ from });
   if (atMs !== undefined) query.set('at', new Date(atMs).toISOString());
   if (flags.snapshot !== undefined) query.set('snapshot', flags.snapshot);
+  if (sparesOthers(flags)) query.set('spare-others', '');
 
   const path = `/app-data/${app}/${service}/restore-folder?${query}`;
   const { restore: id, atMs: savedMs } = await sendChange<Begun>(path, flags, { mayWait: restorePatience(app, flags) });
@@ -63,6 +66,7 @@ async function replaceFolder(
 
   const { state, primary, restore } = await whenRestored(name, id, new PatientReader(flags, 'The restore'));
   console.log(`${name} is restored. Replaced files, if any, are kept for a day in stores/replaced on peer ${primary}.`);
+  printDisabled(name, restore?.disabled, flags);
   if (restore?.problem) console.error(`Warning: ${restore.problem}.`);
   if (state === 'unused') console.log(`To use it, deploy ${app} with a service ${service} that has keep.`);
 }

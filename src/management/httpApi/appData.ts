@@ -100,7 +100,7 @@ export interface DataReport {
   };
 }
 
-/** The numbers of the things that a restore has disabled in a copy of a database from an image. */
+/** The numbers of the things that a restore has disabled in a copy of PostgreSQL. */
 export interface DisabledAccess {
   readonly subscriptions: number;
   readonly cronJobs: number;
@@ -109,6 +109,14 @@ export interface DisabledAccess {
   readonly netQueues?: number;
   /** The user mappings of foreign servers that have lost their password. */
   readonly userMappings: number;
+  /** The foreign-data wrappers that have lost their handler. */
+  readonly foreignWrappers?: number;
+  /** The data directories in a folder that start no background workers, and archive no log. */
+  readonly dataDirectories?: number;
+}
+
+export function hasDisabledAny(disabled: DisabledAccess | undefined): boolean {
+  return Object.values(disabled ?? {}).some((number) => number > 0);
 }
 
 /** Judges the restore of a database for the operator who has begun it. An error ends the command. */
@@ -125,6 +133,7 @@ export function progressOfRestore(report: DataReport, id: string | undefined): R
 /** Returns the sentence about the access that a restore has disabled in the database `name`; none if it had none. */
 export function disabledLines(name: string, disabled: DisabledAccess | undefined): readonly string[] {
   const { subscriptions = 0, cronJobs = 0, timescaleJobs = 0, netQueues = 0, userMappings = 0 } = disabled ?? {};
+  const { foreignWrappers = 0, dataDirectories = 0 } = disabled ?? {};
   const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
   const parts = [
     subscriptions > 0 && count(subscriptions, 'subscription'),
@@ -132,6 +141,8 @@ export function disabledLines(name: string, disabled: DisabledAccess | undefined
     timescaleJobs > 0 && count(timescaleJobs, 'TimescaleDB job'),
     netQueues > 0 && 'the requests of pg_net',
     userMappings > 0 && count(userMappings, 'foreign server password'),
+    foreignWrappers > 0 && count(foreignWrappers, 'foreign-data wrapper'),
+    dataDirectories > 0 && 'the background workers and the log archiving of PostgreSQL',
   ].filter(Boolean);
 
   return parts.length === 0

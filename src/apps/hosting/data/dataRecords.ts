@@ -99,6 +99,8 @@ export interface Restore extends RestoreOrigin {
   readonly undoMs?: number | undefined;
   /** The system is a rehearsal, so the original of the database may still run. */
   readonly isRehearsal?: boolean;
+  /** The backup of a database that is neither this one nor an ancestor gives a copy. */
+  readonly sparesOthers?: boolean;
   readonly outcome?: RestoreOutcome;
 }
 
@@ -161,6 +163,10 @@ export interface FolderRestore extends RestoreOrigin {
   readonly phase: 'fetching' | 'installing' | 'done' | 'failed';
   /** The absent primary of a copied folder, which gets that back unless the restored files are installed. */
   readonly movedFrom?: string | undefined;
+  /** The original of the files may still run, so PostgreSQL in them must not act for it. */
+  readonly isCopy?: boolean | undefined;
+  readonly isRehearsal?: boolean | undefined;
+  readonly disabled?: DisabledAccess | undefined;
   /** Why it has failed, or a defect that the files already had when they were saved. */
   readonly problem?: string | undefined;
   readonly warning?: string | undefined;
@@ -287,7 +293,7 @@ export interface FolderState {
   readonly linked: readonly string[];
   readonly late?: readonly string[] | undefined;
   /** On the primary: the result of fetching the files of a restore. */
-  readonly fetched?: Pick<FolderRestore, 'id' | 'problem' | 'warning'> | undefined;
+  readonly fetched?: Pick<FolderRestore, 'id' | 'problem' | 'warning' | 'disabled'> | undefined;
   /** The copy had no room to preserve the files that a recent failover has replaced. */
   readonly hasDiscardedFiles?: true;
   /** On the primary: the copies that have everything, since no instance writes any more (KEEP-2). */

@@ -1,6 +1,7 @@
 import { failure, minuteText, type Result, success } from '../../../foundation/base/index.ts';
 import type { Snapshot } from '../../../management/backup/index.ts';
 import type { Folder, FolderRestore, FolderState, KeptFiles, Volume, VolumeState } from './dataRecords.ts';
+import { ancestorsAfter } from './restoreRules.ts';
 import type { Step } from './situation.ts';
 
 /** Names one backup of a folder. */
@@ -92,7 +93,7 @@ export function advanceVolumeRestore(volume: Volume, { fetched, installed }: Vol
 }
 
 function endRestore<T extends KeptFiles>(folder: T, restore: FolderRestore): Step<T> {
-  const ancestors = [...new Set([restore.snapshot.data, ...(folder.ancestors ?? [])])].filter((id) => id !== folder.id);
+  const ancestors = ancestorsAfter(folder, restore.snapshot.data, restore);
   const reason = `it was restored from the backup of ${minuteText(restore.snapshot.toMs)}`;
   return {
     record: { ...folder, isNew: false, ancestors, restore: { ...restore, phase: 'done' } },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { finishRestore } from './restoreRules.ts';
+import { ancestorsAfter, finishRestore, restoresCopy } from './restoreRules.ts';
 
 const begun = { id: 'new', lineage: 'new', peer: 'b' };
 const closed = { ...begun, isClosing: true, closedMs: 7 };
@@ -33,4 +33,23 @@ test.each([
   ['an older peer has begun it', { lineage: 'new', peer: 'b' }, {}, 0],
 ])('a restore ends without a time to undo it if %s', (_, restore, states, ms) => {
   expect(next(restore, states, ms)).toMatchObject({ lineage: 'new', restore: { undoMs: undefined } });
+});
+
+test.each([
+  [false, 'its own backup', 'x', { sparesOthers: true }],
+  [false, 'that of an ancestor', 'lost', { sparesOthers: true }],
+  [true, 'that of another database with its name', 'other', { sparesOthers: true }],
+  [false, 'a takeover', 'other', {}],
+  [true, 'a rehearsal', 'lost', { isRehearsal: true }],
+  [true, 'another name', 'other', { source: { name: 'blog.db', owners: ['other'], ancestors: [] } }],
+])('the result is a copy: %s for %s', (isCopy, _, owner, restore) => {
+  expect(restoresCopy({ name: 'shop.db', id: 'x', ancestors: ['lost'], restore }, owner)).toBe(isCopy);
+});
+
+test('the original of a copy is no ancestor, because a later restore would enable its subscriptions', () => {
+  const after = (restore) => ancestorsAfter({ id: 'x', ancestors: ['lost'] }, 'other', restore);
+
+  expect(after({ disabled: { subscriptions: 1 } })).toEqual(['lost']);
+  expect(after({ disabled: { subscriptions: 0 } })).toEqual(['other', 'lost']);
+  expect(after({ disabled: { subscriptions: 1 }, isRehearsal: true })).toEqual(['other', 'lost']);
 });

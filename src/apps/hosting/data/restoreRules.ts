@@ -1,3 +1,4 @@
+import { type DisabledAccess, hasDisabledAny } from '../../../management/httpApi/index.ts';
 import { type Database, type MachineData, type Restore, type RestoreSource, withPrimary } from './dataRecords.ts';
 import { ancestorsMax, catchUpMsMax, closingMsMax, primaryDownMs } from './limits.ts';
 import type { Situation, Step } from './situation.ts';
@@ -10,6 +11,29 @@ export function ownBackupsOf({ name, id, lineage, ancestors = [] }: Database): R
 /** Returns the backups that the restore in a record may take. */
 export function sourceOfRestore(database: Database): RestoreSource {
   return database.restore?.source ?? ownBackupsOf(database);
+}
+
+/** Whether the restore in a record makes a copy, whose original may still run. `owner`: that of the backup. */
+export function restoresCopy(database: Database, owner: string): boolean {
+  const { isRehearsal = false, hasNewPasswords = false, sparesOthers = false } = database.restore ?? {};
+  const { name, owners, ancestors } = sourceOfRestore(database);
+  const isOfOther = ![...owners, ...ancestors].includes(owner);
+
+  return name !== database.name || isRehearsal || hasNewPasswords || (sparesOthers && isOfOther);
+}
+
+/**
+ * Returns the ancestors of data after a restore from a backup of `owner`. The original of a copy is none, because a
+ * restore in place would enable again what this one has disabled. In a rehearsal each restore makes a copy.
+ */
+export function ancestorsAfter(
+  { id, ancestors = [] }: Pick<Database, 'id' | 'ancestors'>,
+  owner: string,
+  restore: { readonly disabled?: DisabledAccess | undefined; readonly isRehearsal?: boolean | undefined },
+): readonly string[] {
+  if (hasDisabledAny(restore.disabled) && !restore.isRehearsal) return ancestors;
+
+  return [...new Set([owner, ...ancestors])].filter((one) => one !== id);
 }
 
 /**
@@ -46,9 +70,7 @@ export function finishRestore(database: Database, situation: Situation): Step<Da
 
   const undoMs = caughtUp?.isSaved && caughtUp.closedMs === restore.closedMs ? restore.closedMs : undefined;
   const ended = { ...database, restore: { ...restore, outcome, undoMs } };
-  const ancestors = [...new Set([owner, ...(database.ancestors ?? [])])]
-    .filter((one) => one !== id)
-    .slice(0, ancestorsMax);
+  const ancestors = ancestorsAfter(database, owner, { ...restore, ...outcome }).slice(0, ancestorsMax);
   const note = { change: 'lead', peer: self.peer, reason: 'a backup was restored there' } as const;
 
   return { record: { ...withPrimary(ended, self.peer), lineage, origin: '', major, ancestors }, note };

@@ -332,11 +332,12 @@ function pinnedDetails({ name, primary }: Folder, engine: string, isPresent: boo
 }
 
 function folderRestoreOf(
-  { id, phase, problem, warning }: FolderRestore,
+  { id, phase, problem, warning, disabled }: FolderRestore,
   peer: string,
   isPresent: boolean,
 ): NonNullable<DataReport['restore']> {
-  if (phase === 'done' || phase === 'failed') return { id, peer, state: phase, problem: problem ?? warning ?? '' };
+  if (phase === 'done' || phase === 'failed')
+    return { id, peer, state: phase, problem: problem ?? warning ?? '', ...(disabled && { disabled }) };
 
   return { id, peer, state: 'running', problem: isPresent ? '' : `${peer} does not answer` };
 }

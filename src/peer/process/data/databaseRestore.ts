@@ -19,6 +19,8 @@ export interface DatabaseRestoreRequest {
   readonly from?: string | undefined;
   readonly hasNewPasswords?: boolean;
   readonly isRehearsal?: boolean | undefined;
+  /** The data of a named backup may still run, so the backup of other data gives a copy. */
+  readonly sparesOthers?: boolean;
 }
 
 /** Returns the record with which the restore of a database into a new lineage begins. */
@@ -69,6 +71,7 @@ export function beginRestore(
     isToEnd: request.atMs === undefined,
     ...(request.hasNewPasswords && { hasNewPasswords: true }),
     ...(request.isRehearsal && { isRehearsal: true }),
+    ...(request.sparesOthers && { sparesOthers: true }),
   };
   return success({ ...database, copies: [...new Set([...copies, restorer.peer])], restore });
 }

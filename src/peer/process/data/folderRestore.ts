@@ -18,6 +18,7 @@ import { reachesLevel } from '../core/featureLevel.ts';
 import { unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import type { SystemRepository } from '../repository/index.ts';
+import type { DatabaseRestoreRequest } from './databaseRestore.ts';
 import type { DataSnapshot } from './dataReports.ts';
 import { claimProblemOf, isBegunBy, type Requester, restoreOriginOf } from './requester.ts';
 
@@ -31,7 +32,9 @@ export interface FolderRestoreHost {
   allowsVolumes(): Promise<boolean>;
 }
 
-export interface FolderRestoreRequest extends Pick<FolderBackupQuery, 'atMs' | 'snapshot'> {
+export interface FolderRestoreRequest
+  extends Pick<FolderBackupQuery, 'atMs' | 'snapshot'>,
+    Pick<DatabaseRestoreRequest, 'sparesOthers'> {
   /** The folder whose backup is taken; missing: the restored one. */
   readonly from?: string | undefined;
 }
@@ -59,6 +62,11 @@ export async function beginFolderRestore(
   const chosen = chooseFolderBackup({ ...request, name: from, owners }, listed.value);
   if (!chosen.ok) return chosen;
 
+  const repository = await host.root.records.get(systemRecords.repository);
+  if (!repository.ok) return repository;
+
+  const isRehearsal = repository.value?.isRehearsal;
+  const isCopy = from !== name || isRehearsal || (request.sparesOthers && !owners.includes(chosen.value.data));
   const means = { allowsVolumes: await host.allowsVolumes(), lineage: host.newId() };
   const origin = await restoreOriginOf(host.root, requester);
   const record = systemRecords.data.at(idOfSet('folder', name));
@@ -76,7 +84,7 @@ export async function beginFolderRestore(
     const movedFrom = present?.kind === 'folder' ? formerPrimaryOf(present, target.value) : undefined;
     const folder: KeptFiles = {
       ...target.value,
-      restore: { ...origin, id: host.newId(), snapshot, phase: 'fetching', movedFrom },
+      restore: { ...origin, id: host.newId(), snapshot, phase: 'fetching', movedFrom, isCopy, isRehearsal },
     };
     tx.put(record, folder);
 

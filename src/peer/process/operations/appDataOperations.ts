@@ -44,11 +44,21 @@ export const appDataOperations: readonly Operation[] = [
     ...change,
     route: 'POST /app-data/:name/:service/restore',
     forTokens: 'app',
-    input: { at: required('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE'), 'new-passwords': flag },
+    input: {
+      at: required('TIME'),
+      snapshot: optional('ID'),
+      from: optional('APP.SERVICE'),
+      'new-passwords': flag,
+      'spare-others': flag,
+    },
     auditedInput: ['from'],
     summary:
-      'Begins to restore a database to a time in ISO 8601, or to the `end` of its backup. `from` takes the backup of another database. With `new-passwords` its roles get the passwords of the replaced one, or none. JSON: `restore` has the id of the restore',
-    async run({ data }, { at, snapshot, from, 'new-passwords': hasNewPasswords }, context) {
+      'Begins to restore a database to a time in ISO 8601, or to the `end` of its backup. `from` takes the backup of another database. With `new-passwords` its roles get the passwords of the replaced one, or none. With `spare-others` a `snapshot` of another database gives a [copy](databases.md#copies). JSON: `restore` has the id of the restore',
+    async run(
+      { data },
+      { at, snapshot, from, 'new-passwords': hasNewPasswords, 'spare-others': sparesOthers },
+      context,
+    ) {
       const timeMs = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(at) ? Date.parse(at) : Number.NaN;
       const atMs = at === 'end' ? undefined : timeMs;
       if (Number.isNaN(atMs)) return replyTo(failure(`${at} is no time such as 2026-12-22T13:00Z`));
@@ -57,7 +67,7 @@ export const appDataOperations: readonly Operation[] = [
       if (from !== undefined && !/^[\w-]{1,64}\.[\w-]{1,64}$/.test(from))
         return replyTo(failure(`${from} is no name such as shop.db`));
 
-      const request = { atMs, snapshot, from, hasNewPasswords };
+      const request = { atMs, snapshot, from, hasNewPasswords, sparesOthers };
       const refusal = from === undefined ? undefined : refusalOfApp(context, partsOfDataName(from).app);
       const restore = () => data.admin.restore(nameOf(context), request, { by: requesterOf(context) }).then(summaryOf);
 

@@ -2,7 +2,16 @@ import { appNamePattern } from '../../../apps/hosting/document/index.ts';
 import { dataNameOf, partsOfDataName } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { FolderRestoreRequest } from '../data/index.ts';
-import { isAdmin, jsonOr, type Operation, operation, optional, refusalOfApp, requesterOf } from '../http/index.ts';
+import {
+  flag,
+  isAdmin,
+  jsonOr,
+  type Operation,
+  operation,
+  optional,
+  refusalOfApp,
+  requesterOf,
+} from '../http/index.ts';
 import { changeResponse, waitingResponse } from './changeResponse.ts';
 
 export const folderOperations: readonly Operation[] = [
@@ -12,10 +21,10 @@ export const folderOperations: readonly Operation[] = [
     role: 'operate',
     needsDeployKey: true,
     keys: 'all',
-    input: { at: optional('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE') },
+    input: { at: optional('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE'), 'spare-others': flag },
     auditedInput: ['from'],
     summary:
-      'Begins to restore a kept folder from its last backup up to a time in ISO 8601. `from` takes the backup of another folder. JSON: `restore` has the id of the restore, and `atMs` the time of the backup',
+      'Begins to restore a kept folder from its last backup up to a time in ISO 8601. `from` takes the backup of another folder. With `spare-others` a `snapshot` of another folder gives a [copy](databases.md#copies). JSON: `restore` has the id of the restore, and `atMs` the time of the backup',
     async run({ apps, data }, input, context) {
       const { req } = context;
       const refusal = input.from === undefined ? undefined : refusalOfApp(context, partsOfDataName(input.from).app);
@@ -29,8 +38,10 @@ export const folderOperations: readonly Operation[] = [
       const request = requestOf(name, input);
       if (!request.ok) return changeResponse(request);
 
+      const whole = { ...request.value, sparesOthers: input['spare-others'] };
+
       return waitingResponse(context, async () => {
-        const begun = await data.admin.restoreFolder(name, request.value, { by: requesterOf(context) });
+        const begun = await data.admin.restoreFolder(name, whole, { by: requesterOf(context) });
         if (!begun.ok) return begun;
 
         const { id, snapshot } = begun.value.restore!;

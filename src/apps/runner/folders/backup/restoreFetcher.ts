@@ -2,6 +2,7 @@ import { Repository } from '../../../../management/backup/repository/index.ts';
 import type { FolderRestore, FolderState, KeptFiles, RepositoryOrder } from '../../../hosting/index.ts';
 import type { DataContext } from '../../data/index.ts';
 import type { Owner } from '../../machine/index.ts';
+import { quietPostgres } from '../engines/quietPostgres.ts';
 import { Workspace } from './workspace.ts';
 
 /** The place in which verified files wait until the record accepts them. */
@@ -11,6 +12,8 @@ export interface VerifiedFiles {
   /** Stores the files durably, and in one step. */
   take(restore: FolderRestore, files: string, signal: AbortSignal): Promise<void>;
 }
+
+type Findings = Pick<FolderRestore, 'problem' | 'warning' | 'disabled'>;
 
 /** Downloads and verifies the files of a restore on the primary (KEEP-10). After a crash that can be repeated. */
 export class RestoreFetcher {
@@ -33,15 +36,14 @@ export class RestoreFetcher {
 
     const { id } = restore;
     const abort = new AbortController();
-    const report = (result: Pick<FolderRestore, 'problem' | 'warning'>): void => {
+    const report = (result: Findings): void => {
       void this.#workspace.remove();
       if (!abort.signal.aborted) this.fetched = { id, ...result };
       this.#context.changed();
     };
 
-    const ended = this.#download(restore, { order, owner, isNew }, abort.signal).then(
-      (warning) => report({ warning }),
-      ({ message }: Error) => report({ problem: message }),
+    const ended = this.#download(restore, { order, owner, isNew }, abort.signal).then(report, ({ message }: Error) =>
+      report({ problem: message }),
     );
     this.#fetch = { id, abort, ended };
   }
@@ -55,14 +57,13 @@ export class RestoreFetcher {
     void this.#workspace.remove();
   }
 
-  /** Returns a warning about the files, if there is one. */
   async #download(
     restore: FolderRestore,
     { order, owner, isNew }: { readonly order: RepositoryOrder; readonly owner: Owner; readonly isNew: boolean },
     signal: AbortSignal,
-  ): Promise<string | undefined> {
+  ): Promise<Findings> {
     const workspace = this.#workspace;
-    if (await this.#verified.prepare(restore)) return undefined;
+    if (await this.#verified.prepare(restore)) return {};
 
     await workspace.download(new Repository(order.access, { signal }), restore.snapshot);
 
@@ -75,9 +76,10 @@ export class RestoreFetcher {
       },
     );
 
+    const disabled = restore.isCopy ? await quietPostgres(workspace.files) : undefined;
     await workspace.giveTo(this.#context.machine.uidOf(owner));
     await this.#verified.take(restore, workspace.files, signal);
 
-    return warning;
+    return { warning, disabled };
   }
 }

@@ -17,6 +17,11 @@ const dropMappingPasswords = `update pg_catalog.pg_user_mapping
   set umoptions = nullif(array(select one from unnest(umoptions) one where one not like '%password=%'), '{}')
   where exists (select from unnest(umoptions) one where one like '%password=%')`;
 
+/** The wrappers that have a server, except for those that read only files of the copy. */
+const outsideWrappersQuery = `select fdwname from pg_catalog.pg_foreign_data_wrapper wrapper
+  where fdwhandler <> 0 and fdwname not in ('file_fdw', 'cstore_fdw', 'parquet_fdw', 'sqlite_fdw')
+  and exists (select from pg_catalog.pg_foreign_server where srvfdw = wrapper.oid)`;
+
 const disableCronJobs = 'update cron.job set active = false where active';
 const netBatchSize = 'pg_net.batch_size';
 
@@ -37,7 +42,7 @@ export async function removeOutsideAccess(restored: PostgresServer): Promise<Dis
     subscriptions: await countChanged(client, detachSubscriptions),
     databases: (await client.query(databasesQuery)).rows,
   }));
-  const disabled = { subscriptions, cronJobs: 0, timescaleJobs: 0, netQueues: 0, userMappings: 0 };
+  const disabled = { subscriptions, cronJobs: 0, timescaleJobs: 0, netQueues: 0, userMappings: 0, foreignWrappers: 0 };
 
   for (const { datname } of databases)
     await restored.withSession(datname, async (client) => {
@@ -47,6 +52,7 @@ export async function removeOutsideAccess(restored: PostgresServer): Promise<Dis
       const has = (extension: string): boolean => rows.some(({ extname }) => extname === extension);
 
       disabled.userMappings += await countChanged(client, dropMappingPasswords);
+      disabled.foreignWrappers += await closeForeignTables(client);
       if (has('pg_cron')) disabled.cronJobs += await countChanged(client, disableCronJobs);
       if (has('pglogical')) disabled.subscriptions += await countChanged(client, detachPglogical);
       if (has('timescaledb')) disabled.timescaleJobs += await disableTimescaleJobs(client);
@@ -55,6 +61,15 @@ export async function removeOutsideAccess(restored: PostgresServer): Promise<Dis
 
   if (disabled.netQueues > 0) await holdNetRequests(restored);
   return disabled;
+}
+
+/** A foreign server may need no password. Without a handler, the tables of a wrapper refuse each statement. */
+async function closeForeignTables(client: Client): Promise<number> {
+  const { rows } = await client.query(outsideWrappersQuery);
+  for (const { fdwname } of rows)
+    await client.query(`alter foreign data wrapper ${client.escapeIdentifier(fdwname)} no handler`);
+
+  return rows.length;
 }
 
 /** The policies of TimescaleDB itself act only on the copy, so they go on. */

@@ -6,6 +6,7 @@ import {
   type DatabaseState,
   type Restore,
   type RestoreOutcome,
+  restoresCopy,
   sourceOfRestore,
 } from '../../../hosting/index.ts';
 import { StoreFolder } from '../../data/index.ts';
@@ -121,7 +122,7 @@ function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutc
   return withScratchFolder(parts.context, async (scratch) => {
     let changes: Changes = {};
     const { home, directory, ...result } = await recoverBackup({ ...job, backup, scratch }, async (server) => {
-      changes = await adopt(server, job);
+      changes = await adopt(server, backup, job);
     });
     signal.throwIfAborted();
 
@@ -136,6 +137,7 @@ function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutc
 /** Fits a restored backup to the service whose database it replaces. Its server cannot reach the network yet. */
 async function adopt(
   server: PostgresServer,
+  backup: BackupSource,
   { order: { record }, restore, parts, signal }: RestoreJob,
 ): Promise<Changes> {
   const { home } = server;
@@ -149,10 +151,8 @@ async function adopt(
   if ((await takeSystemSettings(server)) === undefined) throw new Error('its settings cannot be read');
   if (restore.hasNewPasswords) await keepOwnPasswords(server, parts.gate);
 
-  const hasOtherName = sourceOfRestore(record).name !== record.name;
-  const isCopy = hasOtherName || restore.isRehearsal || restore.hasNewPasswords;
-  const changes = isCopy ? { disabled: await removeOutsideAccess(server) } : {};
+  const changes = restoresCopy(record, backup.owner) ? { disabled: await removeOutsideAccess(server) } : {};
 
-  if (hasOtherName) await applyLogin(server, home.image, signal);
+  if (sourceOfRestore(record).name !== record.name) await applyLogin(server, home.image, signal);
   return changes;
 }
