@@ -132,10 +132,15 @@ test('the last run of a job that is seldom due is remembered, however many other
   cluster.deploy({ jobs: [nightly, { ...nightly, name: 'yearly', schedule: '0 0 1 1 *' }] });
   cluster.run(400);
   const [run] = cluster.placed.runs;
-  const ended = ['yearly@1', 'yearly@2', ...Array.from({ length: 40 }, (_, i) => `nightly@${i}`)];
-  cluster.placed = { ...cluster.placed, runs: ended.map((id) => ({ ...run!, id, state: 'failed' })) };
+  const ended = ['yearly@1', 'yearly@2', 'yearly@3', ...Array.from({ length: 40 }, (_, i) => `nightly@${i}`)];
+  const runs = ended.map((id) => ({ ...run!, id, state: 'failed' }));
+  runs[2] = { ...runs[2], problem: 'ann cancelled it', cancellation: 'ann cancelled it' };
+  cluster.placed = { ...cluster.placed, runs };
+
   cluster.run(400);
-  expect(cluster.placed.runs.map(({ id }) => id).filter((id) => id.startsWith('yearly'))).toEqual(['yearly@2']);
+
+  const kept = cluster.placed.runs.map(({ id }) => id).filter((id) => id.startsWith('yearly'));
+  expect(kept).toEqual(['yearly@2', 'yearly@3']);
 });
 
 const at = (text: string): number => Date.parse(text);

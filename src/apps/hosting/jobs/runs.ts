@@ -5,7 +5,7 @@ import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runStuckMsMin, runsKept } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
 import { preparationOf } from '../rollout/rollout.ts';
-import { hasEnded, isPreparation, isRunOf } from './jobStatus.ts';
+import { hasEnded, isPreparation, isRunOf, wasCancelled } from './jobStatus.ts';
 import { awaitsFolder, holderFor, keeperFor } from './keeper.ts';
 import { modelOf } from './runModel.ts';
 import { lastDue, parseSchedule } from './schedule.ts';
@@ -45,14 +45,14 @@ export function placeRuns(snapshot: AppSnapshot): AppPlacements {
 }
 
 /**
- * Only finished runs are removed, because any other would begin again. Each job keeps its last run and its last
- * success.
+ * Only finished runs are removed, because any other would begin again. Each job keeps its last run, the last
+ * one that was not cancelled, and its last success.
  */
 function remembered(runs: readonly Run[], jobs: readonly Job[]): readonly Run[] {
   const ended = runs.filter(hasEnded);
   const last = jobs.flatMap(({ name }) => {
     const own = ended.filter((run) => isRunOf(name, run));
-    return [own.at(-1), own.findLast(({ state }) => state === 'done')];
+    return [own.at(-1), own.findLast((run) => !wasCancelled(run)), own.findLast(({ state }) => state === 'done')];
   });
   const forgotten = new Set(ended.slice(0, -runsKept).filter((run) => !last.includes(run)));
   return runs.filter((run) => !forgotten.has(run));
