@@ -106,7 +106,7 @@ test('a restore to another name disables the jobs of pg_cron, and one in place k
 });
 
 test('PostgreSQL on a volume starts no background workers in a copy', async () => {
-  expect(await selfman('backups restore --folder clock.plain --as spare.plain')).toContain('the background workers');
+  expect(await selfman('backups restore --folder clock.plain --as spare.plain')).toContain('the jobs, the replication');
 
   await eventually(async () => expect(await cronWorkersOf('spare')).toBe('0'));
   expect(await cronWorkersOf('clock')).toBe('1');
@@ -134,7 +134,7 @@ test('a rehearsal disables subscriptions and jobs, also in a later restore, and 
 
   const rehearsal = await recoverFromTotalLoss(bed, '');
   expect(rehearsal).toMatch(/shop.db, .*: 1 subscription, 1 foreign server password, 1 foreign-data wrapper\./);
-  expect(rehearsal).toMatch(/clock.plain, .*: the background workers/);
+  expect(rehearsal).toMatch(/clock.plain, .*: the jobs, the replication/);
   expect(await readOutside()).toEqual([detached, 'f']);
 
   expect(await selfman(await restoreCommand('database', 'clock.db'))).toContain('1 pg_cron job');

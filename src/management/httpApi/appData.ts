@@ -111,12 +111,8 @@ export interface DisabledAccess {
   readonly userMappings: number;
   /** The foreign-data wrappers that have lost their handler. */
   readonly foreignWrappers?: number;
-  /** The data directories in a folder that start no background workers, and archive no log. */
+  /** The data directories in a folder whose settings now stop jobs, replication and archiving. */
   readonly dataDirectories?: number;
-}
-
-export function hasDisabledAny(disabled: DisabledAccess | undefined): boolean {
-  return Object.values(disabled ?? {}).some((number) => number > 0);
 }
 
 /** Judges the restore of a database for the operator who has begun it. An error ends the command. */
@@ -142,7 +138,7 @@ export function disabledLines(name: string, disabled: DisabledAccess | undefined
     netQueues > 0 && 'the requests of pg_net',
     userMappings > 0 && count(userMappings, 'foreign server password'),
     foreignWrappers > 0 && count(foreignWrappers, 'foreign-data wrapper'),
-    dataDirectories > 0 && 'the background workers and the log archiving of PostgreSQL',
+    dataDirectories > 0 && 'the jobs, the replication and the archiving of PostgreSQL',
   ].filter(Boolean);
 
   return parts.length === 0

@@ -41,7 +41,7 @@ export function chooseFolderBackup(
 
   if (owners.length === 0)
     return failure(
-      `${name} is not a service with a volume or a kept folder. --folder takes APP.SERVICE as in selfman apps data, not the name of a volume. For deleted data, pass a --snapshot from selfman backups`,
+      `${name} is not a service with a volume or a kept folder. --folder takes APP.SERVICE as in selfman apps data, not the name of a volume. For deleted data, pass a --snapshot from selfman backups, and --take-over`,
     );
 
   // An ancestor may live on, so its backups count only before the first one of the folder itself.

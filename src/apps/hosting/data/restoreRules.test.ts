@@ -49,7 +49,7 @@ test.each([
 test('the original of a copy is no ancestor, because a later restore would enable its subscriptions', () => {
   const after = (restore) => ancestorsAfter({ id: 'x', ancestors: ['lost'] }, 'other', restore);
 
-  expect(after({ disabled: { subscriptions: 1 } })).toEqual(['lost']);
-  expect(after({ disabled: { subscriptions: 0 } })).toEqual(['other', 'lost']);
+  expect(after({ disabled: { subscriptions: 0 } })).toEqual(['lost']);
+  expect(after({})).toEqual(['other', 'lost']);
   expect(after({ disabled: { subscriptions: 1 }, isRehearsal: true })).toEqual(['other', 'lost']);
 });

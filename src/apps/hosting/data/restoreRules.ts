@@ -1,4 +1,4 @@
-import { type DisabledAccess, hasDisabledAny } from '../../../management/httpApi/index.ts';
+import type { DisabledAccess } from '../../../management/httpApi/index.ts';
 import { type Database, type MachineData, type Restore, type RestoreSource, withPrimary } from './dataRecords.ts';
 import { ancestorsMax, catchUpMsMax, closingMsMax, primaryDownMs } from './limits.ts';
 import type { Situation, Step } from './situation.ts';
@@ -23,15 +23,15 @@ export function restoresCopy(database: Database, owner: string): boolean {
 }
 
 /**
- * Returns the ancestors of data after a restore from a backup of `owner`. The original of a copy is none, because a
- * restore in place would enable again what this one has disabled. In a rehearsal each restore makes a copy.
+ * Returns the ancestors of data after a restore from a backup of `owner`. The original of a copy of PostgreSQL is
+ * none, because its backups would then be restored unchanged. In a rehearsal each restore makes a copy.
  */
 export function ancestorsAfter(
   { id, ancestors = [] }: Pick<Database, 'id' | 'ancestors'>,
   owner: string,
   restore: { readonly disabled?: DisabledAccess | undefined; readonly isRehearsal?: boolean | undefined },
 ): readonly string[] {
-  if (hasDisabledAny(restore.disabled) && !restore.isRehearsal) return ancestors;
+  if (restore.disabled !== undefined && !restore.isRehearsal) return ancestors;
 
   return [...new Set([owner, ...ancestors])].filter((one) => one !== id);
 }

@@ -223,7 +223,7 @@ async function startApps(tx: RecordTransaction, { state, by, say }: Commit): Pro
 function closingLines({ plan, previews, isTakeover }: Work): readonly string[] {
   const unused = plan.unused.map(
     ({ kind, name, id }) =>
-      `No application used the ${kind} ${name}, so it stays in the repository. To get it, deploy one and run: selfman backups restore --${kind} ${name} --snapshot ${id.slice(0, 8)}`,
+      `No application used the ${kind} ${name}, so it stays in the repository. To get it, deploy one and run: selfman backups restore --${kind} ${name} --snapshot ${id.slice(0, 8)}${isTakeover ? ' --take-over' : ''}`,
   );
   const last = isTakeover
     ? 'Everything else is restored. selfman status --wait returns when it has all its copies.'

@@ -2,7 +2,7 @@ import { Repository } from '../../../../management/backup/repository/index.ts';
 import type { FolderRestore, FolderState, KeptFiles, RepositoryOrder } from '../../../hosting/index.ts';
 import type { DataContext } from '../../data/index.ts';
 import type { Owner } from '../../machine/index.ts';
-import { quietPostgres } from '../engines/quietPostgres.ts';
+import { nothingDisabled, quietPostgres } from '../engines/quietPostgres.ts';
 import { Workspace } from './workspace.ts';
 
 /** The place in which verified files wait until the record accepts them. */
@@ -63,7 +63,9 @@ export class RestoreFetcher {
     signal: AbortSignal,
   ): Promise<Findings> {
     const workspace = this.#workspace;
-    if (await this.#verified.prepare(restore)) return {};
+
+    // The findings of the earlier attempt are lost, so a copy counts as one of PostgreSQL.
+    if (await this.#verified.prepare(restore)) return restore.isCopy ? { disabled: nothingDisabled } : {};
 
     await workspace.download(new Repository(order.access, { signal }), restore.snapshot);
 

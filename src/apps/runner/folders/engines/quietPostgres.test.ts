@@ -21,9 +21,21 @@ test('each data directory keeps its settings, and gets those of a copy after the
 
   expect(await quietPostgres(files)).toMatchObject({ dataDirectories: 2 });
 
-  const added = "\nmax_worker_processes = '0'\narchive_mode = 'off'\n";
+  const added = '\nmax_worker_processes = 0\narchive_mode = off\n';
   expect(readFileSync(join(files, 'a/postgresql.auto.conf'), 'utf8')).toBe(`archive_mode = on${added}`);
   expect(readFileSync(join(files, 'b/data/postgresql.auto.conf'), 'utf8')).toBe(added);
+});
+
+test.each(['standby.signal', 'pg_vectors'])('a data directory with %s keeps its workers', async (name) => {
+  const files = folderWith('a');
+  writeFileSync(join(files, 'a', name), '');
+
+  await quietPostgres(files);
+
+  const settings = readFileSync(join(files, 'a/postgresql.auto.conf'), 'utf8');
+  expect(settings).not.toContain('max_worker_processes');
+  expect(settings).toContain('max_logical_replication_workers = 0');
+  expect(settings.includes("primary_conninfo = ''")).toBe(name === 'standby.signal');
 });
 
 test('a link leads to no file outside the folder', async () => {

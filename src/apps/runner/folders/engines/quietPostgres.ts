@@ -1,4 +1,4 @@
-import { appendFile, chown, lstat } from 'node:fs/promises';
+import { appendFile, chown, lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DisabledAccess } from '../../../../management/httpApi/index.ts';
 import { belongsToContainers } from '../../machine/index.ts';
@@ -8,10 +8,18 @@ import { findEngines } from './engineSearch.ts';
 const settingsName = 'postgresql.auto.conf';
 
 /** Subscriptions and the jobs of all extensions run in background workers. */
-const quietSettings = `
-max_worker_processes = '0'
-archive_mode = 'off'
-`;
+const withoutWorkers = ['max_worker_processes = 0'];
+
+const withoutKnownWorkers = [
+  'max_logical_replication_workers = 0',
+  'cron.launch_active_jobs = off',
+  'timescaledb.max_background_workers = 0',
+  'pg_net.batch_size = 0',
+];
+
+const withoutPrimary = ["primary_conninfo = ''", "primary_slot_name = ''"];
+
+export const nothingDisabled: DisabledAccess = { subscriptions: 0, cronJobs: 0, userMappings: 0 };
 
 /**
  * Stops each PostgreSQL in the copy of a folder from acting for its original. No program may use the files meanwhile.
@@ -24,7 +32,7 @@ export async function quietPostgres(files: string): Promise<DisabledAccess | und
 
   for (const { path } of directories) await addSettings(join(files, path), path);
 
-  return { subscriptions: 0, cronJobs: 0, userMappings: 0, dataDirectories: directories.length };
+  return { ...nothingDisabled, dataDirectories: directories.length };
 }
 
 /** The application has made these files, so a link, a pipe or a device in place of the settings is refused. */
@@ -34,8 +42,20 @@ async function addSettings(directory: string, shownPath: string): Promise<void> 
   if (present !== undefined && !present.isFile())
     throw new Error(`${join(shownPath, settingsName)} is no plain file, so the copy could act for its original`);
 
-  await appendFile(path, quietSettings, { mode: 0o600 });
+  await appendFile(path, `\n${settingsFor(await readdir(directory)).join('\n')}\n`, { mode: 0o600 });
 
   const { uid, gid } = await lstat(directory);
   if (present === undefined) await chown(path, uid, gid);
+}
+
+/** A standby does not start with fewer workers than its primary, and pgvecto.rs serves its indexes from one. */
+function settingsFor(names: readonly string[]): readonly string[] {
+  const isStandby = names.includes('standby.signal') || names.includes('recovery.signal');
+  const needsWorkers = isStandby || names.includes('pg_vectors');
+
+  return [
+    ...(needsWorkers ? withoutKnownWorkers : withoutWorkers),
+    ...(isStandby ? withoutPrimary : []),
+    'archive_mode = off',
+  ];
 }

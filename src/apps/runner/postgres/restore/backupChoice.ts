@@ -116,5 +116,5 @@ function refusalOf(
     .map(({ id, fromMs, toMs }) => `--snapshot ${id} (from ${timeText(fromMs)}${toMs ? ` to ${timeText(toMs)}` : ''})`);
   if (offers.length === 0 || snapshot !== undefined) return reason;
 
-  return `${reason}. Another database named ${name} has backups, such as that of a lost system. To take them, add ${offers.join(' or ')}`;
+  return `${reason}. Another database named ${name} has backups, such as that of a lost system. To take them, add ${offers.join(' or ')}. If that database is gone, also add --take-over`;
 }
