@@ -20,6 +20,10 @@ test('the seeds keep the invariants, and overlap each pair of commands', { timeo
   expect([...overlaps].sort()).toEqual(commandPairs.map(nameOfPair).sort());
 });
 
+test('PG-19: a restore has an undo after a failover whose old primary had more commits', { timeout }, async () => {
+  expect((await runHostingSeed(500_007)).violations).toEqual([]);
+});
+
 test('a seed repeats exactly, and another one differs', { timeout }, async () => {
   const options = { trace: {}, commands: commandPairs.flat() };
   const first = await runHostingSeed(7, options);

@@ -11,6 +11,8 @@ interface Chain {
   readonly beganMs: number;
   log: readonly number[];
   length: number;
+  /** A recovery follows the last timeline, even if an earlier one has more commits. */
+  timeline: number;
   /** It has all commits up to this time, although no later one shows that. */
   closedMs?: number;
 }
@@ -32,13 +34,14 @@ export class BackupModel {
     return this.#chains.get(lineage)?.beganMs;
   }
 
-  archive(name: string, { lineage, log }: Disk): void {
-    const chain = this.#chains.get(lineage) ?? { name, beganMs: Date.now(), log, length: 0 };
+  archive(name: string, { lineage, log, timeline }: Disk): void {
+    const chain = this.#chains.get(lineage) ?? { name, beganMs: Date.now(), log, length: 0, timeline };
     this.#chains.set(lineage, chain);
-    if (log.length <= chain.length) return;
+    if (timeline <= chain.timeline && log.length <= chain.length) return;
 
     chain.log = log;
     chain.length = log.length;
+    chain.timeline = timeline;
   }
 
   /** Notes that the chain has the whole log of a primary that has refused clients since `closedMs`. */
