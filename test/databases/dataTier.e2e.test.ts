@@ -155,6 +155,28 @@ test('a time just after a failover can be restored', async () => {
   expect(await run(['psql', '-Atc', 'select count(*) from orders'])).toBe('101\n');
 });
 
+test('PG-19: of two restores at once both succeed, and the undo of the second has the rows of the first', async () => {
+  const count = () => run(['psql', '-Atc', 'select count(*) from orders']);
+  const restore = (at: string) => apps.selfman(['restore', '--database', 'shop.db', '--at', at]);
+
+  // The backup of the restored database must have begun before the times.
+  await apps.untilWhole();
+  const { undoMs } = (await apps.data()).restore;
+  await expect.poll(async () => (await apps.data())?.backupAtMs, { timeout: 60_000 }).toBeGreaterThan(undoMs);
+
+  const before = new Date().toISOString();
+  await run(['psql', '-c', "insert into orders values ('between')"]);
+  const after = new Date().toISOString();
+
+  const first = restore(before);
+  await expect.poll(async () => (await apps.data())?.restore.state, { timeout: 60_000 }).toBe('running');
+  const [, output] = await Promise.all([first, restore(after)]);
+  expect(await count()).toBe('102\n');
+
+  await restore(/To undo this restore: .* --at (.*)/.exec(output)![1]!);
+  expect(await count()).toBe('101\n');
+});
+
 test('the database of a removed application stays until it is deleted', async () => {
   await apps.untilWhole();
   await expect(apps.selfman(['apps', 'delete-data', 'shop', 'db'])).rejects.toThrow('is in use');

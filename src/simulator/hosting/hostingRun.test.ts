@@ -20,8 +20,11 @@ test('the seeds keep the invariants, and overlap each pair of commands', { timeo
   expect([...overlaps].sort()).toEqual(commandPairs.map(nameOfPair).sort());
 });
 
-test('PG-19: a restore has an undo after a failover whose old primary had more commits', { timeout }, async () => {
-  expect((await runHostingSeed(500_007)).violations).toEqual([]);
+test.each([
+  ['a failover whose old primary had more commits', 500_007],
+  ['another restore, whose result has no base backup yet', 501_826],
+])('PG-19: a restore prints no wrong undo after %s', { timeout }, async (_, seed) => {
+  expect((await runHostingSeed(seed)).violations).toEqual([]);
 });
 
 test('a seed repeats exactly, and another one differs', { timeout }, async () => {

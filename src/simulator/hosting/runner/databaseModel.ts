@@ -113,7 +113,7 @@ export class DatabaseModel {
     if (closedMs === undefined || this.#host.reach(record.primary)?.position !== disk.log.length) return;
 
     this.#backups.close(record.lineage, closedMs);
-    this.#caughtUp = { closedMs, isSaved: true };
+    this.#caughtUp = { closedMs, isSaved: this.#backups.beganMsOf(record.lineage)! <= closedMs };
   }
 
   #restore(work: RestoreWork): void {

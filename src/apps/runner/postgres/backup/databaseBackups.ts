@@ -56,7 +56,7 @@ export class DatabaseBackups {
 
     for (const [id, closedMs] of this.#closed) {
       const archivers = this.#archiversOf(id);
-      const isSaved = archivers.some(({ state }) => !state.problem);
+      const isSaved = archivers.some(({ state, fromMs }) => !state.problem && fromMs <= closedMs);
       if (!archivers.some(({ isCatchingUp }) => isCatchingUp)) add(id, { caughtUp: { closedMs, isSaved } }, false);
     }
   }

@@ -2,7 +2,7 @@ import { basename, join } from 'node:path';
 import type { BackupSettings } from '../../../../management/autopilot/index.ts';
 import { Backoff } from '../../../../management/backup/cycle/index.ts';
 import { FolderTimer, nextSequence } from '../../../../management/backup/index.ts';
-import type { DatabaseState } from '../../../hosting/index.ts';
+import { type DatabaseState, isClosing } from '../../../hosting/index.ts';
 import { dataRetryMs, dataRetryMsMax } from '../../data/index.ts';
 import { privateDirectoryMode } from '../../machine/index.ts';
 import {
@@ -54,6 +54,8 @@ export class FolderArchiver {
   /** The last mark in the chain, and when the next one is due on the monotonic clock. */
   #reach = noReach;
   #nextMarkMs = 0;
+  /** The chain can be restored to the times from this one on. Infinity while it has no base backup. */
+  fromMs = Number.POSITIVE_INFINITY;
 
   constructor(parts: DatabaseParts, order: ArchiveOrder, folder: BackupFolder, settings: BackupSettings) {
     this.#parts = parts;
@@ -86,9 +88,12 @@ export class FolderArchiver {
     return !this.#timer.isDue(this.#last, this.#settings.everyMs, clocks) && this.state.problem === '';
   }
 
-  /** Whether it is about to reach the time for which a restore waits. */
+  /** Whether it is about to reach the time for which a restore waits. A closed database waits for no base backup. */
   get isCatchingUp(): boolean {
-    return this.state.problem === '' && isAwaited(this.#order, this.#reach);
+    const { wantedMs, record } = this.#order;
+    const awaitsBase = Number.isFinite(wantedMs) && this.fromMs > this.#reach.toMs && !isClosing(record);
+
+    return this.state.problem === '' && (awaitsBase || isAwaited(this.#order, this.#reach));
   }
 
   follow(order: ArchiveOrder): void {
@@ -164,6 +169,7 @@ export class FolderArchiver {
 
     const base = continued?.bases[0];
     const isVerified = base !== undefined && (await files.readNote(join(base.path, verifiedName))) !== undefined;
+    this.fromMs = continued?.bases.at(-1)?.atMs ?? Number.POSITIVE_INFINITY;
     this.#newest = base && { base, setBacks: 0, isVerified };
     return { chain, markMs: continued?.markMs };
   }
@@ -218,6 +224,7 @@ export class FolderArchiver {
     if (base !== undefined) {
       this.#newest = { base, setBacks, isVerified: false };
       this.#last = base;
+      this.fromMs = Math.min(this.fromMs, base.atMs);
       this.#timer.onSaved(base, performance.now());
       stream.noteTime(base.atMs);
     }

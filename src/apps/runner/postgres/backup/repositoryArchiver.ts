@@ -91,6 +91,8 @@ export class RepositoryArchiver {
   #isUnproven = true;
   /** A series is continued once. If that spool is given up, the primary may no longer have the log for it. */
   #mayContinue = true;
+  /** Its snapshots can be restored to the times from this one on. Infinity while the spool has saved none. */
+  fromMs = Number.POSITIVE_INFINITY;
 
   constructor(parts: DatabaseParts, order: ArchiveOrder, target: WritableRepository) {
     this.#parts = parts;
@@ -191,6 +193,7 @@ export class RepositoryArchiver {
     const spool: Spool = { job, stream: new LogStream(job), current: current && { ...current, setBacks: 0 } };
 
     this.#spool = spool;
+    this.fromMs = Number.POSITIVE_INFINITY;
 
     const steps = [
       () => this.#checkSpool(spool),
@@ -351,6 +354,7 @@ export class RepositoryArchiver {
     const snapshot = await this.#repository(job.signal).save(label, directoryOf(series));
 
     series.upload = { snapshot, beganMs, reading: mark };
+    this.fromMs = Math.min(this.fromMs, series.label.fromMs);
     if (endMs !== Infinity) return snapshot;
 
     this.#isUnproven = false;
