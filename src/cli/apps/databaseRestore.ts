@@ -8,7 +8,10 @@ import {
   type DataReport,
   progressOfRestore,
   type RepositoryReport,
+  replacedRestoreText,
+  restoreIn,
 } from '../../management/httpApi/index.ts';
+import { openCode } from '../connection/changeRequest.ts';
 import type { PeerFlags } from '../connection/httpClient.ts';
 import { openRepository } from '../connection/openRepository.ts';
 import { PatientReader } from '../connection/patientReader.ts';
@@ -83,7 +86,9 @@ async function replaceDatabase(
   console.log(`Restoring ${subject} to ${at ?? 'the end of its backup'}. ${advice}`);
 
   const follower = new PatientReader(flags, 'The restore');
-  const { restore, major } = await whenRestored(name, id, follower);
+  const restored = await whenRestored(name, id, follower);
+  const { major } = restored;
+  const restore = restoreIn(restored, id);
   const end = restore?.endMs === undefined ? '' : `, with the commits up to ${new Date(restore.endMs).toISOString()}`;
   console.log(`${name} is restored${end}.`);
   printDisabled(name, restore?.disabled, flags);
@@ -141,7 +146,7 @@ async function whenRestored(name: string, id: string | undefined, reader: Patien
   for (; ; await pause(deployPollMs)) {
     const report = await reportOf(app, service, 'database', reader);
     const progress = progressOfRestore(report, id);
-    if (!progress.ok) throw new Exit(1, progress.error);
+    if (!progress.ok) throw new Exit(progress.error === replacedRestoreText ? openCode : 1, progress.error);
     if (progress.value === 'done') return report;
   }
 }

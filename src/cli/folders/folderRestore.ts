@@ -1,11 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { chooseFolderBackup } from '../../apps/hosting/index.ts';
-import { abandonedMidway, type DataReport } from '../../management/httpApi/index.ts';
+import { abandonedMidway, type DataReport, replacedRestoreText, restoreIn } from '../../management/httpApi/index.ts';
 import { sinceMsOf } from '../apps/appLogs.ts';
 import { printDisabled, sparesOthers } from '../apps/disabledAccess.ts';
 import { goesOnText, restorePatience } from '../apps/operationFollower.ts';
 import { parseServiceName } from '../apps/serviceName.ts';
-import { sendChange } from '../connection/changeRequest.ts';
+import { openCode, sendChange } from '../connection/changeRequest.ts';
 import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { openRepository } from '../connection/openRepository.ts';
 import { PatientReader } from '../connection/patientReader.ts';
@@ -76,9 +76,9 @@ async function whenRestored(name: string, id: string, reader: PatientReader): Pr
     const report = folderIn(await reader.read<readonly DataReport[]>('/app-data'), name);
     if (report === undefined) throw new Exit(1, `${name} was deleted meanwhile.`);
 
-    const { restore } = report;
-    if (restore?.id !== id) throw new Exit(1, 'Another restore has replaced this one.');
-    if (restore.state === 'done') return report;
+    const restore = restoreIn(report, id);
+    if (restore === undefined) throw new Exit(openCode, replacedRestoreText);
+    if (restore.state === 'done') return { ...report, restore };
     if (restore.state === 'failed' && restore.problem.endsWith(abandonedMidway))
       throw new Exit(1, `The files may have been replaced: ${restore.problem}.`);
     if (restore.state === 'failed') throw new Exit(1, `Nothing was restored: ${restore.problem}.`);

@@ -87,17 +87,21 @@ export interface DataReport {
   readonly backupProblem?: string;
   /** The time of the last full backup; missing without one. */
   readonly backupAtMs?: number;
-  /** The last restore. `endMs`: the time of the last commit, if the backup ended before the target. */
-  readonly restore?: {
-    readonly id: string;
-    readonly peer: string;
-    readonly state: 'running' | 'done' | 'failed';
-    readonly problem: string;
-    readonly endMs?: number;
-    /** A restore to this time brings back all commits of the replaced database. */
-    readonly undoMs?: number | undefined;
-    readonly disabled?: DisabledAccess;
-  };
+  /** The last restore, and the one before it. */
+  readonly restore?: RestoreReport;
+  readonly previousRestore?: RestoreReport | undefined;
+}
+
+/** `endMs`: the time of the last commit, if the backup ended before the target. */
+export interface RestoreReport {
+  readonly id: string;
+  readonly peer: string;
+  readonly state: 'running' | 'done' | 'failed';
+  readonly problem: string;
+  readonly endMs?: number;
+  /** A restore to this time brings back all commits of the replaced database. */
+  readonly undoMs?: number | undefined;
+  readonly disabled?: DisabledAccess;
 }
 
 /** The numbers of the things that a restore has disabled in a copy of PostgreSQL. */
@@ -115,10 +119,18 @@ export interface DisabledAccess {
   readonly dataDirectories?: number;
 }
 
+/** A restore that has waited begins as soon as this one ends. Undefined after two further ones. */
+export function restoreIn({ restore, previousRestore }: DataReport, id: string | undefined): RestoreReport | undefined {
+  return [restore, previousRestore].find((one) => one !== undefined && one.id === id);
+}
+
+export const replacedRestoreText = 'Other restores have followed, so the outcome of this one is unknown.';
+
 /** Judges the restore of a database for the operator who has begun it. An error ends the command. */
 export function progressOfRestore(report: DataReport, id: string | undefined): Result<'running' | 'done', string> {
-  const { app, service, restore, state, problem } = report;
-  if (restore === undefined || restore.id !== id) return failure('Another restore has replaced this one.');
+  const { app, service, state, problem } = report;
+  const restore = restoreIn(report, id);
+  if (restore === undefined) return failure(replacedRestoreText);
   if (restore.state === 'failed') return failure(`Nothing was restored: ${restore.problem}.`);
   if (restore.state === 'done' && (state === 'unused' || problem.startsWith('it fails')))
     return failure(`${app}.${service} is restored, but does not run. See selfman apps data.`);

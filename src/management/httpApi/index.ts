@@ -4,7 +4,15 @@ export { type AuditReport, auditShownMax, type RotationReport } from './access/a
 export type { NewToken, TokenReport } from './access/tokens.ts';
 export { type LoginReport, passwordBytes, setUserCommand, userInLine } from './access/users.ts';
 export type { AlertNotification, AlertTestReport } from './alerts.ts';
-export { type DataReport, type DisabledAccess, disabledLines, progressOfRestore } from './appData.ts';
+export {
+  type DataReport,
+  type DisabledAccess,
+  disabledLines,
+  progressOfRestore,
+  type RestoreReport,
+  replacedRestoreText,
+  restoreIn,
+} from './appData.ts';
 export type {
   AppReport,
   AppSetup,

@@ -1,5 +1,5 @@
 import type { RepositoryState, Snapshot } from '../../../management/backup/index.ts';
-import type { DisabledAccess } from '../../../management/httpApi/index.ts';
+import type { DisabledAccess, RestoreReport } from '../../../management/httpApi/index.ts';
 import type { ContainerSupport } from '../containers/requirements.ts';
 import type { DatabaseOwner, InstalledExtensions } from '../service/index.ts';
 
@@ -112,6 +112,8 @@ export interface RestoreOrigin {
   readonly aliveMs?: number;
   /** The workflow that it is a part of. Its application is stopped, so a break discards nothing. */
   readonly workflow?: string | undefined;
+  /** The restore before it, whose command may not have seen its end yet. */
+  readonly previous?: RestoreReport | undefined;
 }
 
 /** The backups that the restore of a database may take (PG-7). */
@@ -208,7 +210,7 @@ export interface DatabaseState extends CopyState {
   readonly restored?: RestoreOutcome & { readonly lineage: string; readonly major?: number; readonly owner?: string };
   /** On the archiver: the commits before the running restore are on their way to the backups. */
   readonly isCatchingUp?: true;
-  /** On the archiver: the `closedMs` of that restore once it has caught up, and whether it has any working backups. */
+  /** On the archiver: the `closedMs` of that restore once it has caught up, and whether its backups have that time. */
   readonly caughtUp?: { readonly closedMs: number; readonly isSaved: boolean };
   /** On a primary: when it has closed its clients for that restore. */
   readonly closedMs?: number;

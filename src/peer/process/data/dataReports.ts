@@ -18,7 +18,7 @@ import {
   servedKindOf,
   type Volume,
 } from '../../../apps/hosting/index.ts';
-import type { DataReport } from '../../../management/httpApi/index.ts';
+import type { DataReport, RestoreReport } from '../../../management/httpApi/index.ts';
 import { idOfRestore } from '../workflows/index.ts';
 import { findingsOf } from './volumeFindings.ts';
 
@@ -121,8 +121,7 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
     sync === '' && `only ${primary} has the last commits`,
     backupProblem && `backups fail: ${backupProblem}`,
   ];
-  const outcome = restore?.outcome;
-  const progress = outcome === undefined ? 'running' : outcome.problem === '' ? 'done' : 'failed';
+
   return {
     state: outage !== '' ? 'unavailable' : sync === '' || lostPages ? 'exposed' : 'ok',
     problem: problems.find(Boolean) || '',
@@ -141,17 +140,18 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
     ...(own?.risk && { risk: own.risk }),
     ...(backupProblem && { backupProblem }),
     ...(backup?.atMs && { backupAtMs: backup.atMs }),
-    ...(restore && {
-      restore: {
-        id: idOfRestore(database)!,
-        peer: restore.peer,
-        state: progress,
-        problem: '',
-        ...outcome,
-        undoMs: restore.undoMs,
-      },
-    }),
+    ...(restore && { restore: restoreReportOf(database), previousRestore: restore.previous }),
   };
+}
+
+/** Returns the report of the last restore, as if its peer answered. The data must have had one. */
+export function restoreReportOf(set: AnySet): RestoreReport {
+  if (set.kind !== 'database') return folderRestoreOf(set.restore!, set.primary, true);
+
+  const { peer, outcome, undoMs } = set.restore!;
+  const state = outcome === undefined ? 'running' : outcome.problem === '' ? 'done' : 'failed';
+
+  return { id: idOfRestore(set)!, peer, state, problem: '', ...outcome, undoMs };
 }
 
 /** A sleeping database is exposed while it would have to fail over, or to name another standby, at its next start. */
@@ -241,7 +241,10 @@ function volumeDetails(volume: Volume, { hosts }: DataSnapshot): Details {
     ...(former && { isConverting: true }),
     ...(own?.isFull && { isFull: true }),
     ...(own?.isDisputed && { isDisputed: true }),
-    ...(restore && { restore: folderRestoreOf(restore, primary, hosts.has(primary)) }),
+    ...(restore && {
+      restore: folderRestoreOf(restore, primary, hosts.has(primary)),
+      previousRestore: restore.previous,
+    }),
   };
 }
 
@@ -319,7 +322,10 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
     ...(folder.conversionProblem && { conversionProblem: folder.conversionProblem }),
     ...(all.every((peer) => hosts.has(peer) && canHoldVolumes(hosts.get(peer)!)) && { isConvertible: true }),
     ...(discardedOn && { discardedOn }),
-    ...(restore && { restore: folderRestoreOf(restore, primary, hosts.has(primary)) }),
+    ...(restore && {
+      restore: folderRestoreOf(restore, primary, hosts.has(primary)),
+      previousRestore: restore.previous,
+    }),
   };
 }
 
@@ -335,7 +341,7 @@ function folderRestoreOf(
   { id, phase, problem, warning, disabled }: FolderRestore,
   peer: string,
   isPresent: boolean,
-): NonNullable<DataReport['restore']> {
+): RestoreReport {
   if (phase === 'done' || phase === 'failed')
     return { id, peer, state: phase, problem: problem ?? warning ?? '', ...(disabled && { disabled }) };
 

@@ -8,7 +8,7 @@ import {
   restoreReserveBytes,
 } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import { type DataSnapshot, isUsed } from './dataReports.ts';
+import { type DataSnapshot, isUsed, restoreReportOf } from './dataReports.ts';
 
 export interface DatabaseRestoreRequest {
   /** Missing: the end of the backup. */
@@ -62,6 +62,7 @@ export function beginRestore(
   const source: RestoreSource = { ...own, snapshot, hasRepository };
   const restore = {
     ...origin,
+    previous: database.restore && restoreReportOf(database),
     ...(origin.aliveMs !== undefined && { id: lineage }),
     lineage,
     peer: restorer.peer,

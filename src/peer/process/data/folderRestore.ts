@@ -19,7 +19,7 @@ import { unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import type { SystemRepository } from '../repository/index.ts';
 import type { DatabaseRestoreRequest } from './databaseRestore.ts';
-import type { DataSnapshot } from './dataReports.ts';
+import { type DataSnapshot, restoreReportOf } from './dataReports.ts';
 import { claimProblemOf, isBegunBy, type Requester, restoreOriginOf } from './requester.ts';
 
 export interface FolderRestoreHost {
@@ -82,9 +82,10 @@ export async function beginFolderRestore(
     const { id, data: owner, toMs, bytes } = chosen.value;
     const snapshot = { id, data: owner, toMs, bytes };
     const movedFrom = present?.kind === 'folder' ? formerPrimaryOf(present, target.value) : undefined;
+    const previous = present?.restore && restoreReportOf(present);
     const folder: KeptFiles = {
       ...target.value,
-      restore: { ...origin, id: host.newId(), snapshot, phase: 'fetching', movedFrom, isCopy, isRehearsal },
+      restore: { ...origin, previous, id: host.newId(), snapshot, phase: 'fetching', movedFrom, isCopy, isRehearsal },
     };
     tx.put(record, folder);
 

@@ -2,7 +2,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type AnySet, dataNameOf } from '../../../apps/hosting/index.ts';
 import type { Result } from '../../../foundation/base/index.ts';
-import { type DataReport, disabledLines, outcomeIsOpen } from '../../../management/httpApi/index.ts';
+import {
+  type DataReport,
+  disabledLines,
+  outcomeIsOpen,
+  type RestoreReport,
+} from '../../../management/httpApi/index.ts';
 import { storeIsUnavailable } from '../../../sdk/client/index.ts';
 import { newDatabaseMsMax } from '../core/limits.ts';
 import { unreachable } from '../core/recordStore.ts';
@@ -73,7 +78,7 @@ async function whenRestored(
   name: string,
   id: string | undefined,
   read: () => Promise<DataReport | undefined>,
-): Promise<NonNullable<DataReport['restore']>> {
+): Promise<RestoreReport> {
   for (; ; await pause(waitPollMs)) {
     const { restore, kind, state, problem = '' } = (await read()) ?? {};
     if (restore === undefined || restore.id !== id) throw new Error(`${name} was deleted meanwhile`);
