@@ -276,6 +276,9 @@ function addSecretsCommand(program: Command, add: Add): void {
   add(secrets, 'remove <name> <secret>', 'remove a secret').action(async (name, secret, options) =>
     (await import('./apps/secrets.ts')).removeSecret(name, secret, options),
   );
+  add(secrets, 'revert <name> <secret>', 'give the next release the value that a secret has in the live one').action(
+    async (name, secret, options) => (await import('./apps/secrets.ts')).revertSecret(name, secret, options),
+  );
   add(secrets, 'generated <name>', 'show the values that were generated for the variables of a Compose file')
     .option('--json', 'print them as JSON')
     .action(async (name, options) => (await import('./apps/secrets.ts')).showGenerated(name, options));

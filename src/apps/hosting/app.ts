@@ -45,6 +45,8 @@ export interface Release extends AppPlan {
   readonly atMs: number;
   /** Sealed values by their names. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** The secrets whose change has made it. Missing for a deployment, and if an older peer has made it. */
+  readonly changedSecrets?: readonly string[] | undefined;
   /** All its instances were ready once. */
   readonly wasLive: boolean;
   /** The release that was live when it was deployed. Missing if an older peer has made it. */

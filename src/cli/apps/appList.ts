@@ -20,7 +20,7 @@ import { parseAppName } from './serviceName.ts';
 type Service = AppReport['services'][number];
 
 const titles = ['APP', 'RELEASE', 'SERVICE', 'INSTANCES', 'REQ/S', 'P99', 'GOAL', 'STATE'];
-const releaseTitles = ['APP', 'RELEASE', 'DEPLOYED', 'COMMIT', 'STATE'];
+const releaseTitles = ['APP', 'RELEASE', 'DEPLOYED', 'COMMIT', 'STATE', 'CHANGED SECRETS'];
 const shortHashLength = 10;
 const longTitles = ['INSTANCE', 'PEER', 'RELEASE', 'STATE', 'RESTARTS', 'ISOLATION', 'PROBLEM'];
 
@@ -147,11 +147,12 @@ function instanceRows({ name, instances, runs }: AppReport): string[][] {
 }
 
 function releaseRows({ name, releases, release: live }: AppReport): string[][] {
-  return releases.map(({ number, atMs, commit, wasLive }) => [
+  return releases.map(({ number, atMs, commit, wasLive, changedSecrets = [] }) => [
     name,
     `v${number}`,
     timeText(atMs),
     commit === undefined ? '' : `${commit.hash.slice(0, shortHashLength)}${commit.hasChanges ? ' with changes' : ''}`,
     number === live ? 'live' : wasLive ? 'was live' : 'never live',
+    changedSecrets.join(', '),
   ]);
 }

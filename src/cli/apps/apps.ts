@@ -8,7 +8,7 @@ import { Exit } from '../core/exit.ts';
 import { logLinesDefault, logPollMs } from '../core/limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { AppLogs, sinceMsOf } from './appLogs.ts';
-import { followRollout, waitingText } from './rollout.ts';
+import { followRollout, newerSecretsText, waitingText } from './rollout.ts';
 import { parseAppName } from './serviceName.ts';
 
 const done = { start: 'starts', stop: 'stops', restart: 'restarts, one instance after the other' } as const;
@@ -48,10 +48,14 @@ export async function removeApp(name: string, flags: PeerFlags): Promise<void> {
 export async function rollback(name: string, { to, ...flags }: PeerFlags & { readonly to?: string }): Promise<void> {
   const query = to === undefined ? '' : `?to=${to.replace(/^v/, '')}`;
   const changed = await change(`/apps/${name}/rollback${query}`, flags);
-  const { waitingRelease, release = waitingRelease ?? 0, opened = [], dropped } = changed;
+  const { waitingRelease, release = waitingRelease ?? 0, opened = [], dropped, changedSecrets, newerSecrets } = changed;
   if (dropped !== undefined) console.log(`Warning: with v${release} ${name} no longer serves ${dropped.join(', ')}.`);
   for (const service of opened)
     console.error(`Warning: v${release} has no basic_auth for ${service}, so everyone will reach that service.`);
+
+  if (changedSecrets !== undefined)
+    console.log(`Warning: v${release} has other values of ${changedSecrets.join(', ')}, or none.`);
+  if (newerSecrets !== undefined) console.log(newerSecretsText(name, newerSecrets));
 
   if (waitingRelease === undefined) await followRollout(name, release, flags);
   else console.log(waitingText(name, waitingRelease));

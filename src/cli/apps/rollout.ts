@@ -9,7 +9,7 @@ import { setInterruptNote } from '../core/interruptNote.ts';
 import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs } from '../core/limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { RunOutput } from './runOutput.ts';
-import { awaitReturn, liveWarnings } from './servingState.ts';
+import { liveWarnings, returnText, untilServing } from './servingState.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;
 
@@ -29,15 +29,24 @@ export function waitingText(name: string, release: number): string {
   return `${name} is stopped. It gets v${release} when you run: selfman apps start ${name}`;
 }
 
-/** Says how a release replaces the one before, and ends when it serves. Throws if it was taken back, or does not start. */
-export function followRollout(name: string, release: number, flags: PeerFlags): Promise<void> {
+export function newerSecretsText(name: string, secrets: readonly string[]): string {
+  const which = secrets.length === 1 ? secrets[0] : 'NAME';
+
+  return `The next release gets your last change of ${secrets.join(', ')} again. To discard it: selfman secrets revert ${name} ${which}`;
+}
+
+/**
+ * Says how a release replaces the one before, and ends when it serves. Throws if it does not start, or was taken back.
+ * `advice` is for the second case.
+ */
+export function followRollout(name: string, release: number, flags: PeerFlags, advice?: string): Promise<void> {
   const note = `v${release} is still being rolled out. selfman operations follow ${name} follows it, and selfman rollback ${name} takes it back.`;
 
   setInterruptNote(note);
-  return waitUntilLive(name, release, flags);
+  return waitUntilLive(name, release, flags, advice);
 }
 
-async function waitUntilLive(name: string, release: number, flags: PeerFlags): Promise<void> {
+async function waitUntilLive(name: string, release: number, flags: PeerFlags, advice?: string): Promise<void> {
   const endMs = performance.now() + deployMsMax;
   const reader = new PatientReader(flags, `The rollout of v${release}`);
   const showOutput = outputOf(name, release, flags);
@@ -74,17 +83,24 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags): P
     // Until then other peers may still send requests to the release that ends.
     if (rollout.phase === 'live' || rollout.phase === 'back') await pause(peersFollowMs);
     if (rollout.phase === 'live') return showLive(app, flags);
-    if (rollout.phase === 'back')
-      throw new Exit(
-        1,
-        `v${release} was taken back: ${rollout.reason}.\n${await awaitReturn(() => readApp(name, reader))}`,
-      );
+    if (rollout.phase === 'back') throw new Exit(1, await takenBackText(name, rollout, reader, advice));
     if (rollout.phase === 'failing') throw new Exit(1, failureText(name, rollout));
   }
   throw new Exit(
     1,
     `v${release} is not live after ${deployMsMax / 60_000} minutes. The rollout continues, and selfman apps shows it.`,
   );
+}
+
+async function takenBackText(
+  name: string,
+  { to, reason }: Rollout,
+  reader: PatientReader,
+  advice?: string,
+): Promise<string> {
+  const state = returnText(await untilServing(() => readApp(name, reader)));
+
+  return [`v${to} was taken back: ${reason}.`, state, advice].filter(Boolean).join('\n');
 }
 
 /** Returns a function that prints the new output of the release command, if that belongs to this rollout. */

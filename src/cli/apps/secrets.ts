@@ -7,7 +7,7 @@ import { textOf } from '../core/utf8.ts';
 import { textIn } from '../project/appFolder.ts';
 import { parseEnvFile } from '../project/envFile.ts';
 import { appNamed, change } from './apps.ts';
-import { followRollout, waitingText } from './rollout.ts';
+import { followRollout, newerSecretsText, waitingText } from './rollout.ts';
 
 interface SecretFlags extends PeerFlags {
   readonly file?: string;
@@ -39,6 +39,11 @@ export async function removeSecret(name: string, secret: string, flags: PeerFlag
   await useSecrets(name, { [secret]: null }, `${secret} is removed.`, flags);
 }
 
+export async function revertSecret(name: string, secret: string, flags: PeerFlags): Promise<void> {
+  await change(`/apps/${name}/revert-secret?${new URLSearchParams({ secret })}`, flags);
+  console.log(`The next release of ${name} gets ${secret} as the live one has it.`);
+}
+
 async function useSecrets(
   name: string,
   values: Record<string, string | null>,
@@ -50,6 +55,7 @@ async function useSecrets(
     waitingRelease,
     unused = [],
     overridden = [],
+    changedSecrets = [],
   } = await change(`/apps/${name}/secrets`, flags, JSON.stringify(values));
   console.log(done);
   for (const secret of overridden) console.log(overriddenText(secret));
@@ -57,7 +63,11 @@ async function useSecrets(
   const unexplained = unused.filter((secret) => overridden.every((one) => one.name !== secret));
   if (unexplained.length > 0) console.log(unusedText(unexplained));
 
-  if (release !== undefined) await followRollout(name, release, flags);
+  const others = changedSecrets.filter((secret) => !Object.hasOwn(values, secret));
+  if (others.length > 0) console.log(`The new release also gets the newest values of ${others.join(', ')}.`);
+
+  const advice = changedSecrets.length === 0 ? undefined : newerSecretsText(name, changedSecrets);
+  if (release !== undefined) await followRollout(name, release, flags, advice);
   else if (waitingRelease !== undefined) console.log(waitingText(name, waitingRelease));
   else if (!(await hasRelease(name, flags)))
     console.log(`No application ${name} was deployed yet. Its first deployment gets these secrets.`);

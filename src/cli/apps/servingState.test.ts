@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { awaitReturn, returnText } from './servingState.ts';
+import { returnText, untilServing } from './servingState.ts';
 
 const appWith = (instance) => ({
   name: 'shop',
@@ -24,5 +24,5 @@ test.each([
 ])('deploy waits for the start of the old release: %j', async (last, text) => {
   const reports = [appWith({ state: 'starting' }), appWith(last)];
 
-  expect(await awaitReturn(async () => reports.shift())).toMatch(text);
+  expect(returnText(await untilServing(async () => reports.shift()))).toMatch(text);
 });

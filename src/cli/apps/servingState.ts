@@ -2,8 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { AppReport } from '../../management/httpApi/index.ts';
 import { deployPollMs, returnMsMax, returnRestartsMax } from '../core/limits.ts';
 
-/** Waits until the live release serves again after a failed one, or clearly does not. Returns the words for that. */
-export async function awaitReturn(read: () => Promise<AppReport>): Promise<string> {
+/** Waits until the live release serves again, or clearly does not. */
+export async function untilServing(read: () => Promise<AppReport>): Promise<AppReport> {
   const endMs = performance.now() + returnMsMax;
 
   for (; ; await pause(deployPollMs)) {
@@ -12,10 +12,11 @@ export async function awaitReturn(read: () => Promise<AppReport>): Promise<strin
       ({ release, state, restarts }) => release === app.release && state === 'failing' && restarts >= returnRestartsMax,
     );
 
-    if (outagesOf(app).length === 0 || isLooping || performance.now() > endMs) return returnText(app);
+    if (outagesOf(app).length === 0 || isLooping || performance.now() > endMs) return app;
   }
 }
 
+/** Says whether the live release serves after a failed one. */
 export function returnText(app: AppReport): string {
   const { name, release, isStopped, services } = app;
   if (isStopped) return `${name} is stopped.`;

@@ -46,6 +46,8 @@ export interface AppReport {
     /** The release that was live when it was deployed. Missing from older peers. */
     readonly replaces?: number | undefined;
     readonly commit?: Commit | undefined;
+    /** The secrets whose change has made it. */
+    readonly changedSecrets?: readonly string[] | undefined;
   }[];
   /** The end of a preview, in milliseconds since 1970. */
   readonly expiresMs?: number | undefined;
@@ -314,6 +316,10 @@ export interface Changed {
   /** The secrets that were just set and reach no service and no job. */
   readonly unused?: readonly string[];
   readonly overridden?: readonly OverriddenSecret[];
+  /** The secrets that have other values in `release` than in the one before it, or only in one of them. */
+  readonly changedSecrets?: readonly string[];
+  /** After a rollback: the secrets that the next release gets with newer values. */
+  readonly newerSecrets?: readonly string[];
   /** The generated secrets of a removed application stay, until it is removed again. */
   readonly hasKeptSecrets?: true;
   /** The removed application was a preview, so its data is being deleted too. */

@@ -95,6 +95,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'POST /apps/:name/domains': ['operate', 'all', 'domain=example.org', 400],
   'DELETE /apps/:name/domains': ['operate', 'all', 'domain=example.org', 400],
   'POST /apps/:name/secrets': ['operate', 'all', '', 400],
+  'POST /apps/:name/revert-secret': ['operate', 'all', 'secret=KEY', 400],
   'POST /apps/:name/generated': ['operate', 'all', '', 400],
   'POST /apps/:name/run': ['operate', 'all', '', 400],
   'PUT /apps/:name/archive': ['operate', 'all', '', 400],

@@ -78,7 +78,10 @@ test('the secret of a password must exist, stays while it is used, and only the 
 
   await admin.setSecrets('wiki', { DOOR: 'first' });
   await admin.deploy('wiki', { plan, packed: Buffer.from('x') });
-  expect(await admin.setSecrets('wiki', { DOOR: 'hush' })).toEqual({ ok: true, value: { release: 2 } });
+  expect(await admin.setSecrets('wiki', { DOOR: 'hush' })).toEqual({
+    ok: true,
+    value: { release: 2, changedSecrets: ['DOOR'] },
+  });
   expect((await admin.setSecrets('wiki', { DOOR: undefined })).error).toContain('uses the secret DOOR');
 
   const app = (await store.apps())!.find(({ name }) => name === 'wiki')!;
@@ -107,7 +110,8 @@ async function liveApp(name: string, service = web) {
   await finish();
 
   const add = (domain: string) => admin.changeDomains(name, (plan) => withAddedDomain(plan, domain), false);
-  return { admin, finish, add };
+  const read = async () => (await store.apps()).find((app) => app.name === name);
+  return { admin, finish, add, read, deployment };
 }
 
 test('each rollback returns to the release that served before, and names what that lacks', async () => {
@@ -122,6 +126,57 @@ test('each rollback returns to the release that served before, and names what th
   }
 });
 
+test('UNDO-1: a rollback names the secrets that it changes, and the next release has the newest ones', async () => {
+  const { admin, finish, read, deployment } = await liveApp('leak');
+  for (const values of [
+    { KEY: 'leaked', SAME: '1' },
+    { KEY: 'new', SAME: '1', ADDED: '2' },
+  ]) {
+    await admin.setSecrets('leak', values);
+    await finish();
+  }
+
+  const names = ['ADDED', 'KEY'];
+  const { secrets, releases } = await read();
+  expect(releases.at(-1).changedSecrets).toEqual(names);
+  expect((await admin.rollback('leak', 2, 'ann', true)).value).toMatchObject({
+    changedSecrets: names,
+    newerSecrets: names,
+  });
+  expect((await admin.revertSecret('leak', 'KEY', true)).error).toContain('must wait for the rollout');
+
+  await finish();
+  await admin.deploy('leak', deployment);
+  expect((await read()).releases.at(-1).secrets).toEqual(secrets);
+});
+
+test('a secret returns to its value in the live release, or to none', async () => {
+  const { admin, finish, read } = await liveApp('typo');
+  await admin.setSecrets('typo', { KEY: 'good' });
+  await finish();
+  await admin.storeSecrets('typo', { KEY: 'bad', ADDED: '1' }, true);
+  expect(admin.newerSecretsOf(await read())).toEqual(['ADDED', 'KEY']);
+
+  for (const secret of ['KEY', 'ADDED']) await admin.revertSecret('typo', secret, true);
+
+  expect(admin.newerSecretsOf(await read())).toEqual([]);
+  expect((await admin.revertSecret('typo', 'constructor', true)).error).toBe('typo has no secret constructor');
+});
+
+test('after a rollback, a new secret takes no removed one from the release that needs it', async () => {
+  const { admin, finish, read, deployment } = await liveApp('old');
+  await admin.storeSecrets('old', { KEY: 'needed' }, true);
+  for (const secrets of [['KEY'], []]) {
+    await admin.deploy('old', { ...deployment, plan: { ...deployment.plan, services: [{ ...web, secrets }] } });
+    await finish();
+  }
+  await admin.setSecrets('old', { KEY: undefined });
+  await admin.rollback('old', 2, 'ann', true);
+
+  expect((await admin.setSecrets('old', { OTHER: '1' })).value.changedSecrets).toEqual(['OTHER']);
+  expect((await read()).releases.at(-1).secrets).toHaveProperty('KEY');
+});
+
 test('only an administrator changes a release without isolation', async () => {
   const { admin, add } = await liveApp('open', { ...web, isolation: 'none', keep: 'data' });
   expect(await admin.openFolderProblem('open')).toContain('only an administrator');
@@ -130,6 +185,7 @@ test('only an administrator changes a release without isolation', async () => {
     await add('c.example.org'),
     await admin.rollback('open', 1, 'ann', false),
     await admin.setSecrets('open', { A: '' }, false),
+    await admin.revertSecret('open', 'A', false),
   ];
 
   for (const { error } of results) expect(error).toContain('only an administrator');

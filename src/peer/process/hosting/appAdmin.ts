@@ -13,7 +13,6 @@ import {
   databaseRunOf,
   droppedAddresses,
   entryOf,
-  generatedSecretsOf,
   type Host,
   isRollingOut,
   isStepIn,
@@ -28,7 +27,6 @@ import {
   releaseBytesMax,
   releaseOf,
   releasesKept,
-  releaseValuePrefix,
   requestedOf,
   runOf,
   servicesOpenedBy,
@@ -38,7 +36,7 @@ import {
   withRelease,
   withUnchanged,
 } from '../../../apps/hosting/index.ts';
-import { authSecretsOf, hasInstances, runsCode, type StoredService } from '../../../apps/hosting/service/index.ts';
+import { hasInstances, runsCode, type StoredService } from '../../../apps/hosting/service/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { size } from '../../../management/autopilot/index.ts';
 import { type Changed, mustWaitFor, outcomeIsOpen } from '../../../management/httpApi/index.ts';
@@ -55,6 +53,7 @@ import {
 } from '../workflows/index.ts';
 import { unknownApp } from './appLifecycle.ts';
 import { unnamedLosses, wouldUndoDomains } from './appSetup.ts';
+import { differingSecrets, listedSecrets, neededSecrets, secretsAsIn, secretsForCopy } from './releaseSecrets.ts';
 import { withSecretsAsVariables } from './releaseVariables.ts';
 
 /** A command of an operator. */
@@ -250,7 +249,8 @@ export class AppAdmin {
 
   /**
    * Returns to an earlier release, with its files, settings and secrets, and ends pending deployments and the runs of
-   * other releases. It never waits. `rolledBackBy`: the requester.
+   * other releases. It never waits. UNDO-1: the secrets for the next release stay the newest ones.
+   * `rolledBackBy`: the requester.
    */
   async rollback(
     name: string,
@@ -259,6 +259,8 @@ export class AppAdmin {
     isAdmin: boolean,
   ): Promise<Result<Changed, string>> {
     let dropped: readonly string[] = [];
+    let changedSecrets: readonly string[] = [];
+
     const done = await this.#store.changeInState(name, (state) => {
       const { app, placed } = state;
       if (app === undefined) throw new Error(unknownApp(name));
@@ -274,17 +276,21 @@ export class AppAdmin {
         );
       if (!isAdmin) refuseOpen(target);
       dropped = droppedAddresses(app, target);
+      changedSecrets = differingSecrets(
+        secretsAsIn(target, app),
+        secretsAsIn(currentRelease(app) ?? target, app),
+        this.#seal,
+      );
 
       const nowMs = Date.now();
       const phase = target.wasLive || target.prepare === '' ? 'replacing' : 'preparing';
       refuseBesideData(state, phase === 'preparing');
 
       const rollout = { to: target.number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
-      const secrets = secretsAfterReturn(app, target);
       const reason = `${rolledBackBy} rolled back to v${target.number}`;
 
       return {
-        app: { ...app, rollout: { ...rollout, rolledBackBy }, secrets },
+        app: { ...app, rollout: { ...rollout, rolledBackBy } },
         placed: withCancelledRuns(placed, reason, (run) => run.release !== target.number),
         pending: withCancelledDeployments(state.pending ?? [], reason),
       };
@@ -294,11 +300,43 @@ export class AppAdmin {
 
     const app = done.value!;
     const opened = servicesOpenedBy(app, app.rollout!.to);
+    const newerSecrets = this.newerSecretsOf(app, app.rollout!.to);
+
     return success({
       ...releaseIn(app),
+      ...(changedSecrets.length > 0 && { changedSecrets }),
+      ...(newerSecrets.length > 0 && { newerSecrets }),
       ...(opened.length > 0 && { opened }),
       ...(dropped.length > 0 && { dropped }),
     });
+  }
+
+  /** Returns the secrets that the next release gets with other values than the one with this number. */
+  newerSecretsOf(app: App, number = app.live): readonly string[] {
+    const release = releaseOf(app, number);
+
+    return release === undefined ? [] : differingSecrets(secretsAsIn(release, app), app.secrets, this.#seal);
+  }
+
+  /** Gives the next release the value that a secret has in the live one, or none if that lacks it. */
+  async revertSecret(name: string, secret: string, isAdmin: boolean): Promise<Result<Changed, string>> {
+    const done = await this.#store.change(name, (app) => {
+      if (app === undefined) throw new Error(unknownApp(name));
+
+      const live = releaseOf(app, app.live);
+      if (live === undefined) throw new Error(`${name} has no live release`);
+      if (!isAdmin) refuseOpen(live);
+      if (isRollingOut(app))
+        throw new Error(`${mustWaitFor}the rollout of ${name} v${app.rollout!.to}. selfman operations shows it`);
+
+      const value = entryOf(secretsAsIn(live, app), secret);
+      if ((value ?? entryOf(app.secrets, secret)) === undefined) throw new Error(`${name} has no secret ${secret}`);
+
+      const others = Object.entries(app.secrets).filter(([other]) => other !== secret);
+      return { ...app, secrets: Object.fromEntries(value === undefined ? others : [...others, [secret, value]]) };
+    });
+
+    return done.ok ? success({}) : done;
   }
 
   /** Adds a release that differs from the current one only in its domains, unless they stay the same. */
@@ -322,7 +360,7 @@ export class AppAdmin {
       if (!changed.ok) throw new Error(changed.error);
       if (changed.value === current) return undefined;
 
-      const content = { ...current, ...changed.value, isPrepared: current.wasLive };
+      const content = { ...current, ...changed.value, changedSecrets: undefined, isPrepared: current.wasLive };
       const problem = addressProblem(name, content, all, 'Choose another domain');
       if (problem !== undefined) throw new Error(problem);
 
@@ -377,9 +415,8 @@ export class AppAdmin {
     const all = Object.entries({ ...app.secrets, ...Object.fromEntries(sealed) });
     const secrets = Object.fromEntries(all.filter(([, value]) => value !== undefined)) as App['secrets'];
 
-    const last = app.releases.at(-1);
-    const used = last === undefined || last.hasAllSecrets ? [] : listedSecrets(last);
-    const lost = used.find((secret) => entryOf(secrets, secret) === undefined);
+    const used = [app.releases.at(-1), currentRelease(app)].flatMap(neededSecrets);
+    const lost = used.find((secret) => Object.hasOwn(values, secret) && values[secret] === undefined);
     if (lost !== undefined) throw new Error(`${app.name} uses the secret ${lost}. Deploy it without that first`);
 
     return { ...app, secrets };
@@ -402,10 +439,14 @@ export class AppAdmin {
       const variables = withSecretsAsVariables(current, values, this.#seal).values;
       last = current;
 
-      return { ...same, secrets: { ...app.secrets, ...secretsOf(current, 'release'), ...variables } };
+      const secrets = secretsForCopy(current, app.secrets);
+      changedSecrets = differingSecrets(current.secrets, secrets, this.#seal);
+
+      return { ...same, changedSecrets, secrets: { ...secrets, ...variables } };
     };
 
     let last!: Release;
+    let changedSecrets: readonly string[] = [];
     const prepare = (app: App): App => this.#withSecrets(app, values, isAdmin);
     const released = await this.#release(name, { by, turn, hasDomains: false, prepare, make });
     if (!released.ok) return released;
@@ -417,6 +458,7 @@ export class AppAdmin {
     const unused = unusedSecrets(last, given);
     return success({
       ...releaseIn(released.value),
+      ...(changedSecrets.length > 0 && { changedSecrets }),
       ...(unused.length > 0 && { unused }),
       ...(overridden.length > 0 && { overridden }),
     });
@@ -490,22 +532,6 @@ export const onlyForAdmins = 'only an administrator may do this';
 function refuseOpen(release: ReleaseContent | undefined): void {
   const open = release?.services.find(({ isolation }) => isolation === 'none');
   if (open !== undefined) throw new Error(`${onlyForAdmins}, because ${open.name} has isolation: none`);
-}
-
-function secretsOf({ secrets }: ReleaseContent, owner: 'application' | 'release'): App['secrets'] {
-  const ownerOf = (name: string): string => (name.startsWith(releaseValuePrefix) ? 'release' : 'application');
-  return Object.fromEntries(Object.entries(secrets).filter(([name]) => ownerOf(name) === owner));
-}
-
-/** Returns the secrets of an application that goes back to one of its releases. */
-export function secretsAfterReturn(app: App, release: ReleaseContent): App['secrets'] {
-  return { ...generatedSecretsOf(app), ...secretsOf(release, 'application') };
-}
-
-function listedSecrets({ services, jobs }: AppPlan): readonly string[] {
-  const variables = [...services, ...jobs].flatMap(({ secrets }) => secrets);
-
-  return [...new Set([...variables, ...services.flatMap(authSecretsOf)])];
 }
 
 /** Why a service cannot have as many instances as an operator wants. */

@@ -145,8 +145,9 @@ function releaseReport({
   wasLive,
   replaces,
   commit,
+  changedSecrets,
 }: App['releases'][number]): AppReport['releases'][number] {
-  return { number, atMs, wasLive, replaces, commit };
+  return { number, atMs, wasLive, replaces, commit, changedSecrets };
 }
 
 function previewReport({ expiresMs, dataFrom, awaitsData, areJobsHeld }: App): Partial<AppReport> {

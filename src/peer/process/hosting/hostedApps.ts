@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
+  type App,
   type Assignment,
   dataNameOf,
   droppedAddresses,
@@ -253,11 +254,14 @@ export class HostedApps {
     const warning = await this.#data.admin.check(name, deployment.plan);
     if (!warning.ok) return warning;
 
-    for (const line of [unused.value.length > 0 ? unusedText(unused.value) : '', warning.value, ...left.value].filter(
-      Boolean,
-    ))
-      await printLine(client, line);
-    for (const line of exposureWarnings(before ?? newApp(name), deployment.plan)) await printLine(client, line);
+    const app = before ?? newApp(name);
+    const notes = [
+      ...this.#secretNotes(app, unused.value),
+      warning.value,
+      ...left.value,
+      ...exposureWarnings(app, allowed),
+    ];
+    for (const line of notes.filter(Boolean)) await printLine(client, line);
 
     if (build === '') return this.#release(name, deployment, client, turn);
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
@@ -269,6 +273,15 @@ export class HostedApps {
     } catch (error) {
       return failure((error as Error).message);
     }
+  }
+
+  #secretNotes(app: App, unused: readonly string[]): readonly string[] {
+    const newer = this.admin.newerSecretsOf(app);
+    const notes: string[] = [];
+    if (newer.length > 0) notes.push(`Secrets that have changed since v${app.live}: ${newer.join(', ')}.`);
+    if (unused.length > 0) notes.push(unusedText(unused));
+
+    return notes;
   }
 
   #release(name: string, deployment: Deployment, client: Client, turn: Turn): Promise<Result<number, string>> {

@@ -5,7 +5,6 @@ import {
   idOfRecord,
   isRollingOut,
   type KeptFiles,
-  releaseOf,
   withCancelledRuns,
   withEndedRollout,
   withFailedConversion,
@@ -14,7 +13,6 @@ import {
 import { abandonedMidway, type OperationReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
-import { secretsAfterReturn } from '../hosting/index.ts';
 import {
   type AppState,
   type Cancellation,
@@ -75,11 +73,8 @@ export function cancelRecorded(
   return undefined;
 }
 
-/** A rollback has brought the secrets of its release, which the next deployment would get. */
 function withCancelledRollout(app: App, reason: string): App {
   const ended = withEndedRollout(app, reason, Date.now());
-  const live = releaseOf(app, app.live);
-  if (live === undefined) return { ...ended, rollout: { ...ended.rollout!, isCancelled: true } };
 
-  return app.rollout!.rolledBackBy === undefined ? ended : { ...ended, secrets: secretsAfterReturn(app, live) };
+  return app.live === 0 ? { ...ended, rollout: { ...ended.rollout!, isCancelled: true } } : ended;
 }

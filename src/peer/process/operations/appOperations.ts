@@ -202,6 +202,15 @@ export const appOperations: readonly Operation[] = [
   }),
   operation({
     ...codeChange,
+    route: 'POST /apps/:name/revert-secret',
+    input: { secret: required('NAME') },
+    auditedInput: ['secret'],
+    summary: 'Gives the next release the value that a secret has in the live one. It makes no release',
+    run: ({ apps }, { secret }, context) =>
+      waitingResponse(context, () => apps.admin.revertSecret(nameOf(context), secret, isAdmin(context))),
+  }),
+  operation({
+    ...codeChange,
     route: 'POST /apps/:name/generated',
     summary: 'JSON: the values of its generated secrets by their names. It changes nothing, and is in the audit trail',
     run: async ({ apps }, _, context) =>

@@ -1,0 +1,56 @@
+/** The secrets of releases, beside those that their application has for its next one. */
+import {
+  type App,
+  type AppPlan,
+  entryOf,
+  generatedSecretsOf,
+  type ReleaseContent,
+  releaseValuePrefix,
+} from '../../../apps/hosting/index.ts';
+import { authSecretsOf } from '../../../apps/hosting/service/index.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
+
+type Secrets = App['secrets'];
+
+function secretsOf({ secrets }: ReleaseContent, owner: 'application' | 'release'): Secrets {
+  const ownerOf = (name: string): string => (name.startsWith(releaseValuePrefix) ? 'release' : 'application');
+  return Object.fromEntries(Object.entries(secrets).filter(([name]) => ownerOf(name) === owner));
+}
+
+/** Returns the secrets of an application as one of its releases has them. Later generated ones stay, because data may need them. */
+export function secretsAsIn(release: ReleaseContent, app: App): Secrets {
+  return { ...generatedSecretsOf(app), ...secretsOf(release, 'application') };
+}
+
+export function listedSecrets({ services, jobs }: AppPlan): readonly string[] {
+  const variables = [...services, ...jobs].flatMap(({ secrets }) => secrets);
+
+  return [...new Set([...variables, ...services.flatMap(authSecretsOf)])];
+}
+
+/** Returns the secrets without which a release cannot be made again. */
+export function neededSecrets(release: ReleaseContent | undefined): readonly string[] {
+  return release === undefined || release.hasAllSecrets ? [] : listedSecrets(release);
+}
+
+/** Returns the names that have different values, or only one. Equal values need not be sealed alike. */
+export function differingSecrets(a: Secrets, b: Secrets, seal: SecretSeal): readonly string[] {
+  const isSame = (name: string): boolean => {
+    const first = entryOf(a, name);
+    const second = entryOf(b, name);
+
+    return first === second || (first !== undefined && second !== undefined && seal.isSame(first, second));
+  };
+
+  return Object.keys({ ...a, ...b })
+    .filter((name) => !isSame(name))
+    .sort();
+}
+
+/** Returns the secrets for a copy of a release. After a rollback it may need one that was removed meanwhile. */
+export function secretsForCopy(release: ReleaseContent, newest: Secrets): Secrets {
+  const needed = neededSecrets(release);
+  const own = Object.entries(release.secrets).filter(([name]) => needed.includes(name));
+
+  return { ...Object.fromEntries(own), ...newest, ...secretsOf(release, 'release') };
+}
