@@ -96,7 +96,7 @@ function addDeployCommand(program: Command, add: Add): void {
     .option('--with-jobs', 'let the jobs of such a copy run from now on')
     .option('--expires <time>', 'make a preview, which is deleted with its data this long from now, such as 3d')
     .option('--drop-variables', 'go on although variables of a Compose file lose their values')
-    .option('--leave-data', 'go on although a renamed service gets an empty database or folder')
+    .option('--leave-data', 'go on although a renamed service gets an empty database, folder or store')
     .action(async (folder, options) => (await import('./deploy/deploy.ts')).deploy(folder, options));
 }
 
@@ -148,16 +148,16 @@ function addAppsCommand(program: Command, add: Add): void {
     .argument('<name>', 'an application or its service: shop or shop.worker')
     .argument('[service]', 'the service, if the name has none')
     .action(async (name, service, options) => (await import('./apps/restart.ts')).restart(name, service, options));
-  add(apps, 'data', 'show the databases and kept folders, also those of removed applications')
-    .option('--json', 'print them as JSON')
+  add(apps, 'data', 'show the databases, kept folders and Redis stores, also those of removed applications')
+    .option('--json', 'print the databases and folders as JSON')
     .action(async (options) => (await import('./apps/appData.ts')).listData(options));
   addPromoteCommand(apps, add);
   add(apps, 'convert', 'make a copied folder a replicated volume, or PostgreSQL a managed database')
     .argument('<app.service>', 'the service, such as shop.web; it stops meanwhile')
     .option('--managed', 'make a container of PostgreSQL a managed database instead; its application stops meanwhile')
     .action(async (name, options) => (await import('./apps/conversion.ts')).convert(name, options));
-  add(apps, 'delete-data', 'delete a database or a folder that is unused, on all peers')
-    .argument('<app.service>', 'the database or the folder, such as shop.db')
+  add(apps, 'delete-data', 'delete a database, a folder or a Redis store that is unused, on all peers')
+    .argument('<app.service>', 'the data, such as shop.db')
     .argument('[service]', 'the service, if the first argument names only the application')
     .action(async (name, service, options) => (await import('./apps/appData.ts')).deleteData(name, service, options));
 }

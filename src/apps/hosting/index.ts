@@ -228,7 +228,7 @@ export { hostsIn, isAlive } from './peerReports.ts';
 export { Apps, type ServiceFigures } from './port.ts';
 export { asTemplate, expand, type LookUp, referencesIn, releaseValuePrefix } from './references.ts';
 export type { CheckRules } from './rollout/checkRules.ts';
-export { checkLeftData } from './rollout/leftData.ts';
+export { checkLeftData, type Data, storesIn, usedStoresOf } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { PathWatch, type Regression } from './rollout/pathWatch.ts';
 export { migrationIn, regressionOf, textOfRegression } from './rollout/regression.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { DataReport } from '../../management/httpApi/index.ts';
+import type { DataReport, StoreReport } from '../../management/httpApi/index.ts';
 import { isDegraded, preallocatedBytesMin } from '../../peer/health/index.ts';
 import { type ChangeRequest, sendChange } from '../connection/changeRequest.ts';
-import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
+import { candidates, fetchFirst, fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
 import { printJson, size, table } from '../core/format.ts';
@@ -65,15 +65,28 @@ function usageNotes({ usage }: DataReport): readonly string[] {
   return notes;
 }
 
-/** Shows all databases and kept folders, also those of removed applications. */
+/** Returns the Redis stores that have keys. Peers of version 0.6.0 lack the route, and a lost cell must hide no other data. */
+export async function fetchStores({ http, data }: PeerFlags): Promise<readonly StoreReport[]> {
+  const response = await fetchFirst(candidates(http, data), '/app-stores');
+  if (response?.ok) return (await response.json()) as readonly StoreReport[];
+
+  if (response?.status !== 404) console.error('Warning: the Redis stores cannot be listed now. See selfman status.');
+  return [];
+}
+
+/** Shows all databases, kept folders and stores, also those of removed applications. */
 export async function listData({ json, ...flags }: PeerFlags & { readonly json?: boolean }): Promise<void> {
   const all = await fetchJson<readonly DataReport[]>('/app-data', flags);
   if (json) return printJson(all);
-  if (all.length === 0) return console.log('There are no databases and no kept folders.');
+
+  const stores = await fetchStores(flags);
+  if (all.length + stores.length === 0) return console.log('There are no databases and no kept folders.');
+
   const kindOf = ({ kind, isVolume, major }: DataReport): string =>
     kind === 'database' ? `postgres ${major}` : isVolume ? 'volume' : kind;
   const rows = all.map((one) => [one.app, one.service, kindOf(one), dataStateText(one)]);
-  console.log(table(['APP', 'SERVICE', 'KIND', 'STATE'], rows));
+  const storeRows = stores.map(({ app, service, isUsed }) => [app, service, 'store', isUsed ? 'ok' : 'unused']);
+  console.log(table(['APP', 'SERVICE', 'KIND', 'STATE'], [...rows, ...storeRows]));
 }
 
 export async function deleteData(name: string, separateService: string | undefined, flags: PeerFlags): Promise<void> {

@@ -104,6 +104,14 @@ export interface RestoreReport {
   readonly disabled?: DisabledAccess;
 }
 
+/** A Redis store of an application that has keys. */
+export interface StoreReport {
+  readonly app: string;
+  readonly service: string;
+  /** False after its service or its application was removed. */
+  readonly isUsed: boolean;
+}
+
 /** The numbers of the things that a restore has disabled in a copy of PostgreSQL. */
 export interface DisabledAccess {
   readonly subscriptions: number;

@@ -12,6 +12,7 @@ export {
   type RestoreReport,
   replacedRestoreText,
   restoreIn,
+  type StoreReport,
 } from './appData.ts';
 export type {
   AppReport,

@@ -12,5 +12,10 @@ export function storePrefixOf(user: string): Key {
   return `${storesPrefix}${user}:`;
 }
 
+/** Returns `APP.SERVICE` for a key of an application's store in database 0. */
+export function storeOfKey(key: Key): string | undefined {
+  return key.startsWith(storesPrefix) ? /^([\w-]+\.[\w-]+):/.exec(key.slice(storesPrefix.length))?.[1] : undefined;
+}
+
 /** The keys of the stores of all applications. */
 export const appStoresRange: Range = prefixRange(storesPrefix);

@@ -39,6 +39,7 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'GET /apps': ['read', 'none', '', 200],
   'GET /operations': ['read', 'none', '', 200],
   'GET /app-data': ['read', 'none', '', 200],
+  'GET /app-stores': ['read', 'none', '', 200],
   'GET /domains': ['read', 'none', '', 200],
   'POST /domains/transfer': ['operate', 'all', 'address=example.org&to=shop', 400],
   'GET /certificates': ['read', 'none', '', 200],

@@ -19,3 +19,15 @@ test('removing a database, or changing to one that exists, gets a note', () => {
   expect(checkLeftData(app, planOf('older'), existing, false)).toEqual(noted);
   expect(checkLeftData(app, planOf('db', 'second'), existing, false)).toEqual({ ok: true, value: [] });
 });
+
+test('a renamed store stops a deployment if it has keys', () => {
+  const storeNamed = (name) => ({ services: [{ name, kind: 'store' }] });
+  const queue = { ...app, releases: [{ number: 1, ...storeNamed('cache') }] };
+  const filled = [{ kind: 'store', name: 'shop.cache' }];
+
+  expect(checkLeftData(queue, storeNamed('redis'), filled, false).error).toContain('the store shop.cache behind');
+  expect(checkLeftData(queue, storeNamed('redis'), filled, true).value).toEqual([
+    expect.stringContaining('delete-data'),
+  ]);
+  expect(checkLeftData(queue, storeNamed('redis'), [], false).value).toEqual([]);
+});

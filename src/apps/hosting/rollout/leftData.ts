@@ -1,13 +1,26 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { App, AppPlan } from '../app.ts';
-import { type DataSpec, dataNameOf, dataSpecsOf, partsOfDataName } from '../data/dataOrder.ts';
-import { dataKindOf, keeperOf } from '../service/index.ts';
+import { type DataSpec, dataNameOf, dataSpecsOf, partsOfDataName, releasesWithData } from '../data/dataOrder.ts';
+import { dataKindOf, keeperOf, kindOf } from '../service/index.ts';
 
-type Data = Pick<DataSpec, 'kind' | 'name'>;
+/** A database, a folder or a Redis store, by `APP.SERVICE`. */
+export interface Data {
+  readonly kind: DataSpec['kind'] | 'store';
+  readonly name: string;
+}
+
+/** Returns the Redis stores that an application uses, also while it is stopped. */
+export function usedStoresOf(app: App): readonly string[] {
+  return [...new Set(releasesWithData(app).flatMap((release) => storesIn(app.name, release)))];
+}
+
+export function storesIn(app: string, { services }: AppPlan): readonly string[] {
+  return services.filter((service) => kindOf(service) === 'redis').map(({ name }) => dataNameOf(app, name));
+}
 
 /**
- * Returns a note for each database or folder that a plan leaves behind. Fails if the plan also begins an empty one of
- * that kind, as after a service was renamed, unless `mayLeave`. `existing`: all data of the system.
+ * Returns a note for each database, folder or store that a plan leaves behind. Fails if the plan also begins an empty one of
+ * that kind, as after a service was renamed, unless `mayLeave`. `existing`: the data that is not empty.
  */
 export function checkLeftData(
   app: App,
@@ -15,11 +28,15 @@ export function checkLeftData(
   existing: readonly Data[],
   mayLeave: boolean,
 ): Result<readonly string[], string> {
-  const wanted = plan.services.flatMap((service) => {
+  const asStore = (name: string): Data => ({ kind: 'store', name });
+  const sets = plan.services.flatMap((service) => {
     const kind = dataKindOf(service);
     return kind === undefined ? [] : { kind, name: dataNameOf(app.name, keeperOf(service)) };
   });
-  const left = dataSpecsOf(app).filter((data) => isAmong(data, existing) && !isAmong(data, wanted));
+
+  const wanted = [...sets, ...storesIn(app.name, plan).map(asStore)];
+  const used = [...dataSpecsOf(app), ...usedStoresOf(app).map(asStore)];
+  const left = used.filter((data) => isAmong(data, existing) && !isAmong(data, wanted));
 
   for (const { kind, name } of mayLeave ? [] : left) {
     const empty = wanted.find((data) => data.kind === kind && !isAmong(data, existing));
@@ -34,7 +51,7 @@ export function checkLeftData(
   return success(
     left.map(({ kind, name }) => {
       const { service } = partsOfDataName(name);
-      return `This release does not use the ${kind} ${name}. It stays, without new backups, until: selfman apps delete-data ${app.name}.${service}`;
+      return `This release does not use the ${kind} ${name}. It stays${kind === 'store' ? '' : ', without new backups,'} until: selfman apps delete-data ${app.name}.${service}`;
     }),
   );
 }

@@ -225,6 +225,9 @@ export const hostAddressesMax = 256;
 export const clearanceRetryMs = 1_000;
 /** How far an authority may date a certificate back. */
 export const backdatedMsMax = 2 * 3_600_000;
+/** The Redis stores of applications that a listing finds in one Redis database. */
+export const listedStoresMax = 10_000;
+
 /** How often the manager looks for archives without a release, and how many of their parts it lists at once. */
 export const orphanSweepMs = 3_600_000;
 export const orphanPageRows = 1_000;

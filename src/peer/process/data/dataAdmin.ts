@@ -20,7 +20,9 @@ import {
   type PostgresOptions,
   roomBytesMin,
   servedKindOf,
+  storesIn,
   surveyMs,
+  usedStoresOf,
 } from '../../../apps/hosting/index.ts';
 import { isImageDatabase, keeperOf, kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
@@ -31,6 +33,7 @@ import { surveyMsMax } from '../core/limits.ts';
 import { unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import { poll } from '../core/timeLimit.ts';
+import { storesWithKeys } from '../records/index.ts';
 import type { SystemRepository } from '../repository/index.ts';
 import { beginRestore, type DatabaseRestoreRequest } from './databaseRestore.ts';
 import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
@@ -61,6 +64,10 @@ interface ChangeOptions {
 
 export function newDataId(): string {
   return randomBytes(6).toString('hex');
+}
+
+export function inUseText(name: string): string {
+  return `${name} is in use. Remove the application, or deploy it without that service, first`;
 }
 
 const packages = 'apt install postgresql, or apk add postgresql';
@@ -156,11 +163,18 @@ export class DataAdmin {
   async checkLeft(name: string, plan: AppPlan, mayLeave: boolean): Promise<Result<readonly string[], string>> {
     const [app, snapshot] = await Promise.all([this.#host.root.records.get(systemRecords.apps.at(name)), this.#read()]);
     if (!app.ok || snapshot === undefined) return failure(unreachable);
+    if (app.value === undefined) return success([]);
 
-    const existing = snapshot.sets
+    const leavesStore = usedStoresOf(app.value).some((store) => !storesIn(name, plan).includes(store));
+    const stores = leavesStore ? await storesWithKeys(this.#host.root, name) : success([]);
+    if (!stores.ok) return stores;
+
+    const sets = snapshot.sets
       .filter((set) => set.kind === 'database' || !set.isNew || (set.kind === 'volume' && set.former))
       .map((set) => ({ kind: servedKindOf(set), name: set.name }));
-    return app.value === undefined ? success([]) : checkLeftData(app.value, plan, existing, mayLeave);
+    const existing = [...sets, ...stores.value.map((store) => ({ kind: 'store', name: store }) as const)];
+
+    return checkLeftData(app.value, plan, existing, mayLeave);
   }
 
   /** Waits for all peers, or for a while if one with PostgreSQL has reported. On a busy machine a runner starts slowly. */
@@ -250,10 +264,9 @@ export class DataAdmin {
 
   /** Deletes data that no application has, on all peers. Backups stay. */
   delete(name: string): Promise<Result<AnySet, string>> {
-    const advice = 'Remove the application, or deploy it without that service, first';
     return this.#change(
       name,
-      (set, { specs }) => (isUsed(set, specs) ? failure(`${name} is in use. ${advice}`) : success(undefined)),
+      (set, { specs }) => (isUsed(set, specs) ? failure(inUseText(name)) : success(undefined)),
       { prefersUsed: false },
     );
   }

@@ -12,6 +12,7 @@ import type { SystemPolicy } from '../records/index.ts';
 import type { SystemRepository } from '../repository/index.ts';
 import type { AppRuntime, HostRunner } from '../runtime/index.ts';
 import { DataAdmin, newDataId } from './dataAdmin.ts';
+import { StoreAdmin } from './storeAdmin.ts';
 
 export interface HostedDataInit {
   readonly name: string;
@@ -27,6 +28,7 @@ export interface HostedDataInit {
 /** The databases and kept folders, as one peer runs them and shows them to operators. */
 export class HostedData {
   readonly admin: DataAdmin;
+  readonly stores: StoreAdmin;
   /** Missing if this peer runs no applications. */
   readonly #peer: DataPeer | undefined;
   readonly #watch: CalmWatch;
@@ -37,6 +39,7 @@ export class HostedData {
   /** `joined` resolves when the peer belongs to a system. */
   constructor({ name, root, runtime, policy, network, repository }: HostedDataInit, joined: Promise<unknown>) {
     const { runner } = runtime;
+    this.stores = new StoreAdmin(root);
     this.admin = new DataAdmin({
       root,
       repository,

@@ -1,6 +1,7 @@
 import type { Context } from 'hono';
 import { type AnySet, dataNameOf, partsOfDataName, servedKindOf } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { type HostedData, partlyDeleted } from '../data/index.ts';
 import {
   flag,
   jsonOr,
@@ -9,6 +10,7 @@ import {
   operation,
   optional,
   refusalOfApp,
+  reply,
   requesterOf,
   required,
 } from '../http/index.ts';
@@ -30,6 +32,17 @@ export const appDataOperations: readonly Operation[] = [
       jsonOr(
         'Cannot list the data',
         ofUsableApps(context, await data.admin.list(), ({ app }) => app),
+      ),
+  }),
+  operation({
+    route: 'GET /app-stores',
+    forTokens: 'filtered',
+    role: 'read',
+    summary: 'JSON: the Redis stores of applications that have keys, also unused ones (type `StoreReport`)',
+    run: async ({ data }, _, context) =>
+      jsonOr(
+        'Cannot list the stores',
+        ofUsableApps(context, await data.stores.list(), ({ app }) => app),
       ),
   }),
   operation({
@@ -99,10 +112,26 @@ export const appDataOperations: readonly Operation[] = [
     ...change,
     route: 'DELETE /app-data/:name/:service',
     forTokens: 'app',
-    summary: 'Deletes a database or a folder that no application has, on all peers',
-    run: async ({ data }, _, context) => replyTo(await data.admin.delete(nameOf(context))),
+    summary: 'Deletes a database, a folder or a Redis store that no application has, on all peers',
+    run: ({ data }, _, context) => deleteData(data, nameOf(context)),
   }),
 ];
+
+/** A name may have a store beside a database or a folder. That goes last, unless the other one is in use. */
+async function deleteData({ admin, stores }: HostedData, name: string): Promise<Response> {
+  const { app, service } = partsOfDataName(name);
+  const [sets, filled] = await Promise.all([admin.list(), stores.list(app)]);
+  if (!sets.ok) return changeResponse(sets);
+  if (!filled.ok) return changeResponse(filled);
+
+  const hasUnusedSet = sets.value.some((one) => one.app === app && one.service === service && one.state === 'unused');
+  if (hasUnusedSet || filled.value.every((one) => one.service !== service)) return replyTo(await admin.delete(name));
+
+  const deleted = await stores.delete(name);
+  if (!deleted.ok && deleted.error.startsWith(partlyDeleted)) return reply(`${deleted.error}.`, 503);
+
+  return changeResponse(deleted.ok ? success({ kind: 'store' }) : deleted);
+}
 
 function nameOf({ req }: Context): string {
   return dataNameOf(req.param('name')!, req.param('service')!);

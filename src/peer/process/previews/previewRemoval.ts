@@ -4,9 +4,9 @@ import type { Log } from '../../../foundation/world/index.ts';
 import { appStoresPrefixOf, systemRecords } from '../../../store/records/index.ts';
 import type { RecordStore, RecordTransaction } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
+import { deleteStoreKeys } from '../records/index.ts';
 import type { AppStore } from '../runtime/index.ts';
 import type { Preview } from './previews.ts';
-import { deleteStoreKeys } from './storeKeys.ts';
 
 const { apps, certificates, data, failedOrders, functions, previews, workflows } = systemRecords;
 
@@ -76,7 +76,7 @@ export class PreviewRemoval {
     if (!running.ok || [...running.value.values()].some(({ app }) => app === name)) return;
 
     const isReplaced = all.some((app) => app.name === name && app.releases.length > 0);
-    if (!isReplaced && !(await deleteStoreKeys(this.#root, name)).ok) return;
+    if (!isReplaced && !(await deleteStoreKeys(this.#root, appStoresPrefixOf(name))).ok) return;
 
     const done = await records.transact(async (tx) => {
       const preview = await tx.get(previews.at(name));

@@ -13,7 +13,7 @@ import { reachesLevel } from '../core/featureLevel.ts';
 import { previewDomainsMax } from '../core/limits.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
-import { storeKeysOf } from './storeKeys.ts';
+import { storesWithKeys } from '../records/index.ts';
 
 /** The permission to delete an application with its data. Backups omit it, so that no restore can bring it back. */
 export interface Preview {
@@ -51,8 +51,8 @@ export class Previews {
     if (isRequested && !(await reachesLevel(this.#root, levelFor.previews)))
       return failure('--expires and --data-from need the current version on all peers. Upgrade them first');
 
-    const keys = isRequested ? await storeKeysOf(this.#root, name) : success([]);
-    if (!keys.ok) return keys;
+    const stores = isRequested ? await storesWithKeys(this.#root, name) : success([]);
+    if (!stores.ok) return stores;
 
     const done = await this.#root.records.transact(async (tx) => {
       const [known, marked] = await Promise.all([tx.get(apps.at(name)), tx.get(previews.at(name))]);
@@ -62,7 +62,7 @@ export class Previews {
       // A restore may have put another application in the place of the preview.
       const preview = known !== undefined && known.expiresMs === undefined ? undefined : marked;
       const app = known ?? newApp(name);
-      const isUsed = app.releases.length > 0 || keys.value.length > 0 || (await hasData(tx, name));
+      const isUsed = app.releases.length > 0 || stores.value.length > 0 || (await hasData(tx, name));
       const problem = await problemOf(tx, { app, preview, isUsed, isNew: known === undefined }, request);
       if (problem !== undefined) return failure(problem);
 
