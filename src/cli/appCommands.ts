@@ -130,8 +130,13 @@ function addAppsCommand(program: Command, add: Add): void {
     .argument('[name]', 'show only this application, or APP.SERVICE')
     .option('--long', 'show each instance')
     .option('--releases', 'show the kept releases, with their git commits')
+    .option('--removed', 'show the removed applications that can be brought back')
     .option('--json', 'print them as JSON')
-    .action(async (name, options) => (await import('./apps/appList.ts')).listApps(name, options));
+    .action(async (name, options) =>
+      options.removed
+        ? (await import('./apps/removal.ts')).listRemoved(name, options)
+        : (await import('./apps/appList.ts')).listApps(name, options),
+    );
 
   add(apps, 'start <name>', 'start an application, or a paused APP.SERVICE').action(async (name, options) =>
     (await import('./apps/stop.ts')).startApp(name, options),
@@ -141,9 +146,7 @@ function addAppsCommand(program: Command, add: Add): void {
     'stop <name>',
     'stop an application or pause APP.SERVICE, and wait until its instances and runs have ended',
   ).action(async (name, options) => (await import('./apps/stop.ts')).stopApp(name, options));
-  add(apps, 'remove <name>', 'stop an application and remove it. Its data stays, unless it is a preview').action(
-    async (name, options) => (await import('./apps/apps.ts')).removeApp(name, options),
-  );
+  addRemovalCommands(apps, add);
   add(apps, 'restart', 'restart an application, or one service')
     .argument('<name>', 'an application or its service: shop or shop.worker')
     .argument('[service]', 'the service, if the name has none')
@@ -160,6 +163,15 @@ function addAppsCommand(program: Command, add: Add): void {
     .argument('<app.service>', 'the data, such as shop.db')
     .argument('[service]', 'the service, if the first argument names only the application')
     .action(async (name, service, options) => (await import('./apps/appData.ts')).deleteData(name, service, options));
+}
+
+function addRemovalCommands(apps: Command, add: Add): void {
+  add(apps, 'remove <name>', 'stop an application and remove it. It can be brought back, unless it is a preview')
+    .option('--forget', 'delete its releases, secrets and domains for good. Its data stays')
+    .action(async (name, options) => (await import('./apps/removal.ts')).removeApp(name, options));
+  add(apps, 'restore <name>', 'bring a removed application back').action(async (name, options) =>
+    (await import('./apps/removal.ts')).restoreApp(name, options),
+  );
 }
 
 function addPromoteCommand(apps: Command, add: Add): void {

@@ -71,7 +71,7 @@ async function runRound(machines: readonly Machine[], round: number): Promise<vo
   const comeAndGo = async (app: string) => {
     await deploy(c, app, filesOf('temporary', round));
     await c.request(app, '/');
-    await c.selfman(`apps remove ${app}`);
+    await c.selfman(`apps remove ${app} --forget`);
     for (const service of ['web', 'db']) await eventually(() => c.selfman(`apps delete-data ${app} ${service}`));
   };
 

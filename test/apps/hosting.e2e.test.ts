@@ -84,6 +84,7 @@ test('what does not start is said with its last words, and what is removed ends'
   await apps.selfman('apps', 'remove', 'bad');
   await apps.selfman('apps', 'remove', 'shop');
   await until('no instance', async () => processesWith('node shop.js').length === 0 || undefined);
+  await apps.selfman('apps', 'remove', 'shop', '--forget');
   await expect(apps.selfman('apps', 'remove', 'shop')).rejects.toThrow(/there is no application shop/);
 });
 

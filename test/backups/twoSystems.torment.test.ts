@@ -83,7 +83,7 @@ test('a restore leaves previews out, keeps held jobs, and makes no application a
 
   // The file has a preview with the name of an application, and an application with the name of a preview.
   await deploy(heir, '--env pr-2');
-  await heir.selfman('apps', 'remove', 'shop-staging');
+  await heir.selfman('apps', 'remove', 'shop-staging', '--forget');
   await deploy(heir, '--env staging --expires 1h');
 
   const { errors } = await heir.outcome(['restore', file, '--with-system', '--into-filled']);

@@ -51,7 +51,7 @@ test('an image with a password is pinned, has canaries, scales, rolls back and i
   });
   for (const machine of bed.machines) expect(await shellOf(machine, 'shop', 'echo $FROM_IMAGE')).toBe('yes');
 
-  await first.selfman('apps remove shop');
+  await first.selfman('apps remove shop --forget');
   const left = () =>
     bed.machines.flatMap(({ home }) =>
       ['blobs/sha256', 'unpacked'].flatMap((name) => readdirSync(join(home, 'a/apps/images', name))),

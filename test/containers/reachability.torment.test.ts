@@ -75,7 +75,7 @@ test('a domain and generated values stay through releases, a rollback and a remo
   await selfman('rollback shop');
   await expectWord('one');
 
-  expect(await selfman('apps remove shop')).toContain('generated values stay');
+  expect(await selfman('apps remove shop')).toContain('selfman apps restore shop');
   await deploy('shop', file('three'), '--domain shop.example.org');
   await expectWord('three');
 });

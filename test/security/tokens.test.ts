@@ -85,10 +85,12 @@ test('TOKEN-1: no operation lets a token read, enter or change another applicati
 
   const lists = [
     'GET /app-data',
+    'GET /app-stores',
     'GET /apps',
     'GET /certificates',
     'GET /domains',
     'GET /operations',
+    'GET /removed-apps',
     'GET /status',
     'POST /operations/cancel',
   ];

@@ -46,6 +46,70 @@ test('DOMAIN-4: domains add up, each loss is named, and a rollback skips a rejec
   expect(await selfman('apps remove shop')).toContain('no longer serves c.example.org');
 });
 
+test('UNDO-2: a removed application comes back whole, by one command or by its next deployment', async () => {
+  const files = { ...server, ...fileWith('keep: data, secrets: [KEY]') };
+  const expectServed = () =>
+    eventually(async () => expect(await visit(bed.first, 'http://away.example.org/')).toBe('42'));
+
+  await bed.first.run('printf 42 > key');
+  await selfman('secrets set gone KEY < key');
+  await deployFiles(bed.first, 'gone', files, '--domain away.example.org');
+  await selfman('run gone.web -- touch data/upload < /dev/null');
+
+  for (const _ of ['first', 'again']) expect(await selfman('apps remove gone')).toContain('selfman apps restore gone');
+  expect(await selfman('apps')).not.toContain('gone');
+  expect(await selfman('apps --removed')).toMatch(/^gone +v1 /m);
+
+  expect(await selfman('apps restore gone')).toContain('v1 is live');
+  await expectServed();
+  expect(await selfman('run gone.web -- ls data < /dev/null')).toContain('upload');
+
+  await selfman('apps remove gone');
+  expect(await deployFiles(bed.first, 'gone', files)).toContain('gets its secrets and domains');
+  await expectServed();
+
+  await selfman('apps remove gone --forget');
+  await expect(selfman('apps restore gone')).rejects.toThrow('there is no removed application gone');
+});
+
+test('UNDO-1: a rollback revives no secret for later releases, and a secret that breaks the start can be discarded', async () => {
+  const files = {
+    'server.js': `if (process.env.KEY === 'typo') process.exit(1); ${server['server.js']}`,
+    ...fileWith('secrets: [KEY]'),
+  };
+  const setKey = (value) => bed.first.run(`printf ${value} > key`).then(() => selfman('secrets set halt KEY < key'));
+
+  await setKey('leaked');
+  await deployFiles(bed.first, 'halt', files);
+  await setKey('new');
+  expect(await selfman('rollback halt')).toContain('v1 has other values of KEY');
+  expect(await deployFiles(bed.first, 'halt', files)).toContain('changed since v1: KEY');
+  expect(await bed.first.request('halt', '/')).toBe('new');
+
+  await expect(setKey('typo')).rejects.toThrow(/taken back.*selfman secrets revert halt KEY/s);
+  expect(await selfman('apps halt --releases')).toMatch(/v4 .*never live +KEY/);
+  await selfman('secrets revert halt KEY');
+  await deployFiles(bed.first, 'halt', files);
+  expect(await bed.first.request('halt', '/')).toBe('new');
+});
+
+test('a renamed Redis store stops a deployment, and its keys are listed until they are deleted', async () => {
+  const deploy = (store, options = '') => {
+    const file = `services: { web: { command: node server.js, depends_on: [${store}] }, ${store}: { store: redis } }`;
+    return deployFiles(bed.first, 'queue', { ...server, 'selfman.yaml': file }, options);
+  };
+
+  await deploy('cache');
+  await selfman(`run queue -- sh -c 'redis-cli --no-auth-warning -u $REDIS_URL -n 2 set job 1' < /dev/null`);
+  await expect(deploy('redis')).rejects.toThrow('would leave the store queue.cache behind');
+  await expect(selfman('apps delete-data queue.cache')).rejects.toThrow('is in use');
+
+  await deploy('redis', '--leave-data');
+  expect(await selfman('apps data')).toMatch(/^queue +cache +store +unused/m);
+  expect(await selfman('apps delete-data queue.cache')).toContain('The store queue.cache is deleted');
+  expect(await selfman('apps data')).not.toContain('queue');
+});
+
 test.each([
   ['listed', fileWith('secrets: [KEY]')],
   ['plain', { Procfile: 'web: node server.js' }],

@@ -131,6 +131,19 @@ export interface App {
   readonly areJobsHeld?: true | undefined;
   /** Missing while it is awake. */
   readonly sleep?: Sleep | undefined;
+  /** It was removed, and has had no release since. Read it with `removalOf`. */
+  readonly removal?: Removal | undefined;
+}
+
+/** The undo of `apps remove`. */
+export interface Removal {
+  readonly by: string;
+  /** In milliseconds since 1970. */
+  readonly atMs: number;
+  /** The application at that time, without its secrets, which stay in the record. */
+  readonly former: App;
+  /** The hourly sweeps in a row that have found no data of it. A count, so that a wrong clock deletes nothing. */
+  readonly idleSweeps: number;
 }
 
 export function newApp(name: string): App {

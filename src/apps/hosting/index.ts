@@ -80,6 +80,7 @@ export {
   isResting,
   partsOfDataName,
   type RepositoryOrder,
+  releasesWithData,
   type VolumeOrder,
 } from './data/dataOrder.ts';
 export { DataPeer, dataSources, textWithoutFigures } from './data/dataPeer.ts';
@@ -191,6 +192,7 @@ export {
   partsMax,
   releaseBytesMax,
   releasesKept,
+  removalSweeps,
   sameDistanceMs,
   startMsDefault,
   startMsMost,
@@ -227,6 +229,16 @@ export { withPause } from './pauses.ts';
 export { hostsIn, isAlive } from './peerReports.ts';
 export { Apps, type ServiceFigures } from './port.ts';
 export { asTemplate, expand, type LookUp, referencesIn, releaseValuePrefix } from './references.ts';
+export {
+  afterSweep,
+  asLastDeployed,
+  broughtBack,
+  keptReleasesOf,
+  removalOf,
+  removed,
+  restOf,
+  withRenewedRemoval,
+} from './removal.ts';
 export type { CheckRules } from './rollout/checkRules.ts';
 export { checkLeftData, type Data, storesIn, usedStoresOf } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';

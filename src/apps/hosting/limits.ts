@@ -1,4 +1,7 @@
-/** Applications, and services and jobs of one. */
+/** A removed application without data can be brought back for this many hourly sweeps. */
+export const removalSweeps: number = 7 * 24;
+
+/** Applications, removed ones included, and services and jobs of one. */
 export const appsMax = 200;
 export const partsMax = 100;
 /** Maximum number of domains of a service. */

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LogFilter } from '../../management/httpApi/client/index.ts';
-import type { AppReport, Changed, DataReport } from '../../management/httpApi/index.ts';
+import type { AppReport, Changed } from '../../management/httpApi/index.ts';
 import { sendChange } from '../connection/changeRequest.ts';
 import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
@@ -26,22 +26,6 @@ export function change(
 export async function changeApp(what: keyof typeof done, name: string, flags: PeerFlags): Promise<void> {
   await change(`/apps/${name}/${what}`, flags);
   console.log(`${name} ${done[what]}.`);
-}
-
-export async function removeApp(name: string, flags: PeerFlags): Promise<void> {
-  const { hasKeptSecrets, wasPreview, dropped } = await change(`/apps/${name}`, flags, undefined, 'DELETE');
-  if (dropped !== undefined) console.log(`${name} no longer serves ${dropped.join(', ')}.`);
-  if (wasPreview) return console.log(`The preview ${name} is removed. Its instances stop, and its data is deleted.`);
-
-  console.log(`${name} is removed. Its instances stop.`);
-  if (hasKeptSecrets)
-    console.log('Its generated values stay, because its data needs them. To delete them, remove it again.');
-
-  // The list also has the data of earlier releases. Peers before 0.4.0 have no list.
-  const all = await fetchJson<readonly DataReport[]>('/app-data', flags).catch(() => []);
-  for (const { app, service, kind } of all)
-    if (app === name)
-      console.log(`The ${kind} of ${service} stays. To delete it: selfman apps delete-data ${name}.${service}`);
 }
 
 /** Back to an earlier release. */

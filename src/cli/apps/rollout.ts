@@ -32,7 +32,7 @@ export function waitingText(name: string, release: number): string {
 export function newerSecretsText(name: string, secrets: readonly string[]): string {
   const which = secrets.length === 1 ? secrets[0] : 'NAME';
 
-  return `The next release gets your last change of ${secrets.join(', ')} again. To discard it: selfman secrets revert ${name} ${which}`;
+  return `The next deploy or secrets set applies your last change of ${secrets.join(', ')}. To discard it: selfman secrets revert ${name} ${which}`;
 }
 
 /**
@@ -137,7 +137,7 @@ function followSuccessor({ name, rollout }: AppReport, release: number, flags: P
   return waitUntilLive(name, rollout.to, flags);
 }
 
-async function readApp(name: string, reader: PatientReader): Promise<AppReport> {
+export async function readApp(name: string, reader: PatientReader): Promise<AppReport> {
   const app = (await reader.read<readonly AppReport[]>('/apps')).find((one) => one.name === name);
   if (app === undefined) throw new Exit(1, `${name} was removed meanwhile.`);
 
@@ -161,7 +161,7 @@ function hasNoCanary({ release, services }: AppReport, { phase, to }: Rollout): 
   return phase === 'replacing' && release > 0 && to > release && services.some(({ image }) => image !== undefined);
 }
 
-async function showLive(app: AppReport, flags: PeerFlags): Promise<void> {
+export async function showLive(app: AppReport, flags: PeerFlags): Promise<void> {
   const warning = isolationWarning(app);
   if (warning !== undefined) console.error(warning);
   for (const line of liveWarnings(app)) console.error(line);

@@ -56,6 +56,7 @@ async function useSecrets(
     unused = [],
     overridden = [],
     changedSecrets = [],
+    isRestorable,
   } = await change(`/apps/${name}/secrets`, flags, JSON.stringify(values));
   console.log(done);
   for (const secret of overridden) console.log(overriddenText(secret));
@@ -69,6 +70,8 @@ async function useSecrets(
   const advice = changedSecrets.length === 0 ? undefined : newerSecretsText(name, changedSecrets);
   if (release !== undefined) await followRollout(name, release, flags, advice);
   else if (waitingRelease !== undefined) console.log(waitingText(name, waitingRelease));
+  else if (isRestorable)
+    console.log(`${name} is removed. Its next deployment gets these secrets. apps restore runs the old values.`);
   else if (!(await hasRelease(name, flags)))
     console.log(`No application ${name} was deployed yet. Its first deployment gets these secrets.`);
 }

@@ -32,7 +32,7 @@ export function returnText(app: AppReport): string {
 }
 
 /** Returns a line for each service that has no healthy instance of the live release. */
-function outagesOf({ release, services, instances }: AppReport): readonly string[] {
+export function outagesOf({ release, services, instances }: AppReport): readonly string[] {
   return services.flatMap(({ name, wanted }) => {
     const own = instances.filter((one) => one.service === name && one.release === release);
     if (wanted === 0 || own.some(({ state, failedCheck }) => state === 'ready' && failedCheck === undefined)) return [];

@@ -318,9 +318,11 @@ export interface Changed {
   readonly overridden?: readonly OverriddenSecret[];
   /** The secrets that have other values in `release` than in the one before it, or only in one of them. */
   readonly changedSecrets?: readonly string[];
-  /** After a rollback: the secrets that the next release gets with newer values. */
+  /** After a rollback or a return: the secrets that the next deployment gets with newer values. */
   readonly newerSecrets?: readonly string[];
-  /** The generated secrets of a removed application stay, until it is removed again. */
+  /** The application is removed, and can be brought back. */
+  readonly isRestorable?: true;
+  /** It has generated secrets, which stay like all others. */
   readonly hasKeptSecrets?: true;
   /** The removed application was a preview, so its data is being deleted too. */
   readonly wasPreview?: true;
@@ -328,6 +330,18 @@ export interface Changed {
   readonly opened?: readonly string[];
   /** The addresses and public ports that the application loses. */
   readonly dropped?: readonly string[];
+}
+
+/** An application that can be brought back. */
+export interface RemovedAppReport {
+  readonly name: string;
+  /** Who has removed it, and when, in milliseconds since 1970. */
+  readonly by: string;
+  readonly atMs: number;
+  /** The release that was live; 0 for none. */
+  readonly release: number;
+  /** It stays at least this long. The time runs only while it has no data. */
+  readonly hoursLeft: number;
 }
 
 /** The life of a preview after its last deployment. */

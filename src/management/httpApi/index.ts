@@ -26,6 +26,7 @@ export type {
   LogReport,
   OverriddenSecret,
   Remembered,
+  RemovedAppReport,
   TunnelReport,
 } from './apps.ts';
 export {

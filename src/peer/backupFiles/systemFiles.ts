@@ -6,6 +6,7 @@ import {
   type DataRecord,
   dataSpecsOf,
   isDataSet,
+  removalOf,
   type Stream,
   savedImagesOf,
   servedKindOf,
@@ -63,7 +64,7 @@ export async function writeSystemFiles(
   }
 
   const runningApps = apps
-    .filter(({ isStopped, expiresMs }) => !isStopped && expiresMs === undefined)
+    .filter((app) => !app.isStopped && app.expiresMs === undefined && removalOf(app) === undefined)
     .map(({ name }) => name);
   const parts = partsOf(apps, data, streams);
   const unused = setsIn(data).filter((set) => parts.every((part) => part.data !== set.data));

@@ -230,7 +230,7 @@ test('the stop of an abandoned restore outlasts the removal of its application',
     while (!world.workflows()[0]?.step.isPastReturn) await pause(10);
     await commands().cancel(([restore]) => restore, true);
 
-    expect(await world.machines[0].request(({ apps }) => apps.remove(appName))).toMatchObject({ ok: true });
+    expect(await world.machines[0].request(({ apps }) => apps.remove(appName, 'ann'))).toMatchObject({ ok: true });
     await new Commands(world, 20_000).deploy(storePlan());
   });
 

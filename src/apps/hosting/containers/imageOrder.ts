@@ -2,6 +2,7 @@ import type { App, Release } from '../app.ts';
 import { dataNameOf } from '../data/dataOrder.ts';
 import { copiesWanted } from '../data/limits.ts';
 import type { Host } from '../instance.ts';
+import { keptReleasesOf, removalOf } from '../removal.ts';
 import { keeperOf, type StoredService } from '../service/index.ts';
 import { canRunOn } from './requirements.ts';
 
@@ -16,6 +17,8 @@ export interface WantedImage {
   readonly holders: readonly Pick<Host, 'peer' | 'relay'>[];
   /** This peer backs it up. */
   readonly isSavedHere: boolean;
+  /** Its application is removed, and needs no cache for builds. */
+  readonly isOfRemovedApp?: true;
 }
 
 /** Reports name images by the start of their hashes. */
@@ -37,7 +40,7 @@ export function inImageOrder<T extends Pick<Host, 'peer'>>(app: string, hosts: r
 
 /** Returns the images that backups must have: those of the releases that have served. */
 export function savedImagesOf(apps: readonly App[]): ReadonlyMap<string, string> {
-  const lasting = apps.filter(({ expiresMs }) => expiresMs === undefined);
+  const lasting = apps.filter((app) => app.expiresMs === undefined && removalOf(app) === undefined);
   const uses = lasting.flatMap(imageUsesOf).filter(({ release }) => release.wasLive);
   return new Map(uses.map(({ digest, name }) => [digest, name]));
 }
@@ -55,6 +58,7 @@ export function wantedImagesOf(apps: readonly App[], self: string, hosts: readon
       duty: dutyOf(use, self, hosts),
       holders: holders.filter(({ peer }) => peer !== self),
       isSavedHere: saved.has(digest) && inImageOrder(digest, holders)[0]?.peer === self,
+      ...(removalOf(use.app) && { isOfRemovedApp: true }),
     };
   });
 }
@@ -66,7 +70,7 @@ interface ImageUse extends Pick<WantedImage, 'digest' | 'name'> {
 }
 
 function imageUsesOf(app: App): readonly ImageUse[] {
-  return app.releases.flatMap((release) =>
+  return keptReleasesOf(app).flatMap((release) =>
     release.services.flatMap((service) => {
       const digest = service.container?.image?.digest;
       return digest === undefined ? [] : { app, release, service, digest, name: dataNameOf(app.name, service.name) };

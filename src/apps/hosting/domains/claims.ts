@@ -77,8 +77,8 @@ export function withTransfer(receiver: App, address: Address, apps: readonly App
 
 /** Whether an application was only created to receive this address. A mistyped name gives such a record. */
 export function isOnlyReceiverOf(app: App, address: Address): boolean {
-  const { releases, secrets, claims = [] } = app;
-  const isEmpty = releases.length === 0 && Object.keys(secrets).length === 0;
+  const { releases, secrets, removal, claims = [] } = app;
+  const isEmpty = releases.length === 0 && Object.keys(secrets).length === 0 && removal === undefined;
 
   return isEmpty && claims.every((claim) => isSame(claim, address));
 }

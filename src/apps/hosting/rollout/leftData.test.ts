@@ -30,4 +30,9 @@ test('a renamed store stops a deployment if it has keys', () => {
     expect.stringContaining('delete-data'),
   ]);
   expect(checkLeftData(queue, storeNamed('redis'), [], false).value).toEqual([]);
+
+  const services = ['cache', 'jobs'].flatMap((name) => storeNamed(name).services);
+  expect(checkLeftData({ ...app, releases: [{ number: 1, services }] }, storeNamed('jobs'), filled, false).ok).toBe(
+    true,
+  );
 });

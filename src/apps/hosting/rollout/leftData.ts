@@ -39,7 +39,7 @@ export function checkLeftData(
   const left = used.filter((data) => isAmong(data, existing) && !isAmong(data, wanted));
 
   for (const { kind, name } of mayLeave ? [] : left) {
-    const empty = wanted.find((data) => data.kind === kind && !isAmong(data, existing));
+    const empty = wanted.find((data) => data.kind === kind && !isAmong(data, existing) && !isAmong(data, used));
     if (empty === undefined) continue;
 
     const advice = `Keep the name ${partsOfDataName(name).service} for that service, or deploy with --leave-data`;

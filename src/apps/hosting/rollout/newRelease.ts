@@ -25,7 +25,7 @@ export function withRelease(
   const phase =
     content.prepare !== '' && !isPrepared ? 'preparing' : canHaveCanary(app, content) ? 'first' : 'replacing';
   const rollout = { to: number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '', ...origin } as const;
-  return { ...app, rollout, releases: kept([...app.releases, release], app.live) };
+  return { ...app, rollout, releases: kept([...app.releases, release], app.live), removal: undefined };
 }
 
 /** A canary could wait for ever for a container that starts only when the old one has ended. */

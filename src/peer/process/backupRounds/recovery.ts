@@ -1,5 +1,5 @@
 import type { FileSource } from '../../../apps/hosting/index.ts';
-import { isDataSet } from '../../../apps/hosting/index.ts';
+import { isDataSet, removalOf } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { RepositoryAccess } from '../../../management/backup/index.ts';
 import type { RecoveryPhase } from '../../../management/httpApi/index.ts';
@@ -55,7 +55,8 @@ export class Recovery {
     if (!inventory.ok) return inventory;
 
     const { recovery, dueMs } = found.value ?? {};
-    const { apps, data, streams } = inventory.value;
+    const { data, streams } = inventory.value;
+    const apps = inventory.value.apps.filter((app) => removalOf(app) === undefined);
 
     // A takeover restores the data of a rehearsal again, because that has lost its subscriptions and jobs.
     const endsRehearsal = found.value?.isRehearsal === true && isRehearsal === false;

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { App } from '../../../apps/hosting/index.ts';
+import { type App, keptReleasesOf } from '../../../apps/hosting/index.ts';
 import { attempt } from '../../../foundation/base/index.ts';
 import type { DataReport, StoredKind } from '../../../management/httpApi/index.ts';
 
@@ -91,7 +91,7 @@ function useOfImage(hex: string, { apps }: Owners): Use {
 }
 
 function soleUserOf(apps: readonly App[], isUser: (release: App['releases'][number]) => boolean): string | undefined {
-  const users = apps.filter(({ releases }) => releases.some(isUser));
+  const users = apps.filter((app) => keptReleasesOf(app).some(isUser));
 
   return users.length === 1 ? users[0]!.name : undefined;
 }

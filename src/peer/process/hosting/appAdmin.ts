@@ -6,6 +6,7 @@ import {
   type Assignment,
   addressesIn,
   addressProblem,
+  asLastDeployed,
   type Count,
   capacityFor,
   convertedSince,
@@ -17,6 +18,7 @@ import {
   isRollingOut,
   isStepIn,
   keeperFor,
+  keptReleasesOf,
   newApp,
   noPlacements,
   operatorStop,
@@ -27,6 +29,7 @@ import {
   releaseBytesMax,
   releaseOf,
   releasesKept,
+  removalOf,
   requestedOf,
   runOf,
   servicesOpenedBy,
@@ -34,6 +37,7 @@ import {
   withCancelledRuns,
   withoutStop,
   withRelease,
+  withRenewedRemoval,
   withUnchanged,
 } from '../../../apps/hosting/index.ts';
 import { hasInstances, runsCode, type StoredService } from '../../../apps/hosting/service/index.ts';
@@ -51,7 +55,7 @@ import {
   withCancelledDeployments,
   withDoneChange,
 } from '../workflows/index.ts';
-import { unknownApp } from './appLifecycle.ts';
+import { existing, unknownApp } from './appLifecycle.ts';
 import { unnamedLosses, wouldUndoDomains } from './appSetup.ts';
 import { differingSecrets, listedSecrets, neededSecrets, secretsAsIn, secretsForCopy } from './releaseSecrets.ts';
 import { withSecretsAsVariables } from './releaseVariables.ts';
@@ -195,7 +199,7 @@ export class AppAdmin {
     const apps = await this.#store.apps();
     if (apps === undefined) return unreachable;
 
-    const app = apps.find((one) => one.name === name) ?? newApp(name);
+    const app = asLastDeployed(apps.find((one) => one.name === name) ?? newApp(name));
     const services = [currentRelease(app), releaseOf(app, app.live)].flatMap((release) => release?.services ?? []);
     const open = services.find(({ isolation, keep }) => isolation === 'none' && keep !== undefined);
 
@@ -228,7 +232,9 @@ export class AppAdmin {
       const includes = isDeployment ? undefined : unfinishedReleasesOf(app);
       const next = withRelease(app, { ...content, services }, Date.now(), { by, includes });
       const files = new Set(next.releases.map((release) => release.files));
-      dropped = app.releases.map((release) => release.files).filter((one) => !files.has(one));
+      dropped = keptReleasesOf(app)
+        .map((release) => release.files)
+        .filter((one) => !files.has(one));
 
       const left = withDoneChange(state.pending ?? [], turn);
       if (!isDeployment) return { app: next, pending: left };
@@ -262,8 +268,8 @@ export class AppAdmin {
     let changedSecrets: readonly string[] = [];
 
     const done = await this.#store.changeInState(name, (state) => {
-      const { app, placed } = state;
-      if (app === undefined) throw new Error(unknownApp(name));
+      const { placed } = state;
+      const app = existing(name, state.app);
 
       // During a rollout the release before is the one that still serves.
       const earlier = isRollingOut(app) ? releaseOf(app, app.live) : predecessorOf(app.releases, app.live);
@@ -320,9 +326,8 @@ export class AppAdmin {
 
   /** Gives the next release the value that a secret has in the live one, or none if that lacks it. */
   async revertSecret(name: string, secret: string, isAdmin: boolean): Promise<Result<Changed, string>> {
-    const done = await this.#store.change(name, (app) => {
-      if (app === undefined) throw new Error(unknownApp(name));
-
+    const done = await this.#store.change(name, (known) => {
+      const app = existing(name, known);
       const live = releaseOf(app, app.live);
       if (live === undefined) throw new Error(`${name} has no live release`);
       if (!isAdmin) refuseOpen(live);
@@ -379,9 +384,8 @@ export class AppAdmin {
     const hosts = (await this.#store.hosts()) ?? [];
     const placed = (await this.#store.placements())?.get(name) ?? noPlacements;
     let allowed = count;
-    const done = await this.#store.change(name, (app) => {
-      if (app === undefined) throw new Error(unknownApp(name));
-
+    const done = await this.#store.change(name, (known) => {
+      const app = existing(name, known);
       const services = releaseOf(app, app.live || (app.rollout?.to ?? 0))?.services ?? [];
       const found = services.find((one) => one.name === service && hasInstances(one));
       if (found === undefined)
@@ -409,7 +413,9 @@ export class AppAdmin {
   }
 
   #withSecrets(app: App, values: SecretChanges, isAdmin: boolean): App {
-    if (!isAdmin) for (const release of [currentRelease(app), releaseOf(app, app.live)]) refuseOpen(release);
+    const deployed = asLastDeployed(app);
+    if (!isAdmin)
+      for (const release of [currentRelease(deployed), releaseOf(deployed, deployed.live)]) refuseOpen(release);
 
     const sealed = Object.entries(values).map(([secret, value]) => [secret, value && this.#seal.seal(value)]);
     const all = Object.entries({ ...app.secrets, ...Object.fromEntries(sealed) });
@@ -419,7 +425,7 @@ export class AppAdmin {
     const lost = used.find((secret) => Object.hasOwn(values, secret) && values[secret] === undefined);
     if (lost !== undefined) throw new Error(`${app.name} uses the secret ${lost}. Deploy it without that first`);
 
-    return { ...app, secrets };
+    return withRenewedRemoval({ ...app, secrets });
   }
 
   /** Like `storeSecrets`, but a deployed application gets a new release with them. A stopped one stays stopped. */
@@ -431,6 +437,8 @@ export class AppAdmin {
     turn?: string,
   ): Promise<Result<Changed, string>> {
     const make = (app: App): ReleaseContent | undefined => {
+      isRemoved = removalOf(app) !== undefined;
+
       // A release that does not start may be waiting for just this secret.
       const current = currentRelease(app);
       if (current === undefined) return undefined;
@@ -446,11 +454,12 @@ export class AppAdmin {
     };
 
     let last!: Release;
+    let isRemoved = false;
     let changedSecrets: readonly string[] = [];
     const prepare = (app: App): App => this.#withSecrets(app, values, isAdmin);
     const released = await this.#release(name, { by, turn, hasDomains: false, prepare, make });
     if (!released.ok) return released;
-    if (released.value === undefined) return success({});
+    if (released.value === undefined) return success(isRemoved ? { isRestorable: true } : {});
 
     const { overridden } = withSecretsAsVariables(last, values, this.#seal);
     const applied = overridden.filter(({ isApplied }) => isApplied).map((one) => one.name);
@@ -529,7 +538,7 @@ function commandProblemOf(state: AppState): string | undefined {
 export const onlyForAdmins = 'only an administrator may do this';
 
 /** TOKEN-1: a variable such as `NODE_OPTIONS` is code, and code without isolation reaches all applications. */
-function refuseOpen(release: ReleaseContent | undefined): void {
+export function refuseOpen(release: ReleaseContent | undefined): void {
   const open = release?.services.find(({ isolation }) => isolation === 'none');
   if (open !== undefined) throw new Error(`${onlyForAdmins}, because ${open.name} has isolation: none`);
 }

@@ -1,12 +1,9 @@
 import {
   type App,
-  generatedSecretsOf,
   manualRunOf,
-  newApp,
   operatorStop,
+  removalOf,
   stoppingStoresOf,
-  stopsOf,
-  storeStopOf,
   withCancelledRuns,
   withoutStops,
   withPause,
@@ -16,14 +13,7 @@ import {
 import { type Result, success } from '../../../foundation/base/index.ts';
 import type { Changed } from '../../../management/httpApi/index.ts';
 import type { AppStore, Update } from '../runtime/index.ts';
-import {
-  type AppState,
-  claimAgainst,
-  idOfRun,
-  pastReturnText,
-  waitProblemOf,
-  withCancelledDeployments,
-} from '../workflows/index.ts';
+import { type AppState, idOfRun, waitProblemOf, withCancelledDeployments } from '../workflows/index.ts';
 
 type Outcome = Promise<Result<Changed, string>>;
 type RemoveFences = (stores: readonly string[]) => Promise<Result<undefined, string>>;
@@ -34,7 +24,16 @@ export function unknownApp(name: string): string {
     : `there is no application ${name}. selfman apps lists them`;
 }
 
-/** Starts, stops and removes applications, and their services and jobs. `by` is always the requester. */
+/** Throws a sentence if there is no such application, or if it is removed. */
+export function existing(name: string, app: App | undefined): App {
+  if (app === undefined) throw new Error(unknownApp(name));
+  if (removalOf(app) !== undefined)
+    throw new Error(`${name} is removed. To bring it back: selfman apps restore ${name}`);
+
+  return app;
+}
+
+/** Starts and stops applications, and their services and jobs. `by` is always the requester. */
 export class AppLifecycle {
   readonly #store: AppStore;
   readonly #changed: () => void;
@@ -105,51 +104,10 @@ export class AppLifecycle {
     return done.ok ? success({ operation }) : done;
   }
 
-  async remove(name: string): Outcome {
-    let files: readonly string[] = [];
-    let hasKeptSecrets = false;
-
-    const done = await this.#change(name, (app, state) => {
-      refuseDuringData(state);
-      files = app.releases.map((release) => release.files);
-
-      const secrets = generatedSecretsOf(app);
-      hasKeptSecrets =
-        app.releases.some(({ remembered }) => remembered?.followsHints) && Object.keys(secrets).length > 0;
-
-      const kept = withStoreStopsOf(app, { ...newApp(name), secrets: hasKeptSecrets ? secrets : {} });
-      const pending = withCancelledDeployments(state.pending ?? [], `${name} was removed`);
-      return { app: hasKeptSecrets || kept.isStopped ? kept : undefined, pending };
-    });
-    if (!done.ok) return done;
-
-    void this.#store.removeFiles(files);
-    return success(hasKeptSecrets ? { hasKeptSecrets: true } : {});
-  }
-
   async #change(name: string, change: (app: App, state: AppState) => Update): Outcome {
-    const done = await this.#store.changeInState(name, (state) => {
-      if (state.app === undefined) throw new Error(unknownApp(name));
-      return change(state.app, state);
-    });
+    const done = await this.#store.changeInState(name, (state) => change(existing(name, state.app), state));
 
     this.#changed();
     return done.ok ? success({}) : done;
   }
-}
-
-/** OPS-10: the keys of an abandoned restore outlast their application, so its next deployment must not start. */
-function withStoreStopsOf(removed: App, rest: App): App {
-  const owners = removed.releases.length === 0 ? [] : stoppingStoresOf(removed).map(storeStopOf);
-
-  return stopsOf(removed)
-    .filter(({ owner }) => owners.includes(owner))
-    .reduce(withStop, rest);
-}
-
-function refuseDuringData(state: AppState): void {
-  const claim = claimAgainst(state, 'start');
-  if (claim?.isPastReturn) throw new Error(pastReturnText(claim));
-  if (claim !== undefined)
-    throw new Error(`${claim.title} is in progress. To end that: selfman operations cancel ${claim.id}`);
 }

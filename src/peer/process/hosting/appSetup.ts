@@ -1,8 +1,11 @@
 import {
   type App,
   type AppPlan,
+  addressesIn,
+  conflictsIn,
   droppedByDeployment,
   isRollingOut,
+  ownersOf,
   type Release,
   releaseOf,
 } from '../../../apps/hosting/index.ts';
@@ -36,6 +39,15 @@ export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSe
     localVariables,
     format,
   };
+}
+
+/** The next deployment of a removed application has its domains, except those that another one has taken. */
+export function withFormerDomains(setup: AppSetup, former: App, all: readonly App[]): AppSetup {
+  const taken = conflictsIn(former.releases.flatMap(addressesIn), former.name, ownersOf(all));
+  const given = withLiveDomains(lastRemembered(former) ?? {}, former).domains ?? [];
+  const domains = given.filter(({ domain }) => taken.every((address) => address.domain !== domain));
+
+  return domains.length === 0 ? setup : { ...setup, remembered: { ...setup.remembered, domains } };
 }
 
 /** DOMAIN-4: whether the given domains have changed since a plan was made for the application `before`. */

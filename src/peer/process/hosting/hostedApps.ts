@@ -13,6 +13,7 @@ import {
   noPlacements,
   type PlacedApp,
   type RunnerReport,
+  removalOf,
   unusedText,
 } from '../../../apps/hosting/index.ts';
 import { attempt, failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
@@ -37,8 +38,9 @@ import { AppStore, type Client, printLine } from '../runtime/index.ts';
 import { Turn, type Waiter, whenFree } from '../workflows/index.ts';
 import { AppAdmin, type CommandRequest, type Deployment, type SecretChanges } from './appAdmin.ts';
 import { AppLifecycle } from './appLifecycle.ts';
+import { AppRemoval } from './appRemoval.ts';
 import { appReports } from './appReports.ts';
-import { setupOf } from './appSetup.ts';
+import { setupOf, withFormerDomains } from './appSetup.ts';
 import { DomainAdmin } from './domainAdmin.ts';
 import { GeneratedSecrets } from './generatedSecrets.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
@@ -70,6 +72,7 @@ export interface SecretsRequest {
 export class HostedApps {
   readonly admin: AppAdmin;
   readonly lifecycle: AppLifecycle;
+  readonly removal: AppRemoval;
   readonly domains: DomainAdmin;
   readonly generated: GeneratedSecrets;
   readonly tunnels: ServiceTunnels;
@@ -99,6 +102,12 @@ export class HostedApps {
     const onChange = (): void => root.send(root.apps.reconcile);
     this.admin = new AppAdmin(this.#store, seal, onChange);
     this.lifecycle = new AppLifecycle(this.#store, onChange, (stores) => removeRestoreFences(root.bridge, stores));
+    this.removal = new AppRemoval({
+      store: this.#store,
+      data,
+      newerSecretsOf: (app, release) => this.admin.newerSecretsOf(app, release),
+      changed: onChange,
+    });
     this.domains = new DomainAdmin(this.#store, onChange);
     this.generated = new GeneratedSecrets(this.#store, seal);
     this.tunnels = new ServiceTunnels(this.#store, runtime);
@@ -116,7 +125,10 @@ export class HostedApps {
 
     const orphans = new OrphanedFiles(recordClientOf(root.recordBridge));
     const sweep = async (): Promise<void> => {
-      if ((await manager.acquire()) !== undefined) await orphans.sweep(() => this.#store.apps());
+      if ((await manager.acquire()) === undefined) return;
+
+      await this.removal.sweep();
+      await orphans.sweep(() => this.#store.apps());
     };
     this.#sweepTimer = setInterval(sweep, orphanSweepMs).unref();
 
@@ -156,21 +168,27 @@ export class HostedApps {
     return { ...this.runner.report, jobs: await this.#root.request(this.#root.apps.jobs, {}) };
   }
 
-  /** Returns all applications with their instances. */
+  /** Returns all applications with their instances, except the removed ones. */
   async list(): Promise<Result<readonly AppReport[], string>> {
     const [apps, placements, hosts, data, figures] = await Promise.all([
       ...([this.#store.apps(), this.#store.placements(), this.#store.hosts(), this.#data.admin.list()] as const),
       this.runner === undefined ? [] : this.#root.request(this.#root.apps.figures, {}),
     ]);
     if (apps === undefined || placements === undefined || hosts === undefined || !data.ok) return failure(unreachable);
-    return success(appReports({ apps, placements, hosts, figures, data: data.value }));
+
+    const present = apps.filter((app) => removalOf(app) === undefined);
+    return success(appReports({ apps: present, placements, hosts, figures, data: data.value }));
   }
 
   async setupOf(name: string, baseDomain: string | undefined): Promise<Result<AppSetup, string>> {
     const apps = await this.#store.apps();
     if (apps === undefined) return failure(unreachable);
 
-    const setup = setupOf(apps.find((app) => app.name === name) ?? newApp(name), baseDomain, this.#runtime.seal);
+    const app = apps.find((one) => one.name === name) ?? newApp(name);
+    const own = setupOf(app, baseDomain, this.#runtime.seal);
+    const removal = removalOf(app);
+    const setup = removal === undefined ? own : withFormerDomains(own, removal.former, apps);
+
     return success((await reachesLevel(this.#root, levelFor.deploySetup)) ? setup : { secrets: setup.secrets });
   }
 
@@ -278,6 +296,8 @@ export class HostedApps {
   #secretNotes(app: App, unused: readonly string[]): readonly string[] {
     const newer = this.admin.newerSecretsOf(app);
     const notes: string[] = [];
+    if (removalOf(app) !== undefined)
+      notes.push(`${app.name} was removed. This release gets its secrets and domains, and its earlier releases go.`);
     if (newer.length > 0) notes.push(`Secrets that have changed since v${app.live}: ${newer.join(', ')}.`);
     if (unused.length > 0) notes.push(unusedText(unused));
 
@@ -299,15 +319,16 @@ export class HostedApps {
     return whenFree(attempt, { left: client.left, say, mayWait: () => true });
   }
 
-  /** The data of an application stays, unless it is a preview. */
-  async remove(name: string): Promise<Result<Changed, string>> {
+  /** The data of an application stays, unless it is a preview. `isFinal`: it cannot be brought back. */
+  async remove(name: string, by: string, isFinal = false): Promise<Result<Changed, string>> {
     const app = (await this.#store.apps())?.find((one) => one.name === name);
     const dropped = app === undefined ? [] : droppedAddresses(app, { services: [] });
 
     const ended = await this.#previewRemoval.end(name);
     if (!ended.ok) return ended;
 
-    const removed = ended.value ? success<Changed>({ wasPreview: true }) : await this.lifecycle.remove(name);
+    const remove = () => (isFinal ? this.removal.forget(name) : this.removal.remove(name, by));
+    const removed = ended.value ? success<Changed>({ wasPreview: true }) : await remove();
     return removed.ok && dropped.length > 0 ? success({ ...removed.value, dropped }) : removed;
   }
 

@@ -1,4 +1,4 @@
-import type { App } from '../../../apps/hosting/index.ts';
+import { type App, keptReleasesOf } from '../../../apps/hosting/index.ts';
 import { keyAfter } from '../../../foundation/base/index.ts';
 import { nameOfRecord, type RecordClient, systemRecords } from '../../../store/records/index.ts';
 import { namePageBytesMax, orphanPageRows } from '../core/limits.ts';
@@ -27,7 +27,7 @@ export class OrphanedFiles {
     const apps = await readApps();
     if (parts === undefined || apps === undefined) return;
 
-    const used = new Set(apps.flatMap(({ releases }) => releases.map((release) => release.files)));
+    const used = new Set(apps.flatMap(keptReleasesOf).map((release) => release.files));
     const unused = parts.filter(({ id }) => !used.has(id.split('/')[0]!));
     const orphans = unused.filter(({ id, version }) => this.#suspects.get(id) === version);
     this.#suspects = new Map(unused.map(({ id, version }) => [id, version]));

@@ -68,6 +68,16 @@ async function userOf(port: PublicPort, { app, apps, ingress }: PortSituation): 
   return undefined;
 }
 
+/** Returns which other application has a public port of one that comes back. */
+export function takenPortProblem(app: App, all: readonly App[]): string | undefined {
+  for (const port of portsOf(app)) {
+    const owner = all.find((one) => one.name !== app.name && portsOf(one).includes(port));
+    if (owner !== undefined) return `the application ${owner.name} has the port ${port} now`;
+  }
+
+  return undefined;
+}
+
 function portsOf(app: App): readonly string[] {
   const services = [app.live, app.rollout?.to ?? app.live].flatMap((number) => releaseOf(app, number)?.services ?? []);
   return services.flatMap(publicPortsOf).map(nameOfPort);

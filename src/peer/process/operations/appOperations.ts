@@ -131,8 +131,27 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'DELETE /apps/:name',
-    summary: 'Removes an application. A preview loses its data too',
-    run: ({ apps }, _, context) => replyTo(apps.remove(nameOf(context))),
+    input: { forget: flag },
+    summary: 'Removes an application. With `forget` it cannot be brought back. A preview loses its data too',
+    run: ({ apps }, { forget }, context) => replyTo(apps.remove(nameOf(context), requesterOf(context), forget)),
+  }),
+  operation({
+    route: 'GET /removed-apps',
+    forTokens: 'filtered',
+    role: 'read',
+    summary: 'JSON: the applications that can be brought back (type `RemovedAppReport`)',
+    run: async ({ apps }, _, context) =>
+      jsonOr(
+        'Cannot list the applications',
+        ofUsableApps(context, await apps.removal.list(), ({ name }) => name),
+      ),
+  }),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/restore',
+    summary: 'Brings a removed application back, with its releases, secrets and domains',
+    run: ({ apps }, _, context) =>
+      waitingResponse(context, () => apps.removal.restore(nameOf(context), requesterOf(context), isAdmin(context))),
   }),
   operation({
     ...change,

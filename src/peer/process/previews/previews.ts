@@ -4,8 +4,10 @@ import {
   addressesIn,
   appsMax,
   isDataSet,
+  keptReleasesOf,
   newApp,
   partsOfDataName,
+  removalOf,
 } from '../../../apps/hosting/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
@@ -62,7 +64,7 @@ export class Previews {
       // A restore may have put another application in the place of the preview.
       const preview = known !== undefined && known.expiresMs === undefined ? undefined : marked;
       const app = known ?? newApp(name);
-      const isUsed = app.releases.length > 0 || stores.value.length > 0 || (await hasData(tx, name));
+      const isUsed = keptReleasesOf(app).length > 0 || stores.value.length > 0 || (await hasData(tx, name));
       const problem = await problemOf(tx, { app, preview, isUsed, isNew: known === undefined }, request);
       if (problem !== undefined) return failure(problem);
 
@@ -91,6 +93,8 @@ async function problemOf(
 ): Promise<string | undefined> {
   const { name } = app;
   if (isNew && (await tx.list(apps)).size >= appsMax) return `a system has at most ${appsMax} applications`;
+  if (removalOf(app) !== undefined && isUsed && (lifeMs ?? dataFrom) !== undefined)
+    return `${name} is a removed application that can be brought back. Choose another name, or delete its data and run: selfman apps remove ${name} --forget`;
   if (lifeMs !== undefined && preview === undefined && isUsed)
     return `${name} or its data exists, and is no preview. --expires would delete that data: choose another name`;
 

@@ -27,7 +27,11 @@ test('the number of applications is limited, also when two are created at once',
   await expect.poll(async () => (await fill()).ok).toBe(true);
   const created = await Promise.all(['x', 'y'].map((name) => store.change(name, () => newApp(name))));
   expect(created.filter(({ ok }) => !ok)).toEqual([
-    { ok: false, error: 'a system has at most 200 applications. Remove one first' },
+    {
+      ok: false,
+      error:
+        'a system has at most 200 applications, removed ones included. Delete one with selfman apps remove --forget',
+    },
   ]);
   expect((await store.change('app1', (app) => ({ ...app!, isStopped: true }))).ok).toBe(true);
   await close();

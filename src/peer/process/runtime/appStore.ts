@@ -1,5 +1,13 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { type App, type AppPlacements, appsMax, type Host, hostsIn, partBytes } from '../../../apps/hosting/index.ts';
+import {
+  type App,
+  type AppPlacements,
+  appsMax,
+  type Host,
+  hostsIn,
+  keptReleasesOf,
+  partBytes,
+} from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { View } from '../../../foundation/membership/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
@@ -114,7 +122,9 @@ export class AppStore {
       }
 
       if (known === undefined && (await tx.list(apps)).size >= appsMax)
-        return failure(`a system has at most ${appsMax} applications. Remove one first`);
+        return failure(
+          `a system has at most ${appsMax} applications, removed ones included. Delete one with selfman apps remove --forget`,
+        );
 
       const { app, placed, pending } = update;
       if (pending?.length) putPendingChanges(tx, name, pending);
@@ -155,7 +165,7 @@ export class AppStore {
     const all = await this.apps();
     if (all === undefined) return;
 
-    const used = new Set(all.flatMap(({ releases }) => releases.map((release) => release.files)));
+    const used = new Set(all.flatMap(keptReleasesOf).map((release) => release.files));
     const parts = this.#records.byName(files.codec);
     for (const hash of hashes) {
       if (used.has(hash)) continue;

@@ -230,7 +230,7 @@ export class Commands {
   }
 
   removePreview(): Promise<Outcome> {
-    return this.#send(({ apps }) => apps.remove(previewName));
+    return this.#send(({ apps }) => apps.remove(previewName, by));
   }
 
   /** `choose` gets the operations in progress. */

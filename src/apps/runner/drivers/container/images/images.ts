@@ -123,7 +123,7 @@ export class Images {
     const dutiesFor = (digest: string) => wanted.flatMap((one) => (one.digest === digest ? one.duty : []));
     removeUnless(this.#unpacked, (digest) => active.has(digest) || dutiesFor(digest).includes('unpack'));
     this.store.retain((digest) => active.has(digest) || dutiesFor(digest).length > 0);
-    this.buildCaches.retain(wanted.map(({ name }) => name.split('.')[0]!));
+    this.buildCaches.retain(wanted.flatMap(({ name, isOfRemovedApp }) => (isOfRemovedApp ? [] : name.split('.')[0]!)));
 
     if (!this.#isPreparing) void this.#prepare(wanted);
   }
