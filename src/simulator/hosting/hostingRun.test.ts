@@ -27,6 +27,12 @@ test.each([
   expect((await runHostingSeed(seed)).violations).toEqual([]);
 });
 
+test('OPS-1: the restore of a store waits for the instances of a peer that returns during it', {
+  timeout,
+}, async () => {
+  expect((await runHostingSeed(504_064)).violations).toEqual([]);
+});
+
 test('a seed repeats exactly, and another one differs', { timeout }, async () => {
   const options = { trace: {}, commands: commandPairs.flat() };
   const first = await runHostingSeed(7, options);

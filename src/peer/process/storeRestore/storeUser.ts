@@ -48,14 +48,17 @@ export class StoreUser {
   /** Throws if instances or runs go on, or programs with loops or components that the system has not started. */
   async whenUnused(): Promise<void> {
     let busyMs = performance.now();
+    let lackedPeer = false;
 
-    // An instance that has just started is not in the reports yet.
+    // An instance that has just started is not in the reports yet, nor are those of a peer that has just returned.
     const hasEnded = async () => {
       const app = await this.#report();
       const isBusy = app !== undefined && (app.instances.length > 0 || app.runs.some(({ state }) => state === 'begun'));
-      if (isBusy) busyMs = performance.now();
+      const lacksPeer = await this.#parts.lacksPeer();
+      if (isBusy || lacksPeer !== lackedPeer) busyMs = performance.now();
+      lackedPeer = lacksPeer;
 
-      const neededMs = (await this.#parts.lacksPeer()) ? absentQuietMs : quietMs;
+      const neededMs = lacksPeer ? absentQuietMs : quietMs;
       return app === undefined || performance.now() - busyMs > neededMs || undefined;
     };
     if (!(await poll(hasEnded, stopMsMax))) throw new Error(`the instances of ${this.#app} do not stop`);
