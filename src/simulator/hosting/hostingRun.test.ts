@@ -23,6 +23,7 @@ test('the seeds keep the invariants, and overlap each pair of commands', { timeo
 test.each([
   ['a failover whose old primary had more commits', 500_007],
   ['another restore, whose result has no base backup yet', 501_826],
+  ['a second closing, beside an archiver that was paused in the first', 504_436],
 ])('PG-19: a restore prints no wrong undo after %s', { timeout }, async (_, seed) => {
   expect((await runHostingSeed(seed)).violations).toEqual([]);
 });

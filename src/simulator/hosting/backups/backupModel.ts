@@ -46,7 +46,10 @@ export class BackupModel {
 
   /** Notes that the chain has the whole log of a primary that has refused clients since `closedMs`. */
   close(lineage: string, closedMs: number): void {
-    this.#chains.get(lineage)!.closedMs = closedMs;
+    const chain = this.#chains.get(lineage)!;
+
+    // A former archiver that wakes takes nothing from the backups of its successor.
+    chain.closedMs = Math.max(chain.closedMs ?? closedMs, closedMs);
   }
 
   /** Returns the commits up to a time, or all. `incomplete`: no later one is saved, so some may be missing. */
