@@ -34,6 +34,10 @@ test('OPS-1: the restore of a store waits for the instances of a peer that retur
   expect((await runHostingSeed(504_064)).violations).toEqual([]);
 });
 
+test('OPS-6: a job ends although many releases have followed its own', { timeout }, async () => {
+  expect((await runHostingSeed(505_069)).violations).toEqual([]);
+});
+
 test('a seed repeats exactly, and another one differs', { timeout }, async () => {
   const options = { trace: {}, commands: commandPairs.flat() };
   const first = await runHostingSeed(7, options);

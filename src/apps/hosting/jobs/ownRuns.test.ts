@@ -49,3 +49,12 @@ test('OPS-3: a run on a peer that was cut off counts as running until its proces
   pass(false, undefined);
   expect(outcomes).toEqual(['its peer was cut off']);
 });
+
+test('a run whose release was dropped ends with its process, so that its job can run again', () => {
+  const { outcomes, pass } = peerRunning('nightly@1');
+  pass(false, 'stopping');
+  expect(outcomes).toEqual([]);
+
+  pass(false, undefined);
+  expect(outcomes).toEqual(['its release is no longer kept']);
+});

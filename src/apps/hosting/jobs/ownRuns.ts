@@ -1,7 +1,11 @@
 import type { WriteOutcome } from '../../../store/records/index.ts';
+import { releaseOf } from '../app.ts';
 import type { AppRecords, Stored } from '../appRecords.ts';
 import type { InstanceReport, Run } from '../instance.ts';
 import { awaitsFolder } from './keeper.ts';
+
+/** A conversion, or a peer of an earlier version, has dropped it. No runner reports such a run any more. */
+const releaseIsGone = 'its release is no longer kept';
 
 /** One start of a peer. */
 export interface Boot {
@@ -64,7 +68,8 @@ export class OwnRuns {
         const isRunning = this.#begun.get(name) === 'runs' && report?.state !== 'ended';
         if (isRunning && run.cancellation !== undefined) this.#begun.set(name, 'cancelled');
 
-        const problem = this.#endOf(name, run, report);
+        const lacksRelease = stored.app !== undefined && releaseOf(stored.app, run.release) === undefined;
+        const problem = this.#endOf(name, run, report) ?? (lacksRelease && !report ? releaseIsGone : undefined);
         if (problem !== undefined) this.#write(name, (done) => this.#records.end(stored, run, problem, done));
       }
 

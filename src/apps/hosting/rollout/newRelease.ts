@@ -7,12 +7,16 @@ import { withAllSecrets } from '../variables.ts';
 /** The content of a new release. `isPrepared`: its prepare command has succeeded with the same files and secrets. */
 export type ReleaseContent = Omit<Release, 'number' | 'atMs' | 'wasLive'> & { readonly isPrepared?: boolean };
 
-/** The application with a new release, which replaces the one that serves. A stopped application stays stopped. */
+/**
+ * The application with a new release, which replaces the one that serves. A stopped application stays stopped.
+ * `running`: the releases of its unfinished runs, which must stay.
+ */
 export function withRelease(
   app: App,
   { isPrepared, ...content }: ReleaseContent,
   nowMs: number,
   origin: Pick<Rollout, 'by' | 'includes'> = {},
+  running: readonly number[] = [],
 ): App {
   const number = Math.max(0, ...app.releases.map((release) => release.number)) + 1;
   const release = {
@@ -25,7 +29,7 @@ export function withRelease(
   const phase =
     content.prepare !== '' && !isPrepared ? 'preparing' : canHaveCanary(app, content) ? 'first' : 'replacing';
   const rollout = { to: number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '', ...origin } as const;
-  return { ...app, rollout, releases: kept([...app.releases, release], app.live), removal: undefined };
+  return { ...app, rollout, releases: kept([...app.releases, release], app.live, running), removal: undefined };
 }
 
 /** A canary could wait for ever for a container that starts only when the old one has ended. */
@@ -37,10 +41,10 @@ export function canHaveCanary({ live }: App, content: ReleaseContent): boolean {
   return live !== 0 && !content.services.some((service) => awaited.includes(service.name) && startsLate(service));
 }
 
-/** The last releases, the last ones that served, and the one that serves with its predecessor. */
-function kept(releases: readonly Release[], live: number): readonly Release[] {
+/** The last releases, the last ones that served, the one that serves with its predecessor, and those of runs. */
+function kept(releases: readonly Release[], live: number, running: readonly number[]): readonly Release[] {
   const last = [...releases.slice(-releasesKept), ...releases.filter(({ wasLive }) => wasLive).slice(-releasesKept)];
-  const predecessor = predecessorOf(releases, live);
+  const needed = [live, predecessorOf(releases, live)?.number, ...running];
 
-  return releases.filter((release) => last.includes(release) || release === predecessor || release.number === live);
+  return releases.filter((release) => last.includes(release) || needed.includes(release.number));
 }

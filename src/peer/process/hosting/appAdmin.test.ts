@@ -177,6 +177,19 @@ test('after a rollback, a new secret takes no removed one from the release that 
   expect((await read()).releases.at(-1).secrets).toHaveProperty('KEY');
 });
 
+test('a release stays while a job of it runs, however many deployments follow', async () => {
+  const { admin, finish, read, deployment } = await liveApp('busy');
+  const runs = [{ id: 'nightly@1', release: 1, state: 'begun' }];
+  await records.records.put(systemRecords.placements.at('busy'), { ...noPlacements, runs });
+
+  for (let i = 0; i < 8; i++) {
+    await admin.deploy('busy', deployment);
+    await finish();
+  }
+
+  expect((await read()).releases.map(({ number }) => number)).toEqual([1, 4, 5, 6, 7, 8, 9]);
+});
+
 test('only an administrator changes a release without isolation', async () => {
   const { admin, add } = await liveApp('open', { ...web, isolation: 'none', keep: 'data' });
   expect(await admin.openFolderProblem('open')).toContain('only an administrator');

@@ -15,6 +15,7 @@ import {
   droppedAddresses,
   entryOf,
   type Host,
+  hasEnded,
   isRollingOut,
   isStepIn,
   keeperFor,
@@ -230,7 +231,8 @@ export class AppAdmin {
 
       const services = withUnchanged(content, releaseOf(app, app.live), (a, b) => this.#seal.isSame(a, b));
       const includes = isDeployment ? undefined : unfinishedReleasesOf(app);
-      const next = withRelease(app, { ...content, services }, Date.now(), { by, includes });
+      const running = state.placed.runs.filter((run) => !hasEnded(run)).map((run) => run.release);
+      const next = withRelease(app, { ...content, services }, Date.now(), { by, includes }, running);
       const files = new Set(next.releases.map((release) => release.files));
       dropped = keptReleasesOf(app)
         .map((release) => release.files)
