@@ -70,6 +70,7 @@ test.each([
 
   expect(await shop.set({ WORD: 'n$ew' })).toEqual({
     release: 2,
+    changedSecrets: ['WORD'],
     overridden: [{ name: 'WORD', source: '.env', isApplied: true }],
   });
   await shop.set({ USER: 'alice' });
