@@ -90,7 +90,7 @@ test.each([
   ['backups restore', 'Name either'],
   ['backups restore recovery.json --database shop.db', 'Name either'],
   ['backups restore --database shop.db --folder shop.web', 'Name either'],
-  ['backups restore --folder shop.web --take-over', 'Name either'],
+  ['backups restore --folder shop.web --take-over', '--take-over needs --snapshot'],
 ])('%s is refused', async (line, expected) => {
   expect(await errorsOf(line)).toContain(expected);
 });

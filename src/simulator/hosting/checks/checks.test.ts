@@ -11,13 +11,13 @@ import * as upgradeRecord from '../../../peer/maintenance/upgradeRecord.ts';
 import * as upgradeRules from '../../../peer/maintenance/upgradeRules.ts';
 import { LongOperations } from '../../../peer/process/longOperations/index.ts';
 import { Previews } from '../../../peer/process/previews/index.ts';
-import * as storeKeys from '../../../peer/process/previews/storeKeys.ts';
+import * as storeKeys from '../../../peer/process/records/storeKeys.ts';
 import { RepositoryBackups } from '../../../peer/process/storeRestore/index.ts';
 import { StoreUser } from '../../../peer/process/storeRestore/storeUser.ts';
 import * as claims from '../../../peer/process/workflows/claims.ts';
 import * as workflowStops from '../../../peer/process/workflows/workflowStops.ts';
 import { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
-import { putOf, systemRecords } from '../../../store/records/index.ts';
+import { appStoresPrefixOf, putOf, systemRecords } from '../../../store/records/index.ts';
 import { PostgresModel, SimulatedRunner } from '../../models/index.ts';
 import { appName, databaseName } from '../applications.ts';
 import { deployShop, runHostingSeed } from '../hostingRun.ts';
@@ -169,7 +169,7 @@ describe('the seeds catch', { timeout }, () => {
 
   test('a preview that runs the jobs of production, and deletes its keys', async () => {
     mutate(Previews.prototype, 'mark', (mark, name, plan, request) => mark(name, plan, { ...request, runsJobs: true }));
-    mutate(storeKeys, 'deleteStoreKeys', (original, root) => original(root, appName));
+    mutate(storeKeys, 'deleteStoreKeys', (original, root) => original(root, appStoresPrefixOf(appName)));
 
     await expectViolations(['preview'], ['OPS-11: a job of production', 'OPS-1: a peer has changed keys']);
   });
