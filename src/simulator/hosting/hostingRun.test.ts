@@ -38,6 +38,10 @@ test('OPS-6: a job ends although many releases have followed its own', { timeout
   expect((await runHostingSeed(505_069)).violations).toEqual([]);
 });
 
+test('OPS-13: a late deletion takes no key from a restored store', { timeout }, async () => {
+  expect((await runHostingSeed(520_053)).violations).toEqual([]);
+});
+
 test('a seed repeats exactly, and another one differs', { timeout }, async () => {
   const options = { trace: {}, commands: commandPairs.flat() };
   const first = await runHostingSeed(7, options);

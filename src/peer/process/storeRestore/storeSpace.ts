@@ -18,13 +18,19 @@ import {
 import { appStoresRange, storePrefixOf } from '../../../store/records/index.ts';
 import { commandMsMax, commandPauseMs, deletedBytesMax, deletedKeysMax, fenceKeptMs } from './limits.ts';
 
+type Fence = Work['checks'];
+
+const fenceExpiry = { kind: 'after', afterMs: fenceKeptMs } as const;
+
 /** The keys of one store in all Redis databases: `APP.SERVICE`, or `local` for those of no application. */
 export class StoreSpace {
   readonly name: string;
   readonly prefix: Key;
   readonly #bridge: Bridge;
   readonly #requireLease: () => void;
-  #fence: Work['checks'] = [];
+  #fence: Fence = [];
+  /** The renewal of each fence that has had one. */
+  readonly #renewals = new WeakMap<Fence, Promise<void>>();
 
   /** `requireLease` throws if no command may be sent any more. */
   constructor(bridge: Bridge, name: string, requireLease: () => void) {
@@ -45,8 +51,8 @@ export class StoreSpace {
     return this.askStored(withPrefix(command, this.prefix));
   }
 
-  /** The same with stored keys. Throws if the store refuses it. */
-  async askStored(command: Command): Promise<Answer> {
+  /** The same with stored keys. Throws if the store refuses it. `onRetry`: an attempt has no answer, and may still arrive. */
+  async askStored(command: Command, onRetry?: () => void): Promise<Answer> {
     for (const endMs = performance.now() + commandMsMax; ; await pause(commandPauseMs)) {
       this.#requireLease();
       const answer = await ask(this.#bridge, command);
@@ -54,6 +60,8 @@ export class StoreSpace {
 
       if (answer.error.kind === 'invalid' || this.#bridge.isOver || performance.now() > endMs)
         throw new Error(answer.error.message);
+
+      onRetry?.();
     }
   }
 
@@ -63,19 +71,58 @@ export class StoreSpace {
    */
   async whileFenced<T>(work: () => Promise<T>): Promise<T> {
     const key = this.prefix + restoreFenceKey;
-    const expiry = { kind: 'after', afterMs: fenceKeptMs } as const;
-    const written = await this.askStored({ ...putOf(key, new Uint8Array()), expiry });
+    const written = await this.askStored({ ...putOf(key, new Uint8Array()), expiry: fenceExpiry });
     this.#fence = [{ key, version: written.kind === 'ok' ? written.version : 0 }];
 
     const result = await work();
-    await this.write([{ kind: 'delete', keys: [key] }]);
+    this.#requireExecuted(await this.askStored(transactionOf([{ kind: 'delete', keys: [key] }], this.#fence)));
     return result;
+  }
+
+  /** OPS-13: returns only when no earlier attempt of this write can arrive any more, and undo a later write. */
+  async #askFenced(commandFor: (fence: Fence) => Command, hasFailed: (answer: Answer) => boolean): Promise<Answer> {
+    for (;;) {
+      const fence = this.#fence;
+      let wasRetried = false;
+      const answer = await this.askStored(commandFor(fence), () => {
+        wasRetried = true;
+      });
+
+      if (wasRetried && fence.length > 0 && !this.#renewals.has(fence)) this.#renewals.set(fence, this.#renew(fence));
+      await this.#renewals.get(fence);
+
+      // The renewal for another write may have made this one fail.
+      if (fence === this.#fence || !hasFailed(answer)) return answer;
+    }
+  }
+
+  /** Gives the fence a new version, unless another owner has it. Its value then proves whose it is. */
+  async #renew(fence: Fence): Promise<void> {
+    const { key, version } = fence[0]!;
+    const proof = Buffer.from(String(version));
+    await this.askStored(transactionOf([{ ...putOf(key, proof), expiry: fenceExpiry }], fence));
+
+    const limits = { rowsMax: 1, bytesMax: deletedBytesMax, isDown: false, withValues: true };
+    const answer = await this.askStored({ kind: 'range', from: key, to: keyAfter(key), ...limits });
+    const [row] = answer.kind === 'rows' ? answer.rows : [];
+    if (row === undefined || !proof.equals(row.value)) throw new Error(this.#takenText);
+
+    this.#fence = [{ key, version: row.version }];
+  }
+
+  get #takenText(): string {
+    return `another peer has written to ${this.name} for this restore`;
   }
 
   /** Executes commands with stored keys in one transaction. They must be safe to repeat. */
   async write(commands: readonly SimpleCommand[]): Promise<void> {
-    const answer = await this.askStored({ kind: 'transaction', checks: this.#fence, ranges: [], commands });
-    if (answer.kind !== 'executed') throw new Error(`another peer has written to ${this.name} for this restore`);
+    const hasFailed = ({ kind }: Answer): boolean => kind !== 'executed';
+
+    this.#requireExecuted(await this.#askFenced((fence) => transactionOf(commands, fence), hasFailed));
+  }
+
+  #requireExecuted(answer: Answer): void {
+    if (answer.kind !== 'executed') throw new Error(this.#takenText);
 
     const refusal = answer.answers.find((one) => one.kind === 'error');
     if (refusal?.kind === 'error') throw new Error(refusal.text);
@@ -83,7 +130,9 @@ export class StoreSpace {
 
   /** The same for Redis commands with one stored key. Returns their errors. */
   async execute(key: Key, database: number, requests: readonly (readonly Key[])[]): Promise<readonly string[]> {
-    return errorsOfRequests(await this.askStored(programOfRequests(key, database, requests, this.#fence)));
+    const commandFor = (fence: Fence): Command => programOfRequests(key, database, requests, fence);
+
+    return errorsOfRequests(await this.#askFenced(commandFor, (answer) => errorsOfRequests(answer).length > 0));
   }
 
   /** Returns some rows of database 0, without the prefix of the store. */
@@ -119,6 +168,10 @@ export class StoreSpace {
       next = page.kind === 'rows' && page.more ? keyAfter(found.at(-1)!) : undefined;
     }
   }
+}
+
+function transactionOf(commands: readonly SimpleCommand[], checks: Fence): Command {
+  return { kind: 'transaction', checks, ranges: [], commands };
 }
 
 export function putOf(key: Key, value: Bytes): Extract<SimpleCommand, { readonly kind: 'put' }> {
