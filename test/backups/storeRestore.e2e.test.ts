@@ -45,6 +45,9 @@ beforeAll(async () => {
     'main.mjs': transformSync('bankApp.ts', readFileSync(join(import.meta.dirname, 'bankApp.ts'), 'utf8')).code,
   };
   await Promise.all([system.deploy('bank', files), system.deploy('other', files)]);
+
+  // No time before the first backup can be restored.
+  await system.selfman('backups', 'now');
 });
 
 afterAll(async () => {
