@@ -28,10 +28,11 @@ test.each([
   expect((await runHostingSeed(seed)).violations).toEqual([]);
 });
 
-test('OPS-1: the restore of a store waits for the instances of a peer that returns during it', {
-  timeout,
-}, async () => {
-  expect((await runHostingSeed(504_064)).violations).toEqual([]);
+test.each([
+  ['of a peer that returns during it', 504_064],
+  ['that have ended during a slow read', 61_569_156],
+])('OPS-1: the restore of a store waits for the last writes of instances %s', { timeout }, async (_, seed) => {
+  expect((await runHostingSeed(seed)).violations).toEqual([]);
 });
 
 test('OPS-6: a job ends although many releases have followed its own', { timeout }, async () => {

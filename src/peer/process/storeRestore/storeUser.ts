@@ -47,19 +47,21 @@ export class StoreUser {
 
   /** Throws if instances or runs go on, or programs with loops or components that the system has not started. */
   async whenUnused(): Promise<void> {
-    let busyMs = performance.now();
-    let lackedPeer = false;
+    // It begins with the first report without instances. They may have run until then, however long that has taken.
+    let quiet: { readonly sinceMs: number; readonly lacksPeer: boolean } | undefined;
 
     // An instance that has just started is not in the reports yet, nor are those of a peer that has just returned.
     const hasEnded = async () => {
       const app = await this.#report();
-      const isBusy = app !== undefined && (app.instances.length > 0 || app.runs.some(({ state }) => state === 'begun'));
+      if (app === undefined) return true;
+
+      const isBusy = app.instances.length > 0 || app.runs.some(({ state }) => state === 'begun');
       const lacksPeer = await this.#parts.lacksPeer();
-      if (isBusy || lacksPeer !== lackedPeer) busyMs = performance.now();
-      lackedPeer = lacksPeer;
+      if (isBusy) quiet = undefined;
+      else if (quiet?.lacksPeer !== lacksPeer) quiet = { sinceMs: performance.now(), lacksPeer };
 
       const neededMs = lacksPeer ? absentQuietMs : quietMs;
-      return app === undefined || performance.now() - busyMs > neededMs || undefined;
+      return (quiet !== undefined && performance.now() - quiet.sinceMs > neededMs) || undefined;
     };
     if (!(await poll(hasEnded, stopMsMax))) throw new Error(`the instances of ${this.#app} do not stop`);
 
