@@ -21,7 +21,7 @@ const processLayers = below('peer/process', [
   ['certificates', 'data', 'previews', 'security', 'video'],
   ['hosting', 'status'],
   ['alerts', 'monitor', 'storeRestore'],
-  ['backupRounds', 'metrics'],
+  ['backupRounds', 'metrics', 'points'],
   ['recovery'],
   ['longOperations'],
   ['health'],

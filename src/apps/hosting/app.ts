@@ -1,5 +1,6 @@
 import type { Commit, Remembered } from '../../management/httpApi/index.ts';
 import type { Claim } from './domains/owners.ts';
+import { type Guard, isHeldBack } from './points/guard.ts';
 import { type Count, hasInstances, type StoredService } from './service/index.ts';
 import type { Sleep } from './sleep/sleepers.ts';
 import type { Stop } from './stops.ts';
@@ -82,6 +83,8 @@ export interface Rollout {
   readonly isUnprepared?: boolean;
   /** An operator has ended it. Its prepare command neither begins nor leads to the next phase. */
   readonly isCancelled?: true;
+  /** Missing for a rollback, and if the application had no data. */
+  readonly guard?: Guard | undefined;
 }
 
 /** The range that an operator set with `selfman scale`, and the range in the file at that time. */
@@ -112,6 +115,8 @@ export interface App {
   readonly serviceRestarts?: Readonly<Record<string, number>>;
   /** The release that serves; 0 before the first one. */
   readonly live: number;
+  /** By service: a failed release that it keeps, because the image of the live one may refuse its volume (POINT-4). */
+  readonly ahead?: Readonly<Record<string, number>> | undefined;
   readonly rollout: Rollout | null;
   /** The last ones, the newest last. */
   readonly releases: readonly Release[];
@@ -193,7 +198,7 @@ export function isUnprepared({ phase, isUnprepared = false }: Rollout): boolean 
 /** The release whose number of instances counts: during the first steps of a rollout that is the old one. */
 export function baseOf({ live, rollout }: App): number {
   if (rollout === null || rollout.phase === 'back') return live;
-  const isTried = isUnprepared(rollout) || ['first', 'judging'].includes(rollout.phase);
+  const isTried = isUnprepared(rollout) || isHeldBack(rollout) || ['first', 'judging'].includes(rollout.phase);
   return isTried ? live : rollout.to;
 }
 
@@ -228,6 +233,8 @@ export function isActiveIn({ paused = [] }: App, service: StoredService): boolea
 /** How many instances of a service should run now. */
 export function wantedOf(app: App, service: StoredService): number {
   if (app.isStopped || isAsleep(app) || !isActiveIn(app, service)) return 0;
+  if (app.rollout?.guard?.stopped?.includes(service.name)) return 0;
+
   const { min, max } = countOf(app, service);
   return Math.min(max, Math.max(min, entryOf(app.chosen, service.name) ?? min));
 }

@@ -24,6 +24,7 @@ import { byPriority, Evictions } from './memory/priority.ts';
 import { MemoryRelief } from './memory/relief.ts';
 import type { PlacedApp } from './order.ts';
 import { type AppSnapshot, place } from './placement.ts';
+import { isSettling } from './points/guard.ts';
 import type { Diagnoses } from './quarantine/diagnoses.ts';
 import { undoRegression } from './rollout/regression.ts';
 import { advance, type SlowPasses } from './rollout/rollout.ts';
@@ -200,7 +201,7 @@ export class AppController {
     const sleep = input.sleep && this.#sleep.decide(this.#snapshotOf(stored, input), input.sleep);
     const seen = this.#snapshotOf({ ...stored, app: sleep?.app ?? stored.app }, input);
 
-    const mayUndo = input.mayPlace && !isRollingOut(seen.app) && !this.#hasLostPeer(input);
+    const mayUndo = input.mayPlace && !isRollingOut(seen.app) && !isSettling(seen.app) && !this.#hasLostPeer(input);
     const moved = mayUndo ? undoRegression(seen) : advance(seen, this.#traffic, this.#slow);
     const choices = new Map<string, Choice | BacklogChoice>();
     const app = isScaleDue && input.mayScale ? this.#scale(moved, input, choices) : moved;
@@ -210,7 +211,8 @@ export class AppController {
     const isEmpty = before.placed.instances.length === 0 && app.sleep === undefined;
     const isNew = isEmpty && seen.ageMs(`empty ${app.rollout?.to}`) < waitMsMax;
     const isEarly = (isNew && hosts.length < input.alive.size) || isSilent(seen, input.alive);
-    const mayPlace = (input.mayPlace || isRollingOut(app) || app !== before.app || app.sleep !== undefined) && !isEarly;
+    const isChanging = isRollingOut(app) || isSettling(app);
+    const mayPlace = (input.mayPlace || isChanging || app !== before.app || app.sleep !== undefined) && !isEarly;
     const placed = mayPlace ? place({ ...seen, app }) : seen.placed;
     if (input.mayRelieve && !isEarly) evictions.makeRoomFor({ app, placed });
 

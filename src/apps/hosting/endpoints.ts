@@ -1,5 +1,6 @@
 import { type App, baseOf, releaseOf } from './app.ts';
 import type { Host, InstanceReport } from './instance.ts';
+import { isClosed, releaseOfService } from './points/guard.ts';
 import { isPublic, type PublicPort, publicPortsOf, type StoredService, specOf } from './service/index.ts';
 
 /** Where connections and datagrams to a service go. */
@@ -18,6 +19,7 @@ export interface Endpoint {
   readonly release: number;
   /** As in a route. */
   readonly isMoving?: true;
+  readonly isClosed?: true;
   readonly instances: readonly EndpointInstance[];
 }
 
@@ -44,7 +46,8 @@ export function endpointsOf(app: App, self: string, hosts: readonly Host[]): rea
     names: [service.name, ...(service.aliases ?? [])],
     publicPorts: app.isStopped ? [] : publicPortsOf(service),
     ...(isPublic(service) && { httpPort: service.container?.port, tlsPort: service.container?.tlsPort }),
-    release,
+    release: releaseOfService(app, release, service.name),
+    ...(isClosed(app) && { isClosed: true }),
     instances: hosts.flatMap(({ peer, relay, instances }) =>
       instances
         .filter((one) => one.app === app.name && one.service === service.name)

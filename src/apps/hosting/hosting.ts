@@ -33,6 +33,7 @@ import {
 import { orderFor, type PlacedApp, type Runner, withoutStore } from './order.ts';
 import { OverloadLoop } from './overload/overloadLoop.ts';
 import { hostsIn, isAlive, PeerReports } from './peerReports.ts';
+import { isSettling, needsWorkflow } from './points/guard.ts';
 import { Apps, type ServiceFigures } from './port.ts';
 import { Diagnoses } from './quarantine/diagnoses.ts';
 import { Backlogs } from './scaling/backlog.ts';
@@ -255,6 +256,7 @@ class HostingPeer {
 
     const isChanging = ({ app, placed }: PlacedApp): boolean =>
       isRollingOut(app) ||
+      isSettling(app) ||
       placed.instances.some(({ peer, isDone }) => !isDone && hosts.every((one) => one.peer !== peer));
     const hasNews = !hasRead || this.#isLeaving || requests !== this.#requests || this.#placedApps.some(isChanging);
     if (hasNews) this.#watch.noteNews();
@@ -379,6 +381,7 @@ class HostingPeer {
       return done();
     }
     this.#shared.publish(this.#nowMs, () => this.#figures());
+    for (const { name } of this.#apps.filter(needsWorkflow)) this.#init.runner.beginGuardWork?.(name);
     if (!this.#control.isInformed || this.#suspectsBusyPeer() || this.#lacksBusyReport()) return done();
     const nowMs = this.#nowMs;
     this.#controller ??= new AppController(nowMs, this.#traffic);

@@ -227,6 +227,49 @@ export { type SlowClient, SlowClients, type Transfer } from './overload/slowClie
 export type { Ticket } from './overload/ticket.ts';
 export { withPause } from './pauses.ts';
 export { hostsIn, isAlive } from './peerReports.ts';
+export {
+  type Guard,
+  type GuardStage,
+  isClosed,
+  isHeldBack,
+  isSettling,
+  needsWorkflow,
+  releaseOfService,
+  restoreStop,
+  withGuard,
+  withObstacle,
+} from './points/guard.ts';
+export { needsGuard, withNewerImages } from './points/guardSteps.ts';
+export {
+  type Hold,
+  type HoldState,
+  type PointMark,
+  pendingReversalOf,
+  pointBytesOf,
+  pointShortageAt,
+  type Reversal,
+} from './points/holds.ts';
+export {
+  holdMsMax,
+  lostPointSweepsMax,
+  pointNoteLengthMax,
+  pointRoomBytesMin,
+  pointSweepsMax,
+  pointsMax,
+} from './points/limits.ts';
+export {
+  type AppPoints,
+  isOnlyCopyPoint,
+  noAppPoints,
+  type PointData,
+  type PointPart,
+  pointNameOf,
+  type RestorePoint,
+  releasesOfPoints,
+  type Uncovered,
+  usablePointsOf,
+  withPoint,
+} from './points/restorePoint.ts';
 export { Apps, type ServiceFigures } from './port.ts';
 export { asTemplate, expand, type LookUp, referencesIn, releaseValuePrefix } from './references.ts';
 export {

@@ -28,6 +28,7 @@ import { modelOf } from './jobs/runModel.ts';
 import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts';
 import type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 import { runsOnce } from './placement.ts';
+import { isClosed, releaseOfService } from './points/guard.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
 import { touchesData } from './rollout/regression.ts';
 import { restartsOf } from './rollout/restarts.ts';
@@ -125,6 +126,8 @@ export interface Route extends RequestLimits {
   readonly isRollingOut?: true;
   /** Its only instance may be on its way from a peer that stops or is drained, so clients wait longer for it. */
   readonly isMoving?: true;
+  /** Only other services of the application reach it (POINT-2). */
+  readonly isClosed?: true;
   /** Missing below `levelFor.overload`. */
   readonly protection?: Protection;
   /** Missing if it is open to everyone. */
@@ -203,6 +206,8 @@ export interface Runner {
   onMembersChanged?(): void;
   /** See `SleepInput`. It calls `changed` when it has read one. Missing: applications have no timers. */
   nextTimerMs?: ((app: App, reading: string) => number | undefined) | undefined;
+  /** Called in each pass of the manager while a rollout waits for a workflow. */
+  beginGuardWork?: ((app: string) => void) | undefined;
 }
 
 /** An application with its placements. */
@@ -497,18 +502,23 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
     ),
   );
 
-  return [...services.values()].filter(hasInstances).map(({ name: service, path, domains, rates, bodyBytesMax }) => {
+  return [...services.values()].filter(hasInstances).map((stored) => {
+    const { name: service, path, domains, rates, bodyBytesMax } = stored;
+    const own = releaseOfService(app, base, service);
+    const isCurrent = ({ release }: Pick<InstanceReport, 'release'>): boolean =>
+      release === own || release !== takenBack;
     const others = hosts
       .map(({ peer, relay, instances: all }) => {
-        const instances = readyIn(all, app.name, service).filter(({ release }) => release !== takenBack);
+        const instances = readyIn(all, app.name, service).filter(isCurrent);
         return { peer, relay, releases: [...new Set(instances.map(({ release }) => release))], instances };
       })
       .filter(({ releases }) => releases.length > 0);
-    const common = { app: app.name, service, path, domains, rates, bodyBytesMax, release: base, others };
+    const common = { app: app.name, service, path, domains, rates, bodyBytesMax, release: own, others };
     return {
       ...common,
       logins: loginsOf(app, service),
       ...(isRollingOut(app) && { isRollingOut: true }),
+      ...(isClosed(app) && runsCode(stored) && { isClosed: true }),
       canary,
       canaryShare: canary === 0 ? 0 : canaryShare,
     };

@@ -10,6 +10,7 @@ import type { MemoryLedger } from './memory/ledger.ts';
 import { type MemoryNeed, needOf, noNeed } from './memory/need.ts';
 import type { Move } from './memory/relief.ts';
 import type { PlacedApp } from './order.ts';
+import { isHeldBack, releaseOfService } from './points/guard.ts';
 import type { Suspicion } from './quarantine/diagnosis.ts';
 import { restartsOf } from './rollout/restarts.ts';
 import { isPreparingRollback } from './rollout/rollbackFiles.ts';
@@ -80,7 +81,7 @@ export function place(snapshot: AppSnapshot): AppPlacements {
     const own = placed.instances.filter(({ service }) => service === name);
     const tried = own.filter(isOf(canary));
     const others = own.filter(({ release }) => release !== canary || canary === 0);
-    plan.keep(placeWithProbe(partOf(snapshot, base, name), others, plan));
+    plan.keep(placeWithProbe(partOf(snapshot, releaseOfService(app, base, name), name), others, plan));
     if (canary !== 0) plan.keep(placeCanary(partOf(snapshot, canary, name), tried, plan));
   }
 
@@ -89,7 +90,9 @@ export function place(snapshot: AppSnapshot): AppPlacements {
 
 /** Returns the canary release, which has one instance of each service; 0 if there is none. */
 function canaryOf({ rollout, isStopped }: App): number {
-  return !isStopped && (rollout?.phase === 'first' || rollout?.phase === 'judging') ? rollout.to : 0;
+  const isTried = rollout?.phase === 'first' || rollout?.phase === 'judging';
+
+  return !isStopped && isTried && !isHeldBack(rollout) ? rollout.to : 0;
 }
 
 function isOf(number: number): (one: Placement) => boolean {

@@ -291,6 +291,7 @@ export class DataTier {
         folders: Object.fromEntries([...this.#folders].map(([id, { state }]) => [id, state])),
         volumes: Object.fromEntries([...this.#volumes].map(([id, { state }]) => [id, state])),
         volumeObstacle: this.#volumeSupport.obstacle,
+        ...(this.#volumeSupport.refusesPoints && { refusesPoints: true }),
         hasStrictPageLimit,
       });
     });

@@ -1,3 +1,5 @@
+import { holdMsMax } from '../hosting/index.ts';
+
 /** The protocol counts ticks and reads no clock, so a primary that was paused blames no copy for it. */
 export const volumeTickMs = 250;
 
@@ -23,3 +25,12 @@ export const blockedReadTicks = 2 * replyTicksMax;
 export const trialBytesMax = 128 * 1024 * 1024;
 /** A primary that has restarted waits this long for a silent copy, and then mounts without comparing with it. */
 export const absentCopyTicksMax = 5_000 / volumeTickMs;
+
+/** The extents that are copied for a restore point with one pair of flushes, and those ahead of a run of writes. */
+export const copiedExtentsMax = 64;
+export const copiedAheadExtents = 7;
+/** The slots of removed points that are freed while writes wait. */
+export const freedSlotsMax = 256;
+export const holdTicksMax = holdMsMax / volumeTickMs;
+/** The pause between two removals for the space of other copies. */
+export const remoteShortageTicks = 5_000 / volumeTickMs;

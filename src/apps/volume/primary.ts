@@ -129,6 +129,10 @@ export class Primary implements Device {
     this.recovery.read(range, done);
   }
 
+  isBlank(region: number): boolean {
+    return this.#image.stampOf(region) === blankStamp;
+  }
+
   write(change: Change, done: () => void): void {
     if (this.#isClosed) return;
 
@@ -240,8 +244,7 @@ export class Primary implements Device {
   /** A file system discards its free space again after each mount. Blank regions ignore that. */
   #partsOf(change: Change): ReadonlyMap<number, Change> {
     const { regionBytes } = this.#host.geometry;
-    const hasEffect = (region: number): boolean =>
-      change.bytes !== undefined || this.#image.stampOf(region) !== blankStamp;
+    const hasEffect = (region: number): boolean => change.bytes !== undefined || !this.isBlank(region);
 
     const regions = unitsOf(change, regionBytes).filter(hasEffect);
     return new Map(regions.map((region) => [region, partOf(change, rangeOf(region, regionBytes))]));

@@ -6,6 +6,7 @@ import { Follower } from './follower.ts';
 import type { VolumeHost } from './host.ts';
 import { LocalImage } from './localImage.ts';
 import type { CopyReply, CopyRequest, Link } from './messages.ts';
+import type { SparseDevice } from './points/pointStore.ts';
 import { type Device, Primary } from './primary.ts';
 import { TrialDevice } from './trialDevice.ts';
 
@@ -62,7 +63,7 @@ export class VolumeCopy {
   }
 
   /** Reads the volume as a file system does, so without damage that another copy can undo (VOL-12). */
-  get reader(): Pick<Device, 'read'> {
+  get reader(): SparseDevice {
     assert(this.#primary !== undefined, 'VOL-12: only a primary reads the volume');
 
     return this.#primary;
@@ -76,11 +77,11 @@ export class VolumeCopy {
     else this.#primary?.follow(order);
   }
 
-  /** VOL-13: returns the device on which the file system is checked before each mount. */
-  beginTrial(onFull: () => void): Device {
+  /** VOL-13: returns the device on which the file system is checked before each mount. `source`: another state of it. */
+  beginTrial(onFull: () => void, source?: Pick<Device, 'read'>): Device {
     assert(this.#primary !== undefined, 'VOL-13: only a primary is checked');
 
-    const trial = new TrialDevice(this.#primary, this.#host.geometry, onFull);
+    const trial = new TrialDevice(source ?? this.#primary, this.#host.geometry, onFull);
     this.#triedExtents = trial.readExtents;
     this.#primary.setChecked(false);
 

@@ -109,4 +109,6 @@ export const levelFor = {
   workflows: 15,
   /** Each restore of a database to another name or in a rehearsal disables its access to other servers. */
   detachedCopies: 15,
+  /** Restore points, and rollouts that wait for them. */
+  restorePoints: 15,
 } as const;

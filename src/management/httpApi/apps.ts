@@ -35,7 +35,17 @@ export interface AppReport {
     readonly reason: string;
     /** The live release that the system has taken back by this rollout. */
     readonly undone?: { readonly release: number; readonly reason: string };
+    /** Sentences about its restore points, and about the data after its failure. */
+    readonly notes?: readonly string[];
+    /** Nothing of it runs before its restore point is taken. */
+    readonly awaitsPoint?: true;
+    /** It has failed, and it is still open what happens to the data. */
+    readonly isSettling?: true;
+    /** After its failure: the point before it, unless the data is back there, and why the system has not restored that. */
+    readonly choice?: { readonly point: string; readonly obstacle: string | undefined };
   };
+  /** By service: a failed release that it keeps running, because that may have changed its volume. */
+  readonly ahead?: Readonly<Record<string, number>> | undefined;
   /** The live release has broken a path. `migration`: why the release before may no longer fit the data. */
   readonly regression?: { readonly problem: string; readonly migration?: string | undefined };
   /** Releases to which it can go back, the newest last. */

@@ -106,6 +106,7 @@ export {
   type WorkflowKind,
 } from './operations.ts';
 export type { CellGroup, Finding, OverviewApp, OverviewPeer, OverviewReport, Severity } from './overview.ts';
+export type { PartReport, PointCause, PointReport, RestorePlanReport, UncoveredReport } from './points.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
 export { size } from './size.ts';
 export type {

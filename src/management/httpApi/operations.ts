@@ -1,5 +1,12 @@
 /** The kinds that run as stored workflows. */
-export type WorkflowKind = 'store-restore' | 'component-restore' | 'database-conversion' | 'data-copy' | 'recovery';
+export type WorkflowKind =
+  | 'store-restore'
+  | 'component-restore'
+  | 'database-conversion'
+  | 'data-copy'
+  | 'recovery'
+  | 'restore-point'
+  | 'app-restore';
 
 /** A long operation, as `/operations` shows it. */
 export interface OperationReport {

@@ -15,12 +15,17 @@ import type { BeforeWrite } from './fileLines.ts';
 import { type Origin, readOrigin } from './storeFiles.ts';
 import { continuingChunks, replayStore } from './storeReplay.ts';
 
+/** The date of a backup may be this much later than its versions. It is downloaded to see whether it precedes one. */
+const clockSkewMsMax = 60_000;
+
 export interface StoreQuery {
   readonly repository: SnapshotReader;
   readonly snapshots: readonly Snapshot[];
   /** The id of the system whose store it is. */
   readonly system: string;
   readonly atMs: number;
+  /** The last version, if that lies within the millisecond. */
+  readonly version?: number | undefined;
   /** The time of the next backup, if a later system has made that. */
   readonly nextMs?: number | undefined;
   /** An empty folder. */
@@ -88,14 +93,14 @@ class StoreSearch {
 
   /** An older base backup serves if the nearest one is damaged, or has ended just after the time. */
   async run(): Promise<FetchedStore> {
-    const { snapshots, system, atMs, nextMs, scratch } = this.#query;
+    const { snapshots, system, atMs, version, nextMs, scratch } = this.#query;
     const bases = currentSnapshots(snapshotsOf(snapshots, system, storePart)).filter(
       ({ chain }) => chain !== undefined,
     );
     const target = join(scratch, 'result');
     this.#findings.nextMs = bases.findLast(({ fromMs }) => fromMs > atMs)?.fromMs ?? nextMs;
 
-    for (const base of bases.filter(({ fromMs }) => fromMs <= atMs)) {
+    for (const base of bases.filter(({ fromMs }) => fromMs <= atMs + (version === undefined ? 0 : clockSkewMsMax))) {
       const outcome = await this.#replayFrom(base, target);
       if (outcome === 'done') return { directory: target, damage: this.#findings.damage };
       if (outcome === 'ends before') break;
@@ -104,8 +109,12 @@ class StoreSearch {
     throw new StoreRefusal(atMs, this.#findings);
   }
 
+  get #lastVersion(): number {
+    return this.#query.version ?? lastVersionAt(this.#query.atMs);
+  }
+
   async #replayFrom(snapshot: Snapshot, target: string): Promise<'done' | 'ends before' | 'unusable'> {
-    const { repository, atMs, scratch, beforeWrite, selects } = this.#query;
+    const { repository, atMs, version, scratch, beforeWrite, selects } = this.#query;
     const base = join(scratch, 'base');
     for (const folder of [base, target]) await rm(folder, { recursive: true, force: true });
 
@@ -116,20 +125,23 @@ class StoreSearch {
     if (origin === undefined) return 'unusable';
 
     const firstMs = Math.max(snapshot.fromMs, ...origin.map(({ version }) => timeOfVersion(version)));
-    if (firstMs > atMs) {
+    if (version === undefined ? firstMs > atMs : origin.some((place) => place.version > version)) {
       this.#findings.nextMs = firstMs;
       return 'unusable';
     }
 
-    const { pieces, lastMs } = await this.#fetchChanges(snapshot, origin);
-    if (atMs > Math.max(firstMs, lastMs)) {
+    const { pieces, closedVersion } = await this.#fetchChanges(snapshot, origin);
+    const lastMs = lastTimeUpTo(closedVersion);
+    const isReached = closedVersion >= this.#lastVersion;
+    if (!isReached && (version !== undefined || atMs > firstMs)) {
       this.#findings.lastMs = Math.max(firstMs, lastMs);
       return 'ends before';
     }
 
     try {
       // At its first time a base backup is whole by itself, and a part of the changes would not be.
-      await replayStore({ base, origin, pieces: atMs > lastMs ? [] : pieces, atMs, target, beforeWrite, selects });
+      const moment = { atMs, lastVersion: this.#lastVersion };
+      await replayStore({ base, origin, pieces: isReached ? pieces : [], ...moment, target, beforeWrite, selects });
       return 'done';
     } catch (error) {
       if (!(error instanceof IncompleteKey)) throw error;
@@ -139,14 +151,14 @@ class StoreSearch {
     }
   }
 
-  /** Returns the pieces up to the time or to a gap, and the last time that they reach. */
-  async #fetchChanges(base: Snapshot, origin: Origin): Promise<{ pieces: readonly string[]; lastMs: number }> {
-    const { snapshots, atMs } = this.#query;
+  /** Returns the pieces up to the time or to a gap, and the last version that they reach. */
+  async #fetchChanges(base: Snapshot, origin: Origin): Promise<{ pieces: readonly string[]; closedVersion: number }> {
+    const { snapshots } = this.#query;
     const progress = new LogProgress(origin);
     const pieces: string[] = [];
 
     for (const series of changesAfter(snapshots, base)) {
-      if (progress.closedVersion >= lastVersionAt(atMs)) break;
+      if (progress.closedVersion >= this.#lastVersion) break;
 
       const { paths, damage } = await this.#fetchSeries(series);
       for await (const _chunk of continuingChunks(progress, paths));
@@ -156,7 +168,7 @@ class StoreSearch {
       this.#noteDamage(base, damage ?? (isShort ? 'a snapshot with changes of the store is missing' : undefined));
     }
 
-    return { pieces, lastMs: lastTimeUpTo(progress.closedVersion) };
+    return { pieces, closedVersion: progress.closedVersion };
   }
 
   #noteDamage({ chain }: Snapshot, text: string | undefined): void {

@@ -25,6 +25,8 @@ export interface StoreReplay {
   /** The files with the changes, in their order. */
   readonly pieces: readonly string[];
   readonly atMs: number;
+  /** Missing: the last one of that millisecond. */
+  readonly lastVersion?: number;
   /** A new folder for the result, which `readStoreFiles` reads. */
   readonly target: string;
   readonly beforeWrite: BeforeWrite;
@@ -46,7 +48,7 @@ export async function replayStore(replay: StoreReplay, partitionBytes?: number):
   const partitions = new ChangePartitions({
     directory,
     beforeWrite,
-    lastVersion: lastVersionAt(atMs),
+    lastVersion: replay.lastVersion ?? lastVersionAt(atMs),
     selects,
     chunks: () => changesAfterBase(replay),
   });

@@ -129,7 +129,7 @@ export class Peer {
     );
     this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
-    this.#longOperations = this.#createLongOperations();
+    this.#longOperations = this.#createLongOperations(manager);
     this.#maintenance = this.#createMaintenance();
 
     this.#stopping = new Promise((resolve) => {
@@ -359,7 +359,7 @@ export class Peer {
     runtime.runner?.routeCommands(isPublic ? await port.open().catch(() => undefined) : undefined);
   }
 
-  #createLongOperations(): LongOperations {
+  #createLongOperations(manager: MaintenanceTerm): LongOperations {
     const { root, runtime, options, security } = this.#parts;
     const { storeBackups, scratch, recovery } = this.#repository;
     const all = new LongOperations({
@@ -380,7 +380,8 @@ export class Peer {
     });
 
     // A peer without data may be part of any program, and end at any time.
-    if (options.holds) all.workflows.start();
+    if (options.holds) all.start(manager);
+    if (runtime.runner !== undefined) runtime.runner.beginGuardWork = (app) => all.points.beginGuardWork(app);
     return all;
   }
 
@@ -429,7 +430,7 @@ export class Peer {
     this.#announceStop();
     root.send(root.loops.announceStop);
     this.#backupStatus.stop();
-    this.#longOperations.workflows.stop();
+    this.#longOperations.stop();
     this.#repository.stop();
     this.#maintenance.stop();
     this.#health.stop();

@@ -87,6 +87,10 @@ const rows = {
   endedWorkflows: { name: 'hosting/workflow/ended/', type: 'json', isSaved: false },
   /** By application: the changes that build or wait for their turn. */
   pendingChanges: { name: 'hosting/pending/', type: 'json', isSaved: false },
+  /** By application: its restore points. Those of volumes are in no backup. */
+  points: { name: 'hosting/points/', type: 'json', isSaved: false },
+  /** By `APP/ID`: the open commands and connections of operators. Each expires unless its peer renews it. */
+  sessions: { name: 'hosting/session/', type: 'json', isSaved: false },
   /** The restore of a store that a peer below `levelFor.workflows` runs. It expires unless that peer renews it. */
   storeRestore: { name: 'hosting/store-restore', type: 'json', isSaved: false },
   /** The peer that orders certificates and writes regular backups. */

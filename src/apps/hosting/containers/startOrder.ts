@@ -1,5 +1,6 @@
-import { type App, isActiveIn, isSameIn, type Release } from '../app.ts';
+import { type App, isActiveIn, isRollingOut, isSameIn, type Release } from '../app.ts';
 import { type AppPlacements, type Host, type InstanceReport, isHealthy } from '../instance.ts';
+import { releaseOfService } from '../points/guard.ts';
 import type { StartCondition, StoredService } from '../service/index.ts';
 
 interface Situation {
@@ -51,8 +52,11 @@ function isMet({ service, until }: StartCondition, release: Release, { app, plac
   const awaited = release.services.find(({ name }) => name === service);
   if (awaited === undefined || !isActiveIn(app, awaited)) return true;
 
+  // A service that is ahead waits for those of the live release.
+  const base = release.number === app.rollout?.to && isRollingOut(app) ? release.number : app.live;
+  const wanted = [release.number, releaseOfService(app, base, service)];
   const own = placed.instances.filter(
-    (one) => one.service === service && isSameIn(app, service, one.release, release.number),
+    (one) => one.service === service && wanted.some((number) => isSameIn(app, service, one.release, number)),
   );
 
   return own.some(({ id, peer, isDone }) => {

@@ -36,6 +36,8 @@ export interface VolumeOrder extends Omit<FolderOrder, 'record'> {
   readonly version: number;
   /** The time in which all its copies are compared once; missing: never. */
   readonly scrubEveryMs?: number | undefined;
+  /** The lack of space for restore points on the fullest disk of another copy. */
+  readonly shortage?: 'mild' | 'severe' | undefined;
 }
 
 export interface FolderOrder {

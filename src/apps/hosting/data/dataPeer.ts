@@ -7,9 +7,10 @@ import {
 } from '../../../management/autopilot/index.ts';
 import { putOf, RecordFamily, RecordMirror, systemRecords, type Versioned } from '../../../store/records/index.ts';
 import { Durations } from '../durations.ts';
+import { pointShortageAt } from '../points/holds.ts';
 import { ReportBoard } from '../reportBoard.ts';
 import { reportWaitMsFor } from './commonBuild.ts';
-import { type DataOrder, type DataSpec, partsOfDataName } from './dataOrder.ts';
+import { type DataOrder, type DataSpec, partsOfDataName, type VolumeOrder } from './dataOrder.ts';
 import {
   type AnySet,
   type DataPeerReport,
@@ -19,6 +20,7 @@ import {
   type MachineData,
   noPeer,
   servedKindOf,
+  type Volume,
   withoutFigures,
 } from './dataRecords.ts';
 import { decide, newRecord } from './decisions.ts';
@@ -124,8 +126,11 @@ export class DataPeer {
         ? set.openFor === '' && [...this.#hosts.values()].some(({ claims }) => set.name in claims)
         : set.isMoving || set.next !== noPeer || (set.sync === noPeer && !set.isAlone && !set.isWaiting);
     const isWaking = (set: AnySet): boolean => set.kind === 'database' && set.sleep?.phase === 'waking';
+    const isHeld = (set: AnySet): boolean => set.kind !== 'folder' && set.hold !== undefined;
 
-    return this.sets.some((set) => (isChanging(set) || isWaking(set)) && specOf(set, this.#host.specs()) !== undefined);
+    return this.sets.some(
+      (set) => (isChanging(set) || isWaking(set) || isHeld(set)) && specOf(set, this.#host.specs()) !== undefined,
+    );
   }
 
   /** Whether this peer has a role that a staying peer could take over. */
@@ -234,6 +239,7 @@ export class DataPeer {
               spec: specOf(record, specs),
               isLeaving: this.isLeaving,
               scrubEveryMs: this.#scrubEveryMs,
+              shortage: this.#shortageFor(record),
             }
           : [],
       ),
@@ -244,6 +250,13 @@ export class DataPeer {
       deleted: this.records.flatMap((one) => (one.kind === 'deleted' ? one.id : [])),
       relays: Object.fromEntries(this.#relays),
     };
+  }
+
+  /** A report without figures has no free bytes. */
+  #shortageFor({ copies, primary }: Volume): VolumeOrder['shortage'] {
+    const others = copies.flatMap((peer) => (peer === primary ? [] : (this.#hosts.get(peer) ?? [])));
+
+    return pointShortageAt(Math.min(...others.map(({ freeBytes }) => freeBytes).filter((bytes) => bytes > 0)));
   }
 
   /** A comparison repairs what it finds, so it needs the authority for that. */

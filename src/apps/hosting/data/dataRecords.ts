@@ -1,6 +1,7 @@
 import type { RepositoryState, Snapshot } from '../../../management/backup/index.ts';
 import type { DisabledAccess, RestoreReport } from '../../../management/httpApi/index.ts';
 import type { ContainerSupport } from '../containers/requirements.ts';
+import type { Hold, HoldState, KeptPoint, Reversal } from '../points/holds.ts';
 import type { DatabaseOwner, InstalledExtensions } from '../service/index.ts';
 
 /** The fields that databases, volumes and folders share. */
@@ -37,6 +38,7 @@ export interface SynchronousSet extends DataSet {
   readonly preferred: string;
   /** The primary is down, and no standby may take over. */
   readonly isWaiting: boolean;
+  readonly hold?: Hold | undefined;
 }
 
 /** A folder on a replicated block device. Its commits are its flushes. */
@@ -48,6 +50,9 @@ export interface Volume extends SynchronousSet, Pick<Folder, 'isNew' | 'restore'
   readonly former?: Folder | undefined;
   /** A term in which no flush can have returned yet. While it lasts, `lastWhole` has all flushed writes (VOL-16). */
   readonly unusedTerm?: number | undefined;
+  /** The restore points that it keeps, the oldest first. */
+  readonly points?: readonly KeptPoint[] | undefined;
+  readonly reversal?: Reversal;
 }
 
 /** The two ways to store the folder of a service. Their records have the same key. */
@@ -89,6 +94,8 @@ export interface Restore extends RestoreOrigin {
   readonly atMs: number;
   /** The target is the end of the backup instead. Earlier versions write neither this nor `source`. */
   readonly isToEnd?: boolean;
+  /** The id of a restore point. Its place in the log is the target, and `atMs` only selects the backup. */
+  readonly point?: string | undefined;
   readonly source?: RestoreSource;
   /** No password of the backup stays. */
   readonly hasNewPasswords?: boolean;
@@ -112,6 +119,8 @@ export interface RestoreOrigin {
   readonly aliveMs?: number;
   /** The workflow that it is a part of. Its application is stopped, so a break discards nothing. */
   readonly workflow?: string | undefined;
+  /** Its workflow lets it replace the data only when all parts have become `ready`. */
+  readonly staging?: 'requested' | 'ready' | undefined;
   /** The restore before it, whose command may not have seen its end yet. */
   readonly previous?: RestoreReport | undefined;
 }
@@ -191,6 +200,8 @@ export interface CopyState {
   /** A primary accepts clients (PG-6). */
   readonly isOpen: boolean;
   readonly problem: string;
+  /** On a primary. */
+  readonly hold?: HoldState | undefined;
   readonly figures: { readonly bytes: number };
 }
 
@@ -210,6 +221,8 @@ export interface DatabaseState extends CopyState {
   readonly restored?: RestoreOutcome & { readonly lineage: string; readonly major?: number; readonly owner?: string };
   /** On the archiver: the commits before the running restore are on their way to the backups. */
   readonly isCatchingUp?: true;
+  /** On the archiver: the backups have a base of this lineage, so they will reach each later commit. */
+  readonly hasBase?: true;
   /** On the archiver: the `closedMs` of that restore once it has caught up, and whether its backups have that time. */
   readonly caughtUp?: { readonly closedMs: number; readonly isSaved: boolean };
   /** On a primary: when it has closed its clients for that restore. */
@@ -252,7 +265,15 @@ export interface VolumeState extends CopyState, Pick<FolderState, 'fetched' | 'r
   /** Files cannot grow. Without a `shortage`, the disk is nearly full. */
   readonly isFull?: boolean;
   readonly shortage?: 'disk' | 'limit' | 'size' | 'inodes' | undefined;
-  readonly figures: { readonly bytes: number; readonly usage?: VolumeUsage | undefined };
+  /** The ids of its restore points, once it has read them, and that of the reversal before its mount. */
+  readonly points?: readonly string[] | undefined;
+  readonly reverted?: string | undefined;
+  /** `points`: the bytes that each keeps. */
+  readonly figures: {
+    readonly bytes: number;
+    readonly usage?: VolumeUsage | undefined;
+    readonly points?: Readonly<Record<string, number>> | undefined;
+  };
   /** The copies differ, and there is no majority. */
   readonly isDisputed?: true;
 }
@@ -336,6 +357,8 @@ export interface MachineData {
   readonly volumes?: Readonly<Record<string, VolumeState>>;
   /** Why it cannot mount volumes, as a predicate. */
   readonly volumeObstacle?: string | undefined;
+  /** Its file system allows no file as long as an image with restore points. */
+  readonly refusesPoints?: true;
   /** Whether its kernel keeps a writer from running ahead of the copies of a volume. */
   readonly hasStrictPageLimit?: boolean;
   /** By the name of a folder: a random value for the instance that uses it or waits for it. */

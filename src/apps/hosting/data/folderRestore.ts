@@ -1,7 +1,7 @@
 import { failure, minuteText, type Result, success } from '../../../foundation/base/index.ts';
 import type { Snapshot } from '../../../management/backup/index.ts';
 import type { Folder, FolderRestore, FolderState, KeptFiles, Volume, VolumeState } from './dataRecords.ts';
-import { ancestorsAfter } from './restoreRules.ts';
+import { ancestorsAfter, whileStaged } from './restoreRules.ts';
 import type { Step } from './situation.ts';
 
 /** Names one backup of a folder. */
@@ -73,6 +73,7 @@ export function advanceRestore(folder: Folder, { fetched, hasData }: FolderState
   if (restore?.phase !== 'fetching' || fetched?.id !== restore.id) return undefined;
   if (fetched.problem !== undefined)
     return { record: { ...folder, restore: { ...restore, ...fetched, phase: 'failed' } } };
+  if (restore.staging !== undefined) return whileStaged(folder);
 
   const nextTerm = { term: folder.term + 1, isNew: false, openFor: '', current: [] };
   const installing = { ...restore, ...fetched, phase: 'installing', movedFrom: undefined } as const;
@@ -88,6 +89,7 @@ export function advanceVolumeRestore(volume: Volume, { fetched, installed }: Vol
   if (result.problem !== undefined)
     return { record: { ...volume, restore: { ...restore, ...result, phase: 'failed' } } };
   if (restore.phase === 'installing') return endRestore(volume, restore);
+  if (restore.staging !== undefined) return whileStaged(volume);
 
   return { record: { ...volume, restore: { ...restore, ...result, phase: 'installing' } } };
 }

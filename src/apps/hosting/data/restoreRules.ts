@@ -1,5 +1,12 @@
 import type { DisabledAccess } from '../../../management/httpApi/index.ts';
-import { type Database, type MachineData, type Restore, type RestoreSource, withPrimary } from './dataRecords.ts';
+import {
+  type AnySet,
+  type Database,
+  type MachineData,
+  type Restore,
+  type RestoreSource,
+  withPrimary,
+} from './dataRecords.ts';
 import { ancestorsMax, catchUpMsMax, closingMsMax, primaryDownMs } from './limits.ts';
 import type { Situation, Step } from './situation.ts';
 
@@ -49,6 +56,13 @@ export function bestForBackups<Host extends MachineData>(hosts: readonly Host[])
   return hosts.filter((host) => rankOf(host) === best);
 }
 
+/** The decision about restored data that is ready, and waits for its workflow. */
+export function whileStaged<T extends AnySet>(set: T): Step<T> | undefined {
+  return set.restore!.staging === 'ready'
+    ? undefined
+    : { record: { ...set, restore: { ...set.restore, staging: 'ready' } } };
+}
+
 /** The decision of the peer that restores a backup. The database changes only after the restore has succeeded. */
 export function finishRestore(database: Database, situation: Situation): Step<Database> | undefined {
   const { self, hosts, hasLasted } = situation;
@@ -59,6 +73,7 @@ export function finishRestore(database: Database, situation: Situation): Step<Da
 
   const { lineage, major = database.major, owner = id, ...outcome } = restored;
   if (outcome.problem !== '') return { record: { ...database, restore: { ...restore, outcome } } };
+  if (restore.staging !== undefined) return whileStaged(database);
 
   // An undo needs the commits before the restore in the backups.
   const { isCatchingUp = false, caughtUp } = hosts.get(archiver)?.databases[id] ?? {};

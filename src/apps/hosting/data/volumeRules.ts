@@ -1,3 +1,4 @@
+import { endReversal } from '../points/holds.ts';
 import { canHoldVolumes, firstCopies, hasRoomFor } from './copyPlacement.ts';
 import { type DataPeerReport, type DataSet, noPeer, type Volume } from './dataRecords.ts';
 import { withNewLineage } from './failoverRules.ts';
@@ -32,7 +33,9 @@ export function decideAboutFiles(volume: Volume, situation: Situation): Step<Vol
   if (volume.primary !== self.peer || own?.term !== volume.term || volume.isMoving) return undefined;
 
   if (volume.isNew && own.hasFiles) return { record: { ...volume, isNew: false } };
-  return advanceVolumeRestore(volume, own) ?? followClaim(volume, own.figures.bytes, situation);
+  return (
+    endReversal(volume, own) ?? advanceVolumeRestore(volume, own) ?? followClaim(volume, own.figures.bytes, situation)
+  );
 }
 
 /** The instance cannot run on the primary, so the volume moves to it. */

@@ -4,9 +4,8 @@ import { failure, type Result, success } from '../../../foundation/base/index.ts
 import { domainPattern } from '../../../management/autopilot/document/index.ts';
 import type { AppSetup, GivenDomain, Remembered } from '../../../management/httpApi/index.ts';
 import { domainsMax } from '../index.ts';
-import { hasInstances, type StoredService } from '../service/index.ts';
+import { hasInstances, isPostgresImage, type StoredService } from '../service/index.ts';
 import { normalisedName } from './compose/names.ts';
-import { isPostgresImage } from './containers/wellKnown.ts';
 import type { Open } from './fieldRow.ts';
 import { pathLengthMax } from './limits.ts';
 import { adviceForDomain, routesOf } from './readers/routeFields.ts';

@@ -1,5 +1,6 @@
 /** The formats that describe an application: `selfman.yaml`, a Compose file, a Dockerfile, a `Procfile`, or the usual files of its language. */
 
+export { keepsPasswordsInFiles } from '../service/index.ts';
 export { parseAddress } from './addressText.ts';
 export { type AppFile, parseAppFile, parseWithOverlay } from './appFile.ts';
 export { composeFileNames } from './compose/composeModel.ts';
@@ -9,7 +10,6 @@ export type { Location, ProjectFolder } from './compose/projectFolder.ts';
 export { deployedServerProblem } from './compose/stores/candidates.ts';
 export { planOfDockerfile } from './containers/dockerfilePlan.ts';
 export { DockerIgnore } from './containers/dockerIgnore.ts';
-export { keepsPasswordsInFiles } from './containers/wellKnown.ts';
 export { newService } from './defaults.ts';
 export { type RoutedPlan, withAddedDomain, withoutDomain } from './domainChanges.ts';
 export { dropDomains, environmentPattern, overlayNamesOf, variantsOf } from './environment.ts';

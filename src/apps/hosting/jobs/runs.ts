@@ -4,6 +4,7 @@ import { canRunOn } from '../containers/requirements.ts';
 import type { AppPlacements, Host, Run } from '../instance.ts';
 import { onceStartMs, runLateMsMax, runStuckMsMin, runsKept } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
+import { isClosed, isHeldBack } from '../points/guard.ts';
 import { preparationOf } from '../rollout/rollout.ts';
 import { hasEnded, isPreparation, isRunOf, wasCancelled } from './jobStatus.ts';
 import { awaitsFolder, holderFor, keeperFor } from './keeper.ts';
@@ -69,6 +70,7 @@ interface Due extends Pick<Run, 'id' | 'release' | 'command'> {
 
 function preparation({ app, placed }: AppSnapshot): readonly Due[] {
   if (app.isStopped || app.rollout === null || app.rollout.isCancelled || !isUnprepared(app.rollout)) return [];
+  if (isHeldBack(app.rollout)) return [];
 
   const release = releaseOf(app, app.rollout.to)!;
   const { number, prepare: command } = release;
@@ -80,6 +82,7 @@ function preparation({ app, placed }: AppSnapshot): readonly Due[] {
 function jobs({ app, placed: { runs, jobsUntilMs }, wallMs, ageMs }: AppSnapshot): readonly Due[] {
   const release = releaseOf(app, baseOf(app));
   if (app.isStopped || app.areJobsHeld || release === undefined || release.jobs.length === 0) return [];
+  if (isClosed(app)) return [];
 
   // CLOCK-1: a time in the future comes from a wrong clock. It stands for the moment at which this manager first saw it.
   const seenMs = (storedMs: number): number => wallMs - ageMs(`future ${storedMs}`);

@@ -1,6 +1,7 @@
-import { type App, predecessorOf, type Release, type Rollout } from '../app.ts';
+import { type App, isRollingOut, predecessorOf, type Release, type Rollout } from '../app.ts';
 import { releasesKept } from '../limits.ts';
 import { isOnceIn } from '../placement.ts';
+import { withAhead } from '../points/guardSteps.ts';
 import type { StoredService } from '../service/index.ts';
 import { withAllSecrets } from '../variables.ts';
 
@@ -9,13 +10,13 @@ export type ReleaseContent = Omit<Release, 'number' | 'atMs' | 'wasLive'> & { re
 
 /**
  * The application with a new release, which replaces the one that serves. A stopped application stays stopped.
- * `running`: the releases of its unfinished runs, which must stay.
+ * `running`: the releases of its unfinished runs and its restore points, which must stay.
  */
 export function withRelease(
   app: App,
   { isPrepared, ...content }: ReleaseContent,
   nowMs: number,
-  origin: Pick<Rollout, 'by' | 'includes'> = {},
+  origin: Pick<Rollout, 'by' | 'includes' | 'guard'> = {},
   running: readonly number[] = [],
 ): App {
   const number = Math.max(0, ...app.releases.map((release) => release.number)) + 1;
@@ -29,7 +30,10 @@ export function withRelease(
   const phase =
     content.prepare !== '' && !isPrepared ? 'preparing' : canHaveCanary(app, content) ? 'first' : 'replacing';
   const rollout = { to: number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '', ...origin } as const;
-  return { ...app, rollout, releases: kept([...app.releases, release], app.live, running), removal: undefined };
+  const { ahead } = isRollingOut(app) && app.rollout!.guard?.stage === 'started' ? withAhead(app) : app;
+  const releases = kept([...app.releases, release], app.live, [...running, ...Object.values(ahead ?? {})]);
+
+  return { ...app, rollout, ahead, releases, removal: undefined };
 }
 
 /** A canary could wait for ever for a container that starts only when the old one has ended. */

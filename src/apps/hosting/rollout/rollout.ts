@@ -14,6 +14,8 @@ import type { Host, InstanceReport } from '../instance.ts';
 import { capacityWaitMs, containerRetriesMax, containerRetryMsMax, slowPasses } from '../limits.ts';
 import { claimedBytes, needOf } from '../memory/need.ts';
 import { type AppSnapshot, isOnceIn } from '../placement.ts';
+import { isClosed, isSettling, isWaitingForPoint } from '../points/guard.ts';
+import { advanceGuard, afterFailure, beginStopping, replacesData } from '../points/guardSteps.ts';
 import { quantile } from '../scaling/latency.ts';
 import { added, type Figures, noFigures, type TrafficHistory } from '../scaling/trafficHistory.ts';
 import { isPublic, type StoredService } from '../service/index.ts';
@@ -28,13 +30,23 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
   const { app, wallMs } = snapshot;
   const { rollout } = app;
   const release = rollout === null ? undefined : releaseOf(app, rollout.to);
-  if (rollout === null || release === undefined || !isRollingOut(app)) return app;
+  if (rollout === null || release === undefined) return app;
 
+  const readyCount = (service: string): number => readyOf(snapshot, release, service);
+  if (isSettling(app) || isWaitingForPoint(app)) return advanceGuard(snapshot, readyCount);
+  if (!isRollingOut(app)) return app;
+
+  const ready = release.services.map(({ name }) => name).filter((name) => readyCount(name) > 0);
+  const end = (reason: string): App => withEndedRollout(app, reason, wallMs, ready);
   const fault = rollout.phase === 'failing' ? undefined : startFault(snapshot, release);
-  if (fault !== undefined) return withEndedRollout(app, fault, wallMs);
+  if (fault !== undefined) return end(fault);
   if (app.isStopped || rollout.isCancelled) return app;
+  if (isClosed(app)) return advanceGuard(snapshot, readyCount);
 
-  const to = (phase: RolloutPhase): App => enter(app, rollout, phase, wallMs);
+  const to = (phase: RolloutPhase): App => {
+    const stopsData = phase === 'replacing' && rollout.guard !== undefined && replacesData(app);
+    return stopsData ? (beginStopping(snapshot) ?? app) : enter(app, rollout, phase, wallMs);
+  };
   if (isUnprepared(rollout)) return afterPreparation(snapshot, release, to);
 
   switch (rollout.phase) {
@@ -48,11 +60,11 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
     case 'judging': {
       const verdict = analyseCanary(snapshot, traffic, slow);
       if (verdict.kind === 'undecided') return app;
-      return verdict.kind === 'passed' ? to('replacing') : withEndedRollout(app, verdict.fault, wallMs);
+      return verdict.kind === 'passed' ? to('replacing') : end(verdict.fault);
     }
     default: {
       const bad = app.live === 0 ? undefined : faultOf(comparison(snapshot, traffic));
-      if (bad !== undefined) return withEndedRollout(app, bad, wallMs);
+      if (bad !== undefined) return end(bad);
       return isWhole(snapshot, release) ? live(app, release, wallMs) : app;
     }
   }
@@ -69,10 +81,13 @@ function enter(app: App, rollout: Rollout, phase: RolloutPhase, sinceMs: number,
   return { ...app, rollout: { ...rollout, phase, sinceMs, reason } };
 }
 
-/** Rolls back to the release before. Without one, the new one stays, but its prepare command is not repeated. */
-export function withEndedRollout(app: App, reason: string, wallMs: number): App {
+/**
+ * Rolls back to the release before. Without one, the new one stays, but its prepare command is not repeated. `ready`: its
+ * services that work.
+ */
+export function withEndedRollout(app: App, reason: string, wallMs: number, ready: readonly string[] = []): App {
   const rollout = app.rollout!;
-  if (app.live !== 0) return enter(app, rollout, 'back', wallMs, reason);
+  if (app.live !== 0) return afterFailure(enter(app, rollout, 'back', wallMs, reason), ready, wallMs);
   return enter(app, { ...rollout, isUnprepared: isUnprepared(rollout) }, 'failing', wallMs, reason);
 }
 
@@ -83,7 +98,7 @@ function live(app: App, { number }: Release, wallMs: number): App {
     changed.includes(one.number) ? { ...one, wasLive: one.number === number } : one,
   );
 
-  return { ...enter(app, app.rollout!, 'live', wallMs, ''), live: number, releases };
+  return { ...enter(app, app.rollout!, 'live', wallMs, ''), live: number, ahead: undefined, releases };
 }
 
 function afterPreparation({ placed, app }: AppSnapshot, release: Release, to: (phase: RolloutPhase) => App): App {
@@ -147,7 +162,7 @@ function capacityFault(snapshot: AppSnapshot, { services, number }: Release): st
     placed.instances.some(({ service, release }) => service === name && release === number);
   const without = services.find(
     (service) =>
-      isActiveIn(snapshot.app, service) &&
+      wantedOf(snapshot.app, service) > 0 &&
       !isPlaced(service) &&
       !hosts.some((host) => canRunOn(service, host) && memory.canSoonTake(host, needOf(snapshot, service))),
   );

@@ -15,6 +15,14 @@ export {
   type Template,
   volumeNamePattern,
 } from './container.ts';
+export {
+  imageNameOf,
+  isDatabaseImage,
+  isPostgresImage,
+  isProxyImage,
+  isToolImage,
+  keepsPasswordsInFiles,
+} from './knownImages.ts';
 export { isInitMount, settingsInCommand } from './postgresCommand.ts';
 export {
   allowedExtensions,

@@ -9,6 +9,7 @@ export {
   heartbeatMs,
   hostReserveBytes,
   missedHeartbeatsMax,
+  pointArea,
   sectorBytes,
   transfersMax,
 } from './limits.ts';

@@ -1,4 +1,4 @@
-import type { Geometry } from '../../volume/index.ts';
+import type { Geometry, PointArea } from '../../volume/index.ts';
 import { diskReserveBytes } from '../data/index.ts';
 
 const kibibyte = 1024;
@@ -8,6 +8,10 @@ const mebibyte = 1024 * kibibyte;
 export const sectorBytes = 4 * kibibyte;
 export const geometry: Geometry = { sectorBytes, extentBytes: 64 * kibibyte, regionBytes: 4 * mebibyte };
 export const deviceBytes = 8 * mebibyte * mebibyte;
+/** So is this one. It lies above the largest file system, and has room for 1 TiB. */
+export const pointArea: PointArea = { ...geometry, offset: deviceBytes, slotsMax: 2 ** 24 };
+/** The share of the disk of its primary from which the restore points of a volume count as too large. */
+export const pointDiskShareMax = 0.25;
 
 /** The largest request of the kernel, and the largest read or write of a file. */
 export const transferBytesMax = 512 * kibibyte;

@@ -46,7 +46,8 @@ function reconcile(): void {
     if (!copy.isClosing && wanted.every(({ record }) => record.id !== id)) void close(id, copy);
 
   for (const order of wanted) {
-    const copy = copies.get(order.record.id) ?? new ServedCopy({ ...settings, links, space, report }, order);
+    const copy =
+      copies.get(order.record.id) ?? new ServedCopy({ ...settings, links, space, report, reportChanges }, order);
     copies.set(order.record.id, copy);
     copy.follow(order);
   }
@@ -109,6 +110,8 @@ function follow(order: BlockOrder, socket: Socket | undefined): void {
       return;
     case 'judge':
       return copies.get(order.id)?.judge(order);
+    case 'point':
+      return copies.get(order.id)?.takePoint(order);
     case 'disconnect':
       return attachments()
         .find((one) => one.order.path === order.path)

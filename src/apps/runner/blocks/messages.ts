@@ -26,6 +26,14 @@ export interface AttachOrder {
   /** The writes to a `trial` reach no copy. `live` says that the file system has passed one (VOL-13). */
   readonly source: 'live' | 'snapshot' | 'trial';
   readonly path: string;
+  /** The id of a restore point. A `live` volume returns to it first, and the other two show it. */
+  readonly point?: string | undefined;
+}
+
+/** Takes a restore point, and holds the writes as long as the record says. The state shows the result. */
+export interface PointOrder extends Pick<AttachOrder, 'id' | 'term'> {
+  readonly kind: 'point';
+  readonly point: string;
 }
 
 /** The last trial has found errors. The reply is `judged`, unless the term or the copy ends. */
@@ -39,6 +47,7 @@ export type BlockOrder =
   | CopiesOrder
   | AttachOrder
   | JudgeOrder
+  | PointOrder
   | { readonly kind: 'disconnect'; readonly path: string }
   | { readonly kind: 'heartbeat' }
   | PathOrder

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { absentVolume, noPeer, roomBytesMin, type VolumeOrder, type VolumeState } from '../../hosting/index.ts';
-import { type Device, VolumeCopy, type VolumeHost } from '../../volume/index.ts';
+import { type Device, TrialDevice, VolumeCopy, type VolumeHost } from '../../volume/index.ts';
 import { StoreFolder } from '../data/index.ts';
 import { Attachment } from './attachment.ts';
 import { DamageLog } from './damageLog.ts';
@@ -15,12 +15,15 @@ import type { Snapshot } from './disk/snapshot.ts';
 import { isZero } from './disk/zeros.ts';
 import { diskRetryMs, geometry, hostReserveBytes } from './limits.ts';
 import { type CopyLinks, type FollowerLink, type Greeting, unmountedBytes } from './links/copyLinks.ts';
-import type { AttachOrder, BlockReport, BlockSettings, JudgeOrder } from './messages.ts';
+import type { AttachOrder, BlockReport, BlockSettings, JudgeOrder, PointOrder } from './messages.ts';
+import { ServedPoints } from './servedPoints.ts';
 
 export interface CopyContext extends Pick<BlockSettings, 'self' | 'stores'> {
   readonly links: CopyLinks;
   readonly space: HostSpace;
   report(report: BlockReport): void;
+  /** Reports the states at once, if they have changed. */
+  reportChanges(): void;
 }
 
 const fullProblem = 'its disk is nearly full';
@@ -34,6 +37,8 @@ export class ServedCopy {
   #order: VolumeOrder;
   /** Undefined while the files are being opened or closed. */
   #running: { readonly copy: VolumeCopy; readonly disk: FileDisk; readonly files: CopyFiles } | undefined;
+  /** On the primary, from its first attachment in a term. */
+  #points: ServedPoints | undefined;
   #lastChange: Promise<void>;
   #link: FollowerLink | undefined;
   #openProblem: string | undefined;
@@ -60,7 +65,8 @@ export class ServedCopy {
       ...(this.#wasCompared && files.hasChecksums && { hasChecksums: true }),
       ...copy.state,
       incident: this.#damage.incident,
-      figures: { bytes: this.#allocatedBytes },
+      ...this.#points?.state,
+      figures: { bytes: this.#allocatedBytes, points: this.#points?.bytes },
     };
     if (state.role === 'failed') return { ...state, problem: disk.failure?.message ?? state.problem };
 
@@ -78,11 +84,17 @@ export class ServedCopy {
 
     if (isNewLineage && this.#mustFormat && this.#running !== undefined) this.#lastChange = this.#reopen();
     else this.#running?.copy.follow(order);
+    this.#points?.follow();
   }
 
   tick(): void {
     if (this.#running?.files.hasShrunk) this.#lastChange = this.#reopen();
     this.#running?.copy.tick();
+    this.#points?.tick();
+
+    for (const one of this.attachments)
+      if (one.order.source !== 'live' && one.order.point !== undefined && !this.#points?.has(one.order.point))
+        one.disconnect('its restore point was removed');
 
     const { isFull, freeBytes } = this.#context.space;
     if (isFull) this.#link?.close();
@@ -95,6 +107,7 @@ export class ServedCopy {
     this.#allocatedBytes = this.#running?.disk.allocatedBytes ?? 0;
     this.#isDeleted = this.#running?.files.isDeleted ?? false;
     this.#damage.onHeartbeat();
+    this.#points?.measure();
 
     const { role, timeline, term } = this.state;
     if (role !== 'standby' || timeline !== term) return;
@@ -132,10 +145,16 @@ export class ServedCopy {
     const attachment = new Attachment(order, this.#context.report);
     this.attachments.add(attachment);
 
-    if (order.source === 'live') await attachment.run(new Promise<Device>((resolve) => copy.mount(resolve)));
-    else if (order.source === 'trial') await attachTrial(attachment, copy);
+    const points = this.#pointsOf(copy);
+    if (order.source === 'live') await attachment.run(liveDeviceOf(attachment, copy, points));
+    else if (order.source === 'trial') await attachment.run(trialDeviceOf(attachment, copy, points));
+    else if (order.point !== undefined) await attachment.run(pointDeviceOf(attachment, points));
     else await attachSnapshot(attachment, disk!.takeSnapshot(copy.reader));
     this.attachments.delete(attachment);
+  }
+
+  takePoint({ term, point }: PointOrder): void {
+    if (term === this.#order.record.term && this.#isMounted) this.#points?.take(point);
   }
 
   judge({ id, term, isMountable }: JudgeOrder): void {
@@ -150,6 +169,14 @@ export class ServedCopy {
 
     await this.#lastChange;
     await this.#closeFiles();
+  }
+
+  #pointsOf(copy: VolumeCopy): ServedPoints {
+    const { space, reportChanges: changed } = this.#context;
+    const host = { space, changed, order: () => this.#order, log: (line: string) => this.#log(line) };
+
+    this.#points ??= new ServedPoints(copy.reader, host);
+    return this.#points;
   }
 
   get #mustFormat(): boolean {
@@ -261,6 +288,7 @@ export class ServedCopy {
   }
 
   #disconnect(problem: string): void {
+    this.#points = undefined;
     for (const attachment of this.attachments) attachment.disconnect(problem);
   }
 
@@ -269,10 +297,24 @@ export class ServedCopy {
   }
 }
 
-function attachTrial(attachment: Attachment, copy: VolumeCopy): Promise<void> {
-  const device = copy.beginTrial(() => attachment.disconnect('its check would change too much'));
+async function liveDeviceOf({ order }: Attachment, copy: VolumeCopy, points: ServedPoints): Promise<Device> {
+  await new Promise((resolve) => copy.mount(resolve));
 
-  return attachment.run(Promise.resolve(device));
+  return points.mount(order.point);
+}
+
+async function trialDeviceOf(attachment: Attachment, copy: VolumeCopy, points: ServedPoints): Promise<Device> {
+  const view = await points.viewOf(attachment.order.point);
+  if (!attachment.isConnected) throw new Error('its check has ended');
+
+  return copy.beginTrial(() => attachment.disconnect('its check would change too much'), view);
+}
+
+/** The replay of its journal stays in memory. */
+async function pointDeviceOf(attachment: Attachment, points: ServedPoints): Promise<Device> {
+  const view = await points.viewOf(attachment.order.point);
+
+  return new TrialDevice(view!, geometry, () => attachment.disconnect('its mount would change too much'));
 }
 
 async function attachSnapshot(attachment: Attachment, taken: Promise<Snapshot>): Promise<void> {

@@ -381,6 +381,8 @@ export class Ingress {
   /** Chooses an instance that can take the request now; undefined if there is none, or the client has left. */
   #choose(proxied: ProxiedRequest, owner: Target | undefined, tried: readonly Target[]): Choice | undefined {
     if (proxied.isLeft() || (isFromOutside(proxied) && this.#clients.isHeld(proxied.route.app))) return undefined;
+    if (proxied.client !== undefined && this.#table.of(proxied.route.app, proxied.route.service)?.isClosed)
+      return undefined;
 
     const { request, route, isRelayed, affinity } = proxied;
     const here = this.#backends(route.app).filter((one) => one.service === route.service && !tried.includes(one));

@@ -29,6 +29,7 @@ import {
 } from '../data/index.ts';
 import type { LinkRequest } from '../links/index.ts';
 import { logCleanupMs, spaceOf } from '../machine/index.ts';
+import { DatabaseHold } from './backup/databaseHold.ts';
 import {
   assertTransition,
   isDeposed,
@@ -75,6 +76,7 @@ export class DatabaseCopy {
   readonly #folder: StoreFolder;
   readonly #promotion: Promotion;
   readonly #restorer: Restorer;
+  readonly #hold: DatabaseHold;
   readonly #damage: DamageNote;
   readonly #lostPages: LostPages;
   /** Only for a database with an image. */
@@ -111,6 +113,7 @@ export class DatabaseCopy {
     this.#folder = new StoreFolder(parts.context.stores, order.record);
     this.#promotion = new Promotion(this.#folder.base);
     this.#restorer = new Restorer(parts);
+    this.#hold = new DatabaseHold(parts);
     this.#damage = new DamageNote(this.#folder.base);
     this.#lostPages = new LostPages(parts);
     this.#upkeep = order.record.hasImage && new ImageUpkeep();
@@ -134,6 +137,7 @@ export class DatabaseCopy {
         this.#clientCount === 0 && { hasNoClients: true }),
       ...(lostByPrimary && { lostByPrimary }),
       ...(this.#closedMs !== undefined && { closedMs: this.#closedMs }),
+      ...(record.hold && { hold: this.#hold.stateFor(this.#ledRecord) }),
       ...(this.#restorer.outcome && { restored: this.#restorer.outcome }),
     };
   }
@@ -150,6 +154,16 @@ export class DatabaseCopy {
 
     this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined);
     this.#followClosing(record);
+    this.#hold.follow(this.#ledRecord, this.#clients);
+    if (record.hold?.id !== before.record.hold?.id) this.#parts.context.changed();
+  }
+
+  /** The record, while this copy is its primary and accepts clients. */
+  get #ledRecord(): Database | undefined {
+    const { record } = this.#order;
+    const phase = this.#phase;
+
+    return phase.kind === 'primary' && phase.term === record.term && phase.control.state.isOpen ? record : undefined;
   }
 
   #followClosing(record: Database): void {
@@ -195,6 +209,8 @@ export class DatabaseCopy {
   #openLink({ home }: ServerRun, purpose: LinkRequest['purpose']): Duplex {
     const link = home.connect();
     this.#links.set(link, purpose);
+    if (purpose === 'client') this.#hold.onClient(link);
+
     return link.on('error', () => link.destroy()).once('close', () => this.#links.delete(link));
   }
 
@@ -479,7 +495,11 @@ export class DatabaseCopy {
   }
 
   get #clientCount(): number {
-    return [...this.#links.values()].filter((purpose) => purpose === 'client').length;
+    return this.#clients.length;
+  }
+
+  get #clients(): readonly Duplex[] {
+    return [...this.#links].flatMap(([link, purpose]) => (purpose === 'client' ? [link] : []));
   }
 
   #checkRoom(): void {
@@ -511,7 +531,7 @@ export class DatabaseCopy {
   }
 
   #closeClients(): void {
-    for (const [link, purpose] of this.#links) if (purpose === 'client') link.destroy();
+    for (const link of this.#clients) link.destroy();
   }
 
   #enter(phase: Phase): void {

@@ -144,3 +144,8 @@ export function textOfSettings(settings: Settings): string {
     .map(([name, value]) => `${name} = ${quoted(value)}\n`)
     .join('');
 }
+
+/** Returns the name of a restore point in the log. */
+export function markNameOf(point: string): string {
+  return `selfman-${point}`;
+}

@@ -15,11 +15,14 @@ import { findingIn, type TrialResult } from './mounts/trialResult.ts';
 export class FileSystemCheck {
   readonly #parts: VolumeParts;
   readonly #record: Volume;
+  readonly #point: string | undefined;
   readonly #base: string;
   readonly #replaced: ReplacedBlocks;
   readonly #abort = new AbortController();
 
-  constructor(parts: VolumeParts, record: Volume) {
+  /** `point`: the restore point to which the volume is about to return. */
+  constructor(parts: VolumeParts, record: Volume, point?: string) {
+    this.#point = point;
     this.#parts = parts;
     this.#record = record;
     this.#base = new StoreFolder(parts.context.stores, record).base;
@@ -56,7 +59,7 @@ export class FileSystemCheck {
     const { hasChecksums, defect } = process.stateOf(this.#record.id);
     const usualSeconds = hasChecksums ? 0 : fullCheckSecondsMax;
 
-    const mount = new Mount(process, this.#record, 'trial');
+    const mount = new Mount(process, this.#record, 'trial', this.#point);
     this.#abort.signal.addEventListener('abort', () => mount.disconnect());
 
     try {

@@ -2,6 +2,8 @@ import { attempt } from '../../../foundation/base/index.ts';
 import {
   isRestoring,
   partsOfDataName,
+  pendingReversalOf,
+  pointBytesOf,
   type RepositoryOrder,
   type VolumeOrder,
   type VolumeState,
@@ -16,6 +18,7 @@ import { exportPauseMs } from './limits.ts';
 import { Mount } from './mounts/mount.ts';
 import { SnapshotSource } from './snapshotSource.ts';
 import { VolumeFiles } from './volumeFiles.ts';
+import { VolumeHold } from './volumeHold.ts';
 import type { VolumeProcess } from './volumeProcess.ts';
 import { fileSystemBytesOn, VolumeSpace } from './volumeSpace.ts';
 
@@ -31,6 +34,9 @@ const rootUid = 0;
 export class MountedVolume {
   readonly mount: Mount;
   readonly files: VolumeFiles;
+  readonly hold: VolumeHold;
+  /** The id of the reversal with which this mount has begun. */
+  readonly reversal: string | undefined;
   readonly #parts: VolumeParts;
   readonly #space: VolumeSpace;
   readonly #dirtyPages: DirtyPages;
@@ -51,8 +57,11 @@ export class MountedVolume {
     this.#parts = parts;
     this.#order = order;
 
-    this.mount = new Mount(process, record, 'live');
+    const reversal = pendingReversalOf(record);
+    this.reversal = reversal?.id;
+    this.mount = new Mount(process, record, 'live', reversal?.point);
     this.files = new VolumeFiles(context, this.mount);
+    this.hold = new VolumeHold(parts, this.files);
     this.#space = new VolumeSpace(context, this.mount);
     this.#dirtyPages = new DirtyPages(context.machine, this.mount);
     this.#fetcher = new RestoreFetcher(context, record, {
@@ -76,11 +85,15 @@ export class MountedVolume {
   get state(): Partial<VolumeState> {
     if (this.mount.signal.aborted) return {};
 
+    const { figures, hold } = this.#copyState;
+
     return {
       hasFiles: this.files.uid !== undefined,
+      hold: this.hold.stateWith(hold),
+      reverted: this.files.uid === undefined ? undefined : this.reversal,
       isFull: this.#space.shortage !== undefined,
       shortage: this.#space.shortage,
-      figures: { bytes: this.#imageBytes, usage: this.#space.usage },
+      figures: { ...figures, usage: this.#space.usage },
       fetched: this.#fetcher.fetched,
       installed: this.#installed,
       repository: this.#backups.state,
@@ -142,8 +155,8 @@ export class MountedVolume {
     await this.mount.close();
   }
 
-  get #imageBytes(): number {
-    return this.#parts.process.stateOf(this.#order.record.id).figures.bytes;
+  get #copyState(): VolumeState {
+    return this.#parts.process.stateOf(this.#order.record.id);
   }
 
   /** A restore has two sets of files in the volume, and neither it nor a conversion fails because of the limit. */
@@ -190,7 +203,10 @@ export class MountedVolume {
   }
 
   #updateSpace(): void {
-    this.#space.update(this.#imageBytes, this.#order.spec?.keepLimitBytes, this.#isReplacingFiles);
+    const state = this.#copyState;
+    const taken = { imageBytes: state.figures.bytes - pointBytesOf(state), pointBytes: this.#parts.process.pointBytes };
+
+    this.#space.update(taken, this.#order.spec?.keepLimitBytes, this.#isReplacingFiles);
   }
 
   async #createFolder(): Promise<void> {

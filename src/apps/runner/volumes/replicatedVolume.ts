@@ -1,6 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { attempt } from '../../../foundation/base/index.ts';
-import { noPeer, type RepositoryOrder, type VolumeOrder, type VolumeState } from '../../hosting/index.ts';
+import {
+  noPeer,
+  pendingReversalOf,
+  type RepositoryOrder,
+  type Reversal,
+  type VolumeOrder,
+  type VolumeState,
+} from '../../hosting/index.ts';
 import { Alarm, msUntilPoll } from '../data/index.ts';
 import { type ClaimedFolder, type FolderClaim, otherKindReason, Workspace } from '../folders/index.ts';
 import { linkRetryMs } from '../links/index.ts';
@@ -52,7 +59,10 @@ export class ReplicatedVolume implements ClaimedFolder {
 
     if (order.record.term !== before.record.term) this.#problem = undefined;
     if (order.isLeaving !== before.isLeaving) this.#alarm.ring();
-    if (order.version !== before.version || order.scrubEveryMs !== before.scrubEveryMs) this.#passOrderOn();
+
+    const hasNews = (['version', 'scrubEveryMs', 'shortage'] as const).some((field) => order[field] !== before[field]);
+    if (hasNews) this.#passOrderOn();
+    this.#followHold();
   }
 
   /** Waits up to `waitMs` for the last writes. */
@@ -75,7 +85,7 @@ export class ReplicatedVolume implements ClaimedFolder {
     if (primary !== this.#self) return { reason: `it waits for its folder, which is on ${primary}` };
     if (mounted?.belongsToContainers === !claim.hasVolumes) return { reason: otherKindReason };
 
-    const isReady = this.#isMountValid && !isNew && restore?.phase !== 'installing';
+    const isReady = this.#isMountValid && !isNew && restore?.phase !== 'installing' && this.#reversal === undefined;
     if (!isReady || !mounted?.isOpenTo(claim) || !this.#parts.claims.isNext(this.name, claim)) {
       if (this.#problem === undefined) this.#alarm.ring();
       return { reason: this.#problem ?? 'it waits for its folder' };
@@ -114,7 +124,18 @@ export class ReplicatedVolume implements ClaimedFolder {
   get #isMountValid(): boolean {
     const mount = this.#mounted?.mount;
 
-    return this.#mayMount && mount?.term === this.#order.record.term && !mount.signal.aborted;
+    const isOutdated = this.#reversal !== undefined && this.#reversal.id !== this.#mounted?.reversal;
+
+    return this.#mayMount && mount?.term === this.#order.record.term && !mount.signal.aborted && !isOutdated;
+  }
+
+  get #reversal(): Reversal | undefined {
+    return pendingReversalOf(this.#order.record);
+  }
+
+  /** It does not wait for a step, which may take long. */
+  #followHold(): void {
+    if (this.#isMountValid && this.#mounted!.files.uid !== undefined) this.#mounted!.hold.follow(this.#order.record);
   }
 
   #passOrderOn(): void {
@@ -162,6 +183,7 @@ export class ReplicatedVolume implements ClaimedFolder {
     if (this.#order.record.former !== undefined) return this.#convert(mounted);
     if (this.#order.isLeaving) await claims.evictLastRuns(this.name);
 
+    this.#followHold();
     await mounted.step(this.#order, this.#repository);
     this.#setProblem(undefined);
   }
@@ -195,7 +217,7 @@ export class ReplicatedVolume implements ClaimedFolder {
   }
 
   async #checkFileSystem(): Promise<string | undefined> {
-    this.#check = new FileSystemCheck(this.#parts, this.#order.record);
+    this.#check = new FileSystemCheck(this.#parts, this.#order.record, this.#reversal?.point);
 
     try {
       return await this.#check.run();

@@ -138,8 +138,24 @@ export class VolumeFiles {
     return output.split('\n').filter(Boolean);
   }
 
-  async sync(signal: AbortSignal): Promise<void> {
+  async sync(signal?: AbortSignal): Promise<void> {
     await this.#run('commit', {}, signal);
+  }
+
+  /** Notes the moment of a restore point, on the clock of the kernel. */
+  async notePoint(point: string): Promise<void> {
+    await this.#run('rm -f point-*; : > "point-$point" || true; commit', { point });
+  }
+
+  /**
+   * Whether the files may have changed since that point. Many images set the mode of their folders at each start, so
+   * only the entries of a folder count.
+   */
+  async hasChangedSince(point: string): Promise<boolean> {
+    const script = `[ -e "point-$point" ] || { echo unknown; exit; }
+      find ${files} \\( -newer "point-$point" -o ! -type d -cnewer "point-$point" \\) -print -quit`;
+
+    return (await this.#run(script, { point })) !== '';
   }
 
   /** Returns the room that a restore of the folder needs. restic fills the holes of sparse files. */

@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { shellWord } from '../../../foundation/base/index.ts';
-import { absentVolume, type Volume, type VolumeOrder, type VolumeState, volumesMax } from '../../hosting/index.ts';
+import {
+  absentVolume,
+  pointBytesOf,
+  type Volume,
+  type VolumeOrder,
+  type VolumeState,
+  volumesMax,
+} from '../../hosting/index.ts';
 import {
   type AttachOrder,
   type BlockOrder,
@@ -82,6 +89,11 @@ export class VolumeProcess {
     return this.#states[id] ?? absentVolume(this.#problem);
   }
 
+  /** The bytes that the restore points of all primaries here would give back. */
+  get pointBytes(): number {
+    return Object.values(this.#states).reduce((sum, state) => sum + pointBytesOf(state), 0);
+  }
+
   trust({ admission, authority }: TrustedPeers): void {
     this.#peers = { admission, authority };
     this.#scheduleOrder();
@@ -108,7 +120,11 @@ export class VolumeProcess {
   }
 
   /** `onLost` is called when the device fails, or has ended. */
-  attach({ id, term }: Volume, source: AttachOrder['source'], onLost: (problem: string) => void): AttachedDevice {
+  attach(
+    { id, term }: Volume,
+    view: Pick<AttachOrder, 'source' | 'point'>,
+    onLost: (problem: string) => void,
+  ): AttachedDevice {
     const pid = this.#child?.pid;
     if (pid === undefined) throw new Error('the volume process does not run');
 
@@ -122,7 +138,7 @@ export class VolumeProcess {
       resolvers[kind]?.();
       if (kind !== 'attached') onLost(problem);
     });
-    this.#send({ kind: 'attach', id, term, source, path });
+    this.#send({ kind: 'attach', id, term, ...view, path });
 
     const release = async (waitMs: number): Promise<void> => {
       rmSync(path, { force: true });
@@ -132,6 +148,11 @@ export class VolumeProcess {
       this.#listeners.delete(path);
     };
     return { path, pid, attached: when('attached'), disconnect, release };
+  }
+
+  /** The state of the volume shows the result. */
+  takePoint({ id, term }: Volume, point: string): void {
+    this.#send({ kind: 'point', id, term, point });
   }
 
   /** VOL-14: returns whether most copies have the errors of the last trial. `signal` must abort when the copy closes. */

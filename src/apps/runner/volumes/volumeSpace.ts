@@ -15,6 +15,13 @@ import type { Mount } from './mounts/mount.ts';
 import { runScript } from './mounts/shell.ts';
 import { roomOf } from './volumeRoom.ts';
 
+interface TakenSpace {
+  /** The bytes of this file system on the host. */
+  readonly imageBytes: number;
+  /** Those of all restore points there. They count as free, because they go before a write fails (POINT-3). */
+  readonly pointBytes: number;
+}
+
 /** By mount: the bytes that its files have been promised, and that its image does not have yet. */
 const promisedBytes = new Map<Mount, number>();
 
@@ -56,8 +63,8 @@ export class VolumeSpace {
     });
   }
 
-  /** `imageBytes`: what the copy takes on the host. `isLimitLifted`: the files may exceed their limit for now. */
-  update(imageBytes: number, limitBytes: number | undefined, isLimitLifted: boolean): void {
+  /** `isLimitLifted`: the files may exceed their limit for now. */
+  update({ imageBytes, pointBytes }: TakenSpace, limitBytes: number | undefined, isLimitLifted: boolean): void {
     const { settings, folder } = this.#mount;
     const { blocks, bfree, files, ffree } = statfsSync(folder.base);
     const usedBytes = (blocks - bfree) * sectorBytes;
@@ -65,7 +72,8 @@ export class VolumeSpace {
     promisedBytes.set(this.#mount, preallocatedBytes);
 
     const promised = [...promisedBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
-    const diskRoomBytes = Math.max(0, spaceOf(this.#context.stores).free - hostReserveBytes.files - promised);
+    const hostBytes = spaceOf(this.#context.stores).free + pointBytes;
+    const diskRoomBytes = Math.max(0, hostBytes - hostReserveBytes.files - promised);
     this.usage = { usedBytes, preallocatedBytes, diskRoomBytes, limitBytes, inodes: files, freeInodes: ffree };
 
     const room = roomOf(this.usage, bfree * sectorBytes, isLimitLifted);

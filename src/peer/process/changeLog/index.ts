@@ -4,3 +4,4 @@ export { ChangeSpool } from './changeSpool.ts';
 export { ChangeUploads, type ChangeUploadsInit } from './changeUploads.ts';
 export { progressBytesMax } from './limits.ts';
 export { saveChangesNow } from './saveNow.ts';
+export { markStore } from './storeMark.ts';

@@ -265,3 +265,7 @@ export const previewDomainsMax = 1_000;
 /** The applications whose next timer is remembered, and the pause after a failure to read one. */
 export const timerReadingsMax = 1_000;
 export const timerRetryMs = 2_000;
+
+/** A peer renews the record of an operator's command or connection this often. It expires after the second time. */
+export const sessionRenewalMs = 10_000;
+export const sessionKeptMs = 60_000;

@@ -3,6 +3,7 @@ import {
   type AnySet,
   type AppPlan,
   checkLeftData,
+  type chooseFolderBackup,
   commonBuildOf,
   copiesWanted,
   type Database,
@@ -255,6 +256,13 @@ export class DataAdmin {
     this.#host.changed();
 
     return begun;
+  }
+
+  /** Returns undefined without a readable repository. */
+  async listBackups(): Promise<Parameters<typeof chooseFolderBackup>[1] | undefined> {
+    const listed = await this.#host.repository.list();
+
+    return listed.ok ? listed.value : undefined;
   }
 
   /** Begins to convert a copied folder to a volume. Its services stop until that has ended. */

@@ -17,6 +17,8 @@ export interface DatabaseRestoreRequest {
   readonly snapshot?: string | undefined;
   /** The name of the database whose backup is taken; missing: that of the restored one. */
   readonly from?: string | undefined;
+  /** The id of a restore point. `atMs` is then its time on the clock of the primary. */
+  readonly point?: string | undefined;
   readonly hasNewPasswords?: boolean;
   readonly isRehearsal?: boolean | undefined;
   /** The data of a named backup may still run, so the backup of other data gives a copy. */
@@ -40,7 +42,8 @@ export function beginRestore(
     return failure(`${name} does not run. Deploy its application first`);
   if (backupFolder === undefined && !hasRepository)
     return failure('the policy names no backup.folder and no backup.repository');
-  if (atMs > beganMs) return failure(`${new Date(atMs).toISOString()} is in the future. Times are in UTC`);
+  if (atMs > beganMs && request.point === undefined)
+    return failure(`${new Date(atMs).toISOString()} is in the future. Times are in UTC`);
 
   const original = [database, ...sets].find((set): set is Database => set.kind === 'database' && set.name === from);
   const candidates = [original?.archiver ?? database.archiver, ...copies].flatMap((peer) => hosts.get(peer) ?? []);
@@ -68,6 +71,7 @@ export function beginRestore(
     peer: restorer.peer,
     atMs,
     beganMs,
+    point: request.point,
     source,
     isToEnd: request.atMs === undefined,
     ...(request.hasNewPasswords && { hasNewPasswords: true }),

@@ -55,7 +55,10 @@ export async function restorePart(
 }
 
 /** Repeats a request while the store does not answer it. Throws any other problem. */
-export async function whenAnswered<T>(request: () => Promise<Result<T, string>>, { requireLease }: Run): Promise<T> {
+export async function whenAnswered<T>(
+  request: () => Promise<Result<T, string>>,
+  { requireLease }: Pick<Run, 'requireLease'>,
+): Promise<T> {
   for (; ; await pause(waitPollMs)) {
     requireLease();
 

@@ -9,6 +9,8 @@ import { readAppState, waitProblemOf } from '../workflows/index.ts';
 export interface Requester {
   readonly by: string;
   readonly workflow?: string;
+  /** The restored data waits until the workflow lets it replace the present data. */
+  readonly isStaged?: boolean;
 }
 
 /** OPS-4: returns why the data must not change now. A workflow needs to have the claim still. */
@@ -31,9 +33,9 @@ export function isBegunBy(set: AnySet, { workflow }: Requester): boolean {
 }
 
 /** Older peers would not keep `aliveMs` current. */
-export async function restoreOriginOf(root: Root, { by, workflow }: Requester): Promise<RestoreOrigin> {
+export async function restoreOriginOf(root: Root, { by, workflow, isStaged }: Requester): Promise<RestoreOrigin> {
   const hasLevel = await reachesLevel(root, levelFor.workflows);
   const beganMs = Date.now();
 
-  return { by, workflow, beganMs, ...(hasLevel && { aliveMs: beganMs }) };
+  return { by, workflow, beganMs, ...(hasLevel && { aliveMs: beganMs }), ...(isStaged && { staging: 'requested' }) };
 }

@@ -20,7 +20,9 @@ import {
   isStepIn,
   keeperFor,
   keptReleasesOf,
+  needsGuard,
   newApp,
+  noAppPoints,
   noPlacements,
   operatorStop,
   type PlacedApp,
@@ -30,11 +32,13 @@ import {
   releaseBytesMax,
   releaseOf,
   releasesKept,
+  releasesOfPoints,
   removalOf,
   requestedOf,
   runOf,
   servicesOpenedBy,
   unusedSecrets,
+  usablePointsOf,
   withCancelledRuns,
   withoutStop,
   withRelease,
@@ -44,7 +48,7 @@ import {
 import { hasInstances, runsCode, type StoredService } from '../../../apps/hosting/service/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { size } from '../../../management/autopilot/index.ts';
-import { type Changed, mustWaitFor, outcomeIsOpen } from '../../../management/httpApi/index.ts';
+import { type Changed, mustWaitFor, type OperationReport, outcomeIsOpen } from '../../../management/httpApi/index.ts';
 import { unreachable } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import type { AppStore, Update } from '../runtime/index.ts';
@@ -53,6 +57,7 @@ import {
   claimAgainst,
   pastReturnText,
   releaseProblemOf,
+  waitProblemOf,
   withCancelledDeployments,
   withDoneChange,
 } from '../workflows/index.ts';
@@ -103,15 +108,18 @@ interface ReleaseRequest {
 
 const { subtle } = webcrypto;
 const idBytes = 4;
+const exclusiveKinds: readonly OperationReport['kind'][] = ['store-restore', 'app-restore', 'database-conversion'];
 
 /** The operations of operators on the releases and settings of applications. */
 export class AppAdmin {
   readonly #store: AppStore;
   readonly #seal: SecretSeal;
   readonly #changed: () => void;
+  readonly #allowsPoints: () => Promise<boolean>;
 
-  /** `changed` makes the peer reconcile the applications at once. */
-  constructor(store: AppStore, seal: SecretSeal, changed: () => void) {
+  /** `changed` makes the peer reconcile the applications at once. `allowsPoints`: all peers know restore points. */
+  constructor(store: AppStore, seal: SecretSeal, changed: () => void, allowsPoints = async () => false) {
+    this.#allowsPoints = allowsPoints;
     this.#store = store;
     this.#seal = seal;
     this.#changed = changed;
@@ -218,6 +226,7 @@ export class AppAdmin {
   /** Adds a release, and begins to replace the one that serves. Returns the application if it has got one. */
   async #release(name: string, request: ReleaseRequest): Promise<Result<App | undefined, string>> {
     const { by, turn, hasDomains, isDeployment, prepare = (app) => app, make } = request;
+    const allowsPoints = await this.#allowsPoints();
     let dropped: readonly string[] | undefined;
 
     const onChange = (state: AppState, all: readonly App[]): Update => {
@@ -232,7 +241,9 @@ export class AppAdmin {
       const services = withUnchanged(content, releaseOf(app, app.live), (a, b) => this.#seal.isSame(a, b));
       const includes = isDeployment ? undefined : unfinishedReleasesOf(app);
       const running = state.placed.runs.filter((run) => !hasEnded(run)).map((run) => run.release);
-      const next = withRelease(app, { ...content, services }, Date.now(), { by, includes }, running);
+      const needed = [...running, ...releasesOfPoints(usablePointsOf(app, state.points ?? noAppPoints))];
+      const guard = allowsPoints && needsGuard(app) ? ({ stage: 'new' } as const) : undefined;
+      const next = withRelease(app, { ...content, services }, Date.now(), { by, includes, guard }, needed);
       const files = new Set(next.releases.map((release) => release.files));
       dropped = keptReleasesOf(app)
         .map((release) => release.files)
@@ -273,9 +284,7 @@ export class AppAdmin {
       const { placed } = state;
       const app = existing(name, state.app);
 
-      // During a rollout the release before is the one that still serves.
-      const earlier = isRollingOut(app) ? releaseOf(app, app.live) : predecessorOf(app.releases, app.live);
-      const target = to === undefined ? earlier : releaseOf(app, to);
+      const target = to === undefined ? earlierReleaseOf(app) : releaseOf(app, to);
       if (target === undefined)
         throw new Error(
           to === undefined
@@ -298,7 +307,7 @@ export class AppAdmin {
       const reason = `${rolledBackBy} rolled back to v${target.number}`;
 
       return {
-        app: { ...app, rollout: { ...rollout, rolledBackBy } },
+        app: { ...app, ahead: undefined, rollout: { ...rollout, rolledBackBy } },
         placed: withCancelledRuns(placed, reason, (run) => run.release !== target.number),
         pending: withCancelledDeployments(state.pending ?? [], reason),
       };
@@ -504,9 +513,16 @@ export class AppAdmin {
   }
 }
 
-/** The release that serves, or the one that is replacing it. */
+/** The release that serves, or the one that is replacing it. POINT-4: a change of settings starts no older image. */
 function currentRelease(app: App): ReturnType<typeof releaseOf> {
-  return releaseOf(app, isRollingOut(app) ? app.rollout!.to : app.live);
+  return releaseOf(app, isRollingOut(app) ? app.rollout!.to : Math.max(app.live, ...Object.values(app.ahead ?? {})));
+}
+
+/** Returns the target of a rollback. While a later release runs in part, that is the live one. */
+export function earlierReleaseOf(app: App): Release | undefined {
+  return isRollingOut(app) || app.ahead !== undefined
+    ? releaseOf(app, app.live)
+    : predecessorOf(app.releases, app.live);
 }
 
 function unfinishedReleasesOf(app: App): readonly number[] | undefined {
@@ -522,7 +538,8 @@ function releaseIn({ isStopped, rollout }: App): Changed {
 function refuseBesideData(state: AppState, isMigrating: boolean): void {
   const claim = claimAgainst(state, 'start');
   if (claim?.isPastReturn) throw new Error(pastReturnText(claim));
-  if (claim !== undefined && isMigrating)
+  if (claim?.kind === 'app-restore' || claim?.kind === 'deployment') throw new Error(waitProblemOf(state, 'start'));
+  if (claim !== undefined && claim.kind !== 'restore-point' && isMigrating)
     throw new Error(
       `its release command must not run during ${claim.title}. To end that: selfman operations cancel ${claim.id}`,
     );
@@ -531,7 +548,7 @@ function refuseBesideData(state: AppState, isMigrating: boolean): void {
 /** OPS-10: no code runs while a workflow has stopped an application to change its data. */
 function commandProblemOf(state: AppState): string | undefined {
   const claim = state.app?.isStopped ? claimAgainst(state, 'start') : undefined;
-  const isExclusive = claim?.kind === 'store-restore' || claim?.kind === 'database-conversion';
+  const isExclusive = claim !== undefined && exclusiveKinds.includes(claim.kind);
 
   return isExclusive ? `${claim.title} is in progress. Try again after that` : undefined;
 }

@@ -5,6 +5,7 @@ import {
   removalOf,
   stoppingStoresOf,
   withCancelledRuns,
+  withObstacle,
   withoutStops,
   withPause,
   withRestartOf,
@@ -98,7 +99,7 @@ export class AppLifecycle {
       const run = manualRunOf(app, placed, job, by, Date.now());
       operation = idOfRun(name, run);
 
-      return { app, placed: { ...placed, runs: [...placed.runs, run] } };
+      return { app: withObstacle(app, `the job ${run.id} ran`), placed: { ...placed, runs: [...placed.runs, run] } };
     });
 
     return done.ok ? success({ operation }) : done;

@@ -10,6 +10,8 @@ import {
   dataNameOf,
   type Host,
   holdersOfImage,
+  isHeldBack,
+  isSettling,
   isStepIn,
   isUnprepared,
   type Job,
@@ -22,6 +24,7 @@ import {
   needOf,
   noPlacements,
   type PlacedApp,
+  pointNameOf,
   type Rollout,
   type Run,
   recipientsOf,
@@ -80,7 +83,8 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
       sleep: app.sleep?.phase === 'closing' ? undefined : app.sleep?.phase,
       release: live,
       deployedAtMs: release?.atMs ?? 0,
-      ...(rollout !== null && { rollout: rolloutReport(rollout) }),
+      ...(rollout !== null && { rollout: rolloutReport(app, rollout) }),
+      ...(app.ahead && { ahead: app.ahead }),
       ...regressionIn(app, hosts),
       releases: releases.map(releaseReport),
       ...previewReport(app),
@@ -124,8 +128,9 @@ function roomReporter(all: readonly PlacedApp[], hosts: readonly Host[]) {
   };
 }
 
-function rolloutReport(rollout: Rollout): NonNullable<AppReport['rollout']> {
-  const { to, phase, rolledBackBy, includes, reason, undone } = rollout;
+function rolloutReport(app: App, rollout: Rollout): NonNullable<AppReport['rollout']> {
+  const { to, phase, rolledBackBy, includes, reason, undone, guard } = rollout;
+  const hasChoice = phase === 'back' && guard?.stage === 'over' && guard.point !== undefined;
 
   return {
     to,
@@ -136,6 +141,10 @@ function rolloutReport(rollout: Rollout): NonNullable<AppReport['rollout']> {
     reason,
     ...(undone && { undone }),
     ...(isUnprepared(rollout) && { isUnprepared: true }),
+    ...(guard?.notes?.length && { notes: guard.notes }),
+    ...(isHeldBack(rollout) && { awaitsPoint: true }),
+    ...(isSettling(app) && { isSettling: true }),
+    ...(hasChoice && { choice: { point: pointNameOf(guard.point!), obstacle: guard.obstacle } }),
   };
 }
 

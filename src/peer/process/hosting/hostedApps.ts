@@ -40,6 +40,7 @@ import { AppAdmin, type CommandRequest, type Deployment, type SecretChanges } fr
 import { AppLifecycle } from './appLifecycle.ts';
 import { AppRemoval } from './appRemoval.ts';
 import { appReports } from './appReports.ts';
+import { AppSessions } from './appSessions.ts';
 import { setupOf, withFormerDomains } from './appSetup.ts';
 import { DomainAdmin } from './domainAdmin.ts';
 import { GeneratedSecrets } from './generatedSecrets.ts';
@@ -76,6 +77,7 @@ export class HostedApps {
   readonly domains: DomainAdmin;
   readonly generated: GeneratedSecrets;
   readonly tunnels: ServiceTunnels;
+  readonly sessions: AppSessions;
   readonly certificates: CertificateRecords;
   /** Missing if this peer runs no applications. */
   readonly runner: HostRunner | undefined;
@@ -100,7 +102,13 @@ export class HostedApps {
     this.#root = root;
     this.#store = new AppStore(root.records, async () => (await root.state()).view);
     const onChange = (): void => root.send(root.apps.reconcile);
-    this.admin = new AppAdmin(this.#store, seal, onChange);
+    this.admin = new AppAdmin(
+      this.#store,
+      seal,
+      onChange,
+      async () => (await root.state()).versions.level >= levelFor.restorePoints,
+    );
+    this.sessions = new AppSessions(root.records);
     this.lifecycle = new AppLifecycle(this.#store, onChange, (stores) => removeRestoreFences(root.bridge, stores));
     this.removal = new AppRemoval({
       store: this.#store,
@@ -364,10 +372,15 @@ export class HostedApps {
       });
     }
 
+    const session = await this.sessions.open(name, 'a command of an operator was running');
+    if (!session.ok) return session;
+
     try {
       return success(await this.runner.run({ ...assignment, ...(lacksFolder && { keep: undefined }) }, client));
     } catch (error) {
       return failure((error as Error).message);
+    } finally {
+      session.value();
     }
   }
 

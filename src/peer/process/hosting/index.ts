@@ -1,6 +1,8 @@
 /** Deployments and other changes of applications. */
 
-export { AppAdmin, onlyForAdmins, type SecretChanges } from './appAdmin.ts';
+export { AppAdmin, earlierReleaseOf, onlyForAdmins, refuseOpen, type SecretChanges } from './appAdmin.ts';
+export { existing } from './appLifecycle.ts';
+export { openSessionOf } from './appSessions.ts';
 export { type DeployOptions, HostedApps } from './hostedApps.ts';
 export { tryServer } from './serverTrial.ts';
 export type { Tunnel } from './serviceTunnels.ts';

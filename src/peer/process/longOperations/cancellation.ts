@@ -4,6 +4,7 @@ import {
   type App,
   idOfRecord,
   isRollingOut,
+  isSettling,
   type KeptFiles,
   withCancelledRuns,
   withEndedRollout,
@@ -37,6 +38,8 @@ export function cancelRecorded(
   const reason = cancelledBy(by);
   if (kind === 'store-restore') return `${operation.title} runs on a peer of an earlier version. Wait for its end`;
   if (operation.isPastReturn && !mayAbandon) return pastReturnText(operation);
+
+  if (kind === 'deployment' && isSettling(app!)) return `${operation.title} has failed already. See selfman operations`;
 
   if (kind === 'pending-change') {
     putPendingChanges(

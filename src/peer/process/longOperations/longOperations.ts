@@ -14,6 +14,8 @@ import type { Root } from '../core/root.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import type { HostedData } from '../data/index.ts';
 import type { HostedApps } from '../hosting/index.ts';
+import { appRestore, pointSweepMs, RestorePoints, type RestoreTarget, restorePoint } from '../points/index.ts';
+import type { MaintenanceTerm } from '../records/index.ts';
 import {
   type RecoveryCommand,
   type RecoveryHost,
@@ -65,10 +67,10 @@ type Begun = Promise<Result<string, string>>;
 const { apps, data, endedWorkflows, pendingChanges, placements, repository, upgrade, workflows } = systemRecords;
 
 /** All workflows. The generic test takes each of them through its faults. */
-function definitionsOf({ root, apps: hosted, data: { admin }, seal, backups, runner, recovery }: LongOperationsInit) {
-  const lacksPeer = async (): Promise<boolean> =>
-    (await root.state()).view?.peers.some(({ status }) => status !== 'alive' && status !== 'left') ?? true;
-  const ofStores = { bridge: root.bridge, apps: hosted, backups, lacksPeer };
+function definitionsOf(init: LongOperationsInit, changed: () => void) {
+  const { root, apps: hosted, seal, backups, runner, recovery } = init;
+  const { admin } = init.data;
+  const ofStores = { bridge: root.bridge, apps: hosted, backups, lacksPeer: () => lacksPeer(root) };
 
   return {
     storeRestore: storeRestore(ofStores),
@@ -76,21 +78,66 @@ function definitionsOf({ root, apps: hosted, data: { admin }, seal, backups, run
     databaseConversion: databaseConversion({ records: root.records, seal, runner }),
     dataCopy: dataCopy({ apps: hosted, data: admin }),
     recovery: totalRecovery({ ...recovery, root, seal, apps: hosted, data: admin }),
+    restorePoint: restorePoint({ backups, changed }),
+    appRestore: appRestore({ ...ofStores, data: admin, changed }),
   };
+}
+
+async function lacksPeer(root: Root): Promise<boolean> {
+  return (await root.state()).view?.peers.some(({ status }) => status !== 'alive' && status !== 'left') ?? true;
 }
 
 /** Begins workflows, and lists and cancels the long operations of all kinds. The methods that begin one return its id. */
 export class LongOperations {
   readonly workflows: Workflows;
+  readonly points: RestorePoints;
   readonly #init: LongOperationsInit;
   readonly #definitions: ReturnType<typeof definitionsOf>;
+  #sweepTimer: NodeJS.Timeout | undefined;
 
   constructor(init: LongOperationsInit) {
     this.#init = init;
-    this.#definitions = definitionsOf(init);
+    const { peer, root } = init;
+    const changed = (): void => this.#changed();
+    this.#definitions = definitionsOf(init, changed);
+    this.workflows = new Workflows({ peer, root, all: Object.values(this.#definitions), changed });
 
-    const all = Object.values(this.#definitions);
-    this.workflows = new Workflows({ peer: init.peer, root: init.root, all, changed: () => this.#changed() });
+    this.points = new RestorePoints({
+      root,
+      workflows: this.workflows,
+      definitions: this.#definitions,
+      listBackups: () => init.data.admin.listBackups(),
+      lacksPeer: () => lacksPeer(root),
+      changed,
+    });
+  }
+
+  /** Lets this peer own workflows, and sweep the restore points while it is the manager. */
+  start(manager: Pick<MaintenanceTerm, 'acquire'>): void {
+    const sweep = async (): Promise<void> => {
+      const fenced = await manager.acquire();
+      if (fenced !== undefined) await this.points.sweep(fenced);
+    };
+
+    this.workflows.start();
+    this.#sweepTimer = setInterval(sweep, pointSweepMs).unref();
+  }
+
+  stop(): void {
+    clearInterval(this.#sweepTimer);
+    this.workflows.stop();
+  }
+
+  takePoint(app: string, note: string | undefined, { by, ...client }: Submitter): Begun {
+    const begin = (): Begun => this.points.take({ app, cause: 'request', title: note ?? 'on request' }, by);
+
+    return whenFree(begin, { ...client, mayWait: () => true });
+  }
+
+  restoreApp(app: string, target: RestoreTarget, isAdmin: boolean, { by, ...client }: Submitter): Begun {
+    const begin = (): Begun => this.points.restore(app, target, by, isAdmin);
+
+    return whenFree(begin, { ...client, mayWait: (waitedMs) => waitedMs < restoreWaitMsMax });
   }
 
   restoreStore({ store, atMs, target }: RestoreRequest, { by, ...client }: Submitter): Begun {

@@ -144,7 +144,12 @@ export const instanceOperations: readonly Operation[] = [
     summary:
       'A TCP connection to a service on any peer. The chunks of the body go to it, and the response has its bytes meanwhile',
     run: (peer, input, context) =>
-      withTunnel(peer, input, context, (tunnel) => tunnelResponse(context, tunnel.connect())),
+      withTunnel(peer, input, context, async (tunnel) => {
+        const session = await peer.apps.sessions.open(nameOf(context), 'a connection of selfman proxy was open');
+        if (!session.ok) return reply(`Cannot connect: ${session.error}.`, 409);
+
+        return tunnelResponse(context, tunnel.connect().once('close', session.value));
+      }),
   }),
 ];
 
@@ -184,7 +189,7 @@ async function withTunnel(
   { apps }: PeerServices,
   { service, port }: { readonly service: string; readonly port: number | undefined },
   context: Context,
-  respond: (tunnel: Tunnel) => Response,
+  respond: (tunnel: Tunnel) => Response | Promise<Response>,
 ): Promise<Response> {
   const tunnel = await apps.tunnels.open({ app: nameOf(context), service, port }, context.req.raw.signal);
 

@@ -15,6 +15,7 @@ import { longOperationRoutes } from './longOperationRoutes.ts';
 import { loopOperations } from './loopOperations.ts';
 import { maintenanceOperations } from './maintenanceOperations.ts';
 import { peerOperations } from './peerOperations.ts';
+import { pointOperations } from './points/pointOperations.ts';
 import { policyOperations } from './policyOperations.ts';
 import { securityOperations } from './securityOperations.ts';
 import { streamOperations } from './streamOperations.ts';
@@ -33,6 +34,7 @@ export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Loops: loopOperations,
   Security: [...securityOperations, ...tokenOperations],
   Applications: appOperations,
+  'Restore points': pointOperations,
   'Long operations': longOperationRoutes,
   'Commands and connections': instanceOperations,
   'Callable components': callableOperations,

@@ -93,6 +93,7 @@ export class HostRunner implements Runner {
   /** Missing if none is needed. */
   clearance: Clearance | undefined;
   nextTimerMs: Runner['nextTimerMs'];
+  beginGuardWork: Runner['beginGuardWork'];
   readonly #fetching = new Map<string, Promise<void>>();
   #store: AppStore | undefined;
   #log: Log | undefined;

@@ -10,6 +10,12 @@ export {
   type SavedKeysQuery,
   type StoreBackups,
 } from './storeBackups.ts';
-export { incompleteStopOf, storeRestore } from './storeRestore.ts';
+export {
+  incompleteStopOf,
+  noteUnfinished,
+  StoreRestore,
+  type StoreRestoreParts,
+  storeRestore,
+} from './storeRestore.ts';
 export { StoreSpace } from './storeSpace.ts';
 export { appOfStore } from './storeUser.ts';

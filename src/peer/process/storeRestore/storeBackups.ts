@@ -2,7 +2,7 @@ import type { Key } from '../../../foundation/base/index.ts';
 import type { Row } from '../../../management/backup/lines/index.ts';
 import { lastTimeUpTo, lastVersionAt } from '../../../store/state/index.ts';
 import { type Damage, type FetchedStore, readStoreFiles, StoreRefusal } from '../../backupFiles/index.ts';
-import { saveChangesNow } from '../changeLog/index.ts';
+import { markStore, saveChangesNow } from '../changeLog/index.ts';
 import type { Root } from '../core/root.ts';
 import { closedVersionOf, newChain, noRepository, type Scratch, type SystemRepository } from '../repository/index.ts';
 import type { RunContext } from '../workflows/index.ts';
@@ -16,6 +16,8 @@ export interface SavedKeysQuery {
   readonly store: string;
   /** Milliseconds since 1970. */
   readonly atMs: number;
+  /** The last version, if that lies within the millisecond. */
+  readonly version?: number | undefined;
   selects(key: Key): boolean;
 }
 
@@ -31,6 +33,8 @@ export interface StoreBackups {
   fetch(query: SavedKeysQuery, attempt: Attempt): Promise<SavedKeys>;
   /** Saves all changes up to now. Returns their last version. */
   saveNow(signal: AbortSignal): Promise<number>;
+  /** Returns a version above those of all finished writes, and below those of all later ones. */
+  mark(): Promise<number>;
 }
 
 export interface RepositoryBackupsInit {
@@ -51,12 +55,16 @@ export class RepositoryBackups implements StoreBackups {
     return saveChangesNow(this.#init.root, this.#init.repository, signal);
   }
 
+  mark(): Promise<number> {
+    return markStore(this.#init.root);
+  }
+
   async fetch(query: SavedKeysQuery, attempt: Attempt): Promise<SavedKeys> {
     const { repository } = this.#init;
     const { store, atMs } = query;
     await repository.read();
 
-    const isSaved = (version: number): boolean => lastVersionAt(atMs) <= version;
+    const isSaved = (version: number): boolean => (query.version ?? lastVersionAt(atMs)) <= version;
     if (!isSaved(closedVersionOf(repository.record?.changes)) && !isSaved(await this.saveNow(attempt.signal)))
       throw new Error(`${textOf(atMs)} is in the future`);
 
@@ -73,7 +81,7 @@ export class RepositoryBackups implements StoreBackups {
 
   /** The files stay until the signal aborts. */
   async #read(
-    { atMs, selects }: Omit<SavedKeysQuery, 'store'>,
+    { atMs, version, selects }: Omit<SavedKeysQuery, 'store'>,
     signal: AbortSignal,
   ): Promise<FetchedStore | StoreRefusal> {
     const { repository, scratch } = this.#init;
@@ -85,6 +93,7 @@ export class RepositoryBackups implements StoreBackups {
       system: order.system,
       openedMs: repository.record?.openedMs,
       atMs,
+      version,
       scratch: await scratch.keep(signal),
       beforeWrite: (bytes) => scratch.requireRoom(bytes).then(() => signal.throwIfAborted()),
       selects,

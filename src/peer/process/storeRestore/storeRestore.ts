@@ -31,6 +31,8 @@ export interface StoreRestoreInput {
   readonly from: string;
   readonly to: string;
   readonly atMs: number;
+  /** That of a restore point. */
+  readonly version?: number | undefined;
 }
 
 interface State {
@@ -70,7 +72,8 @@ export function storeRestore(parts: StoreRestoreParts): Workflow<StoreRestoreInp
   };
 }
 
-class StoreRestore {
+/** The steps for one store. */
+export class StoreRestore {
   readonly #parts: StoreRestoreParts;
   /** By the signal of their attempt. */
   readonly #fetched = new WeakMap<AbortSignal, SavedKeys>();
@@ -84,7 +87,7 @@ class StoreRestore {
     if (!(await this.#userOf(to, context).hasStore()))
       throw new Error(`there is no store ${to}. selfman apps lists the services, and --as restores into one of them`);
 
-    const saved = await this.#fetch(context);
+    const saved = await this.fetch(context);
     const rows = saved.rows();
     const isBlank = (await rows.next()).done;
     await rows.return(undefined);
@@ -98,15 +101,19 @@ class StoreRestore {
 
   /** BACKUP-13: saves the store as it is after its last use. A new owner must have the keys before it replaces any. */
   async save(context: Run): Promise<Partial<State>> {
-    await this.#fetch(context);
-    await this.#userOf(context.input.to, context).whenUnused();
+    await this.fetch(context);
+    await this.whenUnused(context);
 
     return { mark: await this.#parts.backups.saveNow(context.signal) };
   }
 
+  whenUnused(context: Run): Promise<void> {
+    return this.#userOf(context.input.to, context).whenUnused();
+  }
+
   async replace(context: Run): Promise<Partial<State>> {
     const { input, state } = context;
-    const saved = await this.#fetch(context);
+    const saved = await this.fetch(context);
     const source = this.#spaceOf(input.from, context);
     const target = this.#spaceOf(input.to, context);
     const stamp = stampOfRestore(state.mark!);
@@ -138,10 +145,15 @@ class StoreRestore {
     return { keys, hasWork };
   }
 
-  async #fetch(context: Run): Promise<SavedKeys> {
+  async fetch(context: Run): Promise<SavedKeys> {
     const { input, signal } = context;
     const source = this.#spaceOf(input.from, context);
-    const query = { store: input.from, atMs: input.atMs, selects: (key: string) => source.has(key) };
+    const query = {
+      store: input.from,
+      atMs: input.atMs,
+      version: input.version,
+      selects: (key: string) => source.has(key),
+    };
 
     const saved = this.#fetched.get(signal) ?? (await this.#parts.backups.fetch(query, context));
     this.#fetched.set(signal, saved);
@@ -218,7 +230,7 @@ async function finish(tx: RecordTransaction, { input, state, by, say }: Commit):
   if (outcome !== undefined) say(outcome);
 }
 
-async function noteUnfinished(
+export async function noteUnfinished(
   tx: RecordTransaction,
   store: string,
   restore: UnfinishedRestore | undefined,

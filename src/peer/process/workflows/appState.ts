@@ -2,6 +2,7 @@ import {
   type AnySet,
   type App,
   type AppPlacements,
+  type AppPoints,
   idOfSet,
   isDataSet,
   noPlacements,
@@ -21,6 +22,7 @@ export interface AppState {
   readonly sets: readonly AnySet[];
   readonly workflows: readonly WorkflowRecord[];
   readonly pending?: readonly PendingChange[] | undefined;
+  readonly points?: AppPoints | undefined;
   readonly olderRestore?: OlderRestore | undefined;
 }
 
@@ -35,7 +37,7 @@ const { apps, data, pendingChanges, placements, storeRestore, workflows } = syst
 
 export async function readAppState(tx: RecordTransaction, name: string): Promise<AppState> {
   const setsOf = (kind: 'database' | 'folder') => tx.list(data.below(idOfSet(kind, `${name}.`)));
-  const [app, placed = noPlacements, databases, folders, all, older, pending] = await Promise.all([
+  const [app, placed = noPlacements, databases, folders, all, older, pending, points] = await Promise.all([
     tx.get(apps.at(name)),
     tx.get(placements.at(name)),
     setsOf('database'),
@@ -43,6 +45,7 @@ export async function readAppState(tx: RecordTransaction, name: string): Promise
     tx.list(workflows),
     tx.get(storeRestore),
     tx.get(pendingChanges.at(name)),
+    tx.get(systemRecords.points.at(name)),
   ]);
 
   return {
@@ -50,6 +53,7 @@ export async function readAppState(tx: RecordTransaction, name: string): Promise
     app,
     placed,
     pending,
+    points,
     sets: [...databases.values(), ...folders.values()].filter(isDataSet),
     workflows: [...all.values()].filter((one) => [one.app, name].includes(wholeSystem) || one.app === name),
     olderRestore: older?.app === name ? older : undefined,

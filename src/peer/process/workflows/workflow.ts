@@ -1,6 +1,7 @@
 /** The definition of a workflow (docs/internals/workflows.md). */
 import type { WorkflowKind } from '../../../management/httpApi/index.ts';
 import type { RecordStore, RecordTransaction } from '../core/recordStore.ts';
+import type { AppState } from './appState.ts';
 
 /** Stands for all applications in a claim. */
 export const wholeSystem = '(system)';
@@ -21,6 +22,11 @@ export interface Workflow<Input = unknown, State = unknown> {
   describe(input: Input): { readonly app: string; readonly title: string };
   /** Returns what is lacking although all steps have succeeded. The workflow then counts as failed. */
   shortfallOf?(state: Partial<State>): string | undefined;
+  /**
+   * Runs in the transaction that stores the workflow, and returns why it must not begin. Missing: it waits for the claim on
+   * its application.
+   */
+  admit?(tx: RecordTransaction, state: AppState, input: Input): Promise<string | undefined>;
   /** Missing: any peer can own it. */
   canRunHere?(input: Input): boolean;
 }

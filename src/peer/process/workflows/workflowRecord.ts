@@ -1,4 +1,4 @@
-import { idOfRecord, isDataSet, withFailedRestore } from '../../../apps/hosting/index.ts';
+import { idOfRecord, isDataSet, pendingReversalOf, withFailedRestore } from '../../../apps/hosting/index.ts';
 import type { OperationReport, WorkflowKind } from '../../../management/httpApi/index.ts';
 import { type ManagerRecord, systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
@@ -102,6 +102,9 @@ async function failRestoresOf(tx: RecordTransaction, id: string, problem: string
     const isRunning = set.kind === 'database' ? set.restore?.outcome === undefined : set.restore?.phase === 'fetching';
     if (isRunning && set.restore?.workflow === id)
       tx.put(systemRecords.data.at(idOfRecord(set)), withFailedRestore(set, problem));
+
+    if (set.kind === 'volume' && pendingReversalOf(set)?.workflow === id)
+      tx.put(systemRecords.data.at(idOfRecord(set)), { ...set, reversal: { ...set.reversal!, state: 'failed' } });
   }
 }
 

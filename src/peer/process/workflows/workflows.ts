@@ -81,7 +81,7 @@ export class Workflows {
     const start = { beganMs: nowMs, aliveMs: nowMs, state: {}, step: stepOf(workflow, 0), messages: [] };
     const record: WorkflowRecord = { id, kind, version, ...workflow.describe(input), by, input, ...start };
 
-    const stored = await root.records.transact((tx) => addWorkflow(tx, record));
+    const stored = await root.records.transact((tx) => addWorkflow(tx, workflow as Workflow, record));
     const begun = stored.ok ? stored.value : stored;
     if (begun.ok) void this.#takeOver(id);
 
@@ -170,11 +170,16 @@ export function pastReturnText({ id, title, step }: OperationReport): string {
   return `${title} ${step}, which cannot be undone. ${ways}`;
 }
 
-async function addWorkflow(tx: RecordTransaction, record: WorkflowRecord): Promise<Result<string, string>> {
+async function addWorkflow(
+  tx: RecordTransaction,
+  { admit }: Workflow,
+  record: WorkflowRecord,
+): Promise<Result<string, string>> {
   const [state, all] = await Promise.all([readAppState(tx, record.app), tx.list(workflows)]);
-  const problem = waitProblemOf(state, 'data');
-  if (problem !== undefined) return failure(problem);
   if (all.size >= workflowsMax) return failure(`${workflowsMax} operations run already. See selfman operations`);
+
+  const problem = admit === undefined ? waitProblemOf(state, 'data') : await admit(tx, state, record.input);
+  if (problem !== undefined) return failure(problem);
 
   tx.put(workflows.at(record.id), record);
   return success(record.id);

@@ -103,7 +103,8 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
       openSource: async () => savedSystem,
     },
   });
-  operations.workflows.start();
+  operations.start(manager);
+  runner.beginGuardWork = (app) => operations.points.beginGuardWork(app);
 
   const setDrained = (isDrained: boolean): void => {
     machine.isDrained = isDrained;

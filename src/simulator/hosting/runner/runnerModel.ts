@@ -49,6 +49,7 @@ export class RunnerModel implements Runner, ConversionRunner {
   /** Its instances ask it in the place of the gateway. */
   readonly storeAccess = new StoreAccess();
   readonly ingress: IngressModel;
+  beginGuardWork: Runner['beginGuardWork'];
   readonly #init: RunnerModelInit;
   readonly #programs: SimulatedRunner;
   #hasBackupFolder = false;

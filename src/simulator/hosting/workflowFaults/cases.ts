@@ -31,7 +31,7 @@ export interface WorkflowCase {
 }
 
 /** Each deploys the applications that its workflow needs. */
-export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) => Promise<WorkflowCase>>> = {
+export const workflowCases: Readonly<Partial<Record<WorkflowKind, (world: HostingWorld) => Promise<WorkflowCase>>>> = {
   async 'store-restore'(world) {
     const atMs = await pastOfStore(world);
     const writes = (timeMs: number): readonly number[] => [...writesIn(storeName, world.history.stateAt(timeMs))];

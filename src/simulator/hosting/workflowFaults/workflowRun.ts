@@ -62,7 +62,7 @@ class WorkflowRun {
     const { log, records, keys } = world;
 
     await world.run(async () => {
-      const { begin, effect } = await workflowCases[kind](world);
+      const { begin, effect } = await workflowCases[kind]!(world);
       records.intercept = (message) => (this.#isOwnRecordWrite(message) ? this.#onWrite(message) : undefined);
       keys.intercept = (message) =>
         message.caller.instance === undefined && !isMark(message.command) ? this.#onWrite(message) : undefined;

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { shellWord } from '../../../../foundation/base/index.ts';
 import type { DeployedPath } from '../../service/index.ts';
-import { isDatabaseImage } from '../containers/wellKnown.ts';
+import { isDatabaseImage } from '../../service/index.ts';
 import { isBelow } from '../paths.ts';
 import { refuse } from './model/findings.ts';
 import { locationOf, privateFileOf } from './model/localFiles.ts';

@@ -1,5 +1,5 @@
-import { nameOfPort, type PublicPort, publicPortsOf } from '../../service/index.ts';
-import { isDatabaseImage, isDatabasePort, isDebuggerPort } from '../containers/wellKnown.ts';
+import { isDatabaseImage, nameOfPort, type PublicPort, publicPortsOf } from '../../service/index.ts';
+import { isDatabasePort, isDebuggerPort } from '../containers/knownPorts.ts';
 import { publicPortsMax } from '../limits.ts';
 import { at, type Setting } from './model/setting.ts';
 import type { Draft, PortMapping } from './service/draft.ts';

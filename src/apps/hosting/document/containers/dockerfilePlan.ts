@@ -2,7 +2,7 @@ import type { AppFile } from '../appFile.ts';
 import { newService } from '../defaults.ts';
 import { unlimitedMemoryBytes } from '../limits.ts';
 import { parsePort } from '../readers/tcpFields.ts';
-import { httpPortAmong } from './wellKnown.ts';
+import { httpPortAmong } from './knownPorts.ts';
 
 /** Returns the plan for a folder with only a Dockerfile. It has one instance, because its image may declare volumes. */
 export function planOfDockerfile(dockerfile: string): AppFile {

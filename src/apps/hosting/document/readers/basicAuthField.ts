@@ -10,7 +10,7 @@ import {
   publicPortsOf,
   type StoredService,
 } from '../../service/index.ts';
-import { httpPortAmong, isHttpsPort } from '../containers/wellKnown.ts';
+import { httpPortAmong, isHttpsPort } from '../containers/knownPorts.ts';
 import type { Advice, OpenService } from '../fieldRow.ts';
 import type { FieldValue } from '../fieldValue.ts';
 import { authNameLengthMax, authUsersMax, pathLengthMax } from '../limits.ts';

@@ -12,6 +12,7 @@ export class HostSpace {
   readonly #spare: string;
   #hasSpare = false;
   freeBytes = 0;
+  totalBytes = 0;
   /** Copies take no writes from other peers, so that the store of this peer keeps some room. */
   isFull = false;
 
@@ -21,7 +22,9 @@ export class HostSpace {
   }
 
   measure(): void {
-    this.freeBytes = spaceOf(this.#stores).free;
+    const { free, total } = spaceOf(this.#stores);
+    this.freeBytes = free;
+    this.totalBytes = total;
     this.isFull = this.freeBytes < hostReserveBytes.copy + (this.isFull ? 2 * spareBytes : 0);
     if (this.#hasSpare || this.isFull) return;
 

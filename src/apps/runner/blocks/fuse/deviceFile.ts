@@ -123,7 +123,12 @@ export class DeviceFile {
     this.#writeCount++;
     if (change.bytes !== undefined) this.#reply(id, writtenReply(change.length));
 
-    this.#device.write(change, this.#beginCall(id, change.bytes?.length ?? 0));
+    const endCall = this.#beginCall(id, change.bytes?.length ?? 0);
+    this.#device.write(change, () => {
+      // A flush may have passed the end of a discard.
+      if (change.bytes === undefined) this.#writeCount++;
+      endCall();
+    });
   }
 
   #flush(id: bigint): void {

@@ -66,9 +66,10 @@ export class TcpRouter {
   passFromOutside(client: Duplex, target: TcpTarget): void {
     if (!client.destroyed) this.#clients.add(target.app, client);
 
+    const isClosed = (): boolean => this.#endpoints.get(`${target.app} ${target.service}`)?.isClosed === true;
     void splice(
       client,
-      this.#connect(target, client, () => this.#clients.isHeld(target.app)),
+      this.#connect(target, client, () => this.#clients.isHeld(target.app) || isClosed()),
     );
   }
 

@@ -50,6 +50,9 @@ export class DatabaseBackups {
     for (const [id, { archiver }] of this.#toFolder) add(id, { backup: archiver.state }, archiver.isCatchingUp);
     for (const [id, { archiver }] of this.#toRepository) add(id, { repository: archiver.state }, archiver.isCatchingUp);
 
+    for (const id of new Set([...this.#toFolder.keys(), ...this.#toRepository.keys()]))
+      if (this.#archiversOf(id).some(({ fromMs }) => Number.isFinite(fromMs))) add(id, { hasBase: true }, false);
+
     for (const id of this.#idle) {
       if (this.#archiversOf(id).every(({ isSaved }) => isSaved)) add(id, { isSaved: true }, false);
     }

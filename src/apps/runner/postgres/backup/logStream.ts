@@ -2,10 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from 'pg';
+import type { PointMark } from '../../../hosting/index.ts';
 import { logFolderName } from '../chains/backupChains.ts';
 import type { Gate } from '../gate/gate.ts';
 import { clockSetBackMsMax, knownMarksMax, markMsMax, markPollMs } from '../limits.ts';
-import { archiverPrefix } from '../settings.ts';
+import { archiverPrefix, markNameOf } from '../settings.ts';
 import { type BackupJob, runBackupProgram } from './backupProgram.ts';
 import { withPrimarySession } from './primarySession.ts';
 import { type EndedTransactions, endedTransactionsIn, hasChanged } from './transactions.ts';
@@ -25,6 +26,13 @@ const readingQuery = `select ${timeColumn}, pg_current_snapshot()::text as snaps
 /** Commits a transaction that changes no table. Its commit time is later than the result. */
 const markQuery = `select ${timeColumn}, pg_current_xact_id()::text as xid, pg_logical_emit_message(true, 'selfman', '')`;
 const arrivalQuery = 'select from pg_stat_replication where application_name = $1 and flush_lsn >= $2';
+
+/** Writes a named place into the log. It is on the named standby when this returns. */
+export async function markPoint(client: Client, point: string): Promise<PointMark> {
+  const [{ atMs, xid }] = (await client.query(`${markQuery}, pg_create_restore_point($1)`, [markNameOf(point)])).rows;
+
+  return { atMs, xid: Number(xid) };
+}
 
 /** The transactions that had ended at a time on the clock of the primary. */
 export interface Reading {

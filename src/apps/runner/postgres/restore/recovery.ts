@@ -8,7 +8,7 @@ import { checkRoom, manifestName, type Unpacked } from '../chains/unpacking.ts';
 import { openHome } from '../openHome.ts';
 import type { DatabaseParts, PostgresHome } from '../postgresHome.ts';
 import { PostgresServer } from '../postgresServer.ts';
-import type { Settings } from '../settings.ts';
+import { markNameOf, type Settings } from '../settings.ts';
 import { type Target, timeText } from './backupChoice.ts';
 import type { BackupSource } from './backupSources.ts';
 
@@ -26,6 +26,8 @@ export interface RecoveryRequest {
   readonly order: DatabaseOrder;
   readonly backup: BackupSource;
   readonly target: Target;
+  /** The id of a restore point. Its place in the log is the target, whose time only selects the backup. */
+  readonly point?: string | undefined;
   readonly scratch: StoreFolder;
   /** Only for a copy that is thrown away. */
   readonly isTrial?: true;
@@ -64,17 +66,27 @@ export function settingsUpToMark(timeline: number, xid: number): Settings {
   };
 }
 
+function settingsUpToPoint(timeline: number, point: string): Settings {
+  return {
+    ...recoverySettings(timeline, 'end'),
+    recovery_target_name: markNameOf(point),
+    recovery_target_action: 'promote',
+  };
+}
+
 /**
  * Restores a backup with the version of PostgreSQL that wrote it, calls `use` with its server, and shuts that down.
  * PG-8: it throws unless the files match their manifest and the log reaches the target.
  */
 export async function recoverBackup(request: RecoveryRequest, use: Use): Promise<Recovered> {
-  const { backup, target } = request;
+  const { backup, target, point } = request;
   const { timeline, ...place } = await prepareDirectory(request);
 
-  let replay = await replayLog(request, place, recoverySettings(timeline, target));
+  const settings = point === undefined ? recoverySettings(timeline, target) : settingsUpToPoint(timeline, point);
+  let replay = await replayLog(request, place, settings);
   try {
     const isAtTarget = target !== 'end' && replay.server.ending === undefined;
+    if (point !== undefined && !isAtTarget) throw new Error('the log in its backups does not reach that restore point');
 
     // The times of PostgreSQL are more exact.
     const endMs = Math.max((replay.lastCommitMs ?? 0) + 1, backup.fromMs);

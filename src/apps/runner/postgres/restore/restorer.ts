@@ -121,9 +121,12 @@ function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutc
 
   return withScratchFolder(parts.context, async (scratch) => {
     let changes: Changes = {};
-    const { home, directory, ...result } = await recoverBackup({ ...job, backup, scratch }, async (server) => {
-      changes = await adopt(server, backup, job);
-    });
+    const { home, directory, ...result } = await recoverBackup(
+      { ...job, backup, scratch, point: restore.point },
+      async (server) => {
+        changes = await adopt(server, backup, job);
+      },
+    );
     signal.throwIfAborted();
 
     const outcome = { ...result, ...changes, problem: '', owner: backup.owner };

@@ -29,12 +29,13 @@ export class Mount {
   /** The start of the shell's error output. */
   #output = '';
 
-  constructor(volumes: VolumeProcess, record: Volume, source: AttachOrder['source']) {
+  /** `point`: as in `AttachOrder`. */
+  constructor(volumes: VolumeProcess, record: Volume, source: AttachOrder['source'], point?: string) {
     this.term = record.term;
     this.folder = volumes.places.mountOf(record, source);
     this.#lock = volumes.places.lockOf(record, source);
     this.#label = record.isNew && source === 'live' ? record.lineage.slice(0, labelLengthMax) : '';
-    this.#device = volumes.attach(record, source, (problem) => this.#abort.abort(new Error(problem)));
+    this.#device = volumes.attach(record, { source, point }, (problem) => this.#abort.abort(new Error(problem)));
   }
 
   /** Aborts, with an error, when the file system can no longer be used. */

@@ -3,6 +3,7 @@ import { promisify } from 'node:util';
 import { fuseOptions, sectorBytes } from '../../blocks/index.ts';
 import { findProgram, probeMsMax } from '../../machine/index.ts';
 import { probePauseMs } from '../limits.ts';
+import { refusesPointArea } from './largeFiles.ts';
 import { environmentWith } from './shell.ts';
 import { isKnownArchitecture } from './systemCalls.ts';
 
@@ -44,6 +45,7 @@ export class VolumeSupport {
   #first: Promise<void> | undefined;
   /** Why it cannot, as a predicate; undefined if it can. */
   obstacle: string | undefined;
+  refusesPoints = false;
 
   /** `folder`: one of the peer, on the disk for the copies. */
   constructor(folder: string) {
@@ -58,6 +60,7 @@ export class VolumeSupport {
 
   async #update(): Promise<void> {
     this.obstacle = await findObstacle(this.#folder);
+    this.refusesPoints = this.obstacle === undefined && refusesPointArea(this.#folder);
 
     if (this.obstacle !== undefined) setTimeout(() => void this.#update(), probePauseMs).unref();
   }

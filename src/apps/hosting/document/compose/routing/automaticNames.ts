@@ -1,4 +1,5 @@
-import { isToolImage, isUsualHttpPort } from '../../containers/wellKnown.ts';
+import { isToolImage } from '../../../service/index.ts';
+import { isUsualHttpPort } from '../../containers/knownPorts.ts';
 import { baseDomainOf, type DomainRequest, needsName } from '../../givenDomains.ts';
 import { routesOf } from '../../readers/routeFields.ts';
 import type { Draft } from '../service/draft.ts';

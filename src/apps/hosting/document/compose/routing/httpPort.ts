@@ -1,4 +1,5 @@
-import { httpPortAmong, isProxyImage } from '../../containers/wellKnown.ts';
+import { isProxyImage } from '../../../service/index.ts';
+import { httpPortAmong } from '../../containers/knownPorts.ts';
 import { parsePort } from '../../readers/tcpFields.ts';
 import { at } from '../model/setting.ts';
 import type { Draft } from '../service/draft.ts';

@@ -1,4 +1,4 @@
-import { isDatabaseImage, isToolImage } from '../../containers/wellKnown.ts';
+import { isDatabaseImage, isToolImage } from '../../../service/index.ts';
 import type { Draft } from '../service/draft.ts';
 import { followedLabelsOf, httpPortOf, openPortOf, tlsPortOf } from './httpPort.ts';
 import { sitesOf } from './siteVariables.ts';

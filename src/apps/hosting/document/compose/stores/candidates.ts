@@ -1,7 +1,6 @@
 import { failure, type Result } from '../../../../../foundation/base/index.ts';
 import { expand } from '../../../index.ts';
-import { kindOf, type Mount, type Replacement, type StoredService } from '../../../service/index.ts';
-import { imageNameOf } from '../../containers/wellKnown.ts';
+import { imageNameOf, kindOf, type Mount, type Replacement, type StoredService } from '../../../service/index.ts';
 import { at } from '../model/setting.ts';
 import { flagOf } from '../model/values.ts';
 import type { Draft } from '../service/draft.ts';

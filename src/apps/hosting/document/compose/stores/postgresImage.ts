@@ -1,8 +1,8 @@
 import { failure, type Result, success } from '../../../../../foundation/base/index.ts';
 import { icuMajorMin, postgresMajorMin } from '../../../index.ts';
 import type { Replacement, Template } from '../../../service/index.ts';
+import { isPostgresImage } from '../../../service/index.ts';
 import { ownerSchema } from '../../containers/containerSchema.ts';
-import { isPostgresImage } from '../../containers/wellKnown.ts';
 import type { Draft } from '../service/draft.ts';
 
 /** The variables that change the server, and the values with which they change nothing for its clients. */

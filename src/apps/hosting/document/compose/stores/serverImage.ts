@@ -1,12 +1,13 @@
 import { expand, postgresMajorMin } from '../../../index.ts';
 import {
   type Container,
+  imageNameOf,
   isInitMount,
+  isPostgresImage,
   type Mount,
   type StoredService,
   settingsInCommand,
 } from '../../../service/index.ts';
-import { imageNameOf, isPostgresImage } from '../../containers/wellKnown.ts';
 
 /** The settings of a service that decide whether it can be managed. A `Draft` has them. */
 export interface Candidate {

@@ -1,0 +1,96 @@
+/** The record of the restore points of an application (docs/internals/restore-points.md). */
+import type { PointCause } from '../../../management/httpApi/index.ts';
+import { type App, type Release, releaseOf } from '../app.ts';
+import { asLastDeployed } from '../removal.ts';
+import type { Data } from '../rollout/leftData.ts';
+import type { PointMark } from './holds.ts';
+import { pointsMax } from './limits.ts';
+
+/** `data` is the id of the volume or the database. */
+export type PointPart =
+  | { readonly kind: 'folder'; readonly name: string; readonly data: string }
+  | ({ readonly kind: 'database'; readonly name: string; readonly data: string; readonly lineage: string } & PointMark)
+  | { readonly kind: 'store'; readonly name: string; readonly version: number };
+
+/** Data that a point or a restore leaves out. `reason` is a clause. */
+export interface Uncovered extends Data {
+  readonly reason: string;
+}
+
+/** The data of an application at one moment. */
+export interface PointData {
+  /** Random. Volumes and the logs of databases know the point by it. */
+  readonly id: string;
+  /** In milliseconds since 1970, on the clock of the peer that took it. It only describes the point. */
+  readonly atMs: number;
+  readonly parts: readonly PointPart[];
+  readonly uncovered: readonly Uncovered[];
+}
+
+export interface RestorePoint extends PointData {
+  /** Counts the points of an application. Operators write `p3`. */
+  readonly number: number;
+  readonly cause: PointCause;
+  /** Such as `before v7`, or the note of an operator. */
+  readonly title: string;
+  readonly by: string;
+  /** The release that fits the data. Its time tells it from that of a later application with the same name. */
+  readonly release: Pick<Release, 'number' | 'atMs'>;
+  readonly ahead?: App['ahead'];
+  /** The release whose rollout has taken it. */
+  readonly nextRelease?: number | undefined;
+  /** The hourly sweeps since it was taken, and those that have found a part missing. */
+  readonly sweeps: number;
+  readonly lostSweeps?: number;
+}
+
+export interface AppPoints {
+  readonly next: number;
+  /** The oldest first. */
+  readonly points: readonly RestorePoint[];
+}
+
+export const noAppPoints: AppPoints = { next: 1, points: [] };
+
+export function pointNameOf(number: number): string {
+  return `p${number}`;
+}
+
+/** Whether it may have writes that a restore has discarded. */
+export function isOnlyCopyPoint({ cause }: Pick<RestorePoint, 'cause'>): boolean {
+  return cause === 'restore' || cause === 'failure';
+}
+
+export function quotaOf(point: Pick<RestorePoint, 'cause'>): keyof typeof pointsMax {
+  if (point.cause === 'request') return 'requested';
+
+  return isOnlyCopyPoint(point) ? 'onlyCopy' : 'automatic';
+}
+
+/** Returns the points whose releases the application has, also while it is removed. */
+export function usablePointsOf(app: App | undefined, { points }: AppPoints): readonly RestorePoint[] {
+  return points.filter(({ release }) => app && releaseOf(asLastDeployed(app), release.number)?.atMs === release.atMs);
+}
+
+/** Adds a point. The oldest of its kind goes if there are too many, unless it has the id `needed`. */
+export function withPoint(all: AppPoints, point: Omit<RestorePoint, 'number' | 'sweeps'>, needed?: string): AppPoints {
+  const same = all.points.filter((one) => quotaOf(one) === quotaOf(point));
+  const surplusCount = Math.max(0, same.length + 1 - pointsMax[quotaOf(point)]);
+  const surplus = same.filter(({ id }) => id !== needed).slice(0, surplusCount);
+  const kept = all.points.filter((one) => !surplus.includes(one));
+
+  return { next: all.next + 1, points: [...kept, { ...point, number: all.next, sweeps: 0 }] };
+}
+
+/** Returns the numbers of the releases that must stay for these points. */
+export function releasesOfPoints(points: readonly RestorePoint[]): readonly number[] {
+  return points.flatMap(({ release, ahead }) => [release.number, ...Object.values(ahead ?? {})]);
+}
+
+declare module '../../../store/records/index.ts' {
+  interface RecordValues {
+    points: AppPoints;
+    /** The words for it, such as `selfman proxy`. */
+    sessions: string;
+  }
+}

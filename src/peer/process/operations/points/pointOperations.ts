@@ -1,0 +1,112 @@
+import type { Context } from 'hono';
+import { pointNoteLengthMax } from '../../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../../foundation/base/index.ts';
+import { isAdmin, jsonOr, type Operation, ofUsableApps, operation, optional, reply } from '../../http/index.ts';
+import type { RestoreTarget } from '../../points/index.ts';
+import { codeChange } from '../appOperations.ts';
+import { changeResponse } from '../changeResponse.ts';
+import { workflowLines } from '../longOperationRoutes.ts';
+
+const target = { point: optional('POINT'), at: optional('TIME'), release: optional('NUMBER') };
+
+export const pointOperations: readonly Operation[] = [
+  operation({
+    route: 'GET /points',
+    role: 'read',
+    forTokens: 'filtered',
+    input: { app: optional('NAME') },
+    summary: 'JSON: the [restore points](../operate/undo.md) of all applications, or of one (type `PointReport`)',
+    run: async ({ longOperations }, { app }, context) =>
+      jsonOr(
+        'Cannot list the restore points',
+        ofUsableApps(context, await longOperations.points.list(app), (point) => point.app),
+      ),
+  }),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/points',
+    input: { note: optional('TEXT') },
+    summary: 'Takes a restore point. The response has lines of JSON (type `DeployLine`)',
+    run({ longOperations }, { note }, context) {
+      if (note !== undefined && (note.length > pointNoteLengthMax || /\p{C}/u.test(note)))
+        return reply(`A note is one line of at most ${pointNoteLengthMax} characters.`, 400);
+
+      return workflowLines(context, longOperations, '', (client) =>
+        longOperations.takePoint(nameOf(context), note || undefined, client),
+      );
+    },
+  }),
+  operation({
+    ...codeChange,
+    route: 'DELETE /apps/:name/points/:point',
+    summary: 'Deletes a restore point',
+    async run({ longOperations }, _, context) {
+      const number = numberOfPoint(context.req.param('point')!);
+
+      return changeResponse(number.ok ? await longOperations.points.delete(nameOf(context), number.value) : number);
+    },
+  }),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/plan-restore',
+    input: target,
+    summary: 'JSON: what `restore-data` would do with the same input (type `RestorePlanReport`). It changes nothing',
+    async run({ longOperations }, input, context) {
+      const wanted = targetOf(input);
+
+      return changeResponse(
+        wanted.ok ? await longOperations.points.describe(nameOf(context), wanted.value, isAdmin(context)) : wanted,
+      );
+    },
+  }),
+  operation({
+    ...codeChange,
+    route: 'POST /apps/:name/restore-data',
+    input: target,
+    auditedInput: ['point', 'at', 'release'],
+    summary:
+      'Restores the release and all data to a `point`, to the time `at`, or to the end of a `release`, which may be `previous`. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
+    run({ longOperations }, input, context) {
+      const wanted = targetOf(input);
+      if (!wanted.ok) return changeResponse(wanted);
+
+      return workflowLines(context, longOperations, '', (client) =>
+        longOperations.restoreApp(nameOf(context), wanted.value, isAdmin(context), client),
+      );
+    },
+  }),
+];
+
+function nameOf({ req }: Context): string {
+  return req.param('name')!;
+}
+
+function numberOfPoint(text: string): Result<number, string> {
+  const [, digits] = /^p?([1-9]\d{0,8})$/.exec(text) ?? [];
+
+  return digits === undefined ? failure(`${text} is no restore point such as p3`) : success(Number(digits));
+}
+
+function targetOf({
+  point,
+  at,
+  release,
+}: Record<keyof typeof target, string | undefined>): Result<RestoreTarget, string> {
+  if ([point, at, release].filter((one) => one !== undefined).length !== 1)
+    return failure('name one of point, at and release');
+
+  if (point !== undefined) {
+    const number = numberOfPoint(point);
+    return number.ok ? success({ kind: 'point', number: number.value }) : number;
+  }
+
+  if (at !== undefined) {
+    const atMs = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(at) ? Date.parse(at) : Number.NaN;
+    return Number.isNaN(atMs) ? failure(`${at} is no time such as 2026-12-22T13:00Z`) : success({ kind: 'time', atMs });
+  }
+
+  if (release === 'previous') return success({ kind: 'release' });
+  return /^[1-9]\d{0,8}$/.test(release!)
+    ? success({ kind: 'release', number: Number(release) })
+    : failure(`${release} is no number of a release`);
+}

@@ -1,0 +1,292 @@
+import {
+  type App,
+  type PointPart,
+  pointNameOf,
+  releaseOf,
+  restoreStop,
+  stopsOf,
+  storeStopOf,
+  withGuard,
+  withNewerImages,
+  withoutStop,
+} from '../../../apps/hosting/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import type { RecordTransaction } from '../core/recordStore.ts';
+import { poll } from '../core/timeLimit.ts';
+import { whenAnswered } from '../data/index.ts';
+import { existing } from '../hosting/index.ts';
+import { incompleteStopOf, noteUnfinished, StoreRestore, type StoreRestoreParts } from '../storeRestore/index.ts';
+import {
+  type AppState,
+  addStop,
+  type CommitContext,
+  type RunContext,
+  readAppState,
+  type Workflow,
+  waitProblemOf,
+} from '../workflows/index.ts';
+import { breakMsMax, quietMs, stopMsMax } from './limits.ts';
+import { addPoint, endHolds, pointsIn } from './pointRecords.ts';
+import { PointTaker, type TakenPoint } from './pointTaker.ts';
+import { namesText, restoreCommandOf } from './pointTexts.ts';
+import type { PlannedPart, RestorePlan } from './restorePlan.ts';
+import { type SetPart, StagedPart, type StagingParts } from './stagedParts.ts';
+
+export type AppRestoreParts = StoreRestoreParts & StagingParts;
+
+export interface AppRestoreInput {
+  readonly app: string;
+  readonly plan: RestorePlan;
+  /** The release whose failure the system undoes. */
+  readonly failed?: number | undefined;
+  /** Why that is impossible. */
+  readonly problem?: string;
+}
+
+interface State {
+  /** The owners of the stops that it has added. Others may stand for an earlier restore that is incomplete. */
+  readonly stops: readonly string[];
+  readonly taken: TakenPoint;
+  /** The number of the point that undoes it. */
+  readonly undo: number | undefined;
+  readonly former: Pick<App, 'live' | 'ahead' | 'rollout'>;
+}
+
+type Run = RunContext<AppRestoreInput, State>;
+type Commit = CommitContext<AppRestoreInput, State>;
+type StorePart = Extract<PlannedPart, { readonly kind: 'store' }>;
+
+const { apps } = systemRecords;
+
+/** Brings the release and all data of an application back to one moment. The application is stopped meanwhile. */
+export function appRestore(parts: AppRestoreParts): Workflow<AppRestoreInput, State> {
+  const work = new AppRestore(parts);
+
+  return {
+    kind: 'app-restore',
+    version: 1,
+    breakMsMax,
+    describe: ({ app }) => ({ app, title: `the restore of ${app}` }),
+    admit: async (_, state, input) => admissionProblemOf(state, input),
+    steps: [
+      { text: 'reads the backups', run: (context) => work.fetchStores(context), undo: keepFailedData },
+      { text: 'stops the application', commit: stopApp, undo: startApp },
+      {
+        text: 'saves the present state',
+        run: (context) => work.save(context),
+        commit: switchRelease,
+        undo: switchBack,
+      },
+      { text: 'prepares the data', run: (context) => work.prepare(context) },
+      { text: 'replaces the data', isPointOfNoReturn: true, run: (context) => work.replace(context), commit: finish },
+    ],
+  };
+}
+
+function admissionProblemOf(state: AppState, { plan, failed }: AppRestoreInput): string | undefined {
+  const { app } = state;
+  if (failed !== undefined)
+    return isUndoing(app, failed) && state.workflows.length === 0 ? undefined : 'its rollout does not wait for it';
+
+  const hasPoint = plan.point === undefined || pointsIn(state).points.some(({ id }) => id === plan.point!.id);
+  const isValid = app !== undefined && releaseOf(app, plan.release) !== undefined && hasPoint;
+  return waitProblemOf(state, 'data') ?? (isValid ? undefined : `${state.name} was changed meanwhile. Try again`);
+}
+
+function isUndoing(app: App | undefined, failed: number | undefined): app is App {
+  return app?.rollout?.guard?.stage === 'undoing' && app.rollout.to === failed;
+}
+
+class AppRestore {
+  readonly #parts: AppRestoreParts;
+  /** By name. Each keeps its keys while the signal of an attempt lasts. */
+  readonly #stores = new WeakMap<AbortSignal, Map<string, StoreRestore>>();
+
+  constructor(parts: AppRestoreParts) {
+    this.#parts = parts;
+  }
+
+  async fetchStores(context: Run): Promise<void> {
+    if (context.input.problem !== undefined) throw new Error(context.input.problem);
+
+    for (const part of storesIn(context.input)) await this.#storeOf(part, context).fetch(contextFor(part, context));
+  }
+
+  async save(context: Run): Promise<Partial<State>> {
+    const { input } = context;
+    const unused = storesIn(input).map((part) => this.#storeOf(part, context).whenUnused(contextFor(part, context)));
+    await Promise.all([this.#whenStopped(context), ...unused]);
+
+    return { taken: await new PointTaker(this.#parts, { app: input.app }, context).take() };
+  }
+
+  /** A new owner must have the keys before anything is replaced. */
+  async prepare(context: Run): Promise<void> {
+    await Promise.all([this.fetchStores(context), ...this.#setsOf(context).map((set) => set.prepare())]);
+  }
+
+  async replace(context: Run): Promise<void> {
+    const replaceStores = async (): Promise<void> => {
+      for (const part of storesIn(context.input)) {
+        const mark = await this.#parts.backups.mark();
+        await this.#storeOf(part, context).replace({ ...contextFor(part, context), state: { mark } });
+      }
+    };
+
+    await Promise.all([replaceStores(), ...this.#setsOf(context).map((set) => set.replace())]);
+  }
+
+  async #whenStopped(context: Run): Promise<void> {
+    const name = context.input.app;
+    let quietSinceMs: number | undefined;
+
+    const hasEnded = async (): Promise<true | undefined> => {
+      const app = (await whenAnswered(() => this.#parts.apps.list(), context)).find((one) => one.name === name);
+      const isBusy = app !== undefined && (app.instances.length > 0 || app.runs.some(({ state }) => state === 'begun'));
+      quietSinceMs = isBusy ? undefined : (quietSinceMs ?? performance.now());
+
+      return (quietSinceMs !== undefined && performance.now() - quietSinceMs > quietMs) || undefined;
+    };
+
+    if (!(await poll(hasEnded, stopMsMax))) throw new Error(`the instances of ${name} do not stop`);
+  }
+
+  #setsOf(context: Run): readonly StagedPart[] {
+    const { input, state } = context;
+    const sets = input.plan.parts.filter((part): part is SetPart => part.kind !== 'store');
+
+    return sets
+      .filter((part) => input.failed === undefined || !isUnchanged(part, state.taken!.parts))
+      .map((part) => new StagedPart(this.#parts, part, context));
+  }
+
+  #storeOf({ name }: StorePart, { signal }: Run): StoreRestore {
+    const stores = this.#stores.get(signal) ?? new Map<string, StoreRestore>();
+    const store = stores.get(name) ?? new StoreRestore(this.#parts);
+    this.#stores.set(signal, stores.set(name, store));
+
+    return store;
+  }
+}
+
+function storesIn({ plan }: AppRestoreInput): readonly StorePart[] {
+  return plan.parts.filter((part) => part.kind === 'store');
+}
+
+function contextFor({ name, atMs, version }: StorePart, context: Run): Parameters<StoreRestore['replace']>[0] {
+  const save = (): Promise<void> => context.save({});
+
+  return { ...context, input: { from: name, to: name, atMs, version }, state: {}, save };
+}
+
+/** Whether no transaction has begun between the marks of two points. No client was connected at the first one. */
+function isUnchanged(part: SetPart, present: readonly PointPart[]): boolean {
+  const now = present.find(({ kind, name }) => kind === part.kind && name === part.name);
+  if (part.kind !== 'database' || now?.kind !== 'database') return false;
+
+  return now.lineage === part.mark?.lineage && now.xid === part.mark.xid + 1;
+}
+
+/** POINT-4: the data of the failed release stays, and so do its images. */
+async function keepFailedData(tx: RecordTransaction, { input }: Commit): Promise<void> {
+  const app = await tx.get(apps.at(input.app));
+  if (!isUndoing(app, input.failed)) return;
+
+  const obstacle = 'its restore has not succeeded. selfman operations --all shows why';
+  const services = releaseOf(app, input.failed!)!.services.map(({ name }) => name);
+  tx.put(apps.at(app.name), withoutStop(withNewerImages(withGuard(app, { obstacle }), services), restoreStop));
+}
+
+async function stopApp(tx: RecordTransaction, { input, by, say }: Commit): Promise<Partial<State>> {
+  const { app: name } = input;
+  const before = stopsOf(existing(name, await tx.get(apps.at(name)))).map(({ owner }) => owner);
+  const own = { owner: restoreStop, by, reason: 'it is not completely restored' };
+  const stops = [own, ...storesIn(input).map((store) => incompleteStopOf(store.name, by))];
+
+  for (const stop of stops) if (await addStop(tx, name, stop)) say(`Stopping ${name}.`);
+
+  // This protects the point that it reads.
+  await endHolds(tx, name);
+  return { stops: stops.map(({ owner }) => owner).filter((owner) => !before.includes(owner)) };
+}
+
+async function startApp(tx: RecordTransaction, { input, state }: Commit): Promise<void> {
+  const app = await tx.get(apps.at(input.app));
+
+  if (app !== undefined) tx.put(apps.at(app.name), (state.stops ?? []).reduce(withoutStop, app));
+}
+
+/** The release changes before the data, because only its databases run. */
+async function switchRelease(
+  tx: RecordTransaction,
+  { input, state: { taken }, by, say }: Commit,
+): Promise<Partial<State>> {
+  const { plan, failed } = input;
+  const state = await readAppState(tx, input.app);
+  const app = existing(input.app, state.app);
+
+  const origin =
+    failed === undefined
+      ? ({ cause: 'restore', title: `before the restore to ${momentText(plan)}` } as const)
+      : ({ cause: 'failure', title: `as the failed v${failed} left it`, release: failed } as const);
+  const undo = addPoint(tx, { ...state, app }, taken!, { ...origin, by });
+  if (undo !== undefined) say(`To undo this restore: ${restoreCommandOf(app.name, undo)}`);
+
+  for (const { name, reason } of taken!.uncovered.filter((one) => plan.parts.some((part) => part.name === one.name)))
+    say(`Warning: the restore of ${name} has no undo, because ${reason}.`);
+
+  const nowMs = Date.now();
+  const rollout = {
+    to: plan.release,
+    phase: 'live',
+    sinceMs: nowMs,
+    beganMs: nowMs,
+    reason: '',
+    rolledBackBy: by,
+  } as const;
+  if (failed === undefined) tx.put(apps.at(app.name), { ...app, live: plan.release, ahead: plan.ahead, rollout });
+
+  return { undo: undo?.number, former: { live: app.live, ahead: app.ahead, rollout: app.rollout } };
+}
+
+async function switchBack(tx: RecordTransaction, { input, state: { former } }: Commit): Promise<void> {
+  await endHolds(tx, input.app);
+
+  const app = await tx.get(apps.at(input.app));
+  const isSwitched = former !== undefined && input.failed === undefined && app !== undefined && app.live !== 0;
+  if (isSwitched) tx.put(apps.at(app.name), { ...app, ...former, ahead: former.ahead });
+}
+
+async function finish(tx: RecordTransaction, { input, state, say }: Commit): Promise<void> {
+  const { app: name, plan, failed } = input;
+  const stores = storesIn(input).map((store) => store.name);
+  for (const store of stores) await noteUnfinished(tx, store, undefined);
+
+  const kept = plan.uncovered.length === 0 ? '' : `, except for ${namesText(plan.uncovered)}`;
+  say(`${name} is restored to ${momentText(plan)}, with v${plan.release}${kept}.`);
+
+  const app = await tx.get(apps.at(name));
+  if (app === undefined) return;
+
+  const started = [restoreStop, ...stores.map(storeStopOf)].reduce(withoutStop, app);
+  if (started.isStopped) say(`${name} is stopped. To start it: selfman apps start ${name}`);
+
+  const notes = [
+    `The data is back as it was before v${failed}${kept}. Nothing else had written since.`,
+    ...(state.undo === undefined ? [] : [`Restore point ${pointNameOf(state.undo)} has what v${failed} left.`]),
+  ];
+  tx.put(apps.at(name), isUndoing(started, failed) ? afterUndo(started, notes) : started);
+  await endHolds(tx, name);
+}
+
+/** A point from before a release command or a canary is still a choice. */
+function afterUndo(app: App, notes: readonly string[]): App {
+  const { point, lastPoint, hasBegun } = app.rollout!.guard!;
+  const obstacle = 'the old release served beside its first steps';
+
+  return withGuard(app, { stage: 'over', point: hasBegun && point !== lastPoint ? point : undefined, obstacle }, notes);
+}
+
+export function momentText({ point, atMs }: RestorePlan): string {
+  return point === undefined ? new Date(atMs).toISOString() : pointNameOf(point.number);
+}

@@ -1,0 +1,14 @@
+/** How long a point waits for data that is not ready, such as a database during a failover. It then leaves that out. */
+export const readyMsMax = 10_000;
+/** The pause between two reads of the reports, while writes are held. */
+export const holdPollMs = 20;
+/** Data is left out after it has spoiled this many attempts. */
+export const spoiledAttemptsMax = 2;
+/** A point, or a restore that has changed nothing yet, fails after this long without a peer. */
+export const breakMsMax = 60_000;
+/** How long the instances of an application get to stop. */
+export const stopMsMax = 5 * 60_000;
+/** The same for the report of an instance that has just started. */
+export const quietMs = 1_000;
+/** The pause between two sweeps. `pointSweepsMax` counts them. */
+export const pointSweepMs = 3_600_000;

@@ -1,0 +1,95 @@
+/** The changes of the records that keep restore points. */
+import {
+  type App,
+  type AppPoints,
+  idOfRecord,
+  isOnlyCopyPoint,
+  isRollingOut,
+  isSettling,
+  noAppPoints,
+  type RestorePoint,
+  releaseOf,
+  usablePointsOf,
+  withPoint,
+} from '../../../apps/hosting/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import type { RecordTransaction } from '../core/recordStore.ts';
+import { type AppState, readAppState } from '../workflows/index.ts';
+import type { TakenPoint } from './pointTaker.ts';
+
+/** The origin of a point. `release`: the number of the one that fits its data; missing: the live one. */
+export interface PointOrigin extends Pick<RestorePoint, 'cause' | 'title' | 'by' | 'nextRelease'> {
+  readonly release?: number | undefined;
+}
+
+/** Returns those whose releases still exist. */
+export function pointsIn({ app, points = noAppPoints }: Pick<AppState, 'app' | 'points'>): AppPoints {
+  return { next: points.next, points: usablePointsOf(app, points) };
+}
+
+/** Returns the id of the point that a restore in progress reads. */
+export function restoredPointIn({ workflows }: Pick<AppState, 'workflows'>): string | undefined {
+  const restore = workflows.find(({ kind }) => kind === 'app-restore');
+
+  return (restore?.input as { readonly plan: { readonly point?: { readonly id: string } } } | undefined)?.plan.point
+    ?.id;
+}
+
+/** Whether an operation in progress may need it. */
+export function isNeeded(point: RestorePoint, state: AppState): boolean {
+  const { app } = state;
+  const isOfRollout =
+    app !== undefined && (isRollingOut(app) || isSettling(app)) && app.rollout!.to === point.nextRelease;
+
+  return isOfRollout || point.id === restoredPointIn(state);
+}
+
+export function isProtected(point: RestorePoint, state: AppState): boolean {
+  return isOnlyCopyPoint(point) || isNeeded(point, state);
+}
+
+/** Stores the points, tells the volumes which to keep, and ends all holds. */
+export function storePoints(tx: RecordTransaction, state: AppState, all: AppPoints): void {
+  const record = systemRecords.points.at(state.name);
+  if (state.app === undefined) tx.delete(record);
+  else tx.put(record, all);
+
+  for (const set of state.sets) {
+    if (set.kind === 'folder') continue;
+
+    const own = all.points.filter(({ parts }) => parts.some((part) => part.kind === 'folder' && part.data === set.id));
+    const points = own.map((point) => ({
+      id: point.id,
+      ...(isProtected(point, state) && ({ isProtected: true } as const)),
+    }));
+    const next = {
+      ...set,
+      hold: undefined,
+      ...(set.kind === 'volume' && { points: points.length > 0 ? points : undefined }),
+    };
+    if (JSON.stringify(next) !== JSON.stringify(set)) tx.put(systemRecords.data.at(idOfRecord(set)), next);
+  }
+}
+
+/** Ends the holds of a point that has failed, and renews the protection of the others. */
+export async function endHolds(tx: RecordTransaction, name: string): Promise<void> {
+  const state = await readAppState(tx, name);
+
+  storePoints(tx, state, pointsIn(state));
+}
+
+/** Returns the stored point; undefined if it covers no data. */
+export function addPoint(
+  tx: RecordTransaction,
+  state: AppState & { readonly app: App },
+  { unchanged: _unchanged, ...taken }: TakenPoint,
+  { release: number = state.app.live, ...origin }: PointOrigin,
+): RestorePoint | undefined {
+  const { app } = state;
+  const release = { number, atMs: releaseOf(app, number)!.atMs };
+  const point = { ...taken, ...origin, release, ahead: number === app.live ? app.ahead : undefined };
+  const all = taken.parts.length === 0 ? pointsIn(state) : withPoint(pointsIn(state), point, restoredPointIn(state));
+  storePoints(tx, state, all);
+
+  return all.points.find(({ id }) => id === taken.id);
+}

@@ -1,0 +1,63 @@
+import {
+  type App,
+  asLastDeployed,
+  type DataRecord,
+  droppedAddresses,
+  pointNameOf,
+  releaseOf,
+  servicesOpenedBy,
+} from '../../../apps/hosting/index.ts';
+import type { PointReport, RestorePlanReport } from '../../../management/httpApi/index.ts';
+import type { AppState } from '../workflows/index.ts';
+import { setOf } from './coverage.ts';
+import { isProtected, pointsIn } from './pointRecords.ts';
+import { namesText } from './pointTexts.ts';
+import { lostPartsOf, type RestorePlan } from './restorePlan.ts';
+
+/** `records`: the reports of the peers, with their figures. */
+export function pointReportsOf(state: AppState, records: readonly DataRecord[]): readonly PointReport[] {
+  const reports = new Map(records.flatMap((one) => (one.kind === 'peer' ? [[one.peer, one] as const] : [])));
+
+  return pointsIn(state).points.map((point) => {
+    const { id, number, atMs, cause, title, by, release, uncovered } = point;
+    const sets = point.parts.flatMap((part) => setOf(part, state.sets) ?? []);
+    const sizes = sets.map((set) => reports.get(set.primary)?.volumes?.[set.id]?.figures.points?.[id] ?? 0);
+
+    return {
+      app: state.name,
+      name: pointNameOf(number),
+      atMs,
+      cause,
+      title,
+      by,
+      release: release.number,
+      parts: point.parts.map(({ kind, name }) => ({ kind, name })),
+      uncovered,
+      lost: lostPartsOf(point, { app: asLastDeployed(state.app!), sets: state.sets, reports }),
+      bytes: sizes.reduce((sum, bytes) => sum + bytes, 0),
+      isProtected: isProtected(point, state),
+    };
+  });
+}
+
+export function planReportOf(app: App, plan: RestorePlan): RestorePlanReport {
+  const { atMs, point, release, uncovered } = plan;
+  const parts = plan.parts.map(({ kind, name }) => ({ kind, name }));
+  const time = new Date(atMs).toISOString();
+  const source = point === undefined ? time : `${pointNameOf(point.number)} of ${time} (${point.title})`;
+  const dropped = droppedAddresses(app, releaseOf(app, release)!);
+  const backups = plan.parts.filter((part) => part.kind === 'folder' && part.snapshot !== undefined);
+
+  const lines = [
+    `${app.name} goes back to ${source}, with the code, secrets and domains of v${release}. It is stopped meanwhile.`,
+    ...(backups.length > 0 ? [`That is the last backup of ${namesText(backups)} up to your time.`] : []),
+    `All later changes of ${namesText(parts)} are discarded. A new restore point keeps them.`,
+    ...uncovered.map(({ name, reason }) => `Warning: ${name} keeps its present data, because ${reason}.`),
+    ...(dropped.length > 0 ? [`Warning: with v${release} ${app.name} no longer serves ${dropped.join(', ')}.`] : []),
+    ...servicesOpenedBy(app, release).map(
+      (service) => `Warning: v${release} has no basic_auth for ${service}, so everyone will reach that service.`,
+    ),
+  ];
+
+  return { atMs, point: point && pointNameOf(point.number), release, parts, uncovered, lines };
+}

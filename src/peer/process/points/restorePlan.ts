@@ -1,0 +1,221 @@
+/** Chooses the state to which the restore of an application goes. */
+import {
+  type App,
+  chooseFolderBackup,
+  type Data,
+  type KeptFiles,
+  type PointMark,
+  type PointPart,
+  pointNameOf,
+  type RestorePoint,
+  releaseOf,
+  type Uncovered,
+} from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { Snapshot } from '../../../management/backup/index.ts';
+import { timeOfVersion } from '../../../store/state/index.ts';
+import { earlierReleaseOf } from '../hosting/index.ts';
+import type { RepositoryRecord } from '../repository/index.ts';
+import type { AppState } from '../workflows/index.ts';
+import { dataOf, obstacleOf, type Reports, setOf, storeObstacleOf } from './coverage.ts';
+import { pointsIn } from './pointRecords.ts';
+
+/** `release`: the point before the one that has replaced it; missing: that of a rollback. */
+export type RestoreTarget =
+  | { readonly kind: 'point'; readonly number: number }
+  | { readonly kind: 'release'; readonly number?: number | undefined }
+  | { readonly kind: 'time'; readonly atMs: number };
+
+/** `point` is the id of one. A folder has that, or the id of a backup. */
+export type PlannedPart =
+  | { readonly kind: 'folder'; readonly name: string; readonly point?: string; readonly snapshot?: string }
+  | {
+      readonly kind: 'database';
+      readonly name: string;
+      readonly atMs: number;
+      readonly point?: string;
+      readonly mark?: PointMark & { readonly lineage: string };
+    }
+  | { readonly kind: 'store'; readonly name: string; readonly atMs: number; readonly version?: number };
+
+export interface RestorePlan {
+  /** The moment that it reaches, in milliseconds since 1970. */
+  readonly atMs: number;
+  readonly point?: Pick<RestorePoint, 'id' | 'number' | 'title'>;
+  readonly release: number;
+  readonly ahead?: App['ahead'];
+  readonly parts: readonly PlannedPart[];
+  /** Data that keeps its present state. */
+  readonly uncovered: readonly Uncovered[];
+}
+
+export interface PlanInput extends AppState {
+  readonly app: App;
+  readonly reports: Reports;
+  readonly repository: RepositoryRecord | undefined;
+}
+
+/** The snapshots of the repository, the newest first. */
+export type Listing = Parameters<typeof chooseFolderBackup>[1];
+
+/** Returns the parts of a point that can no longer be restored. */
+export function lostPartsOf(
+  point: RestorePoint,
+  input: Pick<PlanInput, 'app' | 'sets' | 'reports'>,
+): readonly Uncovered[] {
+  const needed =
+    releaseOf(input.app, point.release.number) === undefined ? [] : dataOf(input.app, point.release.number);
+
+  const reasonFor = (part: PointPart): string | undefined => {
+    if (part.kind === 'store') return undefined;
+
+    const set = setOf(part, input.sets);
+    if (set?.id !== part.data) return 'it was deleted';
+    if (set.kind !== 'volume') return undefined;
+    if (needed.some(({ kind, name }) => kind === 'database' && name === part.name))
+      return 'it has become a managed database';
+
+    const { term, points } = input.reports.get(set.primary)?.volumes?.[set.id] ?? {};
+    return term === set.term && points?.includes(point.id) === false
+      ? 'its volume had no room for it, or was replaced'
+      : undefined;
+  };
+
+  return point.parts.flatMap((part) => {
+    const reason = reasonFor(part);
+    return reason === undefined ? [] : { kind: part.kind, name: part.name, reason };
+  });
+}
+
+export function planOfPoint(point: RestorePoint, input: PlanInput): Result<RestorePlan, string> {
+  const { id, number, title, atMs, release, ahead, uncovered } = point;
+  const [lost] = lostPartsOf(point, input);
+  if (lost !== undefined) return failure(`${pointNameOf(number)} has lost ${lost.name}, because ${lost.reason}`);
+
+  const parts = point.parts.map((part): PlannedPart => {
+    const { name } = part;
+    if (part.kind === 'folder') return { kind: 'folder', name, point: id };
+    if (part.kind === 'store') return { kind: 'store', name, atMs: timeOfVersion(part.version), version: part.version };
+
+    return {
+      kind: 'database',
+      name,
+      atMs: part.atMs,
+      point: id,
+      mark: { atMs: part.atMs, xid: part.xid, lineage: part.lineage },
+    };
+  });
+
+  return success({ atMs, point: { id, number, title }, release: release.number, ahead, parts, uncovered });
+}
+
+/** `list` is called only for a time. */
+export async function planOf(
+  target: RestoreTarget,
+  input: PlanInput,
+  list: () => Promise<Listing | undefined>,
+): Promise<Result<RestorePlan, string>> {
+  if (target.kind === 'time') return planOfTime(target.atMs, input, list);
+
+  const point = target.kind === 'point' ? pointWith(target.number, input) : pointAfter(target.number, input);
+  return point.ok ? planOfPoint(point.value, input) : point;
+}
+
+export function pointWith(number: number, state: AppState): Result<RestorePoint, string> {
+  const point = pointsIn(state).points.find((one) => one.number === number);
+
+  return point
+    ? success(point)
+    : failure(`${state.name} has no restore point ${pointNameOf(number)}. selfman points ${state.name} lists them`);
+}
+
+/** Returns the first point of the last rollout that has begun on a release. */
+function pointAfter(wanted: number | undefined, input: PlanInput): Result<RestorePoint, string> {
+  const { name, app } = input;
+  const hasFailed = app.rollout?.phase === 'back' && app.rollout.guard?.point !== undefined;
+  const number = wanted ?? (hasFailed ? app.live : earlierReleaseOf(app)?.number);
+  if (number === undefined) return failure(`${name} has no earlier release that ran`);
+
+  const own = pointsIn(input).points.filter(({ cause, release }) => cause === 'release' && release.number === number);
+  const ordinary = own.filter(({ ahead }) => ahead === undefined);
+  const first = ordinary.find(({ nextRelease }) => nextRelease === ordinary.at(-1)!.nextRelease);
+
+  return first
+    ? success(first)
+    : failure(
+        `${name} has no restore point from the end of v${number}. selfman points ${name} lists them, and selfman apps restore --at takes a time`,
+      );
+}
+
+/** Databases and stores reach any time, and folders only their points and backups. So those decide. */
+async function planOfTime(
+  wantedMs: number,
+  input: PlanInput,
+  list: () => Promise<Listing | undefined>,
+): Promise<Result<RestorePlan, string>> {
+  const { name, app } = input;
+  if (wantedMs > Date.now()) return failure(`${new Date(wantedMs).toISOString()} is in the future. Times are in UTC`);
+
+  const release = releaseAt(app, wantedMs);
+  if (release === undefined)
+    return failure(`${name} keeps no release from that time. selfman apps ${name} --releases lists them`);
+
+  const folders = dataOf(app, release).flatMap((part) =>
+    part.kind === 'folder' ? ((setOf(part, input.sets) as KeptFiles) ?? []) : [],
+  );
+  const listing = folders.length === 0 ? undefined : await list();
+  const backups = folders.map((folder) => listing && backupOf(folder, wantedMs, listing));
+  const atMs = Math.min(wantedMs, ...backups.map((backup) => backup?.toMs ?? Number.NEGATIVE_INFINITY));
+
+  const isUsable = (one: RestorePoint): boolean =>
+    one.atMs <= wantedMs && one.uncovered.length === 0 && lostPartsOf(one, input).length === 0;
+  const point = pointsIn(input).points.findLast(isUsable);
+  if (point !== undefined && point.atMs >= atMs) return planOfPoint(point, input);
+
+  const lacking = folders.find((_, i) => backups[i] === undefined);
+  if (lacking !== undefined)
+    return failure(
+      `${lacking.name} has neither a backup nor a complete restore point up to that time. See selfman points ${name} and selfman backups`,
+    );
+
+  return planOfBackups(atMs, backups as Snapshot[], input);
+}
+
+function planOfBackups(atMs: number, backups: readonly Snapshot[], input: PlanInput): Result<RestorePlan, string> {
+  const { app, sets, repository } = input;
+  const release = releaseAt(app, atMs);
+  if (release === undefined) return failure(`${app.name} keeps no release from the time of its backups`);
+
+  const parts: PlannedPart[] = [];
+  const uncovered: Uncovered[] = [];
+  const add = (data: Data): void => {
+    const { kind, name } = data;
+    const backup = backups.find((one) => one.name === name);
+    if (kind === 'folder' && backup !== undefined) return void parts.push({ kind, name, snapshot: backup.id });
+    if (kind === 'folder') return void uncovered.push({ ...data, reason: 'it has no backup from that time' });
+
+    const obstacle = kind === 'store' ? storeObstacleOf(repository) : obstacleOf(setOf(data, sets), app, repository);
+    if (obstacle === undefined) parts.push({ kind, name, atMs });
+    else uncovered.push({ ...data, reason: obstacle.reason });
+  };
+  for (const data of dataOf(app, release)) add(data);
+
+  const reasons = uncovered.map(({ name, reason }) => `${name} cannot be restored, because ${reason}`);
+  return parts.length > 0
+    ? success({ atMs, release, parts, uncovered })
+    : failure(reasons.join('. ') || `${app.name} had no data then`);
+}
+
+function backupOf({ name, id, ancestors = [] }: KeptFiles, atMs: number, listing: Listing): Snapshot | undefined {
+  const chosen = chooseFolderBackup({ name, owners: [id, ...ancestors], atMs }, listing);
+
+  return chosen.ok ? chosen.value : undefined;
+}
+
+/** The record has no history of rollbacks, so before the last change it goes by the times of the deployments. */
+function releaseAt(app: App, atMs: number): number | undefined {
+  const { rollout, live, releases } = app;
+  if (rollout?.phase === 'live' && rollout.sinceMs <= atMs) return live;
+
+  return releases.findLast((one) => one.wasLive && one.atMs <= atMs)?.number;
+}

@@ -1,0 +1,126 @@
+/** The databases and folders in the restore of an application. All are made ready before the first is replaced. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { type AnySet, idOfRecord, idOfSet, type Volume } from '../../../apps/hosting/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import { type DataAdmin, newDataId, whenAnswered } from '../data/index.ts';
+import { type RunContext, waitPollMs } from '../workflows/index.ts';
+import type { PlannedPart } from './restorePlan.ts';
+
+export type SetPart = Exclude<PlannedPart, { readonly kind: 'store' }>;
+
+type Run = Pick<RunContext<unknown, unknown>, 'id' | 'by' | 'records' | 'requireLease' | 'signal' | 'say'>;
+
+export interface StagingParts {
+  readonly data: Pick<DataAdmin, 'restore' | 'restoreFolder'>;
+  changed(): void;
+}
+
+/** Each method can be repeated, and throws a sentence. */
+export class StagedPart {
+  readonly #parts: StagingParts;
+  readonly #part: SetPart;
+  readonly #context: Run;
+
+  constructor(parts: StagingParts, part: SetPart, context: Run) {
+    this.#parts = parts;
+    this.#part = part;
+    this.#context = context;
+  }
+
+  /** Resolves when the restored data waits beside the present data. A point of a volume always does. */
+  async prepare(): Promise<void> {
+    if (this.#isReversal) return;
+
+    await this.#begin(true);
+    await this.#until((set) => set.restore!.staging === 'ready' || isRestored(set));
+  }
+
+  async replace(): Promise<void> {
+    if (this.#isReversal) return this.#revert();
+
+    await this.#begin(false);
+    await this.#change((set) =>
+      set.restore!.staging ? ({ ...set, restore: { ...set.restore, staging: undefined } } as AnySet) : set,
+    );
+
+    const set = await this.#until(isRestored);
+    if (set.kind === 'database' && set.restore!.undoMs === undefined)
+      await this.#context.say(
+        `Warning: the backups of ${set.name} lack its last commits, so its restore may have no undo.`,
+      );
+  }
+
+  get #isReversal(): boolean {
+    return this.#part.kind === 'folder' && this.#part.point !== undefined;
+  }
+
+  async #begin(isStaged: boolean): Promise<void> {
+    const { data } = this.#parts;
+    const part = this.#part;
+    const requester = { by: this.#context.by, workflow: this.#context.id, isStaged };
+
+    const begin = () =>
+      part.kind === 'database'
+        ? data.restore(part.name, { atMs: part.atMs, point: part.point }, requester)
+        : data.restoreFolder(part.name, { snapshot: part.snapshot }, requester);
+    await whenAnswered<AnySet>(begin, this.#context);
+  }
+
+  async #revert(): Promise<void> {
+    const workflow = this.#context.id;
+    const reversal = { id: newDataId(), point: this.#part.point!, workflow, state: 'pending' } as const;
+    const reversalOf = (set: AnySet) => (set as Volume).reversal;
+
+    await this.#change((set) => {
+      const isBegun = reversalOf(set)?.workflow === workflow && reversalOf(set)!.state !== 'failed';
+      return isBegun ? set : ({ ...set, reversal } as Volume);
+    });
+
+    const set = await this.#until((one) => reversalOf(one)!.state !== 'pending');
+    if (reversalOf(set)!.state === 'failed') throw new Error(`${set.name} no longer has that restore point`);
+  }
+
+  async #change(change: (set: AnySet) => AnySet): Promise<void> {
+    const { records } = this.#context;
+    const write = () =>
+      records.transact(async (tx) => {
+        const set = this.#required(await tx.get(this.#record));
+        const next = change(set);
+        if (next !== set) tx.put(systemRecords.data.at(idOfRecord(next)), next);
+      });
+
+    await whenAnswered(write, this.#context);
+    this.#parts.changed();
+  }
+
+  async #until(holds: (set: AnySet) => boolean): Promise<AnySet> {
+    const { records, signal } = this.#context;
+
+    for (; ; await pause(waitPollMs / 2, undefined, { signal })) {
+      const set = this.#required(await whenAnswered(() => records.get(this.#record), this.#context));
+      const problem = this.#isReversal ? undefined : failureOf(set);
+      if (problem !== undefined) throw new Error(`${set.name} cannot be restored: ${problem}`);
+      if (holds(set)) return set;
+    }
+  }
+
+  get #record() {
+    return systemRecords.data.at(idOfSet(this.#part.kind, this.#part.name));
+  }
+
+  #required(record: unknown): AnySet {
+    if (record === undefined) throw new Error(`${this.#part.name} was deleted meanwhile`);
+
+    return record as AnySet;
+  }
+}
+
+function isRestored(set: AnySet): boolean {
+  return set.kind === 'database' ? set.restore!.outcome !== undefined : set.restore!.phase === 'done';
+}
+
+function failureOf(set: AnySet): string | undefined {
+  if (set.kind === 'database') return set.restore!.outcome?.problem || undefined;
+
+  return set.restore!.phase === 'failed' ? set.restore!.problem : undefined;
+}
