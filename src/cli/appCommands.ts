@@ -1,6 +1,7 @@
 import { type Command, type CommandOptions, Option } from 'commander';
 import { Exit } from './core/exit.ts';
 import { wholeNumber } from './core/wholeNumber.ts';
+import { addPointCommands } from './points/pointCommands.ts';
 
 /** The options that select a peer. */
 type OfPeers = readonly [http: Option, data: Option];
@@ -15,7 +16,14 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
   addDeployCommand(program, add);
   add(program, 'rollback <name>', 'Go back to an earlier release of an application.')
     .option('--to <release>', 'number of the release (default: the one before)')
-    .action(async (name, options) => (await import('./apps/apps.ts')).rollback(name, options));
+    .option('--with-data', 'also take all its data back to the end of that release')
+    .option('-y, --yes', 'with --with-data: do not ask on a terminal')
+    .action(async (name, { withData, ...options }) =>
+      withData
+        ? (await import('./points/appRestore.ts')).rollbackWithData(name, options.to, options)
+        : (await import('./apps/apps.ts')).rollback(name, options),
+    );
+  addPointCommands(program, add);
   add(program, 'scale', 'Set how many instances a service has.')
     .argument(
       '<app.service=instances...>',
@@ -169,9 +177,16 @@ function addRemovalCommands(apps: Command, add: Add): void {
   add(apps, 'remove <name>', 'stop an application and remove it. It can be brought back, unless it is a preview')
     .option('--forget', 'delete its releases, secrets and domains for good. Its data stays')
     .action(async (name, options) => (await import('./apps/removal.ts')).removeApp(name, options));
-  add(apps, 'restore <name>', 'bring a removed application back').action(async (name, options) =>
-    (await import('./apps/removal.ts')).restoreApp(name, options),
-  );
+  add(
+    apps,
+    'restore <name>',
+    'bring a removed application back, or take one back to a point or a time with all its data',
+  )
+    .option('--point <point>', 'the restore point, such as p3')
+    .option('--at <time>', 'the time in UTC, such as 2026-12-22T13:00Z, or 10m for ten minutes ago')
+    .option('--dry-run', 'only say which moment it would reach, and what it would discard')
+    .option('-y, --yes', 'do not ask on a terminal')
+    .action(async (name, options) => (await import('./points/appRestore.ts')).restoreApp(name, options));
 }
 
 function addPromoteCommand(apps: Command, add: Add): void {

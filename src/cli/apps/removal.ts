@@ -34,7 +34,7 @@ export async function removeApp(
 }
 
 /** Brings a removed application back, and waits until it serves. */
-export async function restoreApp(name: string, flags: PeerFlags): Promise<void> {
+export async function bringBack(name: string, flags: PeerFlags): Promise<void> {
   const { newerSecrets } = await change(`/apps/${name}/restore`, flags);
   setInterruptNote(`${name} is back, and its start continues. selfman apps shows it.`);
   console.log(`${name} is back, with its releases, secrets and domains.`);
@@ -48,7 +48,15 @@ export async function restoreApp(name: string, flags: PeerFlags): Promise<void> 
   if (isRollingOut(back)) return followRollout(name, back.rollout!.to, flags);
   if (back.release === 0) return console.log('It has no release. Deploy it.');
 
+  await showServing(name, flags);
+}
+
+/** Waits until an application serves, unless it is stopped. Throws if it does not. */
+export async function showServing(name: string, flags: PeerFlags): Promise<void> {
+  const reader = new PatientReader(flags, 'Its start');
   const app = await untilServing(() => readApp(name, reader));
+  if (app.isStopped) return;
+
   const outages = outagesOf(app);
   if (outages.length > 0)
     throw new Exit(1, [`v${app.release} does not serve yet. See selfman logs ${name}.`, ...outages].join('\n'));

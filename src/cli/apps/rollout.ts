@@ -9,7 +9,7 @@ import { setInterruptNote } from '../core/interruptNote.ts';
 import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs } from '../core/limits.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { RunOutput } from './runOutput.ts';
-import { liveWarnings, returnText, untilServing } from './servingState.ts';
+import { choiceLines, liveWarnings, returnText, untilServing } from './servingState.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;
 
@@ -51,6 +51,7 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags, ad
   const reader = new PatientReader(flags, `The rollout of v${release}`);
   const showOutput = outputOf(name, release, flags);
   const delays = new Map<string, number>();
+  const notes = new Set<string>();
   let said = '';
   let punctualMs = performance.now();
 
@@ -65,6 +66,9 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags, ad
         1,
         `${name} waits for its data. Deploy it with --data-from ${app.dataFrom}, or run: selfman apps start ${name}`,
       );
+
+    if (rollout.phase !== 'back') showNotes(rollout, notes);
+    if (rollout.isSettling || (rollout.awaitsPoint && !app.isStopped)) continue;
 
     if (app.isStopped && isRollingOut(app) && !isPreparing(app, release))
       throw new Exit(1, `${name} is ${stoppedText(app)}. The rollout of v${release} goes on when it is started.`);
@@ -83,7 +87,7 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags, ad
     // Until then other peers may still send requests to the release that ends.
     if (rollout.phase === 'live' || rollout.phase === 'back') await pause(peersFollowMs);
     if (rollout.phase === 'live') return showLive(app, flags);
-    if (rollout.phase === 'back') throw new Exit(1, await takenBackText(name, rollout, reader, advice));
+    if (rollout.phase === 'back') throw new Exit(1, await takenBackText(name, rollout, { reader, notes, advice }));
     if (rollout.phase === 'failing') throw new Exit(1, failureText(name, rollout));
   }
   throw new Exit(
@@ -92,15 +96,30 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags, ad
   );
 }
 
-async function takenBackText(
-  name: string,
-  { to, reason }: Rollout,
-  reader: PatientReader,
-  advice?: string,
-): Promise<string> {
-  const state = returnText(await untilServing(() => readApp(name, reader)));
+function showNotes({ notes = [] }: Rollout, shown: Set<string>): void {
+  for (const note of notes.filter((one) => !shown.has(one))) console.log(note);
+  for (const note of notes) shown.add(note);
+}
 
-  return [`v${to} was taken back: ${reason}.`, state, advice].filter(Boolean).join('\n');
+interface Following {
+  readonly reader: PatientReader;
+  /** Those that were shown. */
+  readonly notes: ReadonlySet<string>;
+  readonly advice: string | undefined;
+}
+
+async function takenBackText(name: string, rollout: Rollout, { reader, notes, advice }: Following): Promise<string> {
+  const app = await untilServing(() => readApp(name, reader));
+  const news = rollout.notes?.filter((note) => !notes.has(note)) ?? [];
+  const lines = [
+    `v${rollout.to} was taken back: ${rollout.reason}.`,
+    ...news,
+    returnText(app),
+    ...choiceLines(app),
+    advice,
+  ];
+
+  return lines.filter(Boolean).join('\n');
 }
 
 /** Returns a function that prints the new output of the release command, if that belongs to this rollout. */

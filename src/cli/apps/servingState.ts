@@ -9,7 +9,8 @@ export async function untilServing(read: () => Promise<AppReport>): Promise<AppR
   for (; ; await pause(deployPollMs)) {
     const app = await read();
     const isLooping = app.instances.some(
-      ({ release, state, restarts }) => release === app.release && state === 'failing' && restarts >= returnRestartsMax,
+      ({ service, release, state, restarts }) =>
+        release === releaseOfService(app, service) && state === 'failing' && restarts >= returnRestartsMax,
     );
 
     if (outagesOf(app).length === 0 || isLooping || performance.now() > endMs) return app;
@@ -23,18 +24,48 @@ export function returnText(app: AppReport): string {
 
   const outages = outagesOf(app);
   if (outages.length === 0) return `v${release} serves all requests.`;
+  if (app.ahead !== undefined) return [`${name} does not serve. See selfman logs ${name}.`, ...outages].join('\n');
 
-  const hasData = services.some(({ data, kind }) => data !== undefined || kind === 'store');
+  const hasData =
+    app.rollout?.choice === undefined && services.some(({ data, kind }) => data !== undefined || kind === 'store');
   const advice = `The failed release may have changed the data. If v${release} refuses it, deploy the newer version again, or see selfman backups restore.`;
   return [`v${release} does not serve yet. See selfman logs ${name}.`, ...outages, ...(hasData ? [advice] : [])].join(
     '\n',
   );
 }
 
-/** Returns a line for each service that has no healthy instance of the live release. */
-export function outagesOf({ release, services, instances }: AppReport): readonly string[] {
-  return services.flatMap(({ name, wanted }) => {
-    const own = instances.filter((one) => one.service === name && one.release === release);
+/** After a failed release: says what has happened to the data, and what each way out loses. */
+export function choiceLines({ name, release, rollout, ahead = {} }: AppReport): readonly string[] {
+  const kept = Object.entries(ahead).map(
+    ([service, number]) =>
+      `${service} keeps the image of v${number}, because that of v${release} may refuse its changed volume.`,
+  );
+  const choice = rollout?.choice;
+  const reason = choice?.obstacle === undefined ? '' : `, because ${choice.obstacle}`;
+  const restore = `  selfman rollback ${name} --with-data    goes back to ${choice?.point}, and discards all writes since then`;
+  if (kept.length === 0)
+    return choice === undefined
+      ? []
+      : [`Whatever v${rollout!.to} has changed in the data stays${reason}. If v${release} cannot use that:`, restore];
+
+  return [
+    `The data was not taken back${reason}.`,
+    ...kept,
+    'Choose one:',
+    '  selfman deploy    with a repaired release loses nothing',
+    ...(choice === undefined ? [] : [restore]),
+    `  selfman rollback ${name}    starts v${release} on the present data, which it may refuse or damage`,
+  ];
+}
+
+function releaseOfService({ release, ahead = {} }: AppReport, service: string): number {
+  return Object.hasOwn(ahead, service) ? ahead[service]! : release;
+}
+
+/** Returns a line for each service that has no healthy instance of its release. */
+export function outagesOf(app: AppReport): readonly string[] {
+  return app.services.flatMap(({ name, wanted }) => {
+    const own = app.instances.filter((one) => one.service === name && one.release === releaseOfService(app, name));
     if (wanted === 0 || own.some(({ state, failedCheck }) => state === 'ready' && failedCheck === undefined)) return [];
 
     return `${name}: ${own.find(({ problem }) => problem !== '')?.problem ?? 'no instance is ready'}`;

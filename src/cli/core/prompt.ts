@@ -13,6 +13,21 @@ export async function secretLine(given: string | undefined, printedBy: string): 
   return word;
 }
 
+/** Only a terminal is asked, so that scripts need no option. */
+export async function isConfirmed(question: string): Promise<boolean> {
+  if (!process.stdin.isTTY || !process.stderr.isTTY) return true;
+
+  process.stderr.write(`${question} [y/N] `);
+  const lines = createInterface({ input: process.stdin, terminal: false });
+
+  try {
+    for await (const line of lines) return /^y(es)?$/i.test(line.trim());
+    return false;
+  } finally {
+    lines.close();
+  }
+}
+
 async function ask(question: string): Promise<string> {
   const terminal = process.stdin.isTTY === true;
   const output = new Writable({ write: (_chunk, _encoding, done) => done() });

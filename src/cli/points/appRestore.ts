@@ -1,0 +1,58 @@
+import type { RestorePlanReport } from '../../management/httpApi/index.ts';
+import { sinceMsOf } from '../apps/appLogs.ts';
+import { change } from '../apps/apps.ts';
+import { runWorkflow } from '../apps/operationFollower.ts';
+import { bringBack, showServing } from '../apps/removal.ts';
+import type { PeerFlags } from '../connection/httpClient.ts';
+import { Exit } from '../core/exit.ts';
+import { setInterruptNote } from '../core/interruptNote.ts';
+import { isConfirmed } from '../core/prompt.ts';
+
+interface ConfirmFlags extends PeerFlags {
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+}
+
+interface RestoreFlags extends ConfirmFlags {
+  readonly point?: string;
+  readonly at?: string;
+}
+
+/** Without a point or a time, it brings a removed application back. */
+export async function restoreApp(name: string, { point, at, ...flags }: RestoreFlags): Promise<void> {
+  if (point !== undefined && at !== undefined) throw new Exit(2, 'Name either --point or --at.');
+  if (point !== undefined) return restoreTo(name, { point }, flags);
+  if (at !== undefined)
+    return restoreTo(name, { at: new Date(Math.max(0, sinceMsOf(at, Date.now(), '--at'))).toISOString() }, flags);
+  if (flags.dryRun) throw new Exit(2, '--dry-run needs --point or --at.');
+
+  return bringBack(name, flags);
+}
+
+export function rollbackWithData(name: string, to: string | undefined, flags: ConfirmFlags): Promise<void> {
+  return restoreTo(name, { release: to?.replace(/^v/, '') ?? 'previous' }, flags);
+}
+
+async function restoreTo(
+  name: string,
+  wanted: Record<string, string>,
+  { yes, dryRun, ...flags }: ConfirmFlags,
+): Promise<void> {
+  const plan = (await change(`/apps/${name}/plan-restore?${new URLSearchParams(wanted)}`, flags)) as RestorePlanReport;
+  for (const line of plan.lines) console.log(line);
+
+  if (dryRun) return;
+  if (!yes && !(await isConfirmed(`Restore ${name}?`))) throw new Exit(1, 'Nothing was restored.');
+
+  // A deployment in between must not change what was confirmed.
+  const confirmed = plan.point === undefined ? wanted : { point: plan.point };
+  await runWorkflow(
+    `/apps/${name}/restore-data?${new URLSearchParams(confirmed)}`,
+    'The restore',
+    'Nothing was restored',
+    flags,
+  );
+
+  setInterruptNote(`${name} is restored, and its start continues. selfman apps shows it.`);
+  await showServing(name, flags);
+}
