@@ -8,6 +8,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     apps: 'list, start, stop or remove applications',
     logs: 'show what an application prints',
     rollback: 'go back to an earlier release',
+    points: 'show and take restore points of applications',
     operations: 'follow or cancel deployments, restores and jobs',
     secrets: 'set values that only an application sees',
     run: 'run a command beside an application',

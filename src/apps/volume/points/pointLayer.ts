@@ -75,17 +75,16 @@ export class PointLayer implements Device {
     if (change.bytes !== undefined || change.length <= regionBytes || this.#newest === undefined)
       return this.#add({ kind: 'write', change, done });
 
-    const regions = unitsOf(change, regionBytes).filter((region) => !this.#device.isBlank(region));
-    const discard = (i: number): void => {
-      if (i === regions.length) return done();
+    const discard = (regions: readonly number[]): void => {
+      if (regions.length === 0) return done();
 
-      this.#add({
-        kind: 'write',
-        change: partOf(change, rangeOf(regions[i]!, regionBytes)),
-        done: () => discard(i + 1),
-      });
+      const part = partOf(change, rangeOf(regions[0]!, regionBytes));
+      this.#add({ kind: 'write', change: part, done: () => discard(regions.slice(1)) });
     };
-    discard(0);
+
+    // An earlier write may still fill a blank region.
+    const run = (): void => discard(unitsOf(change, regionBytes).filter((region) => !this.#device.isBlank(region)));
+    this.#add({ kind: 'pass', run });
   }
 
   flush(done: () => void): void {

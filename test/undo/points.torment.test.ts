@@ -1,0 +1,148 @@
+import { join } from 'node:path';
+import { beforeAll, expect, test, vi } from 'vitest';
+import { setUpBackups } from '../fixtures/containers/containerBed.ts';
+import { deployFiles } from '../fixtures/containers/projects.ts';
+import { pause } from '../fixtures/peers/processes.ts';
+import { sized } from '../fixtures/size.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { bundledProgram } from '../fixtures/testBed/bundledProgram.ts';
+import { eventually, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
+import { commandMsMax } from '../fixtures/testBed/terminal.ts';
+import { WallClock } from '../fixtures/testBed/wallClock.ts';
+
+vi.setConfig({ testTimeout: 2 * testMsMax });
+
+const bed = bedForFile();
+const pointCount = sized({ small: 4, large: 20 });
+const server = await bundledProgram(join(import.meta.dirname, 'turns/server.ts'));
+
+const selfman = async (words, machine = bed.first) => {
+  const output = await machine.selfman(`${words} 2>&1`, commandMsMax);
+  console.log(`$ selfman ${words}\n${output}`);
+  return output;
+};
+const ask = async (path, machine = bed.first) => JSON.parse(await eventually(() => machine.request('shop', path)));
+
+function deploy(words = '') {
+  const appFile = `services:
+  web: { command: node server.mjs ${words}, depends_on: [db, cache], keep: data, secrets: [LEVEL] }
+  db: { store: postgres }
+  cache: { store: redis }`;
+
+  return deployFiles(bed.first, 'shop', { 'selfman.yaml': appFile, 'server.mjs': server }, '2>&1');
+}
+
+async function afterSomeTurns() {
+  await ask('/start');
+  await pause(500);
+
+  return ask('/stop');
+}
+
+beforeAll(async () => {
+  for (const machine of bed.machines) machine.clock = new WallClock(join(machine.home, 'clock'));
+  await bed.startSystem();
+  await setUpBackups(bed);
+  await bed.first.run('echo one | selfman secrets set shop LEVEL');
+  await deploy();
+
+  await untilCopiesFollow(bed.first, commandMsMax);
+  await selfman('backups now');
+}, testMsMax);
+
+test('POINT-2: a failed release takes all three parts back, and what it left can be restored', async () => {
+  const before = await afterSomeTurns();
+
+  const failure = await deploy('migrate').catch((error) => error.message);
+  console.log(failure);
+  expect(failure).toMatch(
+    /Restore point p1 has v1, shop.web, shop.db and shop.cache.*The data is back.*p2 has what v2 left.*v1 serves all/s,
+  );
+  expect(await ask('/stop')).toEqual(before);
+
+  expect(await selfman('apps restore shop --point p2 --dry-run')).toContain('secrets and domains of v2');
+});
+
+test('POINT-2: a command of an operator keeps a failed release from taking the data back', async () => {
+  const before = await afterSomeTurns();
+  const shell = bed.first.spawn("selfman run shop -- 'echo open; sleep 600'");
+  await new Promise((resolve) => shell.stdout.once('data', resolve));
+
+  const failure = await deploy('migrate').catch((error) => error.message);
+  console.log(failure);
+  expect(failure).toMatch(/stays, because a command of an operator was running.*rollback shop --with-data/s);
+  expect(await ask('/stop')).toMatchObject({ file: 0, rows: 0, isMigrated: true });
+
+  await selfman('rollback shop --with-data');
+  expect(await ask('/stop')).toEqual(before);
+});
+
+test('rollback --with-data brings back the secrets and the data, and its undo the later ones', async () => {
+  const before = await afterSomeTurns();
+  await bed.first.run('echo two | selfman secrets set shop LEVEL', commandMsMax);
+  const after = await afterSomeTurns();
+  expect(after).toMatchObject({ level: 'two' });
+
+  const [, undo] = /To undo this restore: selfman (.*)/.exec(await selfman('rollback shop --with-data'));
+  expect(await ask('/stop')).toEqual(before);
+
+  await selfman(undo);
+  expect(await ask('/stop')).toEqual(after);
+});
+
+test('a restore to a time takes the database and the store to the last backup of the volume', async () => {
+  const saved = await afterSomeTurns();
+  await selfman('backups now');
+  await afterSomeTurns();
+
+  expect(await selfman('apps restore shop --at 1s')).toContain('That is the last backup of shop.web');
+  expect(await ask('/stop')).toEqual(saved);
+});
+
+test('POINT-1: each point is a state after a power loss, with three primaries on three clocks', async () => {
+  const [{ leader }] = (await bed.first.status()).cells;
+  const [ofVolume, ofDatabase] = bed.machines.filter(({ name }) => name !== leader);
+  await untilCopiesFollow(bed.first, commandMsMax);
+  for (const { service, primary } of await bed.first.data()) {
+    const { name } = service === 'web' ? ofVolume : ofDatabase;
+    if (primary !== name) await selfman(`apps promote shop.${service} ${name}`);
+  }
+
+  ofVolume.clock.setError(5_000);
+  ofDatabase.clock.setError(-5_000);
+  await ask('/start');
+
+  const points = [];
+  while (points.length < pointCount) {
+    const output = await selfman('points create shop', bed.machines[points.length % 3]);
+    points.push(/Restore point (p\d+) has v\d+, shop.web, shop.db and shop.cache/.exec(output)[1]);
+  }
+
+  const primaries = (await bed.first.data()).map(({ primary }) => primary);
+  expect(new Set([leader, ...primaries]).size).toBe(3);
+  await selfman('points shop');
+
+  const counters = [];
+  for (const [i, point] of points.entries()) {
+    if (i === pointCount / 2) {
+      await untilCopiesFollow(ofDatabase, commandMsMax);
+      await ofVolume.powerOff();
+      await ask('/stop', ofDatabase);
+    }
+
+    await selfman(`apps restore shop --point ${point}`, ofDatabase);
+    const { file, rows, counter } = await ask('/stop', ofDatabase);
+    console.log(point, { file, rows, counter });
+    expect(
+      [
+        [0, 0],
+        [1, 0],
+        [0, 1],
+      ],
+      point,
+    ).toContainEqual([file - rows, rows - counter]);
+    counters.push(counter);
+  }
+
+  expect(counters).toEqual([...new Set(counters)].sort((a, b) => a - b));
+});
