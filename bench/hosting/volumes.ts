@@ -3,6 +3,7 @@ import { withTestBed } from './testBedApp.mjs';
 import { failover } from './volumes/failover.ts';
 import { idleCost } from './volumes/idleCost.ts';
 import { mariaDb } from './volumes/mariaDb.ts';
+import { points } from './volumes/points.ts';
 import { returningCopy } from './volumes/returningCopy.ts';
 import { slowCopy } from './volumes/slowCopy.ts';
 import type { Part, PartResult } from './volumes/volumeApp.ts';
@@ -13,6 +14,7 @@ const parts: Readonly<Record<string, Part>> = {
   slow: slowCopy,
   failover,
   mariadb: mariaDb,
+  points,
 };
 
 export const experiment = {

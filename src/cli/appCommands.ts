@@ -184,6 +184,7 @@ function addRemovalCommands(apps: Command, add: Add): void {
   )
     .option('--point <point>', 'the restore point, such as p3')
     .option('--at <time>', 'the time in UTC, such as 2026-12-22T13:00Z, or 10m for ten minutes ago')
+    .option('--as <name>', 'restore into a new application, and leave the original as it is')
     .option('--dry-run', 'only say which moment it would reach, and what it would discard')
     .option('-y, --yes', 'do not ask on a terminal')
     .action(async (name, options) => (await import('./points/appRestore.ts')).restoreApp(name, options));

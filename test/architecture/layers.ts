@@ -38,7 +38,7 @@ const cliLayers = below('cli', [
   ['connection', 'launch', 'simulation'],
   ['contexts', 'maintenance', 'project', 'setup', 'transfer', 'tv'],
   ['access', 'apps'],
-  ['folders'],
+  ['folders', 'points'],
   ['backups', 'deploy'],
   ['commands'],
   ['machines'],

@@ -53,11 +53,11 @@ test.concurrent('SLOW-2, SLOW-3: a migration outlasts the deadline, and a rollba
   expect(await bed.first.selfman('rollback upgrade', 120_000)).toContain('v1 is live');
 });
 
-test('deploy says that the old release refuses the new data', async () => {
+test('the old release serves again after a failed one has changed its volume', async () => {
   await deploy('refusing', { start: '[ ! -e /data/new ] || { echo no downgrade; exit 1; }' });
 
   await expect(deploy('refusing', { start: 'touch /data/new; exit 1' })).rejects.toThrow(
-    /v1 does not serve.*no downgrade/s,
+    /The data is back.*v1 serves all requests/s,
   );
 });
 

@@ -90,6 +90,7 @@ test('TOKEN-1: no operation lets a token read, enter or change another applicati
     'GET /certificates',
     'GET /domains',
     'GET /operations',
+    'GET /points',
     'GET /removed-apps',
     'GET /status',
     'POST /operations/cancel',
@@ -104,6 +105,7 @@ test('TOKEN-1: no operation lets a token read, enter or change another applicati
 test.each([
   ['PUT', `/apps/shop-copy?data-from=${other}`],
   ['POST', `/app-data/shop/db/restore?at=end&from=${other}.db`],
+  ['POST', `/apps/shop/restore-data?point=p1&as=${other}`],
   ['POST', `/app-data/shop/web/restore-folder?from=${other}.web`],
 ])('a token does not get the backups of another application by %s %s', async (method, path) => {
   const response = await send(token, method, path);

@@ -16,11 +16,7 @@ const bed = bedForFile();
 const pointCount = sized({ small: 4, large: 20 });
 const server = await bundledProgram(join(import.meta.dirname, 'turns/server.ts'));
 
-const selfman = async (words, machine = bed.first) => {
-  const output = await machine.selfman(`${words} 2>&1`, commandMsMax);
-  console.log(`$ selfman ${words}\n${output}`);
-  return output;
-};
+const selfman = (words, machine = bed.first) => machine.selfman(`${words} 2>&1`, commandMsMax);
 const ask = async (path, machine = bed.first) => JSON.parse(await eventually(() => machine.request('shop', path)));
 
 function deploy(words = '') {
@@ -54,7 +50,6 @@ test('POINT-2: a failed release takes all three parts back, and what it left can
   const before = await afterSomeTurns();
 
   const failure = await deploy('migrate').catch((error) => error.message);
-  console.log(failure);
   expect(failure).toMatch(
     /Restore point p1 has v1, shop.web, shop.db and shop.cache.*The data is back.*p2 has what v2 left.*v1 serves all/s,
   );
@@ -69,7 +64,6 @@ test('POINT-2: a command of an operator keeps a failed release from taking the d
   await new Promise((resolve) => shell.stdout.once('data', resolve));
 
   const failure = await deploy('migrate').catch((error) => error.message);
-  console.log(failure);
   expect(failure).toMatch(/stays, because a command of an operator was running.*rollback shop --with-data/s);
   expect(await ask('/stop')).toMatchObject({ file: 0, rows: 0, isMigrated: true });
 
@@ -99,6 +93,22 @@ test('a restore to a time takes the database and the store to the last backup of
   expect(await ask('/stop')).toEqual(saved);
 });
 
+test('a restore under another name gets all three parts of a point, and leaves the original alone', async () => {
+  const atPoint = await afterSomeTurns();
+  const [, point] = /point (p\d+)/.exec(await selfman('points create shop'));
+  const later = await afterSomeTurns();
+
+  expect(await selfman(`apps restore shop --point ${point} --as old`)).toContain('old is stopped, because');
+  await selfman('apps start old');
+  expect(JSON.parse(await eventually(() => bed.first.request('old', '/stop')))).toEqual(atPoint);
+  expect(await ask('/stop')).toEqual(later);
+
+  await expect(selfman(`apps restore shop --point ${point} --as old`)).rejects.toThrow();
+  await selfman('apps remove old --forget');
+  await eventually(() => selfman('apps delete-data old.web'));
+  await selfman('apps delete-data old.db');
+});
+
 test('POINT-1: each point is a state after a power loss, with three primaries on three clocks', async () => {
   const [{ leader }] = (await bed.first.status()).cells;
   const [ofVolume, ofDatabase] = bed.machines.filter(({ name }) => name !== leader);
@@ -120,7 +130,7 @@ test('POINT-1: each point is a state after a power loss, with three primaries on
 
   const primaries = (await bed.first.data()).map(({ primary }) => primary);
   expect(new Set([leader, ...primaries]).size).toBe(3);
-  await selfman('points shop');
+  expect(await selfman('disk shop')).toMatch(/^points /m);
 
   const counters = [];
   for (const [i, point] of points.entries()) {

@@ -28,7 +28,7 @@ const sourceOptions =
 const replicaOptions =
   '--skip-networking --sync-relay-log=1 --innodb-flush-log-at-trx-commit=0 --rpl-semi-sync-slave-enabled';
 
-class Server {
+export class Server {
   readonly #machine: Machine;
   readonly #socket: string;
   replicas: readonly Server[] = [];

@@ -362,6 +362,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: within the last day, a volume had damage that no copy could undo."
           description: selfman status has the cause. Check its files, and restore a backup if needed. Deleting the named folder ends this condition.
+      - alert: SelfmanRestorePointLost
+        expr: max by (job, subject, app) (selfman_condition{kind="restore-point-lost"} or (ALERTS{alertname="SelfmanRestorePointLost", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 10s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a volume has removed a restore point that an operation needed, or that had discarded writes."
+          description: selfman status has the cause. Free some space on the disks of its copies. selfman points names the point, and deleting it ends this condition.
       - alert: SelfmanServiceDown
         expr: max by (job, subject, app) (selfman_condition{kind="service"} or (ALERTS{alertname="SelfmanServiceDown", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s

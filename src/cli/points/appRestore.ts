@@ -11,6 +11,7 @@ import { isConfirmed } from '../core/prompt.ts';
 interface ConfirmFlags extends PeerFlags {
   readonly yes?: boolean;
   readonly dryRun?: boolean;
+  readonly as?: string;
 }
 
 interface RestoreFlags extends ConfirmFlags {
@@ -24,7 +25,7 @@ export async function restoreApp(name: string, { point, at, ...flags }: RestoreF
   if (point !== undefined) return restoreTo(name, { point }, flags);
   if (at !== undefined)
     return restoreTo(name, { at: new Date(Math.max(0, sinceMsOf(at, Date.now(), '--at'))).toISOString() }, flags);
-  if (flags.dryRun) throw new Exit(2, '--dry-run needs --point or --at.');
+  if (flags.dryRun || flags.as !== undefined) throw new Exit(2, '--dry-run and --as need --point or --at.');
 
   return bringBack(name, flags);
 }
@@ -36,22 +37,20 @@ export function rollbackWithData(name: string, to: string | undefined, flags: Co
 async function restoreTo(
   name: string,
   wanted: Record<string, string>,
-  { yes, dryRun, ...flags }: ConfirmFlags,
+  { yes, dryRun, as, ...flags }: ConfirmFlags,
 ): Promise<void> {
-  const plan = (await change(`/apps/${name}/plan-restore?${new URLSearchParams(wanted)}`, flags)) as RestorePlanReport;
+  const queryOf = (target: Record<string, string>) =>
+    new URLSearchParams(as === undefined ? target : { ...target, as });
+  const plan = (await change(`/apps/${name}/plan-restore?${queryOf(wanted)}`, flags)) as RestorePlanReport;
   for (const line of plan.lines) console.log(line);
 
   if (dryRun) return;
-  if (!yes && !(await isConfirmed(`Restore ${name}?`))) throw new Exit(1, 'Nothing was restored.');
+  if (!yes && as === undefined && !(await isConfirmed(`Restore ${name}?`))) throw new Exit(1, 'Nothing was restored.');
 
   // A deployment in between must not change what was confirmed.
   const confirmed = plan.point === undefined ? wanted : { point: plan.point };
-  await runWorkflow(
-    `/apps/${name}/restore-data?${new URLSearchParams(confirmed)}`,
-    'The restore',
-    'Nothing was restored',
-    flags,
-  );
+  await runWorkflow(`/apps/${name}/restore-data?${queryOf(confirmed)}`, 'The restore', 'Nothing was restored', flags);
+  if (as !== undefined) return;
 
   setInterruptNote(`${name} is restored, and its start continues. selfman apps shows it.`);
   await showServing(name, flags);

@@ -5,6 +5,7 @@ export const storedKinds = [
   'store',
   'databases',
   'folders',
+  'points',
   'replaced',
   'releases',
   'images',

@@ -1,5 +1,5 @@
-/** `release`, `restore` and `conversion`: it was taken before one. `failure`: after a release had failed. */
-export type PointCause = 'request' | 'release' | 'restore' | 'conversion' | 'failure';
+/** `release`, `restore` and `conversion`: it was taken before one. `failure`: after a release had failed. `copy`: for another application. */
+export type PointCause = 'request' | 'release' | 'restore' | 'conversion' | 'failure' | 'copy';
 
 /** A database, a folder or a Redis store, by `APP.SERVICE`. */
 export interface PartReport {

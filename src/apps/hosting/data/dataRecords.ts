@@ -171,6 +171,8 @@ export interface Folder extends DataSet {
 export interface FolderRestore extends RestoreOrigin {
   readonly id: string;
   readonly snapshot: Pick<Snapshot, 'id' | 'data' | 'toMs' | 'bytes'>;
+  /** The files come from the restore point `snapshot.id` of this volume, which has the same primary. */
+  readonly pointOf?: Pick<Volume, 'name' | 'id' | 'term'> | undefined;
   readonly phase: 'fetching' | 'installing' | 'done' | 'failed';
   /** The absent primary of a copied folder, which gets that back unless the restored files are installed. */
   readonly movedFrom?: string | undefined;

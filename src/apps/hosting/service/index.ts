@@ -18,6 +18,7 @@ export {
 export {
   imageNameOf,
   isDatabaseImage,
+  isMysqlImage,
   isPostgresImage,
   isProxyImage,
   isToolImage,

@@ -23,7 +23,11 @@ export function isDatabaseImage(source: ImageSource): boolean {
 export function keepsPasswordsInFiles(reference: string): boolean {
   const name = nameInReference(reference);
 
-  return databaseImages.test(name) && !/^(mysql|mariadb|percona|redis|valkey)/.test(name);
+  return databaseImages.test(name) && !isMysqlImage(reference) && !/^(redis|valkey)/.test(name);
+}
+
+export function isMysqlImage(reference: string): boolean {
+  return /^(mysql|mariadb|percona)/.test(nameInReference(reference));
 }
 
 export function isPostgresImage(source: ImageSource): boolean {

@@ -9,13 +9,14 @@ import {
   type VolumeState,
 } from '../../hosting/index.ts';
 import { type DataContext, msUntilPoll } from '../data/index.ts';
-import { FolderBackups, type FolderClaim, type FolderClaims, RestoreFetcher, trySqlDumps } from '../folders/index.ts';
+import { FolderBackups, type FolderClaim, type FolderClaims, RestoreFetcher } from '../folders/index.ts';
 import { isContainerId, type Owner } from '../machine/index.ts';
 import type { VolumeUser } from '../workload/index.ts';
 import { copiedFilesOf } from './conversionLeftovers.ts';
 import { DirtyPages } from './dirtyPages.ts';
 import { exportPauseMs } from './limits.ts';
 import { Mount } from './mounts/mount.ts';
+import { restoreTargetIn } from './restoreTarget.ts';
 import { SnapshotSource } from './snapshotSource.ts';
 import { VolumeFiles } from './volumeFiles.ts';
 import { VolumeHold } from './volumeHold.ts';
@@ -64,11 +65,11 @@ export class MountedVolume {
     this.hold = new VolumeHold(parts, this.files);
     this.#space = new VolumeSpace(context, this.mount);
     this.#dirtyPages = new DirtyPages(context.machine, this.mount);
-    this.#fetcher = new RestoreFetcher(context, record, {
-      prepare: (restore) => this.files.prepare(restore),
-      take: (restore, source, signal) =>
-        this.files.take(restore, source, signal, () => trySqlDumps(source, this.#containers, signal)),
-    });
+    this.#fetcher = new RestoreFetcher(
+      context,
+      record,
+      restoreTargetIn(this.files, parts, () => this.#containers),
+    );
 
     const snapshots = new SnapshotSource(context, {
       live: this.files,

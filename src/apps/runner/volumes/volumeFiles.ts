@@ -80,14 +80,27 @@ export class VolumeFiles {
   }
 
   /** Copies restored files in. They count as verified after `check`, which may change `source`. */
-  async take({ id }: FolderRestore, source: string, signal: AbortSignal, check: () => Promise<void>): Promise<void> {
+  take(restore: FolderRestore, source: string, signal: AbortSignal, check: () => Promise<void>): Promise<void> {
+    return this.fill(restore, signal, (parent) => this.copyTo(parent, source, signal).then(check));
+  }
+
+  /** `write` puts the folder of a restore into `parent`. It counts as verified afterwards. */
+  async fill({ id }: FolderRestore, signal: AbortSignal, write: (parent: string) => Promise<void>): Promise<void> {
     try {
-      await this.#run('mkdir incoming; cp -aT --sparse=always "$source" incoming/new', { source }, signal);
-      await check();
-      await this.#run('commit; mv -T incoming "verified-$id"; commit', { id }, signal);
+      await this.#run('mkdir incoming', {}, signal);
+      await write(join(this.#mount.folder.base, 'incoming'));
+      await this.#run(
+        `mv -T incoming/${filesName} incoming/new; commit; mv -T incoming "verified-$id"; commit`,
+        { id },
+        signal,
+      );
     } finally {
       await this.#run('rm -rf incoming', {});
     }
+  }
+
+  async copyTo(parent: string, source: string, signal: AbortSignal): Promise<void> {
+    await this.#run(`cp -aT --sparse=always "$source" "$parent/${filesName}"`, { source, parent }, signal);
   }
 
   /** Puts verified files in place. No process may use the folder meanwhile. Returns false if they are missing. */

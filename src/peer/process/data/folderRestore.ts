@@ -1,10 +1,12 @@
 import {
+  type AnySet,
   canHoldVolumes,
   chooseFolderBackup,
   type DataPeerReport,
   emptyVolume,
   type Folder,
   type FolderBackupQuery,
+  type FolderRestore,
   hasRoomForCopy,
   idOfSet,
   type KeptFiles,
@@ -34,7 +36,7 @@ export interface FolderRestoreHost {
 
 export interface FolderRestoreRequest
   extends Pick<FolderBackupQuery, 'atMs' | 'snapshot'>,
-    Pick<DatabaseRestoreRequest, 'sparesOthers'> {
+    Pick<DatabaseRestoreRequest, 'sparesOthers' | 'point'> {
   /** The folder whose backup is taken; missing: the restored one. */
   readonly from?: string | undefined;
 }
@@ -49,25 +51,20 @@ export async function beginFolderRestore(
   if (!(await reachesLevel(host.root, levelFor.repository)))
     return failure('this restore needs version 0.5.0 on all peers. Upgrade them first');
 
-  const listed = await host.repository.list();
-  if (!listed.ok) return listed;
+  const source = await chooseSource(host, name, request);
+  if (!source.ok) return source;
 
-  await host.survey();
-  const data = await host.read();
-  if (data === undefined) return failure(unreachable);
-
-  const { from = name } = request;
-  const original = data.sets.find((set) => set.kind !== 'database' && set.name === from);
-  const owners = original === undefined ? [] : [original.id, ...(original.ancestors ?? [])];
-  const chosen = chooseFolderBackup({ ...request, name: from, owners }, listed.value);
-  if (!chosen.ok) return chosen;
+  const { data, snapshot, original, isOwn } = source.value;
+  const { from = name, point } = request;
+  const pointOf = point === undefined ? undefined : { name: from, id: original!.id, term: original!.term };
+  const hosts = new Map([...data.hosts].filter(([peer]) => pointOf === undefined || peer === original!.primary));
 
   const repository = await host.root.records.get(systemRecords.repository);
   if (!repository.ok) return repository;
 
   const isRehearsal = repository.value?.isRehearsal;
-  const isCopy = from !== name || isRehearsal || (request.sparesOthers && !owners.includes(chosen.value.data));
-  const means = { allowsVolumes: await host.allowsVolumes(), lineage: host.newId() };
+  const isCopy = from !== name || isRehearsal || (request.sparesOthers && !isOwn);
+  const means = { allowsVolumes: await host.allowsVolumes(), lineage: host.newId(), hosts };
   const origin = await restoreOriginOf(host.root, requester);
   const record = systemRecords.data.at(idOfSet('folder', name));
   const done = await host.root.records.transact(async (tx) => {
@@ -76,16 +73,27 @@ export async function beginFolderRestore(
     if (obstacle !== undefined) return failure(obstacle);
     if (present !== undefined && isBegunBy(present, requester)) return success(present);
 
-    const target = targetOf(present ?? emptyFolder(name, host.newId()), chosen.value, { ...data, ...means });
+    const target = targetOf(present ?? emptyFolder(name, host.newId()), snapshot, { ...data, ...means });
     if (!target.ok) return target;
 
-    const { id, data: owner, toMs, bytes } = chosen.value;
-    const snapshot = { id, data: owner, toMs, bytes };
+    if (pointOf && (target.value.kind !== 'volume' || target.value.primary !== original!.primary))
+      return failure(`${name} cannot become a volume on ${original!.primary}, which has that restore point`);
+
     const movedFrom = present?.kind === 'folder' ? formerPrimaryOf(present, target.value) : undefined;
     const previous = present?.restore && restoreReportOf(present);
     const folder: KeptFiles = {
       ...target.value,
-      restore: { ...origin, previous, id: host.newId(), snapshot, phase: 'fetching', movedFrom, isCopy, isRehearsal },
+      restore: {
+        ...origin,
+        previous,
+        id: host.newId(),
+        snapshot,
+        pointOf,
+        phase: 'fetching',
+        movedFrom,
+        isCopy,
+        isRehearsal,
+      },
     };
     tx.put(record, folder);
 
@@ -93,6 +101,51 @@ export async function beginFolderRestore(
   });
 
   return done.ok ? done.value : done;
+}
+
+interface Source {
+  readonly data: DataSnapshot;
+  readonly snapshot: FolderRestore['snapshot'];
+  /** The folder that has the name of the source now, and whether the files are its own or those of an ancestor. */
+  readonly original: AnySet | undefined;
+  readonly isOwn: boolean;
+}
+
+async function chooseSource(
+  host: FolderRestoreHost,
+  name: string,
+  request: FolderRestoreRequest,
+): Promise<Result<Source, string>> {
+  const { from = name, point } = request;
+  const listed = point === undefined ? await host.repository.list() : undefined;
+  if (listed?.ok === false) return listed;
+
+  await host.survey();
+  const data = await host.read();
+  if (data === undefined) return failure(unreachable);
+
+  const original = data.sets.find((set) => set.kind !== 'database' && set.name === from);
+  const owners = original === undefined ? [] : [original.id, ...(original.ancestors ?? [])];
+  const chosen = listed
+    ? chooseFolderBackup({ ...request, name: from, owners }, listed.value)
+    : sourceIn(original, point!, data);
+  if (!chosen.ok) return chosen;
+
+  const { id, data: owner, toMs, bytes } = chosen.value;
+  return success({ data, snapshot: { id, data: owner, toMs, bytes }, original, isOwn: owners.includes(owner) });
+}
+
+/** Describes the restore point of a volume like a backup. Its size is taken to be the present one. */
+function sourceIn(
+  original: AnySet | undefined,
+  point: string,
+  { hosts }: DataSnapshot,
+): Result<FolderRestore['snapshot'], string> {
+  const state = original && hosts.get(original.primary)?.volumes?.[original.id];
+  if (!state?.points?.includes(point))
+    return failure('its volume does not answer, or no longer has that restore point');
+
+  return success({ id: point, data: original!.id, toMs: Date.now(), bytes: state.figures.usage?.usedBytes ?? 0 });
 }
 
 /** Returns the peer that has the present files, if the restore runs on another one. */
@@ -108,7 +161,7 @@ function emptyFolder(name: string, id: string): Folder {
 /** A folder without files, or without a peer that has them, goes to the peer with the most room. */
 function targetOf(
   folder: KeptFiles,
-  { bytes }: Snapshot,
+  { bytes }: Pick<Snapshot, 'bytes'>,
   { hosts, allowsVolumes, lineage }: DataSnapshot & { readonly allowsVolumes: boolean; readonly lineage: string },
 ): Result<KeptFiles, string> {
   const { name, id, term, primary, copies } = folder;

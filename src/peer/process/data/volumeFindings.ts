@@ -1,8 +1,11 @@
-import type { Volume, VolumeState } from '../../../apps/hosting/index.ts';
+import { pointBytesOf, type Volume, type VolumeState } from '../../../apps/hosting/index.ts';
 import { type DataReport, size } from '../../../management/httpApi/index.ts';
 import type { DataSnapshot } from './dataReports.ts';
 
-type Findings = Pick<DataReport, 'fullReason' | 'usage' | 'slowPeers' | 'incident' | 'defect'>;
+type Findings = Pick<
+  DataReport,
+  'fullReason' | 'usage' | 'slowPeers' | 'incident' | 'defect' | 'pointBytes' | 'lostPoints'
+>;
 
 const defectTexts = {
   rejected: 'has a damaged file system',
@@ -10,7 +13,7 @@ const defectTexts = {
 };
 
 /** Returns what the copies of a volume report about space, speed and damage. */
-export function findingsOf({ id, primary, copies }: Volume, hosts: DataSnapshot['hosts']): Findings {
+export function findingsOf({ id, term, primary, copies, points = [] }: Volume, hosts: DataSnapshot['hosts']): Findings {
   const own = hosts.get(primary)?.volumes?.[id];
   const all = copies.map((peer) => ({ peer, ...hosts.get(peer)?.volumes?.[id] }));
 
@@ -18,9 +21,15 @@ export function findingsOf({ id, primary, copies }: Volume, hosts: DataSnapshot[
   const damaged = all.find(({ incident }) => incident);
   const defective = all.find(({ defect }) => defect);
 
+  const kept = own?.term === term ? own?.points : undefined;
+  const lost = points.filter((point) => point.isProtected && kept?.includes(point.id) === false);
+  const pointBytes = own === undefined ? 0 : pointBytesOf(own);
+
   return {
     ...(own?.isFull && { fullReason: fullReasonOf(own, primary) }),
     ...(own?.figures.usage && { usage: own.figures.usage }),
+    ...(pointBytes > 0 && { pointBytes }),
+    ...(lost.length > 0 && { lostPoints: lost.length }),
     ...(slow.length > 0 && { slowPeers: slow.map(({ peer }) => peer) }),
     ...(damaged && { incident: `on ${damaged.peer}, ${damaged.incident}` }),
     ...(defective?.defect && { defect: `the copy on ${defective.peer} ${defectTexts[defective.defect]}` }),

@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { measureBytes } from '../../../apps/runner/index.ts';
 import { usableSpaceIn } from '../../../foundation/base/index.ts';
-import type { DiskReport } from '../../../management/httpApi/index.ts';
+import type { DiskReport, StoredKind } from '../../../management/httpApi/index.ts';
 import { type Owners, storedPathsIn } from './storedPaths.ts';
 
 /** Measures what the folder of a peer holds. */
@@ -34,9 +34,17 @@ export class DiskSurvey {
     if (sizes.size === 0) throw new Error('the program du has given no result');
 
     const uses = new Map<string, DiskReport['uses'][number]>();
-    for (const { path, kind, app } of paths) {
-      const bytes = (uses.get(`${kind} ${app}`)?.bytes ?? 0) + (sizes.get(path) ?? 0);
+    const add = (kind: StoredKind, app: string | undefined, more: number): void => {
+      const bytes = (uses.get(`${kind} ${app}`)?.bytes ?? 0) + more;
       uses.set(`${kind} ${app}`, { kind, ...(app !== undefined && { app }), bytes });
+    };
+
+    for (const { path, kind, app, pointBytes = 0 } of paths) {
+      const bytes = sizes.get(path) ?? 0;
+      const ofPoints = Math.min(bytes, pointBytes);
+
+      add(kind, app, bytes - ofPoints);
+      if (ofPoints > 0) add('points', app, ofPoints);
     }
 
     const volumes = owners.data.flatMap(({ app, service, primary, usage }) =>

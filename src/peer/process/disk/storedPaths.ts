@@ -9,12 +9,14 @@ export interface StoredPath {
   readonly path: string;
   readonly kind: StoredKind;
   readonly app: string | undefined;
+  /** The part of a volume's copy that its restore points take. */
+  readonly pointBytes?: number;
 }
 
 /** The records that say whose files these are. */
 export interface Owners {
   readonly apps: readonly App[];
-  readonly data: readonly Pick<DataReport, 'app' | 'service' | 'kind' | 'primary' | 'usage'>[];
+  readonly data: readonly Pick<DataReport, 'app' | 'service' | 'kind' | 'primary' | 'usage' | 'pointBytes'>[];
 }
 
 type Use = readonly [kind: StoredKind, app?: string | undefined];
@@ -55,7 +57,11 @@ export function storedPathsIn(folder: string, owners: Owners): readonly StoredPa
     .sort((a, b) => isBlobs(a) - isBlobs(b))
     .map((path) => {
       const [kind, app] = useOf(path, owners);
-      return { path: join(folder, path), kind, app };
+      const volume = owners.data.find(
+        (one) => kind === 'folders' && path.startsWith(`stores/${one.app}.${one.service}.`),
+      );
+
+      return { path: join(folder, path), kind, app, ...(volume?.pointBytes && { pointBytes: volume.pointBytes }) };
     });
 }
 

@@ -2,6 +2,7 @@
 
 export { adminReplyOf } from './adminReply.ts';
 export { limitBodyTime } from './bodyTimeout.ts';
+export { changeIdOf, changeResponse, waiterOf, waitingResponse } from './changeResponse.ts';
 export { type PublicClient, setOrigin } from './connectionOrigin.ts';
 export {
   accessControl,

@@ -1,4 +1,5 @@
 import { keepsPasswordsInFiles } from '../../../apps/hosting/document/index.ts';
+import { isMysqlImage } from '../../../apps/hosting/service/index.ts';
 import type { AppReport, DataReport } from '../../../management/httpApi/index.ts';
 
 /** Returns the databases and folders of the source's services that the copy has too. Throws if one cannot take its data. */
@@ -17,6 +18,11 @@ export function partsToCopy(source: AppReport, copy: AppReport): readonly Pick<D
 
   // Several services may share one folder.
   return [...new Map(parts.map((part) => [`${part.kind} ${part.service}`, part])).values()];
+}
+
+/** The files of MariaDB and MySQL have the passwords of the source. Only their backups have a dump without those. */
+export function isCopiedByDump({ services }: AppReport, keeper: string): boolean {
+  return services.some(({ data, imageName = '' }) => data?.service === keeper && isMysqlImage(imageName));
 }
 
 /** Names the services whose data the copy does not get, or gets with the passwords of the source. */

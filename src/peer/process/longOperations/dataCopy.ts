@@ -1,49 +1,97 @@
-import { dataNameOf, withData } from '../../../apps/hosting/index.ts';
+import { dataNameOf, partsOfDataName, withData } from '../../../apps/hosting/index.ts';
 import type { AppReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
-import { type DataAdmin, restorePart, whenAnswered } from '../data/index.ts';
-import type { HostedApps } from '../hosting/index.ts';
-import type { CommitContext, RunContext, Workflow } from '../workflows/index.ts';
-import { notesOn, partsToCopy } from './copiedParts.ts';
+import { type DataAdmin, type PartRestore, restorePart, whenAnswered } from '../data/index.ts';
+import type { PlannedPart, RestorePlan, RestorePoints } from '../points/index.ts';
+import { StoreRestore, type StoreRestoreParts } from '../storeRestore/index.ts';
+import { type CommitContext, type RunContext, type Workflow, whenFree } from '../workflows/index.ts';
+import { isCopiedByDump, notesOn, partsToCopy } from './copiedParts.ts';
 
-export interface DataCopyParts {
-  readonly apps: Pick<HostedApps, 'list'>;
+export interface DataCopyParts extends StoreRestoreParts {
   readonly data: DataAdmin;
+  points(): Pick<RestorePoints, 'planOfNow' | 'delete'>;
 }
 
-/** Two applications. */
+/** Two applications. With a `plan` the copy has the release and secrets of the original, and gets its stores too. */
 export interface DataCopyInput {
   readonly from: string;
   readonly to: string;
+  readonly plan?: RestorePlan;
 }
 
-type Run = RunContext<DataCopyInput, unknown>;
-type Commit = CommitContext<DataCopyInput, unknown>;
+interface State {
+  /** That of a point which it has taken. */
+  readonly plan: RestorePlan | undefined;
+}
 
-/** Gives a new application the last backups of another one, and then lets it start. */
-export function dataCopy(parts: DataCopyParts): Workflow<DataCopyInput> {
+type Run = RunContext<DataCopyInput, State>;
+type Commit = CommitContext<DataCopyInput, State>;
+
+/** Gives a new application the data of another one, and then lets it start. */
+export function dataCopy(parts: DataCopyParts): Workflow<DataCopyInput, State> {
+  const copy = (context: Run): Promise<void> =>
+    context.input.plan ? copyPlan(parts, context.input.plan, context) : copyPresent(parts, context);
+
   return {
     kind: 'data-copy',
-    version: 1,
+    version: 2,
     describe: ({ from, to }) => ({ app: to, title: `the copy of the data of ${from} to ${to}` }),
     steps: [
-      { text: 'restores the backups', run: (context) => copyAll(parts, context), commit: start, undo: leaveStopped },
+      { text: 'takes a restore point', run: (context) => takePoint(parts, context), undo: leaveStopped },
+      { text: 'restores the data', run: copy, commit: start },
     ],
   };
 }
 
-async function copyAll(parts: DataCopyParts, context: Run): Promise<void> {
-  const { input, say } = context;
+async function takePoint(parts: DataCopyParts, { input, by, signal, say }: Run): Promise<Partial<State>> {
+  if (input.plan !== undefined) return {};
+
+  const planned = await whenFree(() => parts.points().planOfNow(input.from, input.to, by), {
+    left: signal,
+    say,
+    mayWait: () => true,
+  });
+  return { plan: planned.ok ? planned.value : undefined };
+}
+
+async function copyPresent(parts: DataCopyParts, context: Run): Promise<void> {
+  const { input, state, say } = context;
   const all = await whenAnswered(() => parts.apps.list(), context);
   const [source, copy] = [input.from, input.to].map((name) => appIn(all, name)) as [AppReport, AppReport];
 
   for (const { kind, service } of partsToCopy(source, copy)) {
     const names = { name: dataNameOf(input.to, service), from: dataNameOf(input.from, service) };
-    await restorePart(parts.data, { kind, ...names, hasNewPasswords: true }, context);
+    const planned = state.plan?.parts.find((part) => part.kind === kind && part.name === names.from);
+    const moment = planned === undefined || isCopiedByDump(source, service) ? undefined : momentOf(planned);
+    if (moment === undefined && state.plan !== undefined)
+      await say(`${names.name} gets the last backup of ${names.from}, so it may be older than the other data.`);
+
+    await restorePart(parts.data, { kind, ...names, ...moment, hasNewPasswords: true }, context);
   }
 
   for (const note of notesOn(source, copy)) await say(note);
+  if (state.plan !== undefined) await parts.points().delete(input.from, state.plan.point!.number);
+}
+
+async function copyPlan(parts: DataCopyParts, plan: RestorePlan, context: Run): Promise<void> {
+  for (const part of plan.parts) {
+    const from = part.name;
+    const name = dataNameOf(context.input.to, partsOfDataName(from).service);
+
+    if (part.kind === 'store') {
+      const input = { from, to: name, atMs: part.atMs, version: part.version };
+      const state = { mark: await parts.backups.mark() };
+      await new StoreRestore(parts).replace({ ...context, input, state, save: () => context.save({}) });
+      await context.say(`${name} is restored.`);
+    } else await restorePart(parts.data, { kind: part.kind, name, from, ...momentOf(part) }, context);
+  }
+}
+
+function momentOf(part: PlannedPart): Pick<PartRestore, 'atMs' | 'point' | 'snapshot'> {
+  if (part.kind === 'folder') return { point: part.point, snapshot: part.snapshot };
+
+  return { atMs: part.atMs, point: part.kind === 'database' ? part.point : undefined };
 }
 
 function appIn(all: readonly AppReport[], name: string): AppReport {
@@ -53,15 +101,24 @@ function appIn(all: readonly AppReport[], name: string): AppReport {
   return app;
 }
 
-async function start(tx: RecordTransaction, { input }: Commit): Promise<void> {
-  const record = systemRecords.apps.at(input.to);
+async function start(tx: RecordTransaction, { input: { from, to, plan }, say }: Commit): Promise<void> {
+  const record = systemRecords.apps.at(to);
   const app = await tx.get(record);
-  if (app === undefined) throw new Error(`${input.to} was removed meanwhile`);
+  if (app === undefined) throw new Error(`${to} was removed meanwhile`);
 
   tx.put(record, withData(app));
+  if (plan !== undefined)
+    say(
+      `${to} is stopped, because it has the secrets of ${from}, and could act in its name. To start it: selfman apps start ${to}`,
+    );
 }
 
 /** Its restores end with the workflow. The application does not start by itself with those that have succeeded. */
-async function leaveStopped(_: RecordTransaction, { input: { to }, say }: Commit): Promise<void> {
-  say(`${to} stays stopped. Deploy it again, or start it without that data: selfman apps start ${to}`);
+async function leaveStopped(_: RecordTransaction, { input: { to, plan }, say }: Commit): Promise<void> {
+  if (plan === undefined)
+    say(`${to} stays stopped. Deploy it again, or start it without that data: selfman apps start ${to}`);
+  else
+    say(
+      `${to} is incomplete. Remove it with selfman apps remove ${to} --forget, and its data with selfman apps delete-data`,
+    );
 }

@@ -1,4 +1,4 @@
-import { type AnySet, isDataSet, noPlacements, partsOfDataName } from '../../../apps/hosting/index.ts';
+import { type AnySet, dataNameOf, isDataSet, noPlacements, partsOfDataName } from '../../../apps/hosting/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import {
   isInProgress,
@@ -67,7 +67,7 @@ type Begun = Promise<Result<string, string>>;
 const { apps, data, endedWorkflows, pendingChanges, placements, repository, upgrade, workflows } = systemRecords;
 
 /** All workflows. The generic test takes each of them through its faults. */
-function definitionsOf(init: LongOperationsInit, changed: () => void) {
+function definitionsOf(init: LongOperationsInit, changed: () => void, points: () => RestorePoints) {
   const { root, apps: hosted, seal, backups, runner, recovery } = init;
   const { admin } = init.data;
   const ofStores = { bridge: root.bridge, apps: hosted, backups, lacksPeer: () => lacksPeer(root) };
@@ -76,7 +76,7 @@ function definitionsOf(init: LongOperationsInit, changed: () => void) {
     storeRestore: storeRestore(ofStores),
     componentRestore: componentRestore(ofStores),
     databaseConversion: databaseConversion({ records: root.records, seal, runner }),
-    dataCopy: dataCopy({ apps: hosted, data: admin }),
+    dataCopy: dataCopy({ ...ofStores, data: admin, points }),
     recovery: totalRecovery({ ...recovery, root, seal, apps: hosted, data: admin }),
     restorePoint: restorePoint({ backups, changed }),
     appRestore: appRestore({ ...ofStores, data: admin, changed }),
@@ -99,7 +99,7 @@ export class LongOperations {
     this.#init = init;
     const { peer, root } = init;
     const changed = (): void => this.#changed();
-    this.#definitions = definitionsOf(init, changed);
+    this.#definitions = definitionsOf(init, changed, () => this.points);
     this.workflows = new Workflows({ peer, root, all: Object.values(this.#definitions), changed });
 
     this.points = new RestorePoints({
@@ -140,11 +140,20 @@ export class LongOperations {
     return whenFree(begin, { ...client, mayWait: (waitedMs) => waitedMs < restoreWaitMsMax });
   }
 
+  /** Restores an application under the name of a new one. */
+  async restoreAppAs(from: string, to: string, target: RestoreTarget, isAdmin: boolean, by: string): Begun {
+    const plan = await this.points.createCopy(from, to, target, by, isAdmin);
+
+    return plan.ok ? this.workflows.begin(this.#definitions.dataCopy, { from, to, plan: plan.value }, by) : plan;
+  }
+
   restoreStore({ store, atMs, target }: RestoreRequest, { by, ...client }: Submitter): Begun {
     const { storeRestore: whole, componentRestore: one } = this.#definitions;
     const begin = (): Begun =>
       'store' in target
-        ? this.workflows.begin(whole, { from: store, to: target.store, atMs }, by)
+        ? this.points.after('restore', target.store, by, () =>
+            this.workflows.begin(whole, { from: store, to: target.store, atMs }, by),
+          )
         : this.workflows.begin(one, { store, ...target, atMs }, by);
 
     const isStopped = async (): Promise<boolean> => {
@@ -165,7 +174,8 @@ export class LongOperations {
       if (!source.ok) return source;
 
       const input = { app, service, folder: source.value.folder.name };
-      return this.workflows.begin(this.#definitions.databaseConversion, input, by);
+      const convert = (): Begun => this.workflows.begin(this.#definitions.databaseConversion, input, by);
+      return this.points.after('conversion', dataNameOf(app, service), by, convert);
     };
 
     return whenFree(begin, { ...client, mayWait: () => true });

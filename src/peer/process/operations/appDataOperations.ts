@@ -3,6 +3,7 @@ import { type AnySet, dataNameOf, partsOfDataName, servedKindOf } from '../../..
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { type HostedData, partlyDeleted } from '../data/index.ts';
 import {
+  changeResponse,
   flag,
   jsonOr,
   type Operation,
@@ -13,9 +14,9 @@ import {
   reply,
   requesterOf,
   required,
+  waitingResponse,
 } from '../http/index.ts';
 import { idOfRestore } from '../workflows/index.ts';
-import { changeResponse, waitingResponse } from './changeResponse.ts';
 import { workflowLines } from './longOperationRoutes.ts';
 
 /** These can drop data, like a command in the application. */
@@ -68,7 +69,7 @@ export const appDataOperations: readonly Operation[] = [
     summary:
       'Begins to restore a database to a time in ISO 8601, or to the `end` of its backup. `from` takes the backup of another database. With `new-passwords` its roles get the passwords of the replaced one, or none. With `spare-others` a `snapshot` of another database gives a [copy](databases.md#copies). JSON: `restore` has the id of the restore',
     async run(
-      { data },
+      { data, longOperations },
       { at, snapshot, from, 'new-passwords': hasNewPasswords, 'spare-others': sparesOthers },
       context,
     ) {
@@ -82,7 +83,9 @@ export const appDataOperations: readonly Operation[] = [
 
       const request = { atMs, snapshot, from, hasNewPasswords, sparesOthers };
       const refusal = from === undefined ? undefined : refusalOfApp(context, partsOfDataName(from).app);
-      const restore = () => data.admin.restore(nameOf(context), request, { by: requesterOf(context) }).then(summaryOf);
+      const by = requesterOf(context);
+      const begin = () => data.admin.restore(nameOf(context), request, { by });
+      const restore = () => longOperations.points.after('restore', nameOf(context), by, begin).then(summaryOf);
 
       return refusal ?? waitingResponse(context, restore);
     },
@@ -91,8 +94,14 @@ export const appDataOperations: readonly Operation[] = [
     ...change,
     route: 'POST /app-data/:name/:service/convert',
     summary: 'Begins to convert a copied folder to a replicated volume',
-    run: ({ data }, _, context) =>
-      waitingResponse(context, () => data.admin.convert(nameOf(context), { by: requesterOf(context) }).then(summaryOf)),
+    run({ data, longOperations }, _, context) {
+      const by = requesterOf(context);
+      const begin = () => data.admin.convert(nameOf(context), { by });
+
+      return waitingResponse(context, () =>
+        longOperations.points.after('conversion', nameOf(context), by, begin).then(summaryOf),
+      );
+    },
   }),
   operation({
     ...change,

@@ -15,6 +15,8 @@ import { appSetupMsMax, secretsBytesMax } from '../core/limits.ts';
 import { unreachable } from '../core/recordStore.ts';
 import type { DeployOptions, HostedApps, SecretChanges } from '../hosting/index.ts';
 import {
+  changeIdOf,
+  changeResponse,
   checked,
   flag,
   isAdmin,
@@ -35,8 +37,9 @@ import {
   textOrEmpty,
   tokenOf,
   uploadFormIn,
+  waiterOf,
+  waitingResponse,
 } from '../http/index.ts';
-import { changeIdOf, changeResponse, waiterOf, waitingResponse } from './changeResponse.ts';
 
 /** Applications can read more than most clients of this port, so changes need the deploy key. */
 const change = { role: 'operate', needsDeployKey: true, forTokens: 'app' } as const;

@@ -21,9 +21,9 @@ import {
   requesterOf,
   required,
   tokenOf,
+  waitingResponse,
 } from '../http/index.ts';
 import { codeChange } from './appOperations.ts';
-import { waitingResponse } from './changeResponse.ts';
 
 /** The ingresses of earlier versions do not know owners. */
 const ownersVersion = '0.6.0';

@@ -3,6 +3,7 @@ import { dataNameOf, partsOfDataName } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { FolderRestoreRequest } from '../data/index.ts';
 import {
+  changeResponse,
   flag,
   isAdmin,
   jsonOr,
@@ -11,8 +12,8 @@ import {
   optional,
   refusalOfApp,
   requesterOf,
+  waitingResponse,
 } from '../http/index.ts';
-import { changeResponse, waitingResponse } from './changeResponse.ts';
 
 export const folderOperations: readonly Operation[] = [
   operation({
@@ -25,7 +26,7 @@ export const folderOperations: readonly Operation[] = [
     auditedInput: ['from'],
     summary:
       'Begins to restore a kept folder from its last backup up to a time in ISO 8601. `from` takes the backup of another folder. With `spare-others` a `snapshot` of another folder gives a [copy](databases.md#copies). JSON: `restore` has the id of the restore, and `atMs` the time of the backup',
-    async run({ apps, data }, input, context) {
+    async run({ apps, data, longOperations }, input, context) {
       const { req } = context;
       const refusal = input.from === undefined ? undefined : refusalOfApp(context, partsOfDataName(input.from).app);
       if (refusal !== undefined) return refusal;
@@ -39,9 +40,12 @@ export const folderOperations: readonly Operation[] = [
       if (!request.ok) return changeResponse(request);
 
       const whole = { ...request.value, sparesOthers: input['spare-others'] };
+      const by = requesterOf(context);
 
       return waitingResponse(context, async () => {
-        const begun = await data.admin.restoreFolder(name, whole, { by: requesterOf(context) });
+        const begun = await longOperations.points.after('restore', name, by, () =>
+          data.admin.restoreFolder(name, whole, { by }),
+        );
         if (!begun.ok) return begun;
 
         const { id, snapshot } = begun.value.restore!;

@@ -3,6 +3,7 @@ import type { Context } from 'hono';
 import type { Result } from '../../../foundation/base/index.ts';
 import { isInProgress, outcomeIsOpen } from '../../../management/httpApi/index.ts';
 import {
+  changeResponse,
   flag,
   isAdmin,
   jsonOr,
@@ -18,7 +19,6 @@ import {
 } from '../http/index.ts';
 import type { LongOperations, Submitter } from '../longOperations/index.ts';
 import { waitPollMs } from '../workflows/index.ts';
-import { changeResponse } from './changeResponse.ts';
 
 export const longOperationRoutes: readonly Operation[] = [
   operation({

@@ -15,7 +15,7 @@ import { longOperationRoutes } from './longOperationRoutes.ts';
 import { loopOperations } from './loopOperations.ts';
 import { maintenanceOperations } from './maintenanceOperations.ts';
 import { peerOperations } from './peerOperations.ts';
-import { pointOperations } from './points/pointOperations.ts';
+import { pointOperations } from './pointOperations.ts';
 import { policyOperations } from './policyOperations.ts';
 import { securityOperations } from './securityOperations.ts';
 import { streamOperations } from './streamOperations.ts';

@@ -287,6 +287,6 @@ function afterUndo(app: App, notes: readonly string[]): App {
   return withGuard(app, { stage: 'over', point: hasBegun && point !== lastPoint ? point : undefined, obstacle }, notes);
 }
 
-export function momentText({ point, atMs }: RestorePlan): string {
+function momentText({ point, atMs }: RestorePlan): string {
   return point === undefined ? new Date(atMs).toISOString() : pointNameOf(point.number);
 }

@@ -3,5 +3,5 @@
 export { appRestore } from './appRestore.ts';
 export { pointSweepMs } from './limits.ts';
 export { restorePoint } from './pointWorkflow.ts';
-export type { RestoreTarget } from './restorePlan.ts';
+export type { PlannedPart, RestorePlan, RestoreTarget } from './restorePlan.ts';
 export { RestorePoints } from './restorePoints.ts';

@@ -40,7 +40,7 @@ export function pointReportsOf(state: AppState, records: readonly DataRecord[]):
   });
 }
 
-export function planReportOf(app: App, plan: RestorePlan): RestorePlanReport {
+export function planReportOf(app: App, plan: RestorePlan, copy?: string): RestorePlanReport {
   const { atMs, point, release, uncovered } = plan;
   const parts = plan.parts.map(({ kind, name }) => ({ kind, name }));
   const time = new Date(atMs).toISOString();
@@ -48,7 +48,11 @@ export function planReportOf(app: App, plan: RestorePlan): RestorePlanReport {
   const dropped = droppedAddresses(app, releaseOf(app, release)!);
   const backups = plan.parts.filter((part) => part.kind === 'folder' && part.snapshot !== undefined);
 
-  const lines = [
+  const ofCopy = [
+    `${copy} gets the state of ${app.name} at ${source}, with the code and secrets of v${release}. ${app.name} stays as it is.`,
+    ...uncovered.map(({ name, reason }) => `Warning: ${copy} does not get ${name}, because ${reason}.`),
+  ];
+  const inPlace = [
     `${app.name} goes back to ${source}, with the code, secrets and domains of v${release}. It is stopped meanwhile.`,
     ...(backups.length > 0 ? [`That is the last backup of ${namesText(backups)} up to your time.`] : []),
     `All later changes of ${namesText(parts)} are discarded. A new restore point keeps them.`,
@@ -59,5 +63,12 @@ export function planReportOf(app: App, plan: RestorePlan): RestorePlanReport {
     ),
   ];
 
-  return { atMs, point: point && pointNameOf(point.number), release, parts, uncovered, lines };
+  return {
+    atMs,
+    point: point && pointNameOf(point.number),
+    release,
+    parts,
+    uncovered,
+    lines: copy === undefined ? inPlace : ofCopy,
+  };
 }

@@ -2,7 +2,6 @@
 import {
   type App,
   chooseFolderBackup,
-  type Data,
   type KeptFiles,
   type PointMark,
   type PointPart,
@@ -188,17 +187,19 @@ function planOfBackups(atMs: number, backups: readonly Snapshot[], input: PlanIn
 
   const parts: PlannedPart[] = [];
   const uncovered: Uncovered[] = [];
-  const add = (data: Data): void => {
+  for (const data of dataOf(app, release)) {
     const { kind, name } = data;
     const backup = backups.find((one) => one.name === name);
-    if (kind === 'folder' && backup !== undefined) return void parts.push({ kind, name, snapshot: backup.id });
-    if (kind === 'folder') return void uncovered.push({ ...data, reason: 'it has no backup from that time' });
+    const obstacles = {
+      folder: () => (backup ? undefined : { reason: 'it has no backup from that time' }),
+      database: () => obstacleOf(setOf(data, sets), app, repository),
+      store: () => storeObstacleOf(repository),
+    };
 
-    const obstacle = kind === 'store' ? storeObstacleOf(repository) : obstacleOf(setOf(data, sets), app, repository);
-    if (obstacle === undefined) parts.push({ kind, name, atMs });
-    else uncovered.push({ ...data, reason: obstacle.reason });
-  };
-  for (const data of dataOf(app, release)) add(data);
+    const obstacle = obstacles[kind]();
+    if (obstacle !== undefined) uncovered.push({ ...data, reason: obstacle.reason });
+    else parts.push(kind === 'folder' ? { kind, name, snapshot: backup!.id } : { kind, name, atMs });
+  }
 
   const reasons = uncovered.map(({ name, reason }) => `${name} cannot be restored, because ${reason}`);
   return parts.length > 0

@@ -1,20 +1,31 @@
 import {
   type App,
   lostPointSweepsMax,
+  partsOfDataName,
   pointNameOf,
   pointSweepsMax,
   type RestorePoint,
   releaseOf,
 } from '../../../apps/hosting/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
-import type { PointReport, RestorePlanReport } from '../../../management/httpApi/index.ts';
+import {
+  isInProgress,
+  localApp,
+  mustWaitFor,
+  outcomeIsOpen,
+  type PointReport,
+  type RestorePlanReport,
+} from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import { type RecordStore, type RecordTransaction, unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
+import { poll } from '../core/timeLimit.ts';
 import { existing, refuseOpen } from '../hosting/index.ts';
 import { readAppState, type Workflows } from '../workflows/index.ts';
+import { addCopy, copyOf } from './appCopy.ts';
 import type { AppRestoreInput, appRestore } from './appRestore.ts';
+import { breakMsMax } from './limits.ts';
 import { isNeeded, pointsIn, storePoints } from './pointRecords.ts';
 import { planReportOf, pointReportsOf } from './pointReports.ts';
 import type { PointInput, restorePoint } from './pointWorkflow.ts';
@@ -87,6 +98,74 @@ export class RestorePoints {
       : failure(oldPeers);
   }
 
+  /** Returns the point when it is taken; undefined if none could be. It fails only if it must wait for another operation. */
+  async takeAndWait(
+    input: Pick<PointInput, 'app' | 'cause' | 'title'>,
+    by: string,
+  ): Promise<Result<RestorePoint | undefined, string>> {
+    const { root, workflows } = this.#init;
+    const before = await this.#read(input.app);
+    if (!before.ok) return success(undefined);
+
+    const begun = await this.take(input, by);
+    if (!begun.ok) return begun.error.startsWith(mustWaitFor) ? begun : success(undefined);
+
+    await poll(async () => {
+      const report = await workflows.read(begun.value);
+      return report.ok && !(report.value && isInProgress(report.value)) ? true : undefined;
+    }, breakMsMax);
+
+    const after = await root.records.get(systemRecords.points.at(input.app));
+    const isNew = ({ number, title }: RestorePoint): boolean =>
+      number >= pointsIn(before.value).next && title === input.title;
+    return success(after.ok ? after.value?.points.find(isNew) : undefined);
+  }
+
+  /** Begins to change one part of an application after a point. That goes again if the change is refused. */
+  async after<T>(
+    cause: 'restore' | 'conversion',
+    part: string,
+    by: string,
+    begin: () => Promise<Result<T, string>>,
+  ): Promise<Result<T, string>> {
+    if (part === localApp) return begin();
+
+    const { app } = partsOfDataName(part);
+    const point = await this.takeAndWait({ app, cause, title: `before the ${cause} of ${part}` }, by);
+    if (!point.ok) return point;
+
+    const begun = await begin();
+    if (!begun.ok && !begun.error.startsWith(outcomeIsOpen) && point.value !== undefined)
+      await this.delete(app, point.value.number);
+    return begun;
+  }
+
+  /** Returns the plan for a copy of an application in its present state; undefined if no point can be taken. */
+  async planOfNow(app: string, copy: string, by: string): Promise<Result<RestorePlan | undefined, string>> {
+    const point = await this.takeAndWait({ app, cause: 'copy', title: `for the copy ${copy}` }, by);
+    if (!point.ok) return point;
+
+    const input = await this.#read(app);
+    const plan = point.value && input.ok ? planOfPoint(point.value, input.value) : undefined;
+    return success(plan?.ok ? plan.value : undefined);
+  }
+
+  /** Creates an application with the release of a plan. It waits for its data. Returns that plan. */
+  async createCopy(
+    name: string,
+    copy: string,
+    target: RestoreTarget,
+    by: string,
+    isAdmin: boolean,
+  ): Promise<Result<RestorePlan, string>> {
+    const planned = await this.#plan(name, target, isAdmin);
+    if (!planned.ok) return planned;
+
+    const { app, plan } = planned.value;
+    const created = await addCopy(this.#init.root, copyOf(app, copy, plan.release, by));
+    return created.ok ? success(plan) : created;
+  }
+
   delete(name: string, number: number): Promise<Result<object, string>> {
     return this.#transact(this.#init.root.records, async (tx) => {
       const state = await readAppState(tx, name);
@@ -101,10 +180,16 @@ export class RestorePoints {
     });
   }
 
-  async describe(name: string, target: RestoreTarget, isAdmin: boolean): Promise<Result<RestorePlanReport, string>> {
+  /** `copy`: the name of the new application that would get the data. */
+  async describe(
+    name: string,
+    target: RestoreTarget,
+    isAdmin: boolean,
+    copy?: string,
+  ): Promise<Result<RestorePlanReport, string>> {
     const planned = await this.#plan(name, target, isAdmin);
 
-    return planned.ok ? success(planReportOf(planned.value.app, planned.value.plan)) : planned;
+    return planned.ok ? success(planReportOf(planned.value.app, planned.value.plan, copy)) : planned;
   }
 
   async restore(name: string, target: RestoreTarget, by: string, isAdmin: boolean): Begun {

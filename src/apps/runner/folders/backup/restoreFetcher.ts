@@ -1,7 +1,9 @@
+import { join } from 'node:path';
 import { Repository } from '../../../../management/backup/repository/index.ts';
 import type { FolderRestore, FolderState, KeptFiles, RepositoryOrder } from '../../../hosting/index.ts';
+import { filesName } from '../../copier/index.ts';
 import type { DataContext } from '../../data/index.ts';
-import type { Owner } from '../../machine/index.ts';
+import { handOver, type Owner } from '../../machine/index.ts';
 import { nothingDisabled, quietPostgres } from '../engines/quietPostgres.ts';
 import { Workspace } from './workspace.ts';
 
@@ -11,6 +13,15 @@ export interface VerifiedFiles {
   prepare(restore: FolderRestore): Promise<boolean>;
   /** Stores the files durably, and in one step. */
   take(restore: FolderRestore, files: string, signal: AbortSignal): Promise<void>;
+  /** Only a volume has these. `write` puts a folder `files` into `parent`, and `take` is not needed then. */
+  readonly direct?: {
+    fill(restore: FolderRestore, signal: AbortSignal, write: (parent: string) => Promise<void>): Promise<void>;
+    copyPoint(restore: FolderRestore, parent: string, signal: AbortSignal): Promise<void>;
+    /** The check that `take` would make. It may change the files. */
+    check(files: string, signal: AbortSignal): Promise<void>;
+    /** Whether it can take a copy of the downloaded files beside them. */
+    hasRoomFor(bytes: number): boolean;
+  };
 }
 
 type Findings = Pick<FolderRestore, 'problem' | 'warning' | 'disabled'>;
@@ -31,7 +42,9 @@ export class RestoreFetcher {
 
   /** Begins to download and verify the files of the record's restore, unless it has. */
   async fetch({ restore, isNew }: KeptFiles, order: RepositoryOrder | undefined, owner: Owner): Promise<void> {
-    if (restore?.phase !== 'fetching' || order === undefined || this.#fetch?.id === restore.id) return;
+    if (restore?.phase !== 'fetching' || this.#fetch?.id === restore.id) return;
+    if (order === undefined && restore.pointOf === undefined) return;
+
     await this.stop();
 
     const { id } = restore;
@@ -59,7 +72,11 @@ export class RestoreFetcher {
 
   async #download(
     restore: FolderRestore,
-    { order, owner, isNew }: { readonly order: RepositoryOrder; readonly owner: Owner; readonly isNew: boolean },
+    {
+      order,
+      owner,
+      isNew,
+    }: { readonly order: RepositoryOrder | undefined; readonly owner: Owner; readonly isNew: boolean },
     signal: AbortSignal,
   ): Promise<Findings> {
     const workspace = this.#workspace;
@@ -67,7 +84,12 @@ export class RestoreFetcher {
     // The findings of the earlier attempt are lost, so a copy counts as one of PostgreSQL.
     if (await this.#verified.prepare(restore)) return restore.isCopy ? { disabled: nothingDisabled } : {};
 
-    await workspace.download(new Repository(order.access, { signal }), restore.snapshot);
+    const { direct } = this.#verified;
+    if (restore.pointOf !== undefined)
+      return this.#fill(restore, owner, signal, (parent) => direct!.copyPoint(restore, parent, signal));
+
+    const repository = new Repository(order!.access, { signal });
+    await workspace.download(repository, restore.snapshot);
 
     // After a total loss, one database that was saved damaged must not withhold all other files.
     const warning = await workspace.run('check', owner.isolation, signal).then(
@@ -78,10 +100,40 @@ export class RestoreFetcher {
       },
     );
 
-    const disabled = restore.isCopy ? await quietPostgres(workspace.files) : undefined;
-    await workspace.giveTo(this.#context.machine.uidOf(owner));
-    await this.#verified.take(restore, workspace.files, signal);
+    // Without room for the data twice, the checked files go, and are downloaded again into the volume.
+    if (direct?.hasRoomFor(restore.snapshot.bytes) === false) {
+      await direct.check(workspace.files, signal);
+      await workspace.remove();
 
-    return { warning, disabled };
+      const download = async (parent: string): Promise<void> =>
+        void (await repository.restore(restore.snapshot.id, parent));
+      return { warning, ...(await this.#fill(restore, owner, signal, download)) };
+    }
+
+    const findings = await this.#adapt(restore, owner, workspace.files);
+    await this.#verified.take(restore, workspace.files, signal);
+    return { warning, ...findings };
+  }
+
+  async #fill(
+    restore: FolderRestore,
+    owner: Owner,
+    signal: AbortSignal,
+    write: (parent: string) => Promise<void>,
+  ): Promise<Findings> {
+    let findings: Findings = {};
+
+    await this.#verified.direct!.fill(restore, signal, async (parent) => {
+      await write(parent);
+      findings = await this.#adapt(restore, owner, join(parent, filesName));
+    });
+    return findings;
+  }
+
+  async #adapt(restore: FolderRestore, owner: Owner, files: string): Promise<Findings> {
+    const disabled = restore.isCopy ? await quietPostgres(files) : undefined;
+    if (process.getuid?.() === 0) await handOver(files, this.#context.machine.uidOf(owner) ?? 0);
+
+    return { disabled };
   }
 }

@@ -38,12 +38,7 @@ export class Workspace {
     if (!existsSync(this.files)) throw new Error(`the backup ${id} has no folder "${filesName}"`);
 
     // The files have the user that they had on another machine.
-    await this.giveTo(undefined);
-  }
-
-  /** `uid`: undefined for the peer. */
-  async giveTo(uid: number | undefined): Promise<void> {
-    if (process.getuid?.() === 0) await handOver(this.files, uid ?? 0);
+    if (process.getuid?.() === 0) await handOver(this.files, 0);
   }
 
   /** Runs the copier on it. Rejects with its problem. */

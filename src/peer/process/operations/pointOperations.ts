@@ -1,13 +1,25 @@
 import type { Context } from 'hono';
-import { pointNoteLengthMax } from '../../../../apps/hosting/index.ts';
-import { failure, type Result, success } from '../../../../foundation/base/index.ts';
-import { isAdmin, jsonOr, type Operation, ofUsableApps, operation, optional, reply } from '../../http/index.ts';
-import type { RestoreTarget } from '../../points/index.ts';
-import { codeChange } from '../appOperations.ts';
-import { changeResponse } from '../changeResponse.ts';
-import { workflowLines } from '../longOperationRoutes.ts';
+import { appNamePattern } from '../../../apps/hosting/document/index.ts';
+import { pointNoteLengthMax } from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import {
+  changeResponse,
+  isAdmin,
+  jsonOr,
+  type Operation,
+  ofUsableApps,
+  operation,
+  optional,
+  refusalOfApp,
+  reply,
+} from '../http/index.ts';
+import type { Submitter } from '../longOperations/index.ts';
+import type { RestoreTarget } from '../points/index.ts';
+import { codeChange } from './appOperations.ts';
+import { workflowLines } from './longOperationRoutes.ts';
 
 const target = { point: optional('POINT'), at: optional('TIME'), release: optional('NUMBER') };
+const restoreInput = { ...target, as: optional('NAME') };
 
 export const pointOperations: readonly Operation[] = [
   operation({
@@ -49,30 +61,37 @@ export const pointOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/plan-restore',
-    input: target,
+    input: restoreInput,
     summary: 'JSON: what `restore-data` would do with the same input (type `RestorePlanReport`). It changes nothing',
     async run({ longOperations }, input, context) {
       const wanted = targetOf(input);
 
       return changeResponse(
-        wanted.ok ? await longOperations.points.describe(nameOf(context), wanted.value, isAdmin(context)) : wanted,
+        wanted.ok
+          ? await longOperations.points.describe(nameOf(context), wanted.value, isAdmin(context), input.as)
+          : wanted,
       );
     },
   }),
   operation({
     ...codeChange,
     route: 'POST /apps/:name/restore-data',
-    input: target,
-    auditedInput: ['point', 'at', 'release'],
+    input: restoreInput,
+    auditedInput: ['point', 'at', 'release', 'as'],
     summary:
-      'Restores the release and all data to a `point`, to the time `at`, or to the end of a `release`, which may be `previous`. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
+      'Restores the release and all data to a `point`, to the time `at`, or to the end of a `release`, which may be `previous`. With `as` a new application gets them. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
     run({ longOperations }, input, context) {
       const wanted = targetOf(input);
       if (!wanted.ok) return changeResponse(wanted);
 
-      return workflowLines(context, longOperations, '', (client) =>
-        longOperations.restoreApp(nameOf(context), wanted.value, isAdmin(context), client),
-      );
+      const { as } = input;
+      const name = nameOf(context);
+      const begin = (client: Submitter): Promise<Result<string, string>> =>
+        as === undefined
+          ? longOperations.restoreApp(name, wanted.value, isAdmin(context), client)
+          : longOperations.restoreAppAs(name, as, wanted.value, isAdmin(context), client.by);
+
+      return (as && refusalOfApp(context, as)) || workflowLines(context, longOperations, '', begin);
     },
   }),
 ];
@@ -91,7 +110,10 @@ function targetOf({
   point,
   at,
   release,
-}: Record<keyof typeof target, string | undefined>): Result<RestoreTarget, string> {
+  as,
+}: Record<keyof typeof restoreInput, string | undefined>): Result<RestoreTarget, string> {
+  if (as !== undefined && !appNamePattern.test(as))
+    return failure(`${as} is no name for an application, such as shop-old`);
   if ([point, at, release].filter((one) => one !== undefined).length !== 1)
     return failure('name one of point, at and release');
 

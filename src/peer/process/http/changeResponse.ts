@@ -9,8 +9,8 @@ import {
 } from '../../../management/httpApi/index.ts';
 import { changeWaitMsMax } from '../core/limits.ts';
 import { onlyForAdmins } from '../hosting/index.ts';
-import { jsonOr, reply } from '../http/index.ts';
 import { type Waiter, whenFree } from '../workflows/index.ts';
+import { jsonOr, reply } from './operation.ts';
 
 type Outcome = Result<unknown, string>;
 

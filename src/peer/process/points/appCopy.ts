@@ -1,0 +1,50 @@
+/** The new application that a restore under another name creates. */
+import {
+  type App,
+  appsMax,
+  newApp,
+  operatorStop,
+  releaseOf,
+  withRelease,
+  withStop,
+} from '../../../apps/hosting/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import type { Root } from '../core/root.ts';
+import { storesWithKeys } from '../records/index.ts';
+import { readAppState } from '../workflows/index.ts';
+
+/** It has no domains and ports, which belong to the original. It stays stopped, because it has the secrets of that. */
+export function copyOf(original: App, name: string, number: number, by: string): App {
+  const { number: _number, atMs: _at, wasLive: _was, remembered: _options, ...release } = releaseOf(original, number)!;
+  const services = release.services.map(({ publicPorts: _ports, unchangedSince: _since, ...service }) => ({
+    ...service,
+    domains: [],
+  }));
+  const content = { ...release, services, changedSecrets: undefined, isPrepared: true };
+  const secrets = Object.fromEntries(
+    Object.entries(release.secrets).filter(([secret]) => Object.hasOwn(original.secrets, secret)),
+  );
+
+  const empty: App = { ...newApp(name), secrets, dataFrom: original.name, awaitsData: true, areJobsHeld: true };
+  const stop = { owner: operatorStop, by, atMs: Date.now(), reason: `it has the secrets of ${original.name}` };
+  return withStop(withRelease(empty, content, Date.now(), { by }), stop);
+}
+
+export async function addCopy(root: Root, copy: App): Promise<Result<undefined, string>> {
+  const { name } = copy;
+  const stores = await storesWithKeys(root, name);
+  if (!stores.ok) return stores;
+
+  const done = await root.records.transact(async (tx) => {
+    const [{ app, sets }, all] = await Promise.all([readAppState(tx, name), tx.list(systemRecords.apps)]);
+    if (app !== undefined || sets.length + stores.value.length > 0)
+      return failure(`${name} or its data exists. Choose another name`);
+    if (all.size >= appsMax) return failure(`a system has at most ${appsMax} applications`);
+
+    tx.put(systemRecords.apps.at(name), copy);
+    return success(undefined);
+  });
+
+  return done.ok ? done.value : done;
+}
