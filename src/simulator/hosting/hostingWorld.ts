@@ -2,7 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type App, type Database, type Folder, idOfSet, type Run } from '../../apps/hosting/index.ts';
+import {
+  type App,
+  type Database,
+  type Folder,
+  idOfSet,
+  type RestorePoint,
+  type Run,
+} from '../../apps/hosting/index.ts';
 import { Random, reservedFrom } from '../../foundation/base/index.ts';
 import type { TraceFilter } from '../../foundation/world/simulated/index.ts';
 import type { OperationReport, UpgradeReport } from '../../management/httpApi/index.ts';
@@ -76,6 +83,10 @@ export class HostingWorld implements Surroundings {
 
   folder(name: string): Folder | undefined {
     return this.records.read(systemRecords.data.at(idOfSet('folder', name))) as Folder | undefined;
+  }
+
+  points(app: string): readonly RestorePoint[] {
+    return this.records.read(systemRecords.points.at(app))?.points ?? [];
   }
 
   upgrade(): UpgradeReport | undefined {

@@ -17,6 +17,8 @@ export interface Migration {
 /** All commits of the databases, regardless of their copies. An entry of a log is the number of its commit. */
 export class Ledger {
   readonly migrations: Migration[] = [];
+  /** By entry: the id of the restore point that it marks. */
+  readonly marks = new Map<number, string>();
   readonly #log: RunLog;
   readonly #timesMs: number[] = [];
   readonly #acknowledged = new Map<number, Acknowledged>();

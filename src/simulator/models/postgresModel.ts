@@ -56,6 +56,10 @@ export class PostgresModel {
     return this.#trappedMs !== undefined;
   }
 
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
   /** A database that a restored copy is about to replace refuses them (PG-19). */
   get acceptsClients(): boolean {
     return this.#isOpen && !isClosing(this.#order!.record);

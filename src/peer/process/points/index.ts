@@ -1,6 +1,6 @@
 /** Restore points, and the restore of whole applications (docs/internals/restore-points.md). */
 
-export { appRestore } from './appRestore.ts';
+export { type AppRestoreInput, appRestore } from './appRestore.ts';
 export { pointSweepMs } from './limits.ts';
 export { restorePoint } from './pointWorkflow.ts';
 export type { RestoreTarget } from './restorePlan.ts';

@@ -54,7 +54,7 @@ export class BackupModel {
 
   /** Returns the commits up to a time, or all. `incomplete`: no later one is saved, so some may be missing. */
   read(name: string, atMs = Number.POSITIVE_INFINITY): number[] | 'too early' | 'incomplete' {
-    const chain = [...this.#chains.values()].findLast((one) => one.name === name && one.beganMs <= atMs);
+    const chain = this.#chainAt(name, atMs);
     if (chain === undefined) return 'too early';
 
     const saved = chain.log.slice(0, chain.length);
@@ -62,6 +62,15 @@ export class BackupModel {
     if (end >= 0) return saved.slice(0, end);
 
     return atMs === Number.POSITIVE_INFINITY || atMs <= (chain.closedMs ?? 0) ? saved : 'incomplete';
+  }
+
+  /** Returns the commits up to the first mark of a restore point. `atMs` only selects the chain. */
+  readPoint(name: string, atMs: number, point: string): number[] | 'too early' | 'incomplete' {
+    const chain = this.#chainAt(name, atMs);
+    if (chain === undefined) return 'too early';
+
+    const end = chain.log.findIndex((entry) => this.#ledger.marks.get(entry) === point);
+    return end >= 0 && end < chain.length ? chain.log.slice(0, end) : 'incomplete';
   }
 
   saveFolder({ name, id: data }: Folder, writes: readonly number[], { system, dueMs, runMs }: RepositoryOrder): void {
@@ -75,6 +84,10 @@ export class BackupModel {
   /** Returns the writes in the snapshot of a folder. */
   readFolder(snapshot: string): number[] {
     return [...this.#files.get(snapshot)!];
+  }
+
+  #chainAt(name: string, atMs: number): Chain | undefined {
+    return [...this.#chains.values()].findLast((one) => one.name === name && one.beganMs <= atMs);
   }
 }
 

@@ -80,7 +80,10 @@ export class DataChecks {
 
     const { restore, lineage } = after;
     if (restore?.lineage !== lineage) return log.violate('OPS-1: the database was replaced without a restore');
-    if (isProduction && restore.workflow !== undefined) log.violate(`OPS-11: the copy of data has replaced ${name}`);
+    const isCopy =
+      restore.workflow !== undefined &&
+      !this.#world.workflows().some(({ id, kind }) => id === restore.workflow && kind === 'app-restore');
+    if (isProduction && isCopy) log.violate(`OPS-11: the copy of data has replaced ${name}`);
     if (name === databaseName) this.#switches.push({ restore, ended: before.lineage });
 
     if (this.#failed.has(restore.workflow ?? restore.id!))

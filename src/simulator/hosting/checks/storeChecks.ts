@@ -4,12 +4,13 @@ import { timeOfVersion } from '../../../store/state/index.ts';
 import { appName, storeName } from '../applications.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { storeTimeoutMs } from '../limits.ts';
+import { inputOfRestore, undoPointOf } from '../points/restoreRecords.ts';
 import type { Write } from '../store/storeModel.ts';
 import { cartKeyOf, cartStateOf, writeOf, writesIn } from '../store/storeWrites.ts';
 import { type WorkflowChange, watchRecord, watchWorkflows } from './recordChanges.ts';
 import type { StartCommands } from './startCommands.ts';
 
-/** A restore of the store or of its component, past its point of no return. */
+/** A restore of the store, of its component or of its application, past its point of no return. */
 interface Replacement {
   readonly record: WorkflowRecord;
   /** Its owners, each with the time of its takeover on the monotonic clock. */
@@ -57,7 +58,7 @@ export class StoreChecks {
 
   #onWorkflow({ before, after, ended }: WorkflowChange): void {
     const record = (after ?? before)!;
-    if (record.app !== appName || !record.step.isPastReturn) return;
+    if (record.app !== appName || !record.step.isPastReturn || targetOf(record) === undefined) return;
 
     const replacement = this.#replacements.find((one) => one.record.id === record.id) ?? this.#begin(record);
     if (replacement.owners.at(-1)?.term !== record.owner!.term)
@@ -72,7 +73,7 @@ export class StoreChecks {
   #begin(record: WorkflowRecord): Replacement {
     const replacement: Replacement = { record, owners: [], writtenTerm: 0, cartStates: [], isDisturbed: false };
     this.#replacements.push(replacement);
-    if (record.kind !== 'store-restore') return replacement;
+    if (record.kind === 'component-restore') return replacement;
 
     this.#incomplete = replacement;
     this.#checkStopped();
@@ -85,7 +86,8 @@ export class StoreChecks {
 
   #checkResult({ record, cartStates, isDisturbed }: Replacement): void {
     const { history, log } = this.#world;
-    const wanted = history.stateAt((record.input as { readonly atMs: number }).atMs);
+    const { atMs, version } = targetOf(record)!;
+    const wanted = version === undefined ? history.stateAt(atMs) : history.stateAtVersion(version);
     const wantedCart = cartStateOf(wanted.get(cartKey));
 
     if (record.kind === 'component-restore') {
@@ -134,7 +136,7 @@ export class StoreChecks {
 
     const replacement = this.#replacements.findLast(ownerIn);
     const lost = changes.flatMap(({ key }) => writeOf(storeName, key) ?? []);
-    if (replacement === undefined || (replacement.record.kind !== 'store-restore' && lost.length > 0))
+    if (replacement === undefined || (replacement.record.kind === 'component-restore' && lost.length > 0))
       return log.violate('OPS-1: a peer has changed keys of the store without a restore');
 
     const { term } = ownerIn(replacement)!;
@@ -154,7 +156,17 @@ export class StoreChecks {
   }
 }
 
-/** Returns the time up to which a restore of the store has saved the state that it replaces. */
-function undoMsOf({ state }: WorkflowRecord): number {
-  return timeOfVersion((state as { readonly mark: number }).mark);
+/** Returns undefined for the restore of an application that leaves out the store. */
+function targetOf(record: WorkflowRecord): { readonly atMs: number; readonly version?: number } | undefined {
+  if (record.kind !== 'app-restore') return record.input as { readonly atMs: number };
+
+  return inputOfRestore(record).plan.parts.find((part) => part.kind === 'store');
+}
+
+/** Returns the time up to which a restore has saved the keys that it replaces; infinite if it has said that it cannot. */
+function undoMsOf(record: WorkflowRecord): number {
+  if (record.kind !== 'app-restore') return timeOfVersion((record.state as { readonly mark: number }).mark);
+
+  const saved = undoPointOf(record).parts.find((part) => part.kind === 'store');
+  return saved === undefined ? Number.POSITIVE_INFINITY : timeOfVersion(saved.version);
 }

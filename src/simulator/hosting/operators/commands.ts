@@ -17,6 +17,7 @@ import {
 } from '../../../management/httpApi/index.ts';
 import { withFailure } from '../../../peer/maintenance/index.ts';
 import type { LongOperations, Submitter } from '../../../peer/process/longOperations/index.ts';
+import type { RestoreTarget } from '../../../peer/process/points/index.ts';
 import { idOfRestore } from '../../../peer/process/workflows/index.ts';
 import {
   appName,
@@ -184,6 +185,15 @@ export class Commands {
     const target = part === 'store' ? { store: storeName } : { from: cart, to: cart };
 
     return this.#submit((operations, client) => operations.restoreStore({ store: storeName, atMs, target }, client));
+  }
+
+  takePoint(): Promise<Outcome> {
+    return this.#submit((operations, client) => operations.takePoint(appName, undefined, client));
+  }
+
+  /** `apps restore --point` or `--at`, or `rollback --with-data`. */
+  restoreApp(target: RestoreTarget): Promise<Outcome> {
+    return this.#submit((operations, client) => operations.restoreApp(appName, target, true, client));
   }
 
   convert(): Promise<Outcome> {

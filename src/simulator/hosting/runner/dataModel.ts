@@ -64,7 +64,7 @@ export class DataModel {
 
     for (const order of databases) {
       const { id } = order.record;
-      if (!this.#databases.has(id)) this.#databases.set(id, new DatabaseModel(this.#filesOf(id), this.#world.backups));
+      if (!this.#databases.has(id)) this.#databases.set(id, new DatabaseModel(this.#filesOf(id), this.#world));
       this.#databases.get(id)!.follow(order);
     }
 

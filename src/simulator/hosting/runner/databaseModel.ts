@@ -9,6 +9,8 @@ import {
 import { type Disk, type PostgresHost, PostgresModel } from '../../models/index.ts';
 import type { BackupModel } from '../backups/backupModel.ts';
 import { archiveWaitMs, restoreMsMax, restoreMsMin } from '../limits.ts';
+import type { Surroundings } from '../machine.ts';
+import { DatabaseHoldModel } from '../points/databaseHoldModel.ts';
 
 /** The files of a database on one machine. They outlive a crash. */
 export interface DatabaseFiles extends PostgresHost {
@@ -26,6 +28,7 @@ interface RestoreWork {
 /** Models the runner's copy of a database: PostgreSQL, its archiver and its restores. */
 export class DatabaseModel {
   readonly server: PostgresModel;
+  readonly hold: DatabaseHoldModel;
   readonly #host: DatabaseFiles;
   readonly #backups: BackupModel;
   #order: DatabaseOrder | undefined;
@@ -33,8 +36,9 @@ export class DatabaseModel {
   #closedMs: number | undefined;
   #caughtUp: DatabaseState['caughtUp'];
 
-  constructor(host: DatabaseFiles, backups: BackupModel) {
+  constructor(host: DatabaseFiles, { backups, ledger }: Surroundings) {
     this.server = new PostgresModel(host);
+    this.hold = new DatabaseHoldModel(this.server, ledger);
     this.#host = host;
     this.#backups = backups;
   }
@@ -48,15 +52,23 @@ export class DatabaseModel {
     if (this.#order === undefined || state === undefined) return undefined;
 
     const { archiver, lineage } = this.#order.record;
-    const backup = { atMs: this.#backups.beganMsOf(lineage) ?? 0, problem: '' };
+    const beganMs = this.#backups.beganMsOf(lineage);
+    const backup = { atMs: beganMs ?? 0, problem: '' };
+    const base = beganMs !== undefined && ({ hasBase: true } as const);
+    const hold = this.hold.stateFor(this.#ledRecord);
     const restored = this.#outcome;
 
     const closedMs = this.#closedMs;
     const caughtUp = this.#caughtUp;
-    const saved = archiver === this.#host.name && { backup, ...(caughtUp && { caughtUp }) };
+    const saved = archiver === this.#host.name && { backup, ...base, ...(caughtUp && { caughtUp }) };
     const idle = this.#order.spec?.isIdle && ({ hasNoClients: true, isSaved: true } as const);
 
-    return { ...state, ...saved, ...idle, ...(restored && { restored }), ...(closedMs && { closedMs }) };
+    return { ...state, ...saved, ...idle, ...(restored && { restored }), ...(closedMs && { closedMs }), hold };
+  }
+
+  /** The record, while this copy is its open primary. */
+  get #ledRecord(): Database | undefined {
+    return this.server.isOpen ? this.record : undefined;
   }
 
   get #outcome(): DatabaseState['restored'] {
@@ -74,6 +86,7 @@ export class DatabaseModel {
     const { lineage, restore } = order.record;
     this.#order = order;
     this.server.follow(order);
+    this.hold.follow(this.#ledRecord);
 
     const isClosed = isClosing(order.record) && order.record.primary === host.name;
     this.#closedMs = isClosed ? (this.#closedMs ?? Date.now()) : undefined;
@@ -92,6 +105,7 @@ export class DatabaseModel {
     if (this.#order?.spec === undefined || isResting(this.#order)) return this.server.stop();
 
     this.server.step();
+    this.hold.step();
     this.#archive(this.#order);
     if (this.#work !== undefined && this.#outcome === undefined) this.#restore(this.#work);
   }
@@ -117,11 +131,15 @@ export class DatabaseModel {
   }
 
   #restore(work: RestoreWork): void {
-    const { lineage, atMs, isToEnd, source } = work.restore;
+    const { lineage, atMs, isToEnd, point, source } = work.restore;
     const lateMs = this.#host.nowMs() - work.dueMs;
     if (lateMs < 0) return;
 
-    const log = this.#backups.read(source!.name, isToEnd ? undefined : atMs);
+    const { name } = source!;
+    const log =
+      point === undefined
+        ? this.#backups.read(name, isToEnd ? undefined : atMs)
+        : this.#backups.readPoint(name, atMs, point);
     if (log === 'too early') work.problem = 'its backups begin at a later time';
     else if (log !== 'incomplete') this.#host.restored = { lineage, log, timeline: 1, promotedIn: 0 };
     else if (lateMs > archiveWaitMs) work.problem = 'its backups end before that time';

@@ -19,7 +19,7 @@ import {
 import type { RecordCodec } from '../../../store/records/index.ts';
 
 /** Without a value the key is gone. */
-export type KeyChange = Pick<ChangeRow, 'kind' | 'key' | 'value'>;
+export type KeyChange = Pick<ChangeRow, 'kind' | 'key' | 'value' | 'version'>;
 
 type Query = Extract<Command, { readonly kind: 'changes' }>;
 type Page = Extract<Answer, { readonly kind: 'changes' }>;

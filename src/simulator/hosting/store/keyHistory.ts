@@ -14,13 +14,21 @@ export class KeyHistory {
 
   /** Returns the keys after all changes up to a time, in milliseconds since 1970. */
   stateAt(atMs: number): ReadonlyMap<Key, Bytes> {
-    const state = new Map<Key, Bytes>();
-
-    for (const { key, value } of this.#changes.filter((change) => change.atMs <= atMs)) {
-      if (value === undefined) state.delete(key);
-      else state.set(key, value);
-    }
-
-    return state;
+    return stateAfter(this.#changes.filter((change) => change.atMs <= atMs));
   }
+
+  stateAtVersion(version: number): ReadonlyMap<Key, Bytes> {
+    return stateAfter(this.#changes.filter((change) => change.version <= version));
+  }
+}
+
+function stateAfter(changes: readonly KeyChange[]): ReadonlyMap<Key, Bytes> {
+  const state = new Map<Key, Bytes>();
+
+  for (const { key, value } of changes) {
+    if (value === undefined) state.delete(key);
+    else state.set(key, value);
+  }
+
+  return state;
 }

@@ -18,7 +18,7 @@ import { savedAppName, savedKeys, savedPolicyText } from '../backups/savedSystem
 import { deployShop, deployWiki, setBackupPolicy } from '../hostingRun.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { quietMsMax, storeWriteMs } from '../limits.ts';
-import type { Commands, Outcome } from '../operators/commands.ts';
+import { Commands, type Outcome } from '../operators/commands.ts';
 import { cartKeyOf, cartStateOf, writesIn } from '../store/storeWrites.ts';
 
 export type Effect = 'whole' | 'none' | 'partial';
@@ -31,7 +31,7 @@ export interface WorkflowCase {
 }
 
 /** Each deploys the applications that its workflow needs. */
-export const workflowCases: Readonly<Partial<Record<WorkflowKind, (world: HostingWorld) => Promise<WorkflowCase>>>> = {
+export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) => Promise<WorkflowCase>>> = {
   async 'store-restore'(world) {
     const atMs = await pastOfStore(world);
     const writes = (timeMs: number): readonly number[] => [...writesIn(storeName, world.history.stateAt(timeMs))];
@@ -95,6 +95,44 @@ export const workflowCases: Readonly<Partial<Record<WorkflowKind, (world: Hostin
 
         // Without its data the copy has never run, so nothing has seen its database.
         return effectOf(!awaitsData && hasData && live > 0, awaitsData === true && live === 0 && !isRestoring);
+      },
+    };
+  },
+
+  async 'restore-point'(world) {
+    await deployShop(world);
+
+    return {
+      begin: (commands) => commands.takePoint(),
+      effect() {
+        const points = world.points(appName);
+        const isHeld = world.database(databaseName)!.hold !== undefined;
+
+        return effectOf(!isHeld && points.length === 1 && points[0]!.parts.length > 0, !isHeld && points.length === 0);
+      },
+    };
+  },
+
+  async 'app-restore'(world) {
+    await deployShop(world);
+    await new Commands(world, quietMsMax).takePoint();
+    await new Commands(world, quietMsMax).setSecret('rotated');
+
+    const { live } = world.app(appName)!;
+    const { lineage } = world.database(databaseName)!;
+    const writes = (): ReadonlySet<number> => writesIn(storeName, world.history.stateAt(Date.now()));
+    const lastWrite = Math.max(...writes());
+
+    return {
+      begin: (commands) => commands.restoreApp({ kind: 'point', number: 1 }),
+      effect() {
+        const kept = [
+          world.app(appName)!.live === live,
+          world.database(databaseName)!.lineage === lineage,
+          writes().has(lastWrite),
+        ];
+
+        return effectOf(!kept.includes(true), !kept.includes(false));
       },
     };
   },

@@ -51,10 +51,6 @@ class WorkflowRun {
     this.#world = world;
     this.#checks = new Checks(world);
     this.#at = at;
-
-    watchWorkflows(world, ({ after }) => {
-      this.#id ??= after?.id;
-    });
   }
 
   async run(kind: WorkflowKind): Promise<WorkflowRunReport> {
@@ -62,7 +58,11 @@ class WorkflowRun {
     const { log, records, keys } = world;
 
     await world.run(async () => {
-      const { begin, effect } = await workflowCases[kind]!(world);
+      const { begin, effect } = await workflowCases[kind](world);
+      watchWorkflows(world, ({ after }) => {
+        this.#id ??= after?.id;
+      });
+
       records.intercept = (message) => (this.#isOwnRecordWrite(message) ? this.#onWrite(message) : undefined);
       keys.intercept = (message) =>
         message.caller.instance === undefined && !isMark(message.command) ? this.#onWrite(message) : undefined;
