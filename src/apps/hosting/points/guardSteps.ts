@@ -4,6 +4,7 @@ import { type AppSnapshot, isOnceIn, runsOnce } from '../placement.ts';
 import { dataKindOf, kindOf, type StoredService } from '../service/index.ts';
 import { withStop } from '../stops.ts';
 import { isClosed, releaseOfService, restoreStop, withGuard, withObstacle } from './guard.ts';
+import { idleWaitMsMax } from './limits.ts';
 import { writersOf } from './writers.ts';
 
 /** Whether a new release of the application gets a guard. The data of a preview is thrown away anyway. */
@@ -24,6 +25,8 @@ export function advanceGuard(snapshot: AppSnapshot, readyCount: (service: string
   switch (guard?.stage) {
     case 'new':
       return begin(snapshot);
+    case 'saving':
+      return mustStartIdle(snapshot) ? withGuard(app, { stopped: undefined }) : app;
     case 'stopping':
       return haveEnded(snapshot) ? withGuard(app, { stage: 'saving-last' }) : app;
     case 'started':
@@ -46,6 +49,13 @@ function begin(snapshot: AppSnapshot): App {
     placed.instances.every((one) => one.service !== name),
   );
   return withGuard(app, { stage: 'saving', stopped: idle.map(({ name }) => name) });
+}
+
+/** A point is late if a peer fails during it. The old release then serves after all. */
+function mustStartIdle({ app, ageMs }: AppSnapshot): boolean {
+  const { to, guard } = app.rollout!;
+
+  return Boolean(guard!.stopped?.length) && ageMs(`saving ${to}`) > idleWaitMsMax;
 }
 
 /** Whether the rollout stops an instance with a folder. */

@@ -11,5 +11,8 @@ export const pointNoteLengthMax = 200;
 /** A primary holds its writes at most this long for a point. That attempt then fails. */
 export const holdMsMax = 3_000;
 
+/** A service without instances waits this long for the first point of a rollout, before its old release starts. */
+export const idleWaitMsMax = 5_000;
+
 /** With less free space on any copy, a volume removes its ordinary points, and then the protected ones. */
 export const pointRoomBytesMin = { mild: 1.25 * roomBytesMin, severe: 0.75 * roomBytesMin } as const;
