@@ -111,9 +111,18 @@ export class DataChecks {
 }
 
 function textOf(database: Database | undefined): string {
-  const { lineage, term, primary, sync, restore } = database ?? {};
+  const { lineage, term, primary, sync, restore, hold, sleep } = database ?? {};
   const running = restore?.outcome === undefined ? restore : undefined;
   const restoring = running && `${running.lineage} on ${running.peer}`;
 
-  return JSON.stringify({ lineage, term, primary, sync, restoring, closedMs: running?.closedMs });
+  return JSON.stringify({
+    lineage,
+    term,
+    primary,
+    sync,
+    restoring,
+    closedMs: running?.closedMs,
+    hold: hold?.phase,
+    sleep: sleep?.phase,
+  });
 }
