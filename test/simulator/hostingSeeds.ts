@@ -7,6 +7,7 @@ interface Flags {
   readonly seeds?: number;
   readonly minutes?: number;
   readonly commands?: readonly CommandName[];
+  readonly volume?: boolean;
   readonly trace?: boolean;
 }
 
@@ -33,7 +34,8 @@ function print(findings: Findings, count: number, prefix = ''): void {
     );
 }
 
-async function run({ seed: first, minutes, seeds = minutes ? Infinity : 1, commands, trace }: Flags): Promise<void> {
+async function run(flags: Flags): Promise<void> {
+  const { seed: first, minutes, seeds = minutes ? Infinity : 1, commands, volume, trace } = flags;
   const violations: Findings = new Map();
   const limits: Findings = new Map();
   const endMs = performance.now() + (minutes ?? Infinity) * 60_000;
@@ -42,7 +44,7 @@ async function run({ seed: first, minutes, seeds = minutes ? Infinity : 1, comma
 
   for (; count < seeds && performance.now() < endMs; count++) {
     const seed = first + count;
-    const report = await runHostingSeed(seed, { commands, trace: trace ? {} : undefined });
+    const report = await runHostingSeed(seed, { commands, hasVolume: volume, trace: trace ? {} : undefined });
     for (const line of report.trace) console.log(line);
 
     addTo(violations, report.violations, seed);
@@ -64,6 +66,7 @@ await new Command('npm run hosting-seeds --')
   .option('--seeds <n>', 'the number of seeds (default: 1, or no limit with --minutes)', wholeNumberOf)
   .option('--minutes <n>', 'begin no further seed after this time', wholeNumberOf)
   .addOption(new Option('--commands <names...>', 'the only commands of the operators').choices(commandNames))
+  .option('--volume', 'give the application a volume in each seed')
   .option('--trace', 'print the commands, faults and changes of the records')
   .action(run)
   .parseAsync();

@@ -1,6 +1,7 @@
 /** The applications of the world, and their plans. */
 import { newService, parseAppFile } from '../../apps/hosting/document/index.ts';
-import { type AppPlan, dataNameOf } from '../../apps/hosting/index.ts';
+import { type AppPlan, type Assignment, dataNameOf } from '../../apps/hosting/index.ts';
+import type { StoredService } from '../../apps/hosting/service/index.ts';
 import { assert } from '../../foundation/base/index.ts';
 import { sleepAfterMs } from './limits.ts';
 import { migrationCommand } from './runner/migration.ts';
@@ -10,6 +11,7 @@ export const appName = 'shop';
 export const previewName = 'preview';
 export const databaseName = dataNameOf(appName, 'db');
 export const storeName = dataNameOf(appName, 'cache');
+export const volumeName = dataNameOf(appName, 'web');
 export const jobName = 'report';
 /** The one component in the store. */
 export const cart = { type: 'cart', name: 'ann' };
@@ -25,6 +27,8 @@ export const faultyCommand = 'crash';
 /** Instances with this command become ready, and fail at `checkoutPath`. */
 export const brokenCommand = 'serve-wrongly';
 export const checkoutPath = '/checkout';
+/** With a volume, a request for this path writes a file, a row and a counter. */
+export const orderPath = '/order';
 /** This path has a rate. */
 export const loginPath = '/login';
 /** Runs with this command only let time pass. */
@@ -65,6 +69,48 @@ jobs:
   return maySleep ? { ...plan, sleepAfterMs } : plan;
 }
 
+export interface VolumeRelease {
+  /** The number of the image of `web`. */
+  readonly image: number;
+  /** `web` writes a file, a row and a counter at its start, also if it then fails. */
+  readonly migrates?: boolean;
+  /** The service that exits soon after its start. */
+  readonly faulty?: 'web' | 'admin' | 'mailer' | undefined;
+  /** The version of the schema that its release command creates; missing: it has none. */
+  readonly schema?: number | undefined;
+}
+
+/** Returns a `shop` whose containers `web` and `admin` share a volume. It also has the worker `mailer`. */
+export function volumePlan({ image, migrates = false, faulty, schema }: VolumeRelease): AppPlan {
+  const commandOf = (service: string): string => (service === faulty ? faultyCommand : 'serve');
+  const plan = planOf(`
+services:
+  web:
+    command: ${commandOf('web')}
+    path: /
+    depends_on: [db, cache]
+    secrets: [LEVEL]
+    environment: { MIGRATES: "${migrates}" }
+  admin: { command: ${commandOf('admin')}, path: /admin }
+  mailer: { command: ${commandOf('mailer')}, instances: 1, depends_on: [db, cache] }
+  db: { store: postgres }
+  cache: { store: redis }
+${schema === undefined ? '' : `release: ${migrationCommand(schema)}`}
+jobs:
+  ${jobName}: { command: ${jobCommand}, schedule: "*/3 * * * *" }
+`);
+
+  const withVolume = (service: StoredService): StoredService => {
+    const container = containerOf(service.name, service.name === 'web' ? image : 0, 80, '/data');
+    return { ...service, instances: { min: 1, max: 1 }, container, keep: '.', keeper: 'web' };
+  };
+  return { ...plan, services: plan.services.map((one) => (one.path === '' ? one : withVolume(one))) };
+}
+
+export function isMigrating({ environment }: Assignment): boolean {
+  return environment['MIGRATES'] === 'true';
+}
+
 /** Returns `shop` with nothing but its instances and its store. It costs less time to simulate. */
 export function storePlan(): AppPlan {
   return planOf('services: { web: { command: serve, instances: 2, depends_on: [cache] }, cache: { store: redis } }');
@@ -72,24 +118,23 @@ export function storePlan(): AppPlan {
 
 /** Returns the plan of a Compose file, as a peer has completed it with the image. */
 export function wikiPlan(): AppPlan {
-  const target = '/var/lib/postgresql/data';
-  const image = {
-    digest: `sha256:${'0'.repeat(64)}`,
-    architecture: 'amd64',
-    bytes: 1,
-    ports: [5432],
-    volumes: [target],
-  };
-  const container = {
-    source: { kind: 'registry', reference: `postgres:${postgresMajor}` },
-    image,
-    mounts: [{ kind: 'volume', name: 'data', target, isReadOnly: false }],
-    hasOnlyOwnVariables: true,
-  } as const;
+  const container = containerOf('postgres', postgresMajor, 5432, '/var/lib/postgresql/data');
 
   return {
     ...storePlan(),
     services: [{ ...newService('db'), instances: { min: 1, max: 1 }, container, keep: '.', keeper: 'db' }],
+  };
+}
+
+/** Returns a container whose image is pinned, with a volume at `target`. */
+function containerOf(name: string, tag: number, port: number, target: string): NonNullable<StoredService['container']> {
+  const digest = `sha256:${String(tag).padStart(64, '0')}`;
+
+  return {
+    source: { kind: 'registry', reference: `${name}:${tag}` },
+    image: { digest, architecture: 'amd64', bytes: 1, ports: [port], volumes: [target] },
+    mounts: [{ kind: 'volume', name: 'data', target, isReadOnly: false }],
+    hasOnlyOwnVariables: true,
   };
 }
 

@@ -1,17 +1,18 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { assert } from '../../foundation/base/index.ts';
+import { isRollingOut, isSettling, releaseOf, releaseOfService } from '../../apps/hosting/index.ts';
+import { assert, type Random } from '../../foundation/base/index.ts';
 import type { TraceFilter } from '../../foundation/world/simulated/index.ts';
 import { isUnderWay } from '../../management/httpApi/index.ts';
 import { hasBase } from '../../peer/process/repository/index.ts';
 import { systemRecords } from '../../store/records/index.ts';
-import { appName, databaseName, shopPlan, wikiDataName } from './applications.ts';
+import { appName, databaseName, faultyCommand, shopPlan, volumePlan, wikiDataName } from './applications.ts';
 import { Checks } from './checks/checks.ts';
 import { injectFaults } from './faults.ts';
 import { HostingWorld } from './hostingWorld.ts';
-import { chaosMs, quietMsMax, revertMsMax, sleepAfterMs, slowMsMax } from './limits.ts';
+import { chaosMs, clockSkewMs, quietMsMax, revertMsMax, sleepAfterMs, slowMsMax, volumeSeedStride } from './limits.ts';
 import { Commands, type Outcome } from './operators/commands.ts';
 import { type CommandName, commandNames, commandPairs, Operators } from './operators/operators.ts';
-import { sendRequest } from './operators/visitors.ts';
+import { keepOrdering, sendRequest } from './operators/visitors.ts';
 
 export interface HostingReport {
   /** One sentence each, which begins with the name of its invariant. */
@@ -29,10 +30,17 @@ export interface SeedOptions {
   readonly trace?: TraceFilter | undefined;
   /** The only commands of the operators. Missing: the seed chooses them. */
   readonly commands?: readonly CommandName[] | undefined;
+  /** Whether `shop` has a volume. Missing: the seed chooses that, unless `commands` is given. */
+  readonly hasVolume?: boolean | undefined;
 }
 
 /** A prime above the number of commands. So a few consecutive seeds already differ in both of their first commands. */
 const pairStride = 101;
+
+/** These need `wiki` or a copy of a volume, which a world with a volume lacks. */
+const withoutVolume: readonly CommandName[] = ['convert', 'restore-folder', 'preview'];
+/** A seed with a volume always has these, and more deployments than others. */
+const withVolume: readonly CommandName[] = ['deploy', 'deploy', 'deploy', 'point', 'restore-app', 'session'];
 
 /** Returns the commands with which the operators of a seed begin together. Consecutive seeds have all pairs. */
 export function firstCommandsOf(seed: number): readonly CommandName[] {
@@ -40,29 +48,35 @@ export function firstCommandsOf(seed: number): readonly CommandName[] {
 }
 
 /** Runs one seed: a first deployment, then faults and commands, then a quiet phase. */
-export async function runHostingSeed(seed: number, { trace, commands }: SeedOptions = {}): Promise<HostingReport> {
+export async function runHostingSeed(seed: number, options: SeedOptions = {}): Promise<HostingReport> {
+  const { trace, commands } = options;
   const world = new HostingWorld(seed, trace);
   const { random, log, stage } = world;
   const checks = new Checks(world);
 
   // With few kinds of commands, a seed repeats and overlaps each of them often. An upgrade would double its time.
-  const first = commands ? [random.pick(commands), random.pick(commands)] : firstCommandsOf(seed);
-  const further = commandNames.filter((name) => name !== 'upgrade');
-  const allowed = commands ?? [...first, ...random.shuffle(further).slice(0, random.below(further.length))];
+  const pair = commands ? [random.pick(commands), random.pick(commands)] : firstCommandsOf(seed);
+  const isPlain = commands !== undefined || pair.some((name) => withoutVolume.includes(name));
+  const hasVolume = options.hasVolume ?? (!isPlain && seed % volumeSeedStride === 0);
+  const first = pair.map((name) => (hasVolume && withoutVolume.includes(name) ? 'deploy' : name));
+  const allowed = commands ?? [...first, ...furtherCommands(random, hasVolume)];
+  if (hasVolume) addVolume(world);
 
-  const maySleep = allowed.includes('visit') && seed % 2 === 1;
+  const maySleep = !hasVolume && allowed.includes('visit') && seed % 2 === 1;
   const operators = new Operators(world, checks, maySleep);
 
   await world.run(async () => {
     const needsWiki = allowed.includes('convert') || allowed.includes('restore-folder');
     const plan = shopPlan({ schema: 1, isFaulty: false, scales: allowed.includes('visit'), maySleep });
-    await Promise.all([deployShop(world, plan), needsWiki && deployWiki(world)]);
+    await Promise.all([deployShop(world, hasVolume ? volumePlan({ image: 1 }) : plan), needsWiki && deployWiki(world)]);
     checks.serving.start();
+    if (hasVolume) void keepOrdering(world);
 
     const endMs = performance.now() + chaosMs;
     await Promise.all([operators.work(first, allowed, endMs), injectFaults(world, endMs)]);
 
     await startShop(world, checks);
+    if (hasVolume) await fixShop(world, checks);
     await endUpgrade(world);
     if (maySleep) setInterval(() => void sendRequest(world, { client: 'monitor', url: '/' }), sleepAfterMs / 2);
     await checks.settle();
@@ -75,6 +89,21 @@ export async function runHostingSeed(seed: number, { trace, commands }: SeedOpti
     traceHash: log.trace.hash,
     trace: log.trace.lines(),
   };
+}
+
+function furtherCommands(random: Random, hasVolume: boolean): readonly CommandName[] {
+  const further = commandNames.filter((name) => name !== 'upgrade' && !(hasVolume && withoutVolume.includes(name)));
+  if (!hasVolume) return random.shuffle(further).slice(0, random.below(further.length));
+
+  return [...withVolume, ...random.shuffle(further).slice(0, random.below(withVolume.length))];
+}
+
+/** Lets the machines mount volumes, and sets their clocks apart. Call it before the run. */
+export function addVolume(world: HostingWorld): void {
+  const { machines, random, clocks } = world;
+  world.hasVolume = true;
+
+  for (const [i, { name }] of random.shuffle(machines).entries()) clocks.offsetsMs.set(name, (i - 1) * clockSkewMs);
 }
 
 export async function setBackupPolicy(world: HostingWorld): Promise<void> {
@@ -122,6 +151,20 @@ async function startShop(world: HostingWorld, checks: Checks): Promise<void> {
 
   for (let attempts = 0; attempts < 3 && world.app(appName)?.isStopped; attempts++)
     await checks.starts.allow('start', () => new Commands(world, quietMsMax).change('start'));
+}
+
+/** A faulty release stays if its data does, or if the operator has restored its point. The operator then deploys a fix. */
+async function fixShop(world: HostingWorld, checks: Checks): Promise<void> {
+  const app = () => world.app(appName)!;
+  if (!(await world.until(() => !isRollingOut(app()) && !isSettling(app())))) return;
+
+  const isFaulty = ({ name }: { readonly name: string }): boolean =>
+    releaseOf(app(), releaseOfService(app(), app().live, name))!.services.some(
+      (one) => one.name === name && one.command === faultyCommand,
+    );
+  if (!releaseOf(app(), app().live)!.services.some(isFaulty)) return;
+
+  await checks.starts.allow('deploy', () => new Commands(world, quietMsMax).deploy(volumePlan({ image: 0 })));
 }
 
 /** An upgrade waits for a rollout that keeps failing. The operator then cancels it. */

@@ -9,6 +9,7 @@ import {
   idOfSet,
   type RestorePoint,
   type Run,
+  type Volume,
 } from '../../apps/hosting/index.ts';
 import { Random, reservedFrom } from '../../foundation/base/index.ts';
 import type { TraceFilter } from '../../foundation/world/simulated/index.ts';
@@ -19,9 +20,11 @@ import { systemRecords } from '../../store/records/index.ts';
 import { Stage } from '../models/index.ts';
 import { BackupModel } from './backups/backupModel.ts';
 import { RepositoryModel } from './backups/repositoryModel.ts';
+import { Clocks } from './clocks.ts';
 import { Ledger } from './ledger.ts';
 import { quietMsMax, startMs, stepMs } from './limits.ts';
 import { Machine, type Surroundings } from './machine.ts';
+import { ImageWatch } from './points/imageWatch.ts';
 import { RunLog } from './runLog.ts';
 import { RunWatch } from './runWatch.ts';
 import { ConsensusModel } from './store/consensusModel.ts';
@@ -46,6 +49,10 @@ export class HostingWorld implements Surroundings {
   readonly keys: StoreModel;
   readonly history: KeyHistory;
   readonly runWatch: RunWatch;
+  readonly imageWatch: ImageWatch;
+  readonly clocks = new Clocks(this.scheduler);
+  /** The machines can mount volumes, and `shop` has one. Set it before `run`. */
+  hasVolume = false;
   /** The faults have ended. Jobs then end at once, because waiting for them would only cost time. */
   isQuiet = false;
   /** The share of the copies of conversions that fail. */
@@ -66,6 +73,7 @@ export class HostingWorld implements Surroundings {
     this.keys = new StoreModel({ from: '', to: reservedFrom }, this.#outside, this.consensus);
     this.history = new KeyHistory(this.keys);
     this.runWatch = new RunWatch(this.log);
+    this.imageWatch = new ImageWatch(this.ledger.writes, this.log);
   }
 
   /** These methods return the records as they are stored now. */
@@ -83,6 +91,10 @@ export class HostingWorld implements Surroundings {
 
   folder(name: string): Folder | undefined {
     return this.records.read(systemRecords.data.at(idOfSet('folder', name))) as Folder | undefined;
+  }
+
+  volume(name: string): Volume | undefined {
+    return this.records.read(systemRecords.data.at(idOfSet('folder', name))) as Volume | undefined;
   }
 
   points(app: string): readonly RestorePoint[] {
@@ -105,6 +117,7 @@ export class HostingWorld implements Surroundings {
   async run<T>(body: () => Promise<T>): Promise<T> {
     const restoreGlobals = useVirtualGlobals();
     const restoreFiles = useVirtualFiles();
+    const restoreClocks = this.clocks.use();
     try {
       const result = this.#outside.enter(async () => {
         for (const machine of this.machines) machine.start();
@@ -121,6 +134,7 @@ export class HostingWorld implements Surroundings {
       return await result;
     } finally {
       this.scheduler.end();
+      restoreClocks();
       restoreFiles();
       restoreGlobals();
       rmSync(this.directory, { recursive: true });

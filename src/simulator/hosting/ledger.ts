@@ -1,3 +1,5 @@
+import type { VolumeChange } from './points/volumeContent.ts';
+import { WriteJournal } from './points/writeJournal.ts';
 import type { RunLog } from './runLog.ts';
 
 /** A commit that a client has learnt of. */
@@ -14,11 +16,13 @@ export interface Migration {
   readonly entry: number;
 }
 
-/** All commits of the databases, regardless of their copies. An entry of a log is the number of its commit. */
+/** All commits of the databases and the volume, regardless of their copies. An entry of a log is the number of its commit. */
 export class Ledger {
   readonly migrations: Migration[] = [];
   /** By entry: the id of the restore point that it marks. */
   readonly marks = new Map<number, string>();
+  readonly volumeChanges = new Map<number, VolumeChange>();
+  readonly writes = new WriteJournal();
   readonly #log: RunLog;
   readonly #timesMs: number[] = [];
   readonly #acknowledged = new Map<number, Acknowledged>();
@@ -50,6 +54,14 @@ export class Ledger {
   /** The migrations that a client sees after its commit. */
   migrationsUpTo({ log, position }: Acknowledged): readonly Migration[] {
     return this.migrations.filter(({ entry }) => log.lastIndexOf(entry, position - 1) >= 0);
+  }
+
+  /** Counts the transactions up to a commit. The commits that the model of PostgreSQL makes by itself are none. */
+  xidOf({ log, position }: Acknowledged): number {
+    const isTransaction = (entry: number): boolean =>
+      this.marks.has(entry) || this.writes.has(entry) || this.migrations.some((one) => one.entry === entry);
+
+    return log.slice(0, position).filter(isTransaction).length;
   }
 
   onAcknowledged(commit: Acknowledged): void {

@@ -65,6 +65,16 @@ export const copyMsMax = 8_000;
 /** A container writes to its folder this often, and the folder gets a backup after the second time. */
 export const folderWriteMs = 1_000;
 export const folderBackupMs = 10_000;
+/** The share of the seeds in which `shop` has a volume is one in this many. Their clocks differ by the second value. */
+export const volumeSeedStride = 4;
+export const clockSkewMs = 5_000;
+/** The mean pause of a program between its turns of a file, a row and a counter, and that of a buyer between orders. */
+export const turnPauseMs = 4_000;
+export const orderPauseMs = 2_000;
+export const volumeBackupMs = 30_000;
+/** The longest start of the service `admin`, and the longest session of an operator. */
+export const slowStartMs = 6_000;
+export const sessionMsMax = 30_000;
 /** A preview expires after a time between these. */
 export const previewMsMin = 20_000;
 export const previewMsMax = 120_000;

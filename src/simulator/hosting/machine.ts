@@ -4,14 +4,16 @@ import type { Random } from '../../foundation/base/index.ts';
 import { ProgramFolder } from '../../peer/folder/index.ts';
 import type { ProgramHost } from '../../peer/process/maintenance/index.ts';
 import { type Scheduler, VirtualProcess } from '../../sdk/virtualTime/index.ts';
-import type { PostgresModel, Stage } from '../models/index.ts';
+import type { Stage } from '../models/index.ts';
 import type { BackupModel } from './backups/backupModel.ts';
 import type { RepositoryModel } from './backups/repositoryModel.ts';
+import type { Clocks } from './clocks.ts';
 import type { Ledger } from './ledger.ts';
 import { restartMs } from './limits.ts';
 import type { Backend } from './peer/modelPeer.ts';
 import { hashOfPackage } from './peer/programModel.ts';
 import { type SimulatedPeer, startSimulatedPeer } from './peer/simulatedPeer.ts';
+import type { ImageWatch } from './points/imageWatch.ts';
 import type { RunLog } from './runLog.ts';
 import type { DatabaseFiles } from './runner/databaseModel.ts';
 import { DataModel } from './runner/dataModel.ts';
@@ -29,6 +31,9 @@ export interface Surroundings extends Backend {
   readonly repository: RepositoryModel;
   readonly backups: BackupModel;
   readonly runWatch: RunWatch;
+  readonly imageWatch: ImageWatch;
+  readonly clocks: Clocks;
+  readonly hasVolume: boolean;
   readonly isQuiet: boolean;
   readonly failureShare: number;
 }
@@ -55,7 +60,7 @@ export class Machine {
   /** Another program takes most of its memory. */
   isShortOfMemory = false;
   /** Its disk, by the ids of the data. */
-  readonly databases = new Map<string, DatabaseFiles>();
+  readonly logs = new Map<string, DatabaseFiles>();
   readonly folders = new Map<string, FolderFiles>();
   readonly #world: Surroundings;
   readonly #random: Random;
@@ -163,10 +168,10 @@ export class Machine {
     return other === this || (other.isReachable && !this.isCut);
   }
 
-  /** Returns the server of a database on a peer, if this machine reaches it now. */
-  reach(peer: string, id: string): PostgresModel | undefined {
+  /** Returns the copy of a database or a volume on a peer, if this machine reaches it now. */
+  reach(peer: string, id: string): ReturnType<DataModel['copyOf']> {
     const other = this.#world.machines.find(({ name }) => name === peer)!;
 
-    return this.reaches(other) ? other.#boot?.data.serverOf(id) : undefined;
+    return this.reaches(other) ? other.#boot?.data.copyOf(id) : undefined;
   }
 }

@@ -120,6 +120,18 @@ export class SimulatedRunner implements Runner {
     for (const instance of this.#instances.values()) if (instance.state === 'ready') this.#fail(instance, 'killed');
   }
 
+  /** A ready instance has lost its volume, and starts again. That counts as no failure. */
+  restart({ app, id }: Assignment): void {
+    this.#start(this.#instances.get(`${app} ${id}`)!);
+  }
+
+  /** Whether an instance starts, runs or stops. */
+  hasProcess({ app, id }: Assignment): boolean {
+    const state = this.#instances.get(`${app} ${id}`)?.state;
+
+    return state === 'starting' || state === 'ready' || state === 'stopping';
+  }
+
   #begin(name: string, task: Assignment): void {
     const { stage, peer, nowMs, behaviour } = this.#init;
     const instance: Instance = { task, state: 'preparing', sinceMs: nowMs(), restarts: 0, problem: '' };

@@ -1,4 +1,4 @@
-import type { Folder, RepositoryOrder } from '../../../apps/hosting/index.ts';
+import type { KeptFiles, RepositoryOrder } from '../../../apps/hosting/index.ts';
 import { type RepositoryState, singleSnapshot, startSeries } from '../../../management/backup/index.ts';
 import type { Disk } from '../../models/index.ts';
 import type { Ledger } from '../ledger.ts';
@@ -34,8 +34,9 @@ export class BackupModel {
     return this.#chains.get(lineage)?.beganMs;
   }
 
-  archive(name: string, { lineage, log, timeline }: Disk): void {
-    const chain = this.#chains.get(lineage) ?? { name, beganMs: Date.now(), log, length: 0, timeline };
+  /** `nowMs`: on the clock of the primary. */
+  archive(name: string, { lineage, log, timeline }: Disk, nowMs: number): void {
+    const chain = this.#chains.get(lineage) ?? { name, beganMs: nowMs, log, length: 0, timeline };
     this.#chains.set(lineage, chain);
     if (timeline <= chain.timeline && log.length <= chain.length) return;
 
@@ -73,7 +74,11 @@ export class BackupModel {
     return end >= 0 && end < chain.length ? chain.log.slice(0, end) : 'incomplete';
   }
 
-  saveFolder({ name, id: data }: Folder, writes: readonly number[], { system, dueMs, runMs }: RepositoryOrder): void {
+  saveFolder(
+    { name, id: data }: KeptFiles,
+    writes: readonly number[],
+    { system, dueMs, runMs }: RepositoryOrder,
+  ): void {
     const repository = this.#repository;
     const start = startSeries(repository.snapshots, { dueMs: dueMs!, runMs }, Date.now());
     const { id } = repository.add({ system, kind: 'folder', name, data, ...singleSnapshot(start), bytes: 1 });

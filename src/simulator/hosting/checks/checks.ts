@@ -1,7 +1,16 @@
-import { isRestoring, isRollingOut, releaseOf, wantedOf } from '../../../apps/hosting/index.ts';
-import { appName, appNames, databaseName, faultyCommand, previewName, wikiDataName } from '../applications.ts';
+import { isRestoring, isRollingOut, isSettling, releaseOf, wantedOf } from '../../../apps/hosting/index.ts';
+import {
+  appName,
+  appNames,
+  databaseName,
+  faultyCommand,
+  previewName,
+  volumeName,
+  wikiDataName,
+} from '../applications.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { DataChecks } from './dataChecks.ts';
+import { PointChecks } from './pointChecks.ts';
 import { watchRecord } from './recordChanges.ts';
 import { ServingCheck } from './servingCheck.ts';
 import { StartCommands } from './startCommands.ts';
@@ -15,6 +24,7 @@ export class Checks {
   readonly starts = new StartCommands();
   readonly data: DataChecks;
   readonly serving: ServingCheck;
+  readonly #points: PointChecks;
   readonly #world: HostingWorld;
   /** The releases of `shop` that became live while its service was paused, so that no instance has tested them. */
   readonly #untested = new Set<number>();
@@ -23,6 +33,7 @@ export class Checks {
     this.#world = world;
     this.data = new DataChecks(world);
     this.serving = new ServingCheck(world);
+    this.#points = new PointChecks(world);
 
     watchRecord(
       world,
@@ -52,6 +63,7 @@ export class Checks {
     }
 
     this.data.checkReplaced();
+    this.#points.checkDiscarded();
   }
 
   #problems(): readonly string[] {
@@ -80,7 +92,8 @@ export class Checks {
 
     const hasOwnRun = world.runs(name).some(({ state }) => state === 'placed' || state === 'begun');
     const problems = [
-      isRollingOut(app) && app.rollout!.phase !== 'failing' && `OPS-6: the rollout of ${name} has not ended`,
+      (isSettling(app) || (isRollingOut(app) && app.rollout!.phase !== 'failing')) &&
+        `OPS-6: the rollout of ${name} has not ended`,
       database?.restore && !database.restore.outcome && `OPS-6: the restore of ${database.name} has not ended`,
       hasOwnRun && `OPS-6: a run of ${name} has not ended`,
       canStart && app.sleep !== undefined && `OPS-7: ${name} does not wake for a visitor`,
@@ -88,6 +101,8 @@ export class Checks {
       canStart &&
         services.some((one) => world.stage.ready(name, one.name) !== (one.kind === 'store' ? 0 : wantedOf(app, one))) &&
         `OPS-7: ${name} has another number of instances than it should have`,
+      world.volume(volumeName)?.sync === '' && `OPS-7: ${volumeName} has no standby`,
+      [database, world.volume(volumeName)].some((set) => set?.hold) && `OPS-6: a point of ${name} has left a hold`,
       database?.sync === '' && `OPS-7: ${database.name} has no standby`,
     ];
 

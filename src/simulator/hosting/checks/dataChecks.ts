@@ -1,5 +1,5 @@
-import type { Database, Folder, Restore } from '../../../apps/hosting/index.ts';
-import { databaseName, previewName, wikiDataName } from '../applications.ts';
+import type { Database, Folder, Restore, Volume } from '../../../apps/hosting/index.ts';
+import { databaseName, previewName, volumeName, wikiDataName } from '../applications.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { watchRecord } from './recordChanges.ts';
 
@@ -22,6 +22,7 @@ export class DataChecks {
     }
 
     watchRecord(world, () => world.folder(wikiDataName), this.#onFolder.bind(this));
+    watchRecord(world, () => world.volume(volumeName), this.#onVolume.bind(this));
   }
 
   onFailed(id: string): void {
@@ -98,6 +99,13 @@ export class DataChecks {
     this.#converted = { lineage, writes: machine.folders.get(world.folder(wikiDataName)!.id)!.writes };
   }
 
+  #onVolume(before: Volume | undefined, after: Volume | undefined): void {
+    const { log } = this.#world;
+    if (textOfVolume(after) !== textOfVolume(before)) log.note('store', volumeName, textOfVolume(after));
+
+    if (before?.isNew === false && after?.lineage !== before.lineage) log.violate('OPS-1: the volume was replaced');
+  }
+
   #onFolder(before: Folder | undefined, after: Folder | undefined): void {
     const { log } = this.#world;
     const { id = '', phase } = after?.restore ?? {};
@@ -108,6 +116,12 @@ export class DataChecks {
     if (phase === 'installing' && this.#failed.has(id))
       log.violate('OPS-2: a restore has replaced the folder after its command had failed');
   }
+}
+
+function textOfVolume(volume: Volume | undefined): string {
+  const { term, primary, sync, hold, reversal, restore } = volume ?? {};
+
+  return JSON.stringify({ term, primary, sync, hold: hold?.phase, reversal: reversal?.state, restore: restore?.phase });
 }
 
 function textOf(database: Database | undefined): string {

@@ -40,8 +40,18 @@ function checkStopsOf(name: string, world: HostingWorld, starts: StartCommands):
 }
 
 function textOf(app: App | undefined): string {
-  const { live, rollout, paused } = app ?? {};
+  const { live, rollout, paused, ahead } = app ?? {};
+  const guard = { stage: rollout?.guard?.stage, obstacle: rollout?.guard?.obstacle };
   const stops = app?.isStopped ? stopsOf(app).map(({ owner }) => owner) : undefined;
 
-  return JSON.stringify({ live, to: rollout?.to, phase: rollout?.phase, stops, paused, sleep: app?.sleep?.phase });
+  return JSON.stringify({
+    live,
+    to: rollout?.to,
+    phase: rollout?.phase,
+    ...guard,
+    ahead,
+    stops,
+    paused,
+    sleep: app?.sleep?.phase,
+  });
 }

@@ -17,7 +17,8 @@ export function checkWorkflows(world: HostingWorld): void {
     const added = addedStops.get(id) ?? new Set();
     addedStops.set(id, added);
 
-    if (textOf(after) !== textOf(before)) world.log.note('store', kind, `${id} ${ended?.state ?? textOf(after)}`);
+    if (textOf(after) !== textOf(before))
+      world.log.note('store', kind, `${id} ${ended ? `${ended.state} ${ended.problem ?? ''}` : textOf(after)}`);
     checkOwner(world, change);
 
     if (after !== undefined) for (const owner of owners) if (!stopsBefore.get(app)?.includes(owner)) added.add(owner);

@@ -100,8 +100,12 @@ export class Commands {
   deploy(plan: AppPlan): Promise<Outcome> {
     const client = this.#client();
 
+    // The images of a plan with a volume are pinned already.
     return this.#send(
-      ({ apps }) => apps.deploy(appName, deploymentOf(plan), client),
+      ({ apps }) =>
+        this.#world.hasVolume
+          ? apps.admin.deploy(appName, deploymentOf(plan))
+          : apps.deploy(appName, deploymentOf(plan), client),
       (release) => this.#followRollout({ release }),
     );
   }
@@ -194,6 +198,21 @@ export class Commands {
   /** `apps restore --point` or `--at`, or `rollback --with-data`. */
   restoreApp(target: RestoreTarget): Promise<Outcome> {
     return this.#submit((operations, client) => operations.restoreApp(appName, target, true, client));
+  }
+
+  /** `selfman proxy`, through which the operator writes rows until Ctrl-C, or for `ms`. */
+  openSession(ms: number): Promise<Outcome> {
+    const endMs = Math.min(this.#endMs, performance.now() + ms);
+
+    return this.#send(async ({ apps, programs }) => {
+      const session = await apps.sessions.open(appName, 'a connection of selfman proxy was open');
+      if (!session.ok) return session;
+
+      void programs?.write({ kind: 'session' }, () => performance.now() < endMs);
+      await pause(Math.max(0, endMs - performance.now()));
+      session.value();
+      return session;
+    });
   }
 
   convert(): Promise<Outcome> {

@@ -2,8 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { AppPlan } from '../../../apps/hosting/index.ts';
 import type { Random } from '../../../foundation/base/index.ts';
 import type { OperationReport } from '../../../management/httpApi/index.ts';
+import type { RestoreTarget } from '../../../peer/process/points/index.ts';
 import type { WorkflowRecord } from '../../../peer/process/workflows/index.ts';
-import { previewName, shopPlan } from '../applications.ts';
+import { appName, previewName, shopPlan, volumePlan } from '../applications.ts';
 import type { Checks } from '../checks/checks.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import {
@@ -15,6 +16,7 @@ import {
   previewMsMax,
   previewMsMin,
   rewindMsMax,
+  sessionMsMax,
 } from '../limits.ts';
 import { packageKinds } from '../peer/programModel.ts';
 import { Commands, type Outcome } from './commands.ts';
@@ -43,6 +45,9 @@ export const commandNames = [
   'domains',
   'back-up',
   'upgrade',
+  'point',
+  'restore-app',
+  'session',
 ] as const;
 export type CommandName = (typeof commandNames)[number];
 
@@ -63,6 +68,7 @@ export class Operators {
   readonly #running = new Map<string, CommandName>();
   /** The schema of the last commit of the application. */
   #schema = 1;
+  #image = 1;
   readonly #maySleep: boolean;
 
   constructor(world: HostingWorld, checks: Checks, maySleep: boolean) {
@@ -157,12 +163,45 @@ export class Operators {
         return commands.lead(random.pick(this.#world.machines).name);
       case 'domains':
         return commands.setDomains(random.pick([[], ['shop.example.org']]));
+      default:
+        return this.#outcomeOfPoints(name, commands);
     }
+  }
+
+  #outcomeOfPoints(name: 'point' | 'restore-app' | 'session', commands: Commands): Promise<Outcome> {
+    if (name === 'session') return commands.openSession(this.#random.below(sessionMsMax));
+
+    return name === 'point' ? commands.takePoint() : commands.restoreApp(this.#restoreTarget());
+  }
+
+  /** The last point often undoes the last restore. */
+  #restoreTarget(): RestoreTarget {
+    const random = this.#random;
+    const points = this.#world.points(appName);
+    const chosen = points.length === 0 ? [] : [points.at(-1)!, random.pick(points)];
+
+    return random.pick<RestoreTarget>([
+      ...chosen.map(({ number }) => ({ kind: 'point', number }) as const),
+      { kind: 'release' },
+      { kind: 'time', atMs: this.#pastMs() },
+    ]);
+  }
+
+  #nextVolumePlan(): AppPlan {
+    const random = this.#random;
+
+    return volumePlan({
+      image: ++this.#image,
+      migrates: random.chance(0.8),
+      faulty: random.pick([undefined, undefined, 'web', 'web', 'admin', 'mailer'] as const),
+      schema: random.chance(0.2) ? this.#schema : undefined,
+    });
   }
 
   #nextPlan(): AppPlan {
     const random = this.#random;
     if (random.chance(0.6)) this.#schema++;
+    if (this.#world.hasVolume) return this.#nextVolumePlan();
 
     const traits = { isFaulty: random.chance(0.2), isBroken: random.chance(0.3), scales: random.chance(0.3) };
     return shopPlan({ ...traits, schema: this.#schema, maySleep: this.#maySleep });

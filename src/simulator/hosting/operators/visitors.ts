@@ -1,11 +1,12 @@
 /** The clients of `shop`. Each request enters at any machine. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { appName, checkoutPath, loginPath } from '../applications.ts';
+import { appName, checkoutPath, loginPath, orderPath } from '../applications.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import {
   closingWaitMsMax,
   floodConnections,
   longPollMs,
+  orderPauseMs,
   refusalPauseMs,
   stepMs,
   visitMs,
@@ -19,6 +20,14 @@ export type VisitorKind = (typeof visitorKinds)[number];
 /** Resolves with the status; undefined if the machine is down. */
 export function sendRequest({ machines, random }: HostingWorld, visit: Visit): Promise<number | undefined> {
   return random.pick(machines).request(({ ingress }) => ingress.request(visit));
+}
+
+/** Sends requests that write, until the faults have ended. */
+export async function keepOrdering(world: HostingWorld): Promise<void> {
+  while (!world.isQuiet) {
+    await sendRequest(world, { client: 'buyer', url: orderPath });
+    await pause(world.random.below(2 * orderPauseMs));
+  }
 }
 
 /** Each resolves when its last request has ended. */

@@ -32,6 +32,7 @@ export interface SimulatedPeer {
   readonly backups: RepositoryService;
   readonly maintenance: Maintenance;
   readonly ingress: RunnerModel['ingress'];
+  readonly programs: RunnerModel['shop'];
   /** Hands over its work without any check, as before a stop. */
   setDrained(isDrained: boolean): void;
 }
@@ -61,7 +62,7 @@ const withoutRunner: ConstructorParameters<typeof AppRuntime>[0] = {
 export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
   const { machine, process, program, runner, world: backend } = init;
   const { name } = machine;
-  const world = worldOf(process, backend.log);
+  const world = worldOf(process, backend);
   const root = startRoot(systemOf(process, backend.log), world, noListener, (context) =>
     context.create(ModelPeer, { world, caller: { node: machine, process }, backend, runner }),
   );
@@ -119,7 +120,17 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
   );
   maintenance.followUpgrades(program);
 
-  return { apps, data, operations, policy, backups, maintenance, ingress: runner.ingress, setDrained };
+  return {
+    apps,
+    data,
+    operations,
+    policy,
+    backups,
+    maintenance,
+    ingress: runner.ingress,
+    programs: runner.shop,
+    setDrained,
+  };
 }
 
 type BackupsInit = ConstructorParameters<typeof RepositoryService>[0];
@@ -157,9 +168,9 @@ function systemOf({ name, scheduler, after }: VirtualProcess, log: RunLog): Syst
   });
 }
 
-function worldOf({ name, scheduler, random, after }: VirtualProcess, log: RunLog): World {
+function worldOf({ name, scheduler, random, after }: VirtualProcess, { log, clocks }: Surroundings): World {
   return {
-    clock: { wallMs: () => scheduler.nowMs, monotonicMs: () => scheduler.elapsedMs },
+    clock: { wallMs: () => clocks.wallMsOf(name), monotonicMs: () => scheduler.elapsedMs },
     timer: { after: (delayMs, notify) => ({ cancel: after(delayMs, () => notify.tell()) }) },
     entropy: random,
     log: { note: (_level, topic, text) => log.note(name, topic, text()) },

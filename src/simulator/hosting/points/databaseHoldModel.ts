@@ -57,7 +57,7 @@ export class DatabaseHoldModel {
     const commit = this.#state!.stage === 'ready' ? this.#ledger.acknowledgementOf(mark) : undefined;
     if (commit === undefined) return;
 
-    this.#state = { id, stage: 'held', mark: { atMs: this.#ledger.timeOf(mark), xid: commit.position } };
+    this.#state = { id, stage: 'held', mark: { atMs: this.#ledger.timeOf(mark), xid: this.#ledger.xidOf(commit) } };
   }
 
   #end(stage: 'released' | 'broken'): void {

@@ -8,11 +8,12 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { type Disk, type PostgresHost, PostgresModel } from '../../models/index.ts';
 import type { BackupModel } from '../backups/backupModel.ts';
+import type { Clocks } from '../clocks.ts';
 import { archiveWaitMs, restoreMsMax, restoreMsMin } from '../limits.ts';
 import type { Surroundings } from '../machine.ts';
 import { DatabaseHoldModel } from '../points/databaseHoldModel.ts';
 
-/** The files of a database on one machine. They outlive a crash. */
+/** The files of a database or a volume on one machine. They outlive a crash. */
 export interface DatabaseFiles extends PostgresHost {
   /** The result of a restore, which lies beside the running copy until the record names its lineage. */
   restored: Disk | undefined;
@@ -31,16 +32,18 @@ export class DatabaseModel {
   readonly hold: DatabaseHoldModel;
   readonly #host: DatabaseFiles;
   readonly #backups: BackupModel;
+  readonly #clocks: Clocks;
   #order: DatabaseOrder | undefined;
   #work: RestoreWork | undefined;
   #closedMs: number | undefined;
   #caughtUp: DatabaseState['caughtUp'];
 
-  constructor(host: DatabaseFiles, { backups, ledger }: Surroundings) {
+  constructor(host: DatabaseFiles, { backups, ledger, clocks }: Surroundings) {
     this.server = new PostgresModel(host);
     this.hold = new DatabaseHoldModel(this.server, ledger);
     this.#host = host;
     this.#backups = backups;
+    this.#clocks = clocks;
   }
 
   get record(): Database | undefined {
@@ -123,7 +126,7 @@ export class DatabaseModel {
     const { role, timeline } = this.server.state!;
     if (role !== 'primary' && (role !== 'standby' || timeline === 0 || this.server.isTrap)) return;
 
-    this.#backups.archive(record.name, disk);
+    this.#backups.archive(record.name, disk, this.#clocks.wallMsOf(record.primary));
     if (closedMs === undefined || this.#host.reach(record.primary)?.position !== disk.log.length) return;
 
     this.#backups.close(record.lineage, closedMs);

@@ -9,14 +9,16 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { chooseRelease, ReleaseWatch } from '../../../apps/runner/ingress/index.ts';
 import { AppClients } from '../../../apps/runner/links/index.ts';
-import { appName } from '../applications.ts';
+import { appName, orderPath } from '../applications.ts';
 import { absenceEffectMs, stepMs, targetWaitMsMax } from '../limits.ts';
 import type { Machine, Surroundings } from '../machine.ts';
+import type { ShopPrograms } from '../points/shopPrograms.ts';
 import { InstanceModel, type Visit } from './instanceModel.ts';
 
 export interface IngressModelInit {
   readonly machine: Machine;
   readonly world: Surroundings;
+  readonly shop: ShopPrograms | undefined;
   /** The ready instances of this machine. */
   ready(): readonly Assignment[];
   onChange(): void;
@@ -44,7 +46,7 @@ export class IngressModel {
   }
 
   follow({ routes, sleepers = [], assignments }: RunnerOrder): void {
-    this.#route = routes.find(({ app }) => app === appName);
+    this.#route = routes.find(({ app, service }) => app === appName && service === 'web');
     this.#clients.follow(sleepers);
     this.#watch.follow(routes);
     this.#rates.follow(this.#route?.rates ?? []);
@@ -67,18 +69,21 @@ export class IngressModel {
     return status;
   }
 
-  /** Resolves with undefined if no instance here has that release. */
+  /** Resolves with undefined if no instance here has that release, or the route is closed. */
   async serve(visit: Visit, release: number): Promise<number | undefined> {
     const task = this.#ready.find((one) => one.release === release);
-    if (task === undefined) return undefined;
+    if (task === undefined || this.#route?.isClosed) return undefined;
 
     const instance = this.#instances.get(task.id) ?? new InstanceModel(task);
     this.#instances.set(task.id, instance);
-    return instance.serve(visit, this.#route?.protection);
+
+    const status = await instance.serve(visit, this.#route?.protection);
+    if (status === 200 && visit.url === orderPath) await this.#init.shop?.serve(task);
+    return status;
   }
 
   get #ready(): readonly Assignment[] {
-    return this.#init.ready().filter(({ app, kind }) => app === appName && kind !== 'run');
+    return this.#init.ready().filter(({ app, service }) => app === appName && service === 'web');
   }
 
   async #forward(visit: Visit): Promise<number> {
@@ -100,7 +105,7 @@ export class IngressModel {
     const all = [own, ...(this.#route?.others ?? [])].flatMap(({ peer, releases }) =>
       releases.map((release) => ({ peer, release })),
     );
-    if (this.#route === undefined || all.length === 0) return undefined;
+    if (this.#route === undefined || this.#route.isClosed || all.length === 0) return undefined;
 
     const wanted = chooseRelease(messageOf(visit), this.#route, new Set(all.map(({ release }) => release))).release;
     const ofRelease = all.filter(({ release }) => release === wanted);

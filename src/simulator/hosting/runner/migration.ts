@@ -1,8 +1,8 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../../foundation/base/index.ts';
 import type { PostgresModel, SimulatedRun } from '../../models/index.ts';
 import type { Acknowledged, Ledger } from '../ledger.ts';
-import { commitMsMax, migrationMsMax, migrationMsMin, stepMs } from '../limits.ts';
+import { migrationMsMax, migrationMsMin } from '../limits.ts';
+import { waitFor } from '../waitFor.ts';
 
 export interface MigrationHost {
   readonly ledger: Ledger;
@@ -45,13 +45,4 @@ async function apply(schema: number, host: MigrationHost): Promise<boolean> {
   const entry = server.commit()!;
   ledger.migrations.push({ schema, entry });
   return (await acknowledgementOf(entry)) !== undefined;
-}
-
-async function waitFor<T>(find: () => T | undefined, mayWait: () => boolean): Promise<T | undefined> {
-  for (const endMs = performance.now() + commitMsMax; performance.now() < endMs && mayWait(); await pause(stepMs / 2)) {
-    const found = find();
-    if (found !== undefined) return found;
-  }
-
-  return undefined;
 }

@@ -14,7 +14,7 @@ import type { ConversionRunner } from '../../../peer/process/longOperations/inde
 import { RunnerData } from '../../../peer/process/runtime/index.ts';
 import type { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
 import { type SimulatedRun, SimulatedRunner } from '../../models/index.ts';
-import { faultyCommand, jobCommand, postgresMajor } from '../applications.ts';
+import { appName, faultyCommand, jobCommand, postgresMajor, storeName } from '../applications.ts';
 import {
   copyMsMax,
   instanceBytes,
@@ -28,6 +28,7 @@ import {
   trialMsMax,
 } from '../limits.ts';
 import type { Machine, Surroundings } from '../machine.ts';
+import { ShopPrograms } from '../points/shopPrograms.ts';
 import { writeCommand } from '../store/storeWrites.ts';
 import type { DataModel } from './dataModel.ts';
 import { IngressModel } from './ingressModel.ts';
@@ -49,6 +50,8 @@ export class RunnerModel implements Runner, ConversionRunner {
   /** Its instances ask it in the place of the gateway. */
   readonly storeAccess = new StoreAccess();
   readonly ingress: IngressModel;
+  /** Only in a world with a volume. */
+  readonly shop: ShopPrograms | undefined;
   beginGuardWork: Runner['beginGuardWork'];
   readonly #init: RunnerModelInit;
   readonly #programs: SimulatedRunner;
@@ -71,25 +74,34 @@ export class RunnerModel implements Runner, ConversionRunner {
         ...durations,
         fault: ({ command }) => (command === faultyCommand ? 'exit code 1' : undefined),
         execute: (task, run) => this.#execute(task, run),
-        mustWait: (task) => task.keep !== undefined && !this.#hasFolder(task),
+        mustWait: (task) => task.keep !== undefined && (this.shop?.mustWait(task) ?? !this.#hasFolder(task)),
       },
       hasRoom: () => true,
-      nowMs: () => process.scheduler.nowMs,
+      nowMs: () => world.clocks.wallMsOf(process.name),
       after: process.after,
     });
 
+    const isStoreOpen = (): boolean => this.storeAccess.isOpen(storeName, performance.now());
+    this.shop = world.hasVolume ? new ShopPrograms({ ...init, isStoreOpen }, this.#programs) : undefined;
+
     const ready = () => this.#programs.tasksIn('ready');
-    this.ingress = new IngressModel({ machine: init.machine, world, ready, onChange: () => this.#changed() });
+    this.ingress = new IngressModel({
+      machine: init.machine,
+      world,
+      ready,
+      shop: this.shop,
+      onChange: () => this.#changed(),
+    });
 
     setInterval(() => this.#step(), stepMs);
-    setInterval(() => this.#writeToStores(), storeWriteMs);
+    if (!world.hasVolume) setInterval(() => this.#writeToStores(), storeWriteMs);
   }
 
   get report(): RunnerReport {
-    const { folders, pinned } = this.data;
+    const { folders, pinned, volumes } = this.data;
     const { report } = this.#programs;
 
-    return { ...report, ...this.ingress.report, ...this.#memoryOf(report), containers, folders, pinned };
+    return { ...report, ...this.ingress.report, ...this.#memoryOf(report), containers, folders, pinned, volumes };
   }
 
   #memoryOf({ instances }: RunnerReport): Pick<RunnerReport, 'memory' | 'machineMemory'> {
@@ -190,7 +202,9 @@ export class RunnerModel implements Runner, ConversionRunner {
         exit(problem);
       },
     };
-    world.runWatch.onBegin({ task, machine, beganMs: performance.now(), isRunning: () => !hasExited && !isStopped() });
+    const isRunning = (): boolean => !hasExited && !isStopped();
+    world.runWatch.onBegin({ task, machine, beganMs: performance.now(), isRunning });
+    if (task.app === appName && task.command === jobCommand) void this.shop?.write({ kind: 'job', task }, isRunning);
 
     if (task.command === jobCommand) void this.#runJobCommand(run);
     else void migrate(task.command, { ledger: world.ledger, random, run, primary: () => data.primaryOf(task.app) });
@@ -215,6 +229,7 @@ export class RunnerModel implements Runner, ConversionRunner {
   #step(): void {
     const { data } = this.#init;
     data.step();
+    this.shop?.step();
 
     for (const task of this.#programs.tasksIn('ready'))
       if (task.keep !== undefined && this.#hasFolder(task)) data.folderOf(folderNameOf(task))!.use(data.repository);
