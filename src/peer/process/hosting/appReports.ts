@@ -227,7 +227,8 @@ function serviceReport(app: App, service: Service, figures: readonly ServiceFigu
     domains,
     variables: [...Object.keys(service.environment), ...service.secrets],
     ...(app.paused?.includes(name) && { isPaused: true }),
-    wanted: wantedOf(app, service),
+    // OPS-7: a service that waits for a restore point is down all the same.
+    wanted: wantedOf({ ...app, rollout: null }, service),
     min,
     max,
     goalMs,
