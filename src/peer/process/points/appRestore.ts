@@ -117,7 +117,8 @@ class AppRestore {
     const unused = storesIn(input).map((part) => this.#storeOf(part, context).whenUnused(contextFor(part, context)));
     await Promise.all([this.#whenStopped(context), ...unused]);
 
-    return { taken: await new PointTaker(this.#parts, { app: input.app }, context).take() };
+    const request = { app: input.app, isPatient: input.failed === undefined };
+    return { taken: await new PointTaker(this.#parts, request, context).take() };
   }
 
   /** A new owner must have the keys before anything is replaced. */

@@ -1,9 +1,13 @@
 /** How long a point waits for data that is not ready, such as a database during a failover. It then leaves that out. */
 export const readyMsMax = 10_000;
+/** One look at the reports counts at most this long, because a late response of the store is no fault of the data. */
+export const surveyMsMax = 500;
 /** The pause between two reads of the reports, while writes are held. */
 export const holdPollMs = 20;
 /** Data is left out after it has spoiled this many attempts. */
 export const spoiledAttemptsMax = 2;
+/** The point that undoes a requested restore gets this many times the wait and the attempts. */
+export const undoPatience = 4;
 /** A point, or a restore that has changed nothing yet, fails after this long without a peer. */
 export const breakMsMax = 60_000;
 /** How long the instances of an application get to stop. */

@@ -28,7 +28,7 @@ import {
   setOf,
   storeObstacleOf,
 } from './coverage.ts';
-import { holdPollMs, readyMsMax, spoiledAttemptsMax } from './limits.ts';
+import { holdPollMs, readyMsMax, spoiledAttemptsMax, surveyMsMax, undoPatience } from './limits.ts';
 
 export interface PointTakerParts {
   readonly backups: Pick<StoreBackups, 'mark'>;
@@ -40,6 +40,8 @@ export interface PointRequest {
   readonly app: string;
   /** See `Hold`. */
   readonly comparesWith?: string | undefined;
+  /** Data that it leaves out is about to be replaced for good. */
+  readonly isPatient?: boolean;
 }
 
 export interface TakenPoint extends PointData {
@@ -82,6 +84,10 @@ export class PointTaker {
     }
   }
 
+  get #patience(): number {
+    return this.#request.isPatient ? undoPatience : 1;
+  }
+
   async #attempt(id: string): Promise<TakenPoint | undefined> {
     const ready = await this.#prepare(id);
     const sets = await this.#enter({ id, phase: 'holding' }, ready.sets);
@@ -104,10 +110,14 @@ export class PointTaker {
     const { app: name, comparesWith } = this.#request;
     const hold: Hold = { id, phase: 'preparing', comparesWith };
 
-    for (const endMs = performance.now() + readyMsMax; ; await this.#pause()) {
+    for (let leftMs = this.#patience * readyMsMax; ; ) {
+      const beganMs = performance.now();
       const reports = await this.#readReports();
       const { isDelayed, ...members } = await this.#transact((tx) => this.#survey(tx, name, hold, reports));
-      if (!isDelayed || performance.now() > endMs) return members;
+      if (!isDelayed || leftMs <= 0) return members;
+
+      await this.#pause();
+      leftMs -= Math.min(performance.now() - beganMs, surveyMsMax);
     }
   }
 
@@ -150,7 +160,7 @@ export class PointTaker {
   #spoilerOf({ name }: Data): Obstacle | undefined {
     const reasons = this.#spoiled.get(name) ?? [];
 
-    return reasons.length < spoiledAttemptsMax ? undefined : { reason: reasons.at(-1)! };
+    return reasons.length < this.#patience * spoiledAttemptsMax ? undefined : { reason: reasons.at(-1)! };
   }
 
   #spoil(name: string, reason: string): void {
