@@ -1,4 +1,4 @@
-import type { Folder, RepositoryOrder } from '../../../apps/hosting/index.ts';
+import type { KeptFiles, RepositoryOrder } from '../../../apps/hosting/index.ts';
 import { type RepositoryState, singleSnapshot, startSeries } from '../../../management/backup/index.ts';
 import type { Disk } from '../../models/index.ts';
 import type { Ledger } from '../ledger.ts';
@@ -34,8 +34,9 @@ export class BackupModel {
     return this.#chains.get(lineage)?.beganMs;
   }
 
-  archive(name: string, { lineage, log, timeline }: Disk): void {
-    const chain = this.#chains.get(lineage) ?? { name, beganMs: Date.now(), log, length: 0, timeline };
+  /** `nowMs`: on the clock of the primary. */
+  archive(name: string, { lineage, log, timeline }: Disk, nowMs: number): void {
+    const chain = this.#chains.get(lineage) ?? { name, beganMs: nowMs, log, length: 0, timeline };
     this.#chains.set(lineage, chain);
     if (timeline <= chain.timeline && log.length <= chain.length) return;
 
@@ -54,7 +55,7 @@ export class BackupModel {
 
   /** Returns the commits up to a time, or all. `incomplete`: no later one is saved, so some may be missing. */
   read(name: string, atMs = Number.POSITIVE_INFINITY): number[] | 'too early' | 'incomplete' {
-    const chain = [...this.#chains.values()].findLast((one) => one.name === name && one.beganMs <= atMs);
+    const chain = this.#chainAt(name, atMs);
     if (chain === undefined) return 'too early';
 
     const saved = chain.log.slice(0, chain.length);
@@ -64,7 +65,20 @@ export class BackupModel {
     return atMs === Number.POSITIVE_INFINITY || atMs <= (chain.closedMs ?? 0) ? saved : 'incomplete';
   }
 
-  saveFolder({ name, id: data }: Folder, writes: readonly number[], { system, dueMs, runMs }: RepositoryOrder): void {
+  /** Returns the commits up to the first mark of a restore point. `atMs` only selects the chain. */
+  readPoint(name: string, atMs: number, point: string): number[] | 'too early' | 'incomplete' {
+    const chain = this.#chainAt(name, atMs);
+    if (chain === undefined) return 'too early';
+
+    const end = chain.log.findIndex((entry) => this.#ledger.marks.get(entry) === point);
+    return end >= 0 && end < chain.length ? chain.log.slice(0, end) : 'incomplete';
+  }
+
+  saveFolder(
+    { name, id: data }: KeptFiles,
+    writes: readonly number[],
+    { system, dueMs, runMs }: RepositoryOrder,
+  ): void {
     const repository = this.#repository;
     const start = startSeries(repository.snapshots, { dueMs: dueMs!, runMs }, Date.now());
     const { id } = repository.add({ system, kind: 'folder', name, data, ...singleSnapshot(start), bytes: 1 });
@@ -75,6 +89,10 @@ export class BackupModel {
   /** Returns the writes in the snapshot of a folder. */
   readFolder(snapshot: string): number[] {
     return [...this.#files.get(snapshot)!];
+  }
+
+  #chainAt(name: string, atMs: number): Chain | undefined {
+    return [...this.#chains.values()].findLast((one) => one.name === name && one.beganMs <= atMs);
   }
 }
 

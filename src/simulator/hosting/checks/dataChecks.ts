@@ -1,5 +1,5 @@
-import type { Database, Folder, Restore } from '../../../apps/hosting/index.ts';
-import { databaseName, previewName, wikiDataName } from '../applications.ts';
+import type { Database, Folder, Restore, Volume } from '../../../apps/hosting/index.ts';
+import { databaseName, previewName, volumeName, wikiDataName } from '../applications.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { watchRecord } from './recordChanges.ts';
 
@@ -22,6 +22,7 @@ export class DataChecks {
     }
 
     watchRecord(world, () => world.folder(wikiDataName), this.#onFolder.bind(this));
+    watchRecord(world, () => world.volume(volumeName), this.#onVolume.bind(this));
   }
 
   onFailed(id: string): void {
@@ -80,7 +81,10 @@ export class DataChecks {
 
     const { restore, lineage } = after;
     if (restore?.lineage !== lineage) return log.violate('OPS-1: the database was replaced without a restore');
-    if (isProduction && restore.workflow !== undefined) log.violate(`OPS-11: the copy of data has replaced ${name}`);
+    const isCopy =
+      restore.workflow !== undefined &&
+      !this.#world.workflows().some(({ id, kind }) => id === restore.workflow && kind === 'app-restore');
+    if (isProduction && isCopy) log.violate(`OPS-11: the copy of data has replaced ${name}`);
     if (name === databaseName) this.#switches.push({ restore, ended: before.lineage });
 
     if (this.#failed.has(restore.workflow ?? restore.id!))
@@ -95,6 +99,13 @@ export class DataChecks {
     this.#converted = { lineage, writes: machine.folders.get(world.folder(wikiDataName)!.id)!.writes };
   }
 
+  #onVolume(before: Volume | undefined, after: Volume | undefined): void {
+    const { log } = this.#world;
+    if (textOfVolume(after) !== textOfVolume(before)) log.note('store', volumeName, textOfVolume(after));
+
+    if (before?.isNew === false && after?.lineage !== before.lineage) log.violate('OPS-1: the volume was replaced');
+  }
+
   #onFolder(before: Folder | undefined, after: Folder | undefined): void {
     const { log } = this.#world;
     const { id = '', phase } = after?.restore ?? {};
@@ -107,10 +118,25 @@ export class DataChecks {
   }
 }
 
+function textOfVolume(volume: Volume | undefined): string {
+  const { term, primary, sync, hold, reversal, restore } = volume ?? {};
+
+  return JSON.stringify({ term, primary, sync, hold: hold?.phase, reversal: reversal?.state, restore: restore?.phase });
+}
+
 function textOf(database: Database | undefined): string {
-  const { lineage, term, primary, sync, restore } = database ?? {};
+  const { lineage, term, primary, sync, restore, hold, sleep } = database ?? {};
   const running = restore?.outcome === undefined ? restore : undefined;
   const restoring = running && `${running.lineage} on ${running.peer}`;
 
-  return JSON.stringify({ lineage, term, primary, sync, restoring, closedMs: running?.closedMs });
+  return JSON.stringify({
+    lineage,
+    term,
+    primary,
+    sync,
+    restoring,
+    closedMs: running?.closedMs,
+    hold: hold?.phase,
+    sleep: sleep?.phase,
+  });
 }
