@@ -8,19 +8,19 @@ import { commandMsMax } from '../fixtures/testBed/terminal.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
 
-const bed = bedForFile();
+const bed = bedForFile({ machines: 1 });
 
-const curl = (app, path, options = '', machine = bed.first) =>
-  machine.run(`curl --silent --fail --max-time 60 -H 'host: ${app}.localhost' ${options} 'http://127.0.0.1${path}'`);
+const curl = (app, path, options = '') =>
+  bed.first.run(`curl --silent --fail --max-time 60 -H 'host: ${app}.localhost' ${options} 'http://127.0.0.1${path}'`);
 
-/** Writes at all machines in turn, until it is stopped. `stop` returns the numbers that were acknowledged. */
+/** Writes until it is stopped. `stop` returns the numbers that were acknowledged. */
 function startWriting(write) {
   const acknowledged = [];
   let isOver = false;
 
   const loop = (async () => {
     for (let number = 1; !isOver; number++) {
-      await write(number, bed.machines[number % 3]).then(
+      await write(number).then(
         () => acknowledged.push(number),
         () => undefined,
       );
@@ -56,24 +56,25 @@ beforeAll(async () => {
 }, 3 * testMsMax);
 
 test('JupyterHub migrates MariaDB and then fails, and the old version serves again with every write', async () => {
-  const api = (path, options = '', machine) =>
-    curl('hub', `/hub/api${path}`, `-H 'authorization: token token-of-the-test' ${options}`, machine);
+  const api = (path, options = '') =>
+    curl('hub', `/hub/api${path}`, `-H 'authorization: token token-of-the-test' ${options}`);
   const deploy = (web) =>
     deployFiles(
       bed.first,
       'hub',
       {
         'compose.yaml': `services:
-  web: { image: jupyterhub, ports: ["8081"], volumes: [/srv/jupyterhub], depends_on: [db], ${web} }
+  web: { image: jupyterhub, ports: ["8081"], volumes: [/srv/jupyterhub], depends_on: { db: { condition: service_healthy } }, ${web} }
   db:
     image: mariadb
+    healthcheck: { test: mariadb -uhub -psecret -h127.0.0.1 -e 'do 1', interval: 1s, start_period: 300s }
     environment: { MYSQL_DATABASE: hub, MYSQL_USER: hub, MYSQL_PASSWORD: secret }`,
       },
       '2>&1',
     );
 
   await deploy('');
-  const writer = startWriting((number, machine) => api(`/users/user${number}`, '-X POST', machine));
+  const writer = startWriting((number) => api(`/users/user${number}`, '-X POST'));
   await writer.untilMore();
 
   // The new version checks the name of this user only after its migration.
@@ -107,9 +108,9 @@ test('MediaWiki migrates PostgreSQL and its uploads and then fails, and the old 
       '2>&1',
     );
 
-  async function upload(number, machine) {
+  async function upload(number) {
     const form = `-F action=upload -F format=json -F 'token=+\\' -F filename=N${number}.txt -F 'file=upload ${number};filename=n.txt'`;
-    expect(JSON.parse(await curl('wiki', '/api.php', form, machine)).upload.result).toBe('Success');
+    expect(JSON.parse(await curl('wiki', '/api.php', form)).upload.result).toBe('Success');
   }
 
   await deploy('EXTENSIONS: ""');

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { imageIn, megabytesOf } from '../fixtures/testBed/volumeFiles.ts';
@@ -114,4 +114,40 @@ test('preallocation, inodes and the limit raise conditions, and small files retu
   // Less is left than the reserve of a disk.
   await apps.selfman(['files', 'put', 'shop.web', join(apps.folder, 'shop'), 'imported']);
   expect(await apps.inside('ls data/imported')).toContain('server.cjs');
+});
+
+test('restore points go before a write fails, and a restore needs room for the files once (POINT-3)', {
+  timeout: 900_000,
+}, async () => {
+  const apps = await FolderSystem.of(1, 'jail', 'volume');
+  const [peer] = apps.running;
+  giveSmallDisk(peer);
+  await apps.deployFiles(shellApp);
+
+  const write = (name, word, megabytes) =>
+    apps.inside(
+      `yes ${word} | dd of=data/${name} bs=1M count=${megabytes} iflag=fullblock conv=notrunc,fsync status=none`,
+    );
+
+  await write('file', 'old', 150);
+  await apps.selfman(['points', 'create', 'shop']);
+  await write('file', 'new', 150);
+  await apps.selfman(['apps', 'restore', 'shop', '--point', 'p1']);
+  expect(await apps.inside('tail -1 data/file')).toBe('old');
+  expect(await apps.selfman(['disk', 'shop'])).toMatch(/^points +3\d\d MiB/m);
+
+  await write('large', 'more', 1_000);
+  expect(await apps.selfman(['points', 'shop'])).toMatch(/p1 of shop has lost shop.web.*p2 of shop has lost/s);
+  await expect.poll(() => apps.selfman(['status']).catch(String), patience).toContain('lost 1 protected restore point');
+
+  await apps.inside('truncate --size 450M data/large');
+  await expect.poll(() => megabytesOf(imageIn(peer.data)), patience).toBeLessThan(700);
+  const policy = join(peer.data, 'policy.yaml');
+  writeFileSync(policy, `backup:\n  repository: ${peer.data}.repository\n`);
+  await apps.selfman(['policy', 'set', policy]);
+  await apps.selfman(['backups', 'now']);
+
+  await write('file', 'new', 1);
+  await apps.selfman(['backups', 'restore', '--folder', 'shop.web', '--at', '0s']);
+  await expect.poll(() => apps.inside('head -1 data/file').catch(String), patience).toBe('old');
 });
