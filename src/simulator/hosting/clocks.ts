@@ -10,6 +10,10 @@ export class Clocks {
     this.#scheduler = scheduler;
   }
 
+  get differ(): boolean {
+    return this.offsetsMs.size > 0;
+  }
+
   /** In milliseconds since 1970. */
   wallMsOf(machine: string): number {
     return this.#scheduler.nowMs + (this.offsetsMs.get(machine) ?? 0);
@@ -17,7 +21,7 @@ export class Clocks {
 
   /** Gives each process the `Date.now` of its machine. Returns the function that ends this use. */
   use(): () => void {
-    if (this.offsetsMs.size === 0) return () => undefined;
+    if (!this.differ) return () => undefined;
 
     return replaceInSimulation(Date, 'now', ({ name }) => this.wallMsOf(name));
   }

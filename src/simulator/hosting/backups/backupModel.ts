@@ -34,6 +34,12 @@ export class BackupModel {
     return this.#chains.get(lineage)?.beganMs;
   }
 
+  has(lineage: string, entry: number): boolean {
+    const { log = [], length = 0 } = this.#chains.get(lineage) ?? {};
+
+    return log.slice(0, length).includes(entry);
+  }
+
   /** `nowMs`: on the clock of the primary. */
   archive(name: string, { lineage, log, timeline }: Disk, nowMs: number): void {
     const chain = this.#chains.get(lineage) ?? { name, beganMs: nowMs, log, length: 0, timeline };
@@ -55,7 +61,7 @@ export class BackupModel {
 
   /** Returns the commits up to a time, or all. `incomplete`: no later one is saved, so some may be missing. */
   read(name: string, atMs = Number.POSITIVE_INFINITY): number[] | 'too early' | 'incomplete' {
-    const chain = this.#chainAt(name, atMs);
+    const chain = this.#chainsAt(name, atMs).at(-1);
     if (chain === undefined) return 'too early';
 
     const saved = chain.log.slice(0, chain.length);
@@ -65,13 +71,16 @@ export class BackupModel {
     return atMs === Number.POSITIVE_INFINITY || atMs <= (chain.closedMs ?? 0) ? saved : 'incomplete';
   }
 
-  /** Returns the commits up to the first mark of a restore point. `atMs` only selects the chain. */
+  /** Returns the commits up to the first mark of a restore point. It tries each chain that has begun by `atMs`. */
   readPoint(name: string, atMs: number, point: string): number[] | 'too early' | 'incomplete' {
-    const chain = this.#chainAt(name, atMs);
-    if (chain === undefined) return 'too early';
+    const chains = this.#chainsAt(name, atMs);
 
-    const end = chain.log.findIndex((entry) => this.#ledger.marks.get(entry) === point);
-    return end >= 0 && end < chain.length ? chain.log.slice(0, end) : 'incomplete';
+    for (const { log, length } of chains) {
+      const end = log.findIndex((entry) => this.#ledger.marks.get(entry) === point);
+      if (end >= 0 && end < length) return log.slice(0, end);
+    }
+
+    return chains.length === 0 ? 'too early' : 'incomplete';
   }
 
   saveFolder(
@@ -91,8 +100,8 @@ export class BackupModel {
     return [...this.#files.get(snapshot)!];
   }
 
-  #chainAt(name: string, atMs: number): Chain | undefined {
-    return [...this.#chains.values()].findLast((one) => one.name === name && one.beganMs <= atMs);
+  #chainsAt(name: string, atMs: number): readonly Chain[] {
+    return [...this.#chains.values()].filter((one) => one.name === name && one.beganMs <= atMs);
   }
 }
 

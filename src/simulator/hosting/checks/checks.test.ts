@@ -3,6 +3,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { AppController } from '../../../apps/hosting/appController.ts';
 import { idOfRecord } from '../../../apps/hosting/index.ts';
 import * as runRequests from '../../../apps/hosting/jobs/runRequests.ts';
+import * as guardSteps from '../../../apps/hosting/points/guardSteps.ts';
 import * as stops from '../../../apps/hosting/stops.ts';
 import { AppClients } from '../../../apps/runner/links/index.ts';
 import { success } from '../../../foundation/base/index.ts';
@@ -10,20 +11,24 @@ import { rowOf } from '../../../peer/health/index.ts';
 import * as upgradeRecord from '../../../peer/maintenance/upgradeRecord.ts';
 import * as upgradeRules from '../../../peer/maintenance/upgradeRules.ts';
 import { LongOperations } from '../../../peer/process/longOperations/index.ts';
+import { StagedPart } from '../../../peer/process/points/stagedParts.ts';
 import { Previews } from '../../../peer/process/previews/index.ts';
 import * as storeKeys from '../../../peer/process/records/storeKeys.ts';
 import { RepositoryBackups } from '../../../peer/process/storeRestore/index.ts';
 import { StoreUser } from '../../../peer/process/storeRestore/storeUser.ts';
 import * as claims from '../../../peer/process/workflows/claims.ts';
 import * as workflowStops from '../../../peer/process/workflows/workflowStops.ts';
-import { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
+import { currentPlace, VirtualProcess } from '../../../sdk/virtualTime/index.ts';
 import { appStoresPrefixOf, putOf, systemRecords } from '../../../store/records/index.ts';
 import { PostgresModel, SimulatedRunner } from '../../models/index.ts';
 import { appName, databaseName } from '../applications.ts';
 import { deployShop, runHostingSeed } from '../hostingRun.ts';
 import { HostingWorld } from '../hostingWorld.ts';
 import { Commands } from '../operators/commands.ts';
+import { DatabaseHoldModel } from '../points/databaseHoldModel.ts';
+import { MountModel } from '../points/mountModel.ts';
 import { DataModel } from '../runner/dataModel.ts';
+import { IngressModel } from '../runner/ingressModel.ts';
 import { Checks } from './checks.ts';
 
 const seedsMax = 60;
@@ -41,11 +46,11 @@ function mutate(holder, name, mutant) {
 }
 
 /** Runs seeds with these commands until each text has begun a violation. */
-async function expectViolations(commands, texts) {
+async function expectViolations(commands, texts, hasVolume = false) {
   let missing = texts;
 
   for (let seed = 1; seed <= seedsMax && missing.length > 0; seed++) {
-    const { violations } = await runHostingSeed(seed, { commands });
+    const { violations } = await runHostingSeed(seed, { commands, hasVolume });
     missing = missing.filter((text) => !violations.some((one) => one.startsWith(text)));
   }
 
@@ -180,6 +185,60 @@ describe('the seeds catch', { timeout }, () => {
     );
 
     await expectViolations(['restore-database'], ['PG-19']);
+  });
+});
+
+describe('the seeds with a volume catch', { timeout }, () => {
+  const clientLost = 'POINT-2: an automatic undo has discarded a write of another client';
+
+  test.each([
+    ['volume', MountModel],
+    ['database', DatabaseHoldModel],
+  ])('a %s whose hold ends before the other parts are marked', async (_, model) => {
+    vi.spyOn(model.prototype, 'isHolding', 'get').mockReturnValue(false);
+
+    await expectViolations(['point'], ['POINT-1: a point has a write, and lacks one'], true);
+  });
+
+  test('an automatic undo after the writes of clients', async () => {
+    mutate(guardSteps, 'afterFailure', (afterFailure, app, ...rest) => {
+      const guard = app.rollout.guard && { ...app.rollout.guard, obstacle: undefined };
+      return afterFailure({ ...app, rollout: { ...app.rollout, guard } }, ...rest);
+    });
+
+    await expectViolations(['deploy'], [clientLost], true);
+  });
+
+  test('an ingress that forwards clients on a closed route', async () => {
+    mutate(IngressModel.prototype, 'follow', (follow, order) =>
+      follow({ ...order, routes: order.routes.map((route) => ({ ...route, isClosed: undefined })) }),
+    );
+
+    await expectViolations(['deploy'], [clientLost], true);
+  });
+
+  test('a failed release that leaves its volume to the former image', async () => {
+    mutate(guardSteps, 'afterFailure', (afterFailure, ...args) => ({ ...afterFailure(...args), ahead: undefined }));
+
+    await expectViolations(['deploy'], ['POINT-4'], true);
+  });
+
+  test('a restore that replaces only the store', async () => {
+    mutate(StagedPart.prototype, 'replace', async () => undefined);
+
+    await expectViolations(['point', 'restore-app'], ['POINT-1: a restore has left another'], true);
+  });
+
+  test('an undo point that marks the store where the first point did', async () => {
+    const marks = new WeakMap();
+    mutate(RepositoryBackups.prototype, 'mark', async (mark) => {
+      const { scheduler } = currentPlace.getStore().process;
+      if (!marks.has(scheduler)) marks.set(scheduler, await mark());
+
+      return marks.get(scheduler);
+    });
+
+    await expectViolations(['point', 'restore-app'], ['OPS-1: the undo point of a restore lacks a write'], true);
   });
 });
 

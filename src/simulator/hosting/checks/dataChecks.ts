@@ -48,13 +48,17 @@ export class DataChecks {
   }
 
   #checkUndo({ undoMs }: Restore, ended: string): void {
-    const { ledger, backups, log } = this.#world;
+    const { ledger, backups, clocks, log } = this.#world;
     const last = ledger.lastOf(ended);
     if (undoMs === undefined || last === undefined) return;
 
     const saved = backups.read(databaseName, undoMs);
-    if (typeof saved === 'string' || !saved.includes(last.log[last.position - 1]!))
-      log.violate('PG-19: the time that undoes a restore lacks a commit that was acknowledged');
+    const entry = last.log[last.position - 1]!;
+    if (typeof saved !== 'string' && saved.includes(entry)) return;
+
+    if (clocks.differ && backups.has(ended, entry))
+      log.noteLimit('PG-19: with clocks that differ, the time that undoes a restore selects other commits');
+    else log.violate('PG-19: the time that undoes a restore lacks a commit that was acknowledged');
   }
 
   #checkConversion(): void {

@@ -73,6 +73,11 @@ export class PointChecks {
     for (const { kind, writes } of found)
       if (writes === undefined) log.violate(`POINT-1: a point is not in its ${kind}`);
 
+    const isMisdated = (part: PointPart): boolean =>
+      part.kind === 'database' && part.atMs < world.backups.beganMsOf(part.lineage)!;
+    if (parts.some(isMisdated))
+      log.noteLimit('POINT-1: a point is dated before its base backup, and cannot be restored');
+
     const kept = new Set(found.flatMap(({ writes = [] }) => writes));
     const lastBegun = Math.max(...[...kept].map(({ begun }) => begun));
     const lacking = parts.flatMap(({ kind }) => presentWrites(world, kind)).filter((write) => !kept.has(write));

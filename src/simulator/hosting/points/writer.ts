@@ -38,10 +38,15 @@ export class Writer {
   /** Resolves with false if a write has failed. */
   async writeInTurn(): Promise<boolean> {
     const { mount, author } = this.#init;
-    if (mount !== undefined && !(await this.#writeFile(mount))) return false;
-    if (!(await this.#writeRow())) return false;
+    const writes = [
+      ...(mount === undefined ? [] : [() => this.#writeFile(mount)]),
+      () => this.#writeRow(),
+      ...(author.task === undefined ? [] : [() => this.#writeCounter()]),
+    ];
 
-    return author.task === undefined || this.#writeCounter();
+    // In a fixed order one held part would hide a fault in the hold of the one before it.
+    for (const write of this.#host.process.random.shuffle(writes)) if (!(await write())) return false;
+    return true;
   }
 
   /** Resolves when the program has ended. It makes no pause while a point is taken, where the order matters. */

@@ -11,6 +11,8 @@ import {
   shopPlan,
   storeName,
   storePlan,
+  volumeName,
+  volumePlan,
   wikiDataName,
   wikiName,
 } from '../applications.ts';
@@ -19,6 +21,7 @@ import { deployShop, deployWiki, setBackupPolicy } from '../hostingRun.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
 import { quietMsMax, storeWriteMs } from '../limits.ts';
 import { Commands, type Outcome } from '../operators/commands.ts';
+import { presentWrites } from '../points/partContent.ts';
 import { cartKeyOf, cartStateOf, writesIn } from '../store/storeWrites.ts';
 
 export type Effect = 'whole' | 'none' | 'partial';
@@ -29,6 +32,8 @@ export interface WorkflowCase {
   /** Inspects the data after the world has settled. */
   effect(): Effect;
 }
+
+export const kindsWithVolume: readonly WorkflowKind[] = ['restore-point', 'app-restore'];
 
 /** Each deploys the applications that its workflow needs. */
 export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) => Promise<WorkflowCase>>> = {
@@ -100,37 +105,32 @@ export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) 
   },
 
   async 'restore-point'(world) {
-    await deployShop(world);
+    await deployShop(world, volumePlan({ image: 1 }));
 
     return {
       begin: (commands) => commands.takePoint(),
       effect() {
         const points = world.points(appName);
-        const isHeld = world.database(databaseName)!.hold !== undefined;
+        const kept = world.volume(volumeName)!.points ?? [];
+        const isWhole = points.length === 1 && points[0]!.uncovered.length === 0 && kept.length === 1;
 
-        return effectOf(!isHeld && points.length === 1 && points[0]!.parts.length > 0, !isHeld && points.length === 0);
+        return effectOf(isWhole, points.length === 0 && kept.length === 0);
       },
     };
   },
 
   async 'app-restore'(world) {
-    await deployShop(world);
-    await new Commands(world, quietMsMax).takePoint();
-    await new Commands(world, quietMsMax).setSecret('rotated');
+    await deployShop(world, volumePlan({ image: 1 }));
+    await new Commands(world, quietMsMax).deploy(volumePlan({ image: 2, migrates: true }));
 
-    const { live } = world.app(appName)!;
-    const { lineage } = world.database(databaseName)!;
-    const writes = (): ReadonlySet<number> => writesIn(storeName, world.history.stateAt(Date.now()));
-    const lastWrite = Math.max(...writes());
+    const kinds = ['folder', 'database', 'store'] as const;
+    const hasMigration = (kind: (typeof kinds)[number]): boolean =>
+      presentWrites(world, kind).some(({ author }) => author.task?.release === 2);
 
     return {
-      begin: (commands) => commands.restoreApp({ kind: 'point', number: 1 }),
+      begin: (commands) => commands.restoreApp({ kind: 'release' }),
       effect() {
-        const kept = [
-          world.app(appName)!.live === live,
-          world.database(databaseName)!.lineage === lineage,
-          writes().has(lastWrite),
-        ];
+        const kept = [world.app(appName)!.live === 2, ...kinds.map(hasMigration)];
 
         return effectOf(!kept.includes(true), !kept.includes(false));
       },

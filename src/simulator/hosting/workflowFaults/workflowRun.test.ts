@@ -22,12 +22,12 @@ async function problemsWith(kind, fault, writes) {
   return problems;
 }
 
-/** Calls `change` with the definition of each workflow that a peer begins. That peer is its first owner. */
-function onBegin(change) {
+/** Calls `change` with the definition of each workflow of a kind that a peer begins. That peer is its first owner. */
+function onBegin(kind, change) {
   const { begin } = Workflows.prototype;
 
   return vi.spyOn(Workflows.prototype, 'begin').mockImplementation(function (workflow, ...rest) {
-    change(workflow);
+    if (workflow.kind === kind) change(workflow);
     return begin.call(this, workflow, ...rest);
   });
 }
@@ -52,7 +52,7 @@ describe.each(kinds)('%s', (kind) => {
 
   beforeAll(async () => {
     const spy = vi.spyOn(Workflows.prototype, 'begin');
-    reference = { ...(await runWorkflow(kind)), steps: spy.mock.calls[0][0].steps };
+    reference = { ...(await runWorkflow(kind)), steps: spy.mock.calls.find(([one]) => one.kind === kind)[0].steps };
     spy.mockRestore();
   }, timeout);
 
@@ -73,7 +73,7 @@ describe.each(kinds)('%s', (kind) => {
     for (const [index, step] of steps.entries())
       for (const name of ['run', 'commit'].filter((one) => one in step)) {
         const isPastReturn = steps.slice(0, index + 1).some(({ isPointOfNoReturn }) => isPointOfNoReturn);
-        const spy = onBegin((workflow) => letFail(workflow.steps[index], name, isPastReturn));
+        const spy = onBegin(kind, (workflow) => letFail(workflow.steps[index], name, isPastReturn));
 
         const { end, problems } = await runWorkflow(kind);
         spy.mockRestore();

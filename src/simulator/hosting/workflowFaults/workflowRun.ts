@@ -6,12 +6,13 @@ import type { Command } from '../../../store/command/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { Checks } from '../checks/checks.ts';
 import { watchWorkflows } from '../checks/recordChanges.ts';
+import { addVolume } from '../hostingRun.ts';
 import { HostingWorld } from '../hostingWorld.ts';
 import { quietMsMax, storeWriteMs } from '../limits.ts';
 import { Commands, type Outcome } from '../operators/commands.ts';
 import type { Delivery, Message } from '../store/storeModel.ts';
 import { isMark } from '../store/storeWrites.ts';
-import { type Effect, workflowCases } from './cases.ts';
+import { type Effect, kindsWithVolume, workflowCases } from './cases.ts';
 import { type WriteFaultName, writeFaults } from './writeFaults.ts';
 
 /** `write` counts the writes of the workflow from 0. */
@@ -56,6 +57,7 @@ class WorkflowRun {
   async run(kind: WorkflowKind): Promise<WorkflowRunReport> {
     const world = this.#world;
     const { log, records, keys } = world;
+    if (kindsWithVolume.includes(kind)) addVolume(world);
 
     await world.run(async () => {
       const { begin, effect } = await workflowCases[kind](world);
