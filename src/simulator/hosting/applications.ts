@@ -97,7 +97,7 @@ services:
   cache: { store: redis }
 ${schema === undefined ? '' : `release: ${migrationCommand(schema)}`}
 jobs:
-  ${jobName}: { command: ${jobCommand}, schedule: "*/3 * * * *" }
+  ${jobName}: { command: ${jobCommand}, schedule: "*/2 * * * *" }
 `);
 
   const withVolume = (service: StoredService): StoredService => {

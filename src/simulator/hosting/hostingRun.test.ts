@@ -20,31 +20,26 @@ test('the seeds keep the invariants, and overlap each pair of commands', { timeo
   expect([...overlaps].sort()).toEqual(commandPairs.map(nameOfPair).sort());
 });
 
+// Each has found a bug. A change of the world gives a seed another run, so it keeps only the commands of its situation.
 test.each([
-  ['a failover whose old primary had more commits', 500_007],
-  ['another restore, whose result has no base backup yet', 501_826],
-  ['a second closing, beside an archiver that was paused in the first', 504_436],
-])('PG-19: a restore prints no wrong undo after %s', { timeout }, async (_, seed) => {
-  expect((await runHostingSeed(seed)).violations).toEqual([]);
+  [500_007, ['restore-database', 'pause']],
+  [501_826, ['restore-database', 'restore-store']],
+  [504_436, ['restore-database']],
+  [504_064, ['restore-store', 'secrets']],
+  [61_569_156, ['restore-store', 'secrets']],
+  [505_069, ['run-job', 'deploy']],
+  [520_053, ['restore-store']],
+  [3, ['deploy', 'visit']],
+  [12, ['deploy', 'restore-store']],
+])('the seed %i keeps the invariants with %j', { timeout }, async (seed, commands) => {
+  expect((await runHostingSeed(seed, { commands })).violations).toEqual([]);
 });
 
 test.each([
-  ['of a peer that returns during it', 504_064],
-  ['that have ended during a slow read', 61_569_156],
-])('OPS-1: the restore of a store waits for the last writes of instances %s', { timeout }, async (_, seed) => {
-  expect((await runHostingSeed(seed)).violations).toEqual([]);
-});
-
-test('OPS-6: a job ends although many releases have followed its own', { timeout }, async () => {
-  expect((await runHostingSeed(505_069)).violations).toEqual([]);
-});
-
-test('OPS-13: a late deletion takes no key from a restored store', { timeout }, async () => {
-  expect((await runHostingSeed(520_053)).violations).toEqual([]);
-});
-
-test('a seed repeats exactly, and another one differs', { timeout }, async () => {
-  const options = { trace: {}, commands: commandPairs.flat() };
+  ['a seed', { commands: commandPairs.flat() }],
+  ['a seed with a volume', { hasVolume: true }],
+])('%s repeats exactly, and another one differs', { timeout }, async (_, given) => {
+  const options = { ...given, trace: {} };
   const first = await runHostingSeed(7, options);
 
   expect(await runHostingSeed(7, options)).toEqual(first);

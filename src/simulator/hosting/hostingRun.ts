@@ -40,7 +40,7 @@ const pairStride = 101;
 /** These need `wiki` or a copy of a volume, which a world with a volume lacks. */
 const withoutVolume: readonly CommandName[] = ['convert', 'restore-folder', 'preview'];
 /** A seed with a volume always has these, and more deployments than others. */
-const withVolume: readonly CommandName[] = ['deploy', 'deploy', 'deploy', 'point', 'restore-app', 'session'];
+const withVolume: readonly CommandName[] = ['deploy', 'deploy', 'deploy', 'point', 'restore-app', 'session', 'run-job'];
 
 /** Returns the commands with which the operators of a seed begin together. Consecutive seeds have all pairs. */
 export function firstCommandsOf(seed: number): readonly CommandName[] {

@@ -1,17 +1,22 @@
 /** Sequences that the seeds seldom reach. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { StoreAccess, stoppingStoresOf } from '../../apps/hosting/index.ts';
+import { hasEnded, StoreAccess, stoppingStoresOf } from '../../apps/hosting/index.ts';
+import { PointTaker } from '../../peer/process/points/pointTaker.ts';
+import { quietMs } from '../../peer/process/storeRestore/limits.ts';
+import { StoreUser } from '../../peer/process/storeRestore/storeUser.ts';
 import * as pendingChanges from '../../peer/process/workflows/pendingChanges.ts';
 import { restoreFenceKey } from '../../sdk/appSdk/core/index.ts';
 import { storePrefixOf, systemRecords } from '../../store/records/index.ts';
-import { appName, shopPlan, storeName, storePlan, wikiDataName } from './applications.ts';
+import { appName, shopPlan, storeName, storePlan, volumeName, volumePlan, wikiDataName } from './applications.ts';
 import { savedAppName, savedSystem } from './backups/savedSystemModel.ts';
 import { Checks } from './checks/checks.ts';
-import { deployShop, deployWiki, setBackupPolicy } from './hostingRun.ts';
+import { addVolume, deployShop, deployWiki, setBackupPolicy } from './hostingRun.ts';
 import { HostingWorld } from './hostingWorld.ts';
 import { quietMsMax } from './limits.ts';
 import { Commands } from './operators/commands.ts';
+import { keepOrdering } from './operators/visitors.ts';
+import { presentWrites } from './points/partContent.ts';
 import { DataModel } from './runner/dataModel.ts';
 import { migrationCommand } from './runner/migration.ts';
 import { isMark } from './store/storeWrites.ts';
@@ -19,8 +24,10 @@ import { isMark } from './store/storeWrites.ts';
 const absenceMs = 70_000;
 
 /** Runs `body` after the first deployment, and expects that no check objects. */
-async function simulate(body) {
+async function simulate(body, plan = storePlan()) {
   const world = new HostingWorld(1);
+  if (plan.services.some(({ keep }) => keep !== undefined)) addVolume(world);
+
   const checks = new Checks(world);
   const commands = () => new Commands(world, quietMsMax);
 
@@ -35,9 +42,9 @@ async function simulate(body) {
   const start = () => checks.starts.allow('start', () => commands().change('start'));
 
   await world.run(async () => {
-    await deployShop(world, storePlan());
+    await deployShop(world, plan);
     await pause(10_000);
-    await body({ world, commands, cancelRestore, start });
+    await body({ world, checks, commands, cancelRestore, start });
   });
 
   expect([...world.log.violations]).toEqual([]);
@@ -297,3 +304,96 @@ test('a faulty release that becomes live while its service is paused counts as a
   expect([...world.log.violations]).toEqual([]);
   expect([...world.log.limits]).toEqual([expect.stringContaining('was paused')]);
 });
+
+test.each([
+  ['a peer has returned', (nowMs) => ({ lacksPeer: nowMs < 5_000, replyMs: 0 })],
+  ['a slow read has ended', (nowMs) => ({ lacksPeer: false, replyMs: 5_000 - nowMs })],
+])('OPS-1: the restore of a store counts its quiet time from the moment when %s', async (_, stateAt) => {
+  const list = async () => {
+    await pause(Math.max(0, stateAt(performance.now()).replyMs));
+    return { ok: true, value: [{ name: appName, instances: [], runs: [] }] };
+  };
+  const parts = { apps: { list }, lacksPeer: async () => stateAt(performance.now()).lacksPeer };
+  const user = new StoreUser(parts, { name: storeName, rows: async () => [] }, new AbortController().signal);
+
+  const endMs = await new HostingWorld(1).run(() => user.whenUnused().then(() => performance.now()));
+  expect(endMs).toBeGreaterThan(5_000 + quietMs);
+});
+
+function delayPoints(ms) {
+  const { take } = PointTaker.prototype;
+  const delay = vi.spyOn(PointTaker.prototype, 'take').mockImplementation(function () {
+    return pause(ms).then(() => take.call(this));
+  });
+
+  onTestFinished(() => delay.mockRestore());
+}
+
+test('OPS-7: the old release of a stopped application starts if the point of a deployment is late', () =>
+  simulate(async ({ world, checks, commands }) => {
+    await commands().change('stop');
+    await pause(5_000);
+
+    delayPoints(absenceMs);
+    void checks.starts.allow('deploy', () => commands().deploy(storePlan()));
+    await pause(15_000);
+
+    expect(world.app(appName).rollout.guard.stage).toBe('saving');
+    expect(world.stage.ready(appName, 'web')).toBe(2);
+  }));
+
+test('OPS-7: a service with a volume that waits for a late point raises a condition', () =>
+  simulate(
+    async ({ world, checks, commands }) => {
+      checks.serving.start();
+      delayPoints(absenceMs);
+      void commands().deploy(volumePlan({ image: 2 }));
+      await pause(absenceMs / 2);
+
+      expect(world.stage.ready(appName, 'web')).toBe(0);
+    },
+    volumePlan({ image: 1 }),
+  ));
+
+test('a point has all data although the store was away while it waited for the primaries', () =>
+  simulate(
+    async ({ world, commands }) => {
+      const taken = commands().takePoint();
+      while (world.volume(volumeName).hold === undefined) await pause(1);
+
+      world.records.slowShare = 1;
+      await pause(12_000);
+      world.records.slowShare = 0;
+
+      expect(await taken).toEqual({ kind: 'done' });
+      expect(world.points(appName)).toMatchObject([{ uncovered: [] }]);
+    },
+    volumePlan({ image: 1 }),
+  ));
+
+test.each([
+  ['web', 'takes its migration back', false],
+  ['admin', 'takes the migration of web back', false],
+  ['mailer', 'keeps the data, which clients have reached', true],
+])('POINT-2: a release whose %s fails %s', (faulty, _, isKept) =>
+  simulate(
+    async ({ world, checks, commands }) => {
+      void keepOrdering(world);
+      await pause(5_000);
+      await world.until(() => world.runs(appName).every(hasEnded));
+
+      expect(await commands().deploy(volumePlan({ image: 2, migrates: true, faulty }))).toMatchObject({
+        kind: 'failed',
+      });
+      world.isQuiet = true;
+      await checks.settle();
+
+      for (const part of ['folder', 'database', 'store']) {
+        const authors = presentWrites(world, part).map(({ author }) => `${author.kind} of v${author.task.release}`);
+        expect(authors).toContain('client of v1');
+        expect(authors.includes('instance of v2'), part).toBe(isKept);
+      }
+    },
+    volumePlan({ image: 1 }),
+  ),
+);

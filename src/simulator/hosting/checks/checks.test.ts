@@ -21,10 +21,12 @@ import * as workflowStops from '../../../peer/process/workflows/workflowStops.ts
 import { currentPlace, VirtualProcess } from '../../../sdk/virtualTime/index.ts';
 import { appStoresPrefixOf, putOf, systemRecords } from '../../../store/records/index.ts';
 import { PostgresModel, SimulatedRunner } from '../../models/index.ts';
-import { appName, databaseName } from '../applications.ts';
-import { deployShop, runHostingSeed } from '../hostingRun.ts';
+import { appName, databaseName, volumePlan } from '../applications.ts';
+import { addVolume, deployShop, runHostingSeed } from '../hostingRun.ts';
 import { HostingWorld } from '../hostingWorld.ts';
+import { quietMsMax } from '../limits.ts';
 import { Commands } from '../operators/commands.ts';
+import { keepOrdering } from '../operators/visitors.ts';
 import { DatabaseHoldModel } from '../points/databaseHoldModel.ts';
 import { MountModel } from '../points/mountModel.ts';
 import { DataModel } from '../runner/dataModel.ts';
@@ -206,7 +208,21 @@ describe('the seeds with a volume catch', { timeout }, () => {
       return afterFailure({ ...app, rollout: { ...app.rollout, guard } }, ...rest);
     });
 
-    await expectViolations(['deploy'], [clientLost], true);
+    const world = new HostingWorld(1);
+    const checks = new Checks(world);
+    addVolume(world);
+
+    // Its worker starts, and fails, only after clients are admitted. Few seeds have an order in that moment.
+    await world.run(async () => {
+      await deployShop(world, volumePlan({ image: 1 }));
+      for (let buyers = 0; buyers < 3; buyers++) void keepOrdering(world);
+      await new Commands(world, quietMsMax).deploy(volumePlan({ image: 2, faulty: 'mailer' }));
+
+      world.isQuiet = true;
+      await checks.settle();
+    });
+
+    expect([...world.log.violations]).toContain(clientLost);
   });
 
   test('an ingress that forwards clients on a closed route', async () => {
