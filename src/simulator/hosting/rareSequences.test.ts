@@ -361,9 +361,7 @@ test('a point has all data although the store was away while it waited for the p
       const taken = commands().takePoint();
       while (world.volume(volumeName).hold === undefined) await pause(1);
 
-      world.records.slowShare = 1;
-      await pause(12_000);
-      world.records.slowShare = 0;
+      for (const machine of world.machines) machine.pause(11_000);
 
       expect(await taken).toEqual({ kind: 'done' });
       expect(world.points(appName)).toMatchObject([{ uncovered: [] }]);
