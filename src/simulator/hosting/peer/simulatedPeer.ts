@@ -58,6 +58,8 @@ const withoutRunner: ConstructorParameters<typeof AppRuntime>[0] = {
   advertise: undefined,
 };
 
+const fromSavedSystem = { streams: { restore: withVideo }, security: undefined, openSource: async () => savedSystem };
+
 /** Must be called in the process of the peer. */
 export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
   const { machine, process, program, runner, world: backend } = init;
@@ -96,13 +98,7 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
     seal,
     backups: storeBackups,
     runner,
-    recovery: {
-      policy,
-      recovery,
-      streams: { restore: withVideo },
-      security: undefined,
-      openSource: async () => savedSystem,
-    },
+    recovery: { policy, recovery, ...fromSavedSystem },
   });
   operations.start(manager);
   runner.beginGuardWork = (app) => operations.points.beginGuardWork(app);
