@@ -68,6 +68,7 @@ export const layers: Layers = [
 
   ...below('management', [
     ['httpApi', 'backup', 'backup/cycle', 'autopilot'],
+    ['backup/bucket'],
     ['httpApi/client', 'autopilot/document', 'backup/lines', 'backup/repository'],
     ['backup/writer'],
   ]),
@@ -130,6 +131,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   'foundation/security': 'node',
   'foundation/network': 'node',
   'management/httpApi/client': 'node',
+  'management/backup/bucket': 'node',
   'management/backup/cycle': 'node',
   'peer/backupFiles': 'node',
   'management/backup/lines': 'node',

@@ -3,11 +3,18 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { writeLocalCopy } from '../../src/apps/runner/index.ts';
-import { expiredSnapshots, isChecked, type RepositoryAccess } from '../../src/management/backup/index.ts';
+import { Protector } from '../../src/management/backup/bucket/index.ts';
+import {
+  expiredSnapshots,
+  isChecked,
+  protectionPauseMs,
+  type RepositoryAccess,
+} from '../../src/management/backup/index.ts';
 import { Repository } from '../../src/management/backup/repository/index.ts';
 import { DataRunners, patience } from '../fixtures/rigs/dataRunners.ts';
 import { database } from '../fixtures/rigs/snapshots.ts';
 import { type CountedBucket, startCountedBucket } from './countedBucket.ts';
+import { LockedBucket } from './lockedBucket.ts';
 
 /* A runner backs a database up to a bucket, and to a folder. Each test continues with what the previous one left. */
 const runners = new DataRunners(['a']);
@@ -50,7 +57,7 @@ beforeAll(async () => {
   vi.spyOn(performance, 'now').mockImplementation(() => now() + skippedMs);
 
   bucket = await startCountedBucket();
-  access = { address: `${bucket.origin}/backups/production`, password: 'ab' };
+  access = { address: (await LockedBucket.create(bucket, 'locked')).address, password: 'ab' };
   await new Repository(access).prepare();
 
   runners.places = { backup: { folder: runners.folder, everyMs: 1_000 * hourMs, keep: 2 } };
@@ -71,7 +78,11 @@ test.each(['', '?region=us-east-1'])('a bucket that does not exist is not create
   await expect(mistyped.prepare()).rejects.toThrow('its bucket does not exist');
 });
 
-test('an idle database makes at most 1,000 requests a day, with its round and its prunings (PG-12)', async () => {
+test('an idle database makes at most 1,000 requests a day, with its round, prunings and locks (PG-12)', async () => {
+  const protectMs = 14 * 24 * hourMs;
+  const protector = new Protector(access.address);
+  let { catalog } = await protector.protect(protectMs, undefined);
+
   bucket.requests = 0;
   await runRound(2);
 
@@ -84,6 +95,9 @@ test('an idle database makes at most 1,000 requests a day, with its round and it
     await skip(hourMs / 2);
     await vi.waitUntil(() => saved()!.sequence !== sequence, patience);
     if (hours % 6 === 0) await prune();
+
+    for (let ms = 0; ms < 2 * hourMs; ms += protectionPauseMs(protectMs))
+      ({ catalog } = await protector.protect(protectMs, catalog));
   }
 
   console.log(`${bucket.requests} requests in a day`);

@@ -1,4 +1,4 @@
-import { execFile, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
@@ -12,7 +12,7 @@ import { freePort } from '../../src/apps/runner/machine/ports.ts';
 import { condaPrograms } from '../fixtures/testBed/condaPrograms.ts';
 
 const host = '127.0.0.1';
-const login = { accessKey: 'TESTKEY', secretKey: 'secret' };
+export const login = { accessKey: 'TESTKEY', secretKey: 'testsecret' };
 
 export interface CountedBucket {
   /** The address of the server, with its login. It has the bucket `backups`. */
@@ -22,16 +22,18 @@ export interface CountedBucket {
   delayMs: number;
   /** False: each request breaks off. */
   isReachable: boolean;
+  /** How far the header `Date` of each response is ahead. */
+  leadMs: number;
   stop(): Promise<void>;
 }
 
-/** Starts SeaweedFS on loopback, behind a proxy that counts and delays requests. */
-export async function startCountedBucket(): Promise<CountedBucket> {
-  const folder = mkdtempSync(join(tmpdir(), 'selfman-bucket-'));
+const servers = { seaweedfs: startSeaweed, minio: startMinio };
+export type BucketServer = keyof typeof servers;
+
+async function startSeaweed(folder: string, port: number): Promise<ChildProcess> {
   const identity = { name: 'backups', credentials: [login], actions: ['Admin', 'Read', 'List', 'Write'] };
   writeFileSync(join(folder, 's3.json'), JSON.stringify({ identities: [identity] }));
 
-  const port = await freePort();
   const ports = [`-s3.port=${port}`, '-s3.port.iceberg=0', `-s3.port.grpc=${await freePort()}`];
   for (const part of ['master', 'volume', 'filer'])
     ports.push(`-${part}.port=${await freePort()}`, `-${part}.port.grpc=${await freePort()}`);
@@ -39,8 +41,23 @@ export async function startCountedBucket(): Promise<CountedBucket> {
   const storage = '-dir=. -volume.max=100 -master.volumeSizeLimitMB=256 -master.telemetry=false';
   const sockets = `-ip=${host} -ip.bind=${host} -filer.localSocket=filer.sock -s3.localSocket=s3.sock`;
   const words = [...`-logtostderr server ${storage} ${sockets} -s3 -s3.config=s3.json`.split(' '), ...ports];
-  const weed = spawn(join(await condaPrograms('seaweedfs'), 'weed'), words, { cwd: folder, stdio: 'ignore' });
-  const ended = once(weed, 'exit');
+  return spawn(join(await condaPrograms('seaweedfs'), 'weed'), words, { cwd: folder, stdio: 'ignore' });
+}
+
+async function startMinio(folder: string, port: number): Promise<ChildProcess> {
+  const secrets = { MINIO_ROOT_USER: login.accessKey, MINIO_ROOT_PASSWORD: login.secretKey };
+  const env = { ...secrets, HOME: folder, MINIO_UPDATE: 'off', MINIO_BROWSER: 'off', MINIO_CALLHOME_ENABLE: 'off' };
+  const words = ['server', '--address', `${host}:${port}`, 'data'];
+
+  return spawn(join(await condaPrograms('minio-server'), 'minio'), words, { cwd: folder, env, stdio: 'ignore' });
+}
+
+/** Starts an S3 server on loopback, behind a proxy that counts and delays requests. */
+export async function startCountedBucket(kind: BucketServer = 'seaweedfs'): Promise<CountedBucket> {
+  const folder = mkdtempSync(join(tmpdir(), 'selfman-bucket-'));
+  const port = await freePort();
+  const server = await servers[kind](folder, port);
+  const ended = once(server, 'exit');
 
   const proxy = createServer(async (incoming, response) => {
     bucket.requests++;
@@ -48,9 +65,10 @@ export async function startCountedBucket(): Promise<CountedBucket> {
     if (incoming.url!.includes('/snapshots/')) await pause(bucket.delayMs);
 
     const { method, url: path, headers } = incoming;
-    const outgoing = request({ host, port, method, path, headers }, (reply) =>
-      reply.pipe(response.writeHead(reply.statusCode!, reply.headers)),
-    );
+    const outgoing = request({ host, port, method, path, headers }, (reply) => {
+      const date = new Date(Date.parse(reply.headers.date!) + bucket.leadMs).toUTCString();
+      reply.pipe(response.writeHead(reply.statusCode!, { ...reply.headers, date }));
+    });
     incoming.pipe(outgoing.on('error', () => response.destroy()));
   });
   await once(proxy.listen(0, host), 'listening');
@@ -60,9 +78,10 @@ export async function startCountedBucket(): Promise<CountedBucket> {
     requests: 0,
     delayMs: 0,
     isReachable: true,
+    leadMs: 0,
     async stop() {
       proxy.close().closeAllConnections();
-      weed.kill('SIGKILL');
+      server.kill('SIGKILL');
       await ended;
       rmSync(folder, { recursive: true });
     },

@@ -546,6 +546,14 @@ groups:
         annotations:
           summary: "Selfman: another system writes to the repository, such as the old machines after a takeover."
           description: selfman status has the cause. Switch off the system that your clients do not use. selfman backups now checks again.
+      - alert: SelfmanBackupsNotProtected
+        expr: max by (job, subject, app) (selfman_condition{kind="backup-protection"} or (ALERTS{alertname="SelfmanBackupsNotProtected", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: the policy has backup.protect, and the bucket does not lock the backups."
+          description: selfman status has the cause. Check that the bucket has Object Lock, and that the key may set and read the retention of objects.
       - alert: SelfmanRepositoryBackupFailing
         expr: max by (job, subject, app) (selfman_condition{kind="repository-backup"} or (ALERTS{alertname="SelfmanRepositoryBackupFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 30s

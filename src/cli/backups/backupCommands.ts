@@ -12,6 +12,10 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
     '--from <address>',
     'the repository, if its address or login differs from that in the recovery file',
   ] as const;
+  const bucketAt = [
+    '--bucket-at <time>',
+    'with the recovery file: read the bucket as it was at this time, before its backups were deleted or overwritten',
+  ] as const;
 
   const backups = add(
     program,
@@ -20,6 +24,7 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
   )
     .option('--key <file>', 'read the repository with this recovery file, without a running system')
     .option(...from)
+    .option(...bucketAt)
     .option('--json', 'print JSON')
     .action(async (options) => (await import('./backupList.ts')).listBackups(options));
 
@@ -38,6 +43,7 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
   )
     .argument('[file]', 'the recovery file: restores all data, by default from the latest backups')
     .option(...from)
+    .option(...bucketAt)
     .option('--system <id>', 'the system to restore, if several have written backups side by side')
     .option(
       '--allow-missing',

@@ -12,20 +12,26 @@ import type { BackupPartReport, RepositoryReport, StatusReport } from '../../man
 import { candidates, fetchFirst, fetchJson, type PeerFlags, unreachable } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
 import { printJson, size, table } from '../core/format.ts';
+import { protectionText } from '../core/protectionText.ts';
+import { bucketTimeOf } from './bucketTime.ts';
 import { snapshotListMsMax } from './limits.ts';
 import { readRecoveryFile } from './recoveryFile.ts';
 
 interface ListFlags extends PeerFlags {
   readonly key?: string;
   readonly from?: string;
+  readonly bucketAt?: string;
   readonly json?: boolean;
 }
+
+const unprotected = 'Not protected: the key of any peer can delete the backups. See backup.protect in the policy.';
 
 type Listing = Awaited<ReturnType<Repository['list']>>;
 
 export async function listBackups(flags: ListFlags): Promise<void> {
   if (flags.key !== undefined) return listOffline(flags.key, flags);
   if (flags.from !== undefined) throw new Exit(2, '--from needs the recovery file in --key.');
+  if (flags.bucketAt !== undefined) throw new Exit(2, '--bucket-at needs the recovery file in --key.');
 
   const { systemId } = await fetchJson<StatusReport>('/status', flags);
   const report = await fetchJson<RepositoryReport | null>('/backups', flags);
@@ -41,7 +47,8 @@ export async function listBackups(flags: ListFlags): Promise<void> {
 
 async function listOffline(path: string, flags: ListFlags): Promise<void> {
   const file = await readRecoveryFile(path, flags.from);
-  const listing = await new Repository(file).list().catch(({ message }: Error) => {
+  const bucketAtMs = bucketTimeOf(flags.bucketAt, file.address);
+  const listing = await new Repository({ ...file, bucketAtMs }).list().catch(({ message }: Error) => {
     throw new Exit(1, `Cannot list the backups: ${message}.`);
   });
 
@@ -82,7 +89,7 @@ function remarkOn(snapshot: Snapshot, all: readonly Snapshot[], system: string):
   return wasRepeated(snapshot, all) ? ' (not verified, and repeated)' : '';
 }
 
-export function reportText({ name, parts, problem, isKeySaved }: RepositoryReport): string {
+export function reportText({ name, parts, problem, isKeySaved, protection }: RepositoryReport): string {
   const rows = parts.map((part) => [
     nameOf(part),
     part.savedMs === undefined ? 'never' : timeText(part.savedMs),
@@ -92,6 +99,7 @@ export function reportText({ name, parts, problem, isKeySaved }: RepositoryRepor
 
   const lines = [
     `Repository ${name}${problem === undefined ? '' : `: ${problem}.`}`,
+    protection ? protectionText(protection) : name.startsWith('s3:') && unprotected,
     rows.length > 0 && table(['PART', 'LAST SAVED', 'LAST VERIFIED', 'PROBLEM'], rows),
     !isKeySaved && 'No recovery file was saved for this repository. Run: selfman backups key > recovery.json',
   ];

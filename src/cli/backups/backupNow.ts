@@ -11,7 +11,7 @@ import { Exit } from '../core/exit.ts';
 import { reportText } from './backupList.ts';
 import { problemMsMax, roundPollMs } from './limits.ts';
 
-/** Begins a round of backups, and waits until each has passed its test restore. */
+/** Begins a round of backups, and waits until each has passed its test restore and is protected. */
 export async function backUpNow(flags: PeerFlags): Promise<void> {
   await (await fetchText('/backups', flags)).arrayBuffer();
   const reader = new PatientReader(flags, 'The backup');
@@ -26,9 +26,12 @@ export async function backUpNow(flags: PeerFlags): Promise<void> {
   const problemOf = (part: BackupPartReport): string | undefined =>
     hasFinished(part) ? part.check?.problem : part.problem;
 
-  const report = await waitFor(reader, ({ parts, dueMs: current = dueMs }) => {
+  const report = await waitFor(reader, ({ parts, protection, dueMs: current = dueMs }) => {
     rounds.add(current);
-    return parts.filter(isOpen).map((part) => ({ text: partText(part), problem: problemOf(part) }));
+    const open = parts.filter(isOpen).map((part) => ({ text: partText(part), problem: problemOf(part) }));
+
+    const isProtected = protection === undefined || (protection.round !== undefined && rounds.has(protection.round));
+    return open.length > 0 || isProtected ? open : [{ text: 'the protection', problem: protection.problem }];
   });
   console.log(reportText(report));
 }

@@ -9,9 +9,9 @@ const usage =
 
 /** Restores the whole system with a recovery file, or else one part of it. */
 export async function restoreBackups(file: string | undefined, flags: RecoveryFlags & PartFlags): Promise<void> {
-  const { from, system, allowMissing } = flags;
+  const { from, bucketAt, system, allowMissing } = flags;
   if (file !== undefined && !isForPart(flags)) return recover(file, flags);
-  if ((file ?? from ?? system ?? allowMissing) !== undefined) throw new Exit(2, usage);
+  if ((file ?? from ?? bucketAt ?? system ?? allowMissing) !== undefined) throw new Exit(2, usage);
 
   return restorePart(flags, usage);
 }

@@ -5,10 +5,12 @@ import { deployKeyIn } from '../connection/deployKey.ts';
 import { fetchText, type PeerFlags } from '../connection/httpClient.ts';
 import { reachesLevel } from '../connection/levelCheck.ts';
 import { Exit } from '../core/exit.ts';
+import { bucketTimeOf } from './bucketTime.ts';
 import { readRecoveryFile } from './recoveryFile.ts';
 
 export interface RecoveryFlags extends PeerFlags {
   readonly from?: string;
+  readonly bucketAt?: string;
   readonly at?: string;
   readonly system?: string;
   readonly takeOver?: boolean;
@@ -18,11 +20,12 @@ export interface RecoveryFlags extends PeerFlags {
 /** Lets the peers of a new system restore a whole one. The same command follows a recovery that runs already. */
 export async function recover(
   path: string,
-  { from, at, system, takeOver, allowMissing, ...peer }: RecoveryFlags,
+  { from, bucketAt, at, system, takeOver, allowMissing, ...peer }: RecoveryFlags,
 ): Promise<void> {
   const atMs = at === undefined ? undefined : sinceMsOf(at, Date.now(), '--at');
   const { address, password, system: printedBy } = await readRecoveryFile(path, from);
-  if (!(await reachesLevel(levelFor.workflows, peer)))
+  const bucketAtMs = bucketTimeOf(bucketAt, address);
+  if (!(await reachesLevel(bucketAtMs === undefined ? levelFor.workflows : levelFor.lastingBackups, peer)))
     throw new Exit(1, 'Nothing was restored: a recovery needs the current version on all peers. Upgrade them first.');
 
   const request = {
@@ -31,6 +34,7 @@ export async function recover(
     printedBy,
     system,
     atMs,
+    bucketAtMs,
     isTakeover: takeOver ?? false,
     allowsMissing: allowMissing ?? false,
   };

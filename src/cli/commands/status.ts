@@ -4,6 +4,8 @@ import {
   isInProgress,
   type OperationReport,
   type PeerReport,
+  type ProtectionReport,
+  type RepositoryReport,
   type StatusReport,
   severityLabels,
   textOfCondition,
@@ -14,6 +16,7 @@ import { fetchFirst, fetchJson, lastAnswering, type PeerFlags } from '../connect
 import { majorityAdvice } from '../connection/silence.ts';
 import { healthOf } from '../connection/systemHealth.ts';
 import { keyRange, size, table } from '../core/format.ts';
+import { protectionText } from '../core/protectionText.ts';
 import { whole } from './statusWait.ts';
 
 interface StatusFlags extends PeerFlags {
@@ -26,32 +29,47 @@ interface StatusFlags extends PeerFlags {
 export async function status(flags: StatusFlags): Promise<void> {
   const path = flags.all ? '/status?all' : '/status';
   const report = flags.wait ? await whole(flags, path) : await fetchJson<StatusReport>(path, flags);
-  const [health, operations] = await Promise.all([healthOf(report), operationsOf(report)]);
+  const [health, operations, repository] = await Promise.all([
+    healthOf(report),
+    operationsOf(report),
+    readRecords<RepositoryReport | null>(report, '/backups'),
+  ]);
+  const protection = repository?.protection;
 
-  if (flags.json) console.log(JSON.stringify({ ...report, health, operations }, undefined, 2));
-  else console.log(describe(report, health, operations));
+  if (flags.json) console.log(JSON.stringify({ ...report, health, operations, protection }, undefined, 2));
+  else console.log(describe(report, health, operations, protection));
 }
 
 /** Returns those in progress; none if the peer cannot list them. */
 async function operationsOf(report: StatusReport): Promise<readonly OperationReport[]> {
+  const all = await readRecords<readonly OperationReport[]>(report, '/operations');
+
+  return all?.filter(isInProgress) ?? [];
+}
+
+/** Returns undefined if the peer cannot read the records of the system. */
+async function readRecords<T>(report: StatusReport, path: string): Promise<T | undefined> {
   const url =
     report.reservedCell === undefined || report.reservedCell.survivesFailuresNow < 0 ? undefined : lastAnswering();
-  const response = url === undefined ? undefined : await fetchFirst([url], '/operations');
-  const all = response?.ok ? ((await response.json().catch(() => [])) as readonly OperationReport[]) : [];
+  const response = url === undefined ? undefined : await fetchFirst([url], path);
 
-  return all.filter(isInProgress);
+  return response?.ok ? ((await response.json().catch(() => undefined)) as T | undefined) : undefined;
 }
 
 function describe(
   report: StatusReport,
   { survives, conditions }: HealthReport,
   operations: readonly OperationReport[],
+  protection: ProtectionReport | undefined,
 ): string {
   const { self } = report;
   const system = report.systemId === '' ? 'no system yet' : `system ${report.systemId}`;
   const parts = [`${system}, as peer ${self.name} sees it; survives now: ${toleranceText(survives)}`];
   parts.push(...conditions.map((one) => `${severityLabels[one.severity]}: ${textOfCondition(one)}`));
   parts.push(...backupText(report), ...upgradeText(report));
+
+  // A condition names the problem.
+  if (protection !== undefined && protection.problem === undefined) parts.push(protectionText(protection));
 
   const { eventualLost } = report.figures;
   if (eventualLost > 0)

@@ -109,4 +109,7 @@ export const levelFor = {
   workflows: 15,
   /** Each restore of a database to another name or in a rehearsal disables its access to other servers. */
   detachedCopies: 15,
+
+  /** Protected, weekly and monthly backups, and a recovery from the past state of a bucket. */
+  lastingBackups: 16,
 } as const;

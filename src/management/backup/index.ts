@@ -22,6 +22,7 @@ export {
 } from './newSeries.ts';
 export { type ArchivedCell, type BackupRecord, PieceWriter } from './piece.ts';
 export { PieceReader } from './pieceReader.ts';
+export { isBucketAhead, lockEndMs, protectionPauseMs } from './protection.ts';
 export {
   ancestorsAt,
   inheritedSnapshot,
@@ -31,7 +32,14 @@ export {
   snapshotAt,
   wasRepeated,
 } from './recoveryChoice.ts';
-export { addressForms, locationOf, pathStyleOf, type RepositoryAccess, withoutRegion } from './repositoryAddress.ts';
+export {
+  addressForms,
+  locationOf,
+  pathStyleOf,
+  type RepositoryAccess,
+  type RepositoryLocation,
+  withoutRegion,
+} from './repositoryAddress.ts';
 export { expiredImages, expiredSnapshots, keptCount, removalBatches } from './retention.ts';
 export { isPruningDue, isRoundDue, type LastPruning, nextRound, type RoundTimes, RunClock } from './schedule.ts';
 export { isSuccessor, newestFirst, nextSequence, type Sequenced, sequenceOf } from './sequence.ts';

@@ -53,3 +53,11 @@ export const baseMarginMs = 10 * 60_000;
 
 /** The parts of a round usually begin their backups within this time after the store. */
 export const roundBeginMsMax = 10 * 60_000;
+
+/** New objects are locked after this time, or after this share of the protected time. */
+export const protectionPauseMsMax = 15 * 60_000;
+export const protectionPauseShare = 1 / 8;
+/** A lock lasts this share longer than the protected time, so it is renewed about twice in that time. */
+export const lockReserveShare = 0.5;
+/** Maximum lead of the clock of a bucket over that of a peer which sets locks. */
+export const bucketLeadMsMax = 3_600_000;

@@ -1,11 +1,13 @@
 import { attempt } from '../../foundation/base/index.ts';
 import { addressLengthMax } from './limits.ts';
 
-/** All that is needed to read and write a repository. Both fields are secret. */
+/** All that is needed to read and write a repository. The address and the password are secret. */
 export interface RepositoryAccess {
   /** As in the policy: `https://KEY:SECRET@HOST/BUCKET/PATH?region=REGION`, or an absolute path. */
   readonly address: string;
   readonly password: string;
+  /** Reads the bucket as it was at this time of its clock, in milliseconds since 1970. It cannot be written then. */
+  readonly bucketAtMs?: number | undefined;
 }
 
 export interface RepositoryLocation {

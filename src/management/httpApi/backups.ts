@@ -15,7 +15,22 @@ export interface RepositoryReport {
   readonly backlog?: number | undefined;
   /** The stores whose restore to a time runs or was interrupted. Earlier versions leave it out. */
   readonly partialStores?: readonly string[] | undefined;
+  /** Missing unless the policy has `backup.protect`. */
+  readonly protection?: ProtectionReport | undefined;
   readonly parts: readonly BackupPartReport[];
+}
+
+/** The protection of the backups by the Object Lock of their bucket. Its dates are those of the bucket's clock. */
+export interface ProtectionReport {
+  /** The setting `backup.protect`. */
+  readonly protectMs: number;
+  /** The newest protected state, and the end of its locks. Both are missing until the bucket has passed its check. */
+  readonly atMs?: number | undefined;
+  readonly untilMs?: number | undefined;
+  /** The `dueMs` of the last round whose backups are all locked. */
+  readonly round?: number | undefined;
+  /** Why newer backups are not protected. */
+  readonly problem?: string | undefined;
 }
 
 /** A part of the system that has backups of its own. */

@@ -41,6 +41,7 @@ export {
   type BackupPartReport,
   hasFinishedRound,
   neverChanges,
+  type ProtectionReport,
   partText,
   type RecoveryPhase,
   type RepositoryReport,

@@ -156,6 +156,7 @@ const cases: [string, string, Fault][] = [
   ['repository', 'Access Denied', { repository: { problem: 'Access Denied' } }],
   ['repository-backlog', '4101 expired snapshots', { repository: { backlog: 4_101 } }],
   ['repository-shared', 'system 1f writes', { repository: { otherWriter: '1f' } }],
+  ['backup-protection', 'no Object Lock', { repository: { protection: { problem: 'no Object Lock' } } }],
   ['repository-backup/shop.db', 'restic is missing', { part: { problem: 'restic is missing' } }],
   ['repository-backup/shop.db', 'no commits after', { part: { savedMs: nowMs - 301_000 } }],
   ['repository-backup/store', 'is from', { part: { kind: 'store', name: 'store', fullMs: nowMs - 3 * dayMs } }],

@@ -15,6 +15,8 @@ import {
   keepMost,
   loadLeast,
   memberDeadMost,
+  protectLeast,
+  protectMost,
   scriptBudgetLeast,
   scriptBudgetMost,
   sizeLeast,
@@ -222,6 +224,12 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     notation: size({ min: sizeLeast, max: copiedMost }),
     about: 'how much test restores download from the repository in 30 days; 100 GB if it is missing',
     alsoCalled: ['verify', 'egress'],
+  },
+  'backup.protectMs': {
+    name: 'backup.protect',
+    notation: duration({ min: protectLeast, max: protectMost }, 'd'),
+    about: 'how long no key can destroy a backup in the bucket; needs S3 Object Lock, and cannot be taken back',
+    alsoCalled: ['lock', 'immutable'],
   },
   alertWebhook: {
     name: 'alerts.webhook',

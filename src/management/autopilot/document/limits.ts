@@ -19,6 +19,9 @@ export const scriptBudgetMost = 10_000;
 export const everyLeast = 60_000;
 export const everyMost = 365 * 86_400_000;
 export const keepMost = 10_000;
+/** A lock cannot be shortened, so a short one serves to try a bucket out. */
+export const protectLeast = 60_000;
+export const protectMost = 365 * 86_400_000;
 export const pathLengthMax = 1_024;
 /** The time between two backups if the document does not say it. */
 export const backupEveryMs = 86_400_000;

@@ -67,7 +67,7 @@ export function size(bounds: Bounds): Notation {
 }
 
 /** A time, such as `60 s` or `1 h 30 min`. */
-export function duration(bounds: Bounds, unit: 's' | 'h'): Notation {
+export function duration(bounds: Bounds, unit: 's' | 'h' | 'd'): Notation {
   return number(bounds, (text) => [`${text} ${unit}`], measure(timeUnits));
 }
 

@@ -132,6 +132,7 @@ describe('what is no YAML is explained in words', () => {
     ['goals\n  cpu: 70%\n', ['line 1, column 1: A colon is missing']],
     ['goals:\n  cpu:70%\n', ['line 2, column 3: Expected settings in goals, not cpu:70%. Put a space after the colon']],
     ['backup:\n  folder: "/srv\n', ['line 3, column 1: The closing quote is missing']],
+    ['backup:\n  repository: /srv\n  protect: 14 days\n', ['line 3, column 3: backup.protect needs a bucket']],
     ['goals:\n  cpu: %70\n', ['line 2, column 8: This value begins with a special character']],
     ['scrub: 1 h\n---\nscrub: 2 h\n', ['line 2, column 1: A second document begins here']],
     ['- scrub\n', ['line 1, column 1: Expected settings in a policy, not a list']],
@@ -155,6 +156,7 @@ test('the template sets nothing, and is valid when every line is used', () => {
     everyMs: 86_400_000,
     keep: 7,
     trialBytes: 100 * 2 ** 30,
+    protectMs: 14 * 86_400_000,
   };
   const receivers = ['Webhook', 'Slack', 'Discord', 'Ntfy', 'Manager', 'Heartbeat'];
   const urls = Object.fromEntries(receivers.map((name) => [`alert${name}`, 'https://example.org/a']));

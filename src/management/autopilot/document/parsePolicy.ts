@@ -1,5 +1,6 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type YAMLMap } from 'yaml';
 import { failure, type Result } from '../../../foundation/base/index.ts';
+import { locationOf } from '../../backup/index.ts';
 import {
   defaultSettings,
   type GivenSettings,
@@ -45,6 +46,7 @@ class PolicyReader {
   read(): { readonly value: GivenSettings; readonly problems: readonly Problem[] } {
     this.#readGroup('', this.#document.contents);
     this.#checkBackup();
+    this.#checkRepository();
     this.#checkDns();
     this.#checkMerge();
 
@@ -100,6 +102,22 @@ class PolicyReader {
     }
 
     if (!this.#places.has(fields['backup.everyMs'].name)) this.#values.set('backup.everyMs', backupEveryMs);
+  }
+
+  #checkRepository(): void {
+    const address = this.#values.get('backup.repository');
+    const isInvalid = this.#places.has(fields['backup.repository'].name) && address === undefined;
+    if (isInvalid || this.#source.isMisread) return;
+
+    const hasBucket = address !== undefined && locationOf(String(address))?.login !== undefined;
+    if (!hasBucket) this.#refuse('backup.protectMs', 'a bucket in backup.repository');
+  }
+
+  /** Reports a setting if the document has it. */
+  #refuse(path: SettingPath, needed: string): void {
+    const { name } = fields[path];
+    const at = this.#places.get(name);
+    if (at !== undefined) this.#report(at, () => `${name} needs ${needed}.`);
   }
 
   #checkDns(): void {

@@ -19,6 +19,7 @@ const examples = flatten({
     everyMs: backupEveryMs,
     keep: backupsKept,
     trialBytes: trialBytesDefault,
+    protectMs: 14 * 86_400_000,
   },
 });
 

@@ -65,6 +65,8 @@ export interface BackupPolicy extends Omit<BackupSettings, 'folder'> {
   readonly repository?: string;
   /** The bytes that test restores may download from the repository in 30 days; missing: the default. */
   readonly trialBytes?: number;
+  /** How long the bucket keeps each state of the repository against all keys; missing: it is not protected. */
+  readonly protectMs?: number;
 }
 
 /** The backups into a folder. */

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import { assert } from '../../../foundation/base/index.ts';
+import { BucketError, servePast } from '../bucket/index.ts';
 import { locationOf, type RepositoryAccess } from '../index.ts';
 import { cleanUpSeconds, errorsLengthMax, outputLengthMax } from './limits.ts';
 import { errorOf, isFinal, RepositoryError, reasonIn } from './repositoryError.ts';
@@ -37,9 +38,29 @@ const inheritedPattern = /^(PATH|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY)$/
 
 /** Runs restic to its end. Rejects with a `RepositoryError`, or with the reason of the signal. */
 export async function runRestic(request: ResticRequest): Promise<ResticOutput> {
-  const { access, words, cwd, signal, msMax, dropsOutput, onLine, hasProgressed, isHopeless } = request;
-  signal?.throwIfAborted();
+  const { access, signal } = request;
   const env = environmentOf(access);
+  const name = env.RESTIC_REPOSITORY;
+  if (access.bucketAtMs === undefined) return runProcess(request, env, name);
+
+  const past = await servePast(access.address, access.bucketAtMs, signal).catch((error) => {
+    throw error instanceof BucketError ? new RepositoryError('other', `cannot read ${name}: ${error.message}`) : error;
+  });
+
+  try {
+    return await runProcess(request, { ...env, RESTIC_REPOSITORY: past.address }, name);
+  } catch (error) {
+    signal?.throwIfAborted();
+    throw past.problem === undefined ? error : new RepositoryError('other', `cannot read ${name}: ${past.problem}`);
+  } finally {
+    past.close();
+  }
+}
+
+/** `name`: the repository in messages. */
+async function runProcess(request: ResticRequest, env: NodeJS.ProcessEnv, name: string): Promise<ResticOutput> {
+  const { words, cwd, signal, msMax, dropsOutput, onLine, hasProgressed, isHopeless } = request;
+  signal?.throwIfAborted();
   const child = spawn('/bin/sh', ['-c', supervisor, 'restic', ...words], {
     cwd,
     env,
@@ -66,14 +87,14 @@ export async function runRestic(request: ResticRequest): Promise<ResticOutput> {
 
     const reason = reasonIn(warnings) ?? `no progress for ${msMax / 1000} s`;
     if (isWorking) late.refresh();
-    else interrupt(new RepositoryError('other', `the repository ${env.RESTIC_REPOSITORY} does not answer: ${reason}`));
+    else interrupt(new RepositoryError('other', `the repository ${name} does not answer: ${reason}`));
   };
   const late = setTimeout(() => void onTimeLimit(), msMax);
   signal?.addEventListener('abort', onAbort);
 
   child.stderr!.setEncoding('utf8').on('data', (text: string) => {
     if (warnings.length < errorsLengthMax) warnings += text;
-    if (isFinal(warnings) || isHopeless?.(warnings)) interrupt(errorOf(null, warnings, env.RESTIC_REPOSITORY));
+    if (isFinal(warnings) || isHopeless?.(warnings)) interrupt(errorOf(null, warnings, name));
   });
   child.stdout?.setEncoding('utf8').on('data', (text: string) => {
     if (output.length > outputLengthMax) return interrupt(new RepositoryError('other', 'restic printed too much'));
@@ -89,7 +110,7 @@ export async function runRestic(request: ResticRequest): Promise<ResticOutput> {
   try {
     const [code] = await once(child, 'close');
     if (interruption !== undefined) throw interruption;
-    if (code !== 0) throw errorOf(code, warnings, env.RESTIC_REPOSITORY);
+    if (code !== 0) throw errorOf(code, warnings, name);
     return { output, warnings };
   } finally {
     isOver = true;

@@ -46,6 +46,20 @@ export const repositoryRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'backup-protection',
+    severity: 'warning',
+    alert: { name: 'BackupsNotProtected', afterMs: 5 * minuteMs },
+    when: 'the policy has `backup.protect`, and the bucket does not lock the backups',
+    nextStep: 'Check that the bucket has Object Lock, and that the key may set and read the retention of objects.',
+    source: 'repository',
+    *find(report) {
+      const { atMs, problem } = report?.protection ?? {};
+      const which = atMs === undefined ? 'The backups' : `The backups after ${timeOf(atMs)}`;
+
+      if (problem !== undefined) yield { cause: `${which} are not protected: ${problem}` };
+    },
+  }),
+  row({
     id: 'repository-backup/NAME',
     severity: 'warning',
     alert: { name: 'RepositoryBackupFailing', afterMs: 30 * secondMs },

@@ -15,6 +15,7 @@ import { asClause, recordsCheckMs } from '../repository/index.ts';
 import { fingerprintOf, type Inventory, newChecks, partStates, readInventory } from './inventory.ts';
 import { localStore, localSystem } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
+import { Protection } from './protection.ts';
 import { prune } from './pruning.ts';
 
 export interface BackupRoundsInit extends ChangeUploadsInit {
@@ -36,6 +37,7 @@ export class BackupRounds {
   readonly #clock = new RunClock();
   readonly #system: PartBackups;
   readonly #store: PartBackups;
+  readonly #protection: Protection;
   #seen: { readonly atMs: number; readonly dueMs: number; readonly fingerprint: string } | undefined;
 
   constructor(init: BackupRoundsInit) {
@@ -43,6 +45,7 @@ export class BackupRounds {
     this.changes = new ChangeUploads(init);
     this.#system = new PartBackups(init);
     this.#store = new PartBackups(init);
+    this.#protection = new Protection(init);
   }
 
   async reconcile(policy: PolicyRecord | undefined): Promise<void> {
@@ -105,6 +108,8 @@ export class BackupRounds {
       trials: undefined,
       expired: undefined,
       isRehearsal: undefined,
+      bucketAtMs: undefined,
+      protection: undefined,
     };
     await repository.update((stored) => {
       const round = nextRound(stored, Date.now());
@@ -131,7 +136,7 @@ export class BackupRounds {
       this.#seen = { atMs: performance.now(), dueMs, fingerprint };
       await this.#storeChecks(inventory.value);
       await this.#countTrials(inventory.value, settings);
-      this.#pruneIfDue(inventory.value, order, settings);
+      this.#maintain(inventory.value, order, settings);
     }
 
     const secrets = { authority: authority(), exported: (json: string) => seal.exported(json) };
@@ -165,12 +170,17 @@ export class BackupRounds {
     if (JSON.stringify(trials) !== JSON.stringify(before)) await repository.update(() => ({ trials }));
   }
 
-  #pruneIfDue(inventory: Inventory, order: RepositoryOrder & { dueMs: number }, settings: BackupPolicy): void {
+  /** A pruning removes files that the other jobs have listed, so it runs alone. */
+  #maintain(inventory: Inventory, order: RepositoryOrder & { dueMs: number }, settings: BackupPolicy): void {
     const { repository, signal } = this.#init;
+    if (this.#pruning.running !== undefined) return;
+
     const record = repository.record!;
     const parts = partStates(inventory, record);
     const isRoundOver = parts.every((part) => part.problem !== undefined || hasFinishedRound(part, order.dueMs));
-    if (!isPruningDue(record, record.pruned ?? {}, isRoundOver)) return;
+
+    this.#protection.follow(order, settings.protectMs, isRoundOver);
+    if (this.#protection.isRunning || !isPruningDue(record, record.pruned ?? {}, isRoundOver)) return;
 
     const onFailure = (problem: string) =>
       repository.update(({ pruned }) => ({ pruned: { atMs: 0, ...pruned, problem: asClause(problem) } }));

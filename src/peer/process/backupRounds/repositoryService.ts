@@ -27,6 +27,7 @@ import { BackupRounds, type BackupRoundsInit } from './backupRounds.ts';
 import { type PartReport, partStates, readInventory } from './inventory.ts';
 import { localImage, localVideo } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
+import { protectionIn } from './protection.ts';
 import { backlogIn } from './pruning.ts';
 import { Recovery } from './recovery.ts';
 
@@ -100,7 +101,10 @@ export class RepositoryService {
     if (address === undefined) return failure(noRepository);
 
     const record = await this.repository.update(() => (isSaved ? { savedAddress: hashOfAddress(address) } : {}));
-    return record.ok ? success({ address, password: this.#init.seal.open(record.value.password) }) : record;
+    if (!record.ok) return record;
+
+    const bucketAtMs = this.repository.isAt(record.value, address) ? record.value.bucketAtMs : undefined;
+    return success({ address, password: this.#init.seal.open(record.value.password), bucketAtMs });
   }
 
   /** Returns null if the policy names no repository. */
@@ -126,6 +130,7 @@ export class RepositoryService {
       problem: record?.problem ?? (pruning && `old backups cannot be removed: ${pruning}`),
       otherWriter: isOpen ? record.otherWriter : undefined,
       backlog: isOpen ? backlogIn(record) : undefined,
+      protection: protectionIn(isOpen ? record : undefined, settings.protectMs),
       partialStores: unfinishedIn(record).map(({ store }) => store),
       parts: isOpen ? partStates(inventory.value, record).map((part) => withChanges(part, record.changes)) : [],
     });

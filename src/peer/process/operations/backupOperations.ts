@@ -32,11 +32,13 @@ const recoverySchema = z.object({
   isRehearsal: z.boolean().optional(),
 });
 
+const dateMsMax = 8.64e15;
 const systemId = z.string().max(128);
 const commandSchema = recoverySchema.pick({ address: true, password: true }).extend({
   printedBy: systemId,
   system: systemId.optional(),
   atMs: z.number().optional(),
+  bucketAtMs: z.int().min(0).max(dateMsMax).optional(),
   isTakeover: z.boolean(),
   allowsMissing: z.boolean(),
 });
@@ -120,11 +122,15 @@ export const backupOperations: readonly Operation[] = [
     ...recovering,
     route: 'POST /backups/recovery',
     summary:
-      '[Recovers a whole system](../operate/total-loss.md) on a new one. The body is JSON with the `address` and `password` of the repository, the id of the system that has printed them as `printedBy`, `isTakeover`, `allowsMissing`, and optionally `system` and `atMs`. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
-    async run({ longOperations }, _, context) {
+      '[Recovers a whole system](../operate/total-loss.md) on a new one. The body is JSON with the `address` and `password` of the repository, the id of the system that has printed them as `printedBy`, `isTakeover`, `allowsMissing`, and optionally `system`, `atMs` and `bucketAtMs`. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
+    async run({ root, longOperations }, _, context) {
       const { data } = commandSchema.safeParse(await context.req.json().catch(() => undefined));
       if (data === undefined)
         return reply('Invalid body. Use JSON with address, password, printedBy, isTakeover and allowsMissing.', 400);
+      if (data.bucketAtMs !== undefined && locationOf(data.address)?.login === undefined)
+        return reply('bucketAtMs needs the address of a bucket. A path has no past state.', 400);
+      if (data.bucketAtMs !== undefined && !(await reachesLevel(root, levelFor.lastingBackups)))
+        return reply('bucketAtMs needs the current version on all peers. Upgrade them first.', 409);
 
       return workflowLines(context, longOperations, 'Nothing was restored: ', (client) =>
         longOperations.recover(data, client),

@@ -48,6 +48,8 @@ class RepositorySource implements RecoverySource {
   readonly #attempt: Attempt;
   readonly #scratch: Scratch;
   readonly #folder: string;
+  /** It reads the bucket as it was at a time. */
+  readonly #isPast: boolean;
   #records: SavedRecords | undefined;
   /** The folder with the keys, once they are fetched. */
   #keys: string | undefined;
@@ -58,6 +60,7 @@ class RepositorySource implements RecoverySource {
     this.#attempt = attempt;
     this.#scratch = scratch;
     this.#folder = folder;
+    this.#isPast = access.bucketAtMs !== undefined;
   }
 
   async plan(choice: RecoveryChoice, check: (id: string) => Promise<void>): Promise<RecoveryPlan> {
@@ -91,7 +94,8 @@ class RepositorySource implements RecoverySource {
         missing.push(part);
       }
 
-    const isLatest = snapshots.every((one) => one.kind !== 'system' || sequenceOf(one) <= sequenceOf(system));
+    const hasLater = snapshots.some((one) => one.kind === 'system' && sequenceOf(one) > sequenceOf(system));
+    const isLatest = !hasLater && !this.#isPast;
     const unused = (saved.unused ?? []).flatMap((part) => snapshotOf(from, part) ?? []);
     return { id, system, isLatest, verified, missing, unused, storeAtMs };
   }

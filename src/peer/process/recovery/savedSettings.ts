@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Result } from '../../../foundation/base/index.ts';
 import { authoritiesIn } from '../../../foundation/security/index.ts';
 import { parsePolicy, textOfProblem } from '../../../management/autopilot/document/index.ts';
-import { type SystemRecord, systemPart } from '../../../management/backup/index.ts';
+import { type RepositoryAccess, type SystemRecord, systemPart } from '../../../management/backup/index.ts';
 import { partText } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { PreviewFilter, policyWithout, policyWithRepository } from '../../backupFiles/index.ts';
@@ -14,6 +14,8 @@ import type { SavedRecords } from './recoverySource.ts';
 import type { Work } from './savedData.ts';
 
 const { policy, holds } = systemRecords;
+const newRepositoryAdvice =
+  'This system makes no backups yet, because it has read a past state of the bucket. Save the policy with selfman policy --text > policy.yaml, uncomment the section backup, give it a new path and a new access key, and run: selfman policy set policy.yaml';
 
 /** Throws if this version cannot restore a record. Returns the filter that leaves the previews out. */
 export async function checkRecords({ records }: SavedRecords): Promise<PreviewFilter> {
@@ -71,8 +73,8 @@ function requireStored(result: Result<unknown, string>): void {
   if (!result.ok) throw new Error(`the records of the system cannot be restored: ${result.error}`);
 }
 
-/** The policy comes last, so that the first backup of this system has everything. `address`: that of the repository. */
-export async function restoreSteering(work: Work, address: string): Promise<void> {
+/** The policy comes last, so that the first backup of this system has everything. */
+export async function restoreSteering(work: Work, access: RepositoryAccess): Promise<void> {
   const { host, context, source, plan, isTakeover } = work;
 
   for await (const record of (await source.recordsOf(plan)).records()) {
@@ -81,13 +83,20 @@ export async function restoreSteering(work: Work, address: string): Promise<void
 
     const notes: string[] = [];
     const adapted = isTakeover
-      ? policyWithRepository(record, address)
+      ? policyAfterTakeover(record, access, (note) => notes.push(note))
       : policyWithout(record, ['backup', 'alerts', 'dns'], (note) => notes.push(note));
 
     context.requireLease();
     requireStored(await host.policy.write(policy.codec.decode(adapted.value).text, valuesOf(adapted)));
     for (const note of notes) await context.say(note);
   }
+}
+
+/** The present state of a bucket that was read in the past is not to be trusted, and neither is its key. */
+function policyAfterTakeover(record: SystemRecord, access: RepositoryAccess, say: (note: string) => void) {
+  if (access.bucketAtMs === undefined) return policyWithRepository(record, access.address);
+
+  return policyWithout(record, ['backup'], () => say(newRepositoryAdvice));
 }
 
 /** An earlier key may have been replaced because it was stolen. */

@@ -145,7 +145,7 @@ class TotalRecovery {
 
   finish(context: Run): Promise<void> {
     return this.perform(context, async (work) => {
-      await restoreSteering(work, (await this.#accessOf(context)).address);
+      await restoreSteering(work, await this.#accessOf(context));
       for (const line of closingLines(work)) await context.say(line);
     });
   }
@@ -186,13 +186,13 @@ class TotalRecovery {
     const { root, seal } = this.#host;
     if (context.state.plan === undefined) return openedAccess(context.input, seal);
 
-    const { address, password } = (await whenAnswered(() => root.records.get(repository), context))!;
-    return openedAccess({ address: address!, password }, seal);
+    const { address, password, bucketAtMs } = (await whenAnswered(() => root.records.get(repository), context))!;
+    return openedAccess({ address: address!, password, bucketAtMs }, seal);
   }
 }
 
-function openedAccess({ address, password }: RepositoryAccess, seal: SecretSeal): RepositoryAccess {
-  return { address: seal.open(address), password: seal.open(password) };
+function openedAccess({ address, password, bucketAtMs }: RepositoryAccess, seal: SecretSeal): RepositoryAccess {
+  return { address: seal.open(address), password: seal.open(password), bucketAtMs };
 }
 
 async function noteData(tx: RecordTransaction): Promise<void> {

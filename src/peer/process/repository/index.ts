@@ -3,6 +3,7 @@
 export { type ChangesRecord, closedVersionOf, hasBase, newChain } from './changesRecord.ts';
 export {
   backlogMs,
+  protectionLateMs,
   recordsCheckMs,
   recoveryBytesMax,
   repositoryTickMs,

@@ -8,6 +8,8 @@ export const recordsCheckMs = 20_000;
 export const unchangedCheckMs = 7 * 24 * 3_600_000;
 /** Expired snapshots that wait longer than this for their removal are a backlog. */
 export const backlogMs = 3_600_000;
+/** The protection is late after this time without a pass. */
+export const protectionLateMs = 2 * 3_600_000;
 /** The space that scratch files leave to the store. */
 export const scratchReserveBytes = 512 * 2 ** 20;
 /** Maximum size of a request of a recovery. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { ProtectedState } from '../../../management/backup/bucket/index.ts';
 import {
   deferredTrials,
   type LastPruning,
@@ -17,6 +18,16 @@ export interface PartState extends RepositoryState {
   readonly version?: string;
 }
 
+/** The passes that lock the objects in the bucket. */
+export interface ProtectionRecord {
+  /** The last one that has succeeded, with its setting and the running time. `round`: the last one that it has wholly. */
+  readonly last?:
+    | (ProtectedState & { readonly protectMs: number; readonly runMs: number; readonly round?: number | undefined })
+    | undefined;
+  /** Why a later one has failed. */
+  readonly problem?: string | undefined;
+}
+
 /** The repository of a system. Times are in milliseconds since 1970. */
 export interface RepositoryRecord extends RoundTimes {
   /** Sealed. It is random, and outlasts each key of the system. */
@@ -25,6 +36,9 @@ export interface RepositoryRecord extends RoundTimes {
   readonly savedAddress?: string | undefined;
   /** Sealed. Missing until the repository of the policy exists, or a recovery names one. */
   readonly address?: string | undefined;
+  /** A recovery reads the bucket as it was at this time. */
+  readonly bucketAtMs?: number | undefined;
+  readonly protection?: ProtectionRecord | undefined;
   /** When this system began to write there. */
   readonly openedMs?: number;
   /** The `dueMs` of the last round that an operator has begun. Its test restores do not wait for the budget. */

@@ -109,7 +109,8 @@ export class SystemRepository {
     // During a rotation the new key may arrive after the record.
     if (!seal.canOpen(record.address) || !seal.canOpen(record.password)) return;
 
-    const access = { address: seal.open(record.address), password: seal.open(record.password) };
+    const { bucketAtMs } = record;
+    const access = { address: seal.open(record.address), password: seal.open(record.password), bucketAtMs };
     const round = { dueMs: record.dueMs, runMs: record.runMs, deferred: deferredIn(record) };
     this.order = { access, cache: join(folder, 'cache'), system: systemId(), ...round };
   }
