@@ -63,7 +63,7 @@ function printListing(listing: Listing, system: string, { json }: ListFlags, rep
     nameOf(one),
     one.id.slice(0, 8),
     size(one.bytes),
-    timesOf(one.kind === 'store' ? { ...one, toMs: endOfStore(changes, one) } : one) + remarkOn(one, snapshots, system),
+    timesOf(one.kind === 'store' ? { ...one, toMs: endOfStore(current, one) } : one) + remarkOn(one, snapshots, system),
   ]);
 
   const rounds = roundTimes(snapshots, system);

@@ -35,3 +35,11 @@ test('changes stay once for each series, while a backup needs them or is on its 
   expect(expired(3)).toEqual(['before the base', 'superseded', 'next chain']);
   expect(expiredChanges(all, 'another system', 2)).toEqual([]);
 });
+
+test('a backup that has outlived its changes has only its own time, unless it is the newest', () => {
+  const weekly = snapshot(storePart, 'weekly', 1, 5);
+  const changes = all.filter((one) => one !== base);
+
+  expect(endOfStore([...all, weekly], weekly)).toBe(5 * hourMs);
+  expect(endOfStore([...changes, weekly], weekly)).toBe(30 * hourMs);
+});

@@ -6,7 +6,17 @@ import { changesPart, currentSnapshots, type Snapshot, snapshotsOf, storePart } 
 /** Returns the newest snapshot of each series that may continue a backup of the store, the oldest series first. */
 export function changesAfter(snapshots: readonly Snapshot[], base: Snapshot): Snapshot[] {
   const series = currentSnapshots(snapshotsOf(snapshots, base.system, changesPart)).reverse();
-  return series.filter((one) => one.chain === base.chain && sequenceOf(one) >= sequenceOf(base) - baseMarginMs);
+  const later = series.filter((one) => one.chain === base.chain && sequenceOf(one) >= sequenceOf(base) - baseMarginMs);
+
+  return hasOutlived(base, later, snapshots) ? [] : later;
+}
+
+/** A weekly or monthly backup stays longer than its changes. The newest backup of a chain never does. */
+function hasOutlived(base: Snapshot, later: readonly Snapshot[], snapshots: readonly Snapshot[]): boolean {
+  const bases = snapshotsOf(snapshots, base.system, storePart);
+  const hasSuccessor = bases.some((one) => one.chain === base.chain && sequenceOf(one) > sequenceOf(base));
+
+  return hasSuccessor && later.every(({ fromMs }) => fromMs > base.toMs + baseMarginMs);
 }
 
 /** Returns the last time to which a backup of the store can be restored, as far as the labels tell. */

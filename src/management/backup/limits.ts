@@ -61,3 +61,7 @@ export const protectionPauseShare = 1 / 8;
 export const lockReserveShare = 0.5;
 /** Maximum lead of the clock of a bucket over that of a peer which sets locks. */
 export const bucketLeadMsMax = 3_600_000;
+
+/** The running time for which a weekly and a monthly backup count. */
+export const weekMs = 7 * 86_400_000;
+export const monthMsMin = 28 * 86_400_000;

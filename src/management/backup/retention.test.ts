@@ -91,3 +91,35 @@ test('an unused image stays while a backup of the records may name it', () => {
   expect(expiredImages(withRecords(15), [used], { unused: 10 }, 20).expired).toEqual([unused]);
   expect(expiredImages(withRecords(15), [used, unused], { unused: 10 }, 20)).toEqual({ expired: [], unusedMs: {} });
 });
+
+const dayMs = 86_400_000;
+const firstDayMs = Date.parse('2027-01-01T03:00Z');
+
+/** Makes a backup and a pruning each day, and returns the dates of the rounds that are left. */
+function keptAfter(days: number, wrongMs = (_day: number) => 0, delayMs = 0): string[] {
+  const retention = { system: 'old', keep: 3, everyMs: dayMs, weekly: 2, monthly: 3 };
+  let kept: Snapshot[] = [];
+
+  for (let day = 0; day < days; day++) {
+    const round = firstDayMs + day * dayMs + wrongMs(day);
+    const latest = snapshot(round + delayMs, { round, sequence: day + 1, runMs: day * dayMs });
+    const all = [...kept, latest];
+
+    const gone = expiredSnapshots(all, [{ ...database, check: { atMs: 0, series: latest.series } }], retention);
+    kept = all.filter((one) => !gone.includes(one));
+  }
+  return kept.map(({ round }) => new Date(round!).toISOString().slice(0, 10));
+}
+
+const monthly = ['2027-09-01', '2027-10-01', '2027-11-01', '2027-12-01'];
+
+test('the first backups of weeks and months stay, in the same rounds for all parts (BACKUP-18)', () => {
+  const expected = [...monthly, '2027-12-13', '2027-12-20', '2027-12-27', '2027-12-29', '2027-12-30', '2027-12-31'];
+
+  expect(keptAfter(365)).toEqual(expected);
+  expect(keptAfter(365, () => 0, 0.95 * dayMs)).toEqual(expected);
+});
+
+test('a clock that jumps through the months pushes no monthly backup out (BACKUP-18)', () => {
+  expect(keptAfter(345, (day) => Math.max(0, day - 338) * 40 * dayMs)).toEqual(expect.arrayContaining(monthly));
+});

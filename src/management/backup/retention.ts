@@ -1,4 +1,6 @@
-import { forgottenMax, retentionJitterShare } from './limits.ts';
+import { monthOf, weekOf } from './calendar.ts';
+import { forgottenMax, monthMsMin, retentionJitterShare, weekMs } from './limits.ts';
+import { wasRepeated } from './recoveryChoice.ts';
 import { nextSequence, sequenceOf } from './sequence.ts';
 import { type BackupPart, currentSnapshots, type RepositoryState, type Snapshot, snapshotsOf } from './snapshot.ts';
 import type { TrialAccounts } from './trials.ts';
@@ -8,7 +10,13 @@ interface Retention {
   readonly everyMs: number;
 }
 
-interface SystemRetention extends Retention {
+interface LongRetention extends Retention {
+  /** The number of past weeks and months whose first backups stay. */
+  readonly weekly?: number | undefined;
+  readonly monthly?: number | undefined;
+}
+
+interface SystemRetention extends LongRetention {
   readonly system: string;
   readonly trials?: TrialAccounts | undefined;
 }
@@ -70,7 +78,7 @@ export function expiredSnapshots(
  * BACKUP-3: the last verified backup stays, with those that it would keep. Of the unverified ones after it, the first
  * `keep` and the newest stay, so their number has a bound. Any backup of an earlier version may be a verified one.
  */
-function keptSeries(own: readonly Snapshot[], verified: string | undefined, retention: Retention): Set<string> {
+function keptSeries(own: readonly Snapshot[], verified: string | undefined, retention: LongRetention): Set<string> {
   const full = currentSnapshots(own).filter(({ continues }) => continues === undefined);
   const position = full.findIndex(({ series }) => series === verified);
   const unverified = position < 0 ? full : full.slice(0, position);
@@ -81,8 +89,29 @@ function keptSeries(own: readonly Snapshot[], verified: string | undefined, rete
     ...unverified.slice(-retention.keep),
     ...unverified.filter(({ sequence }) => sequence === undefined),
     ...older.slice(0, keptCount(older, retention)),
+    ...firstOfPeriods(full, retention.weekly, weekOf, weekMs),
+    ...firstOfPeriods(full, retention.monthly, monthOf, monthMsMin),
   ];
   return new Set(kept.map(({ series }) => series));
+}
+
+/**
+ * BACKUP-18: returns the first backup of the present period, and of `count` earlier ones. The date of its round places a
+ * backup, so all parts keep the same round. Their age is running time, so a wrong date pushes none out.
+ */
+function firstOfPeriods(
+  full: readonly Snapshot[],
+  count: number | undefined,
+  periodAt: (atMs: number) => number,
+  everyMs: number,
+): readonly Snapshot[] {
+  if (count === undefined) return [];
+
+  const usable = full.filter((one) => !wasRepeated(one, full));
+  const periods = usable.map(({ round, fromMs }) => periodAt(round ?? fromMs));
+  const firsts = usable.filter((_, i) => periods[i] !== periods[i + 1]);
+
+  return firsts.slice(0, keptCount(firsts, { keep: count + 1, everyMs }));
 }
 
 /** Returns the newest and the oldest snapshot of each series. The oldest does not share damage to the later log. */

@@ -15,6 +15,7 @@ import {
   keepMost,
   loadLeast,
   memberDeadMost,
+  monthlyMost,
   protectLeast,
   protectMost,
   scriptBudgetLeast,
@@ -23,6 +24,7 @@ import {
   sizeMost,
   sleepLeast,
   sleepMost,
+  weeklyMost,
 } from './limits.ts';
 import {
   bytesPerHour,
@@ -218,6 +220,18 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     notation: wholeNumber({ min: 1, max: keepMost }),
     about: 'number of backups that are kept; 7 with a repository if it is missing',
     alsoCalled: ['retention'],
+  },
+  'backup.weekly': {
+    name: 'backup.weekly',
+    notation: wholeNumber({ min: 1, max: weeklyMost }),
+    about: 'number of past weeks whose first backup stays in the repository',
+    alsoCalled: ['weeks', 'keep-weekly'],
+  },
+  'backup.monthly': {
+    name: 'backup.monthly',
+    notation: wholeNumber({ min: 1, max: monthlyMost }),
+    about: 'number of past months whose first backup stays in the repository',
+    alsoCalled: ['months', 'keep-monthly'],
   },
   'backup.trialBytes': {
     name: 'backup.downloads',

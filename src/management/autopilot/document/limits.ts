@@ -19,6 +19,8 @@ export const scriptBudgetMost = 10_000;
 export const everyLeast = 60_000;
 export const everyMost = 365 * 86_400_000;
 export const keepMost = 10_000;
+export const weeklyMost = 520;
+export const monthlyMost = 240;
 /** A lock cannot be shortened, so a short one serves to try a bucket out. */
 export const protectLeast = 60_000;
 export const protectMost = 365 * 86_400_000;

@@ -133,6 +133,7 @@ describe('what is no YAML is explained in words', () => {
     ['goals:\n  cpu:70%\n', ['line 2, column 3: Expected settings in goals, not cpu:70%. Put a space after the colon']],
     ['backup:\n  folder: "/srv\n', ['line 3, column 1: The closing quote is missing']],
     ['backup:\n  repository: /srv\n  protect: 14 days\n', ['line 3, column 3: backup.protect needs a bucket']],
+    ['backup: { folder: /srv, keep: 7, weekly: 4 }', ['line 1, column 34: backup.weekly needs backup.repository']],
     ['goals:\n  cpu: %70\n', ['line 2, column 8: This value begins with a special character']],
     ['scrub: 1 h\n---\nscrub: 2 h\n', ['line 2, column 1: A second document begins here']],
     ['- scrub\n', ['line 1, column 1: Expected settings in a policy, not a list']],
@@ -155,6 +156,8 @@ test('the template sets nothing, and is valid when every line is used', () => {
     folder: '/srv/backups',
     everyMs: 86_400_000,
     keep: 7,
+    weekly: 4,
+    monthly: 12,
     trialBytes: 100 * 2 ** 30,
     protectMs: 14 * 86_400_000,
   };

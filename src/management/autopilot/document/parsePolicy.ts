@@ -111,6 +111,10 @@ class PolicyReader {
 
     const hasBucket = address !== undefined && locationOf(String(address))?.login !== undefined;
     if (!hasBucket) this.#refuse('backup.protectMs', 'a bucket in backup.repository');
+    if (address !== undefined) return;
+
+    this.#refuse('backup.weekly', 'backup.repository');
+    this.#refuse('backup.monthly', 'backup.repository');
   }
 
   /** Reports a setting if the document has it. */

@@ -18,6 +18,8 @@ const examples = flatten({
     repository: 'https://KEY:SECRET@s3.example.org/BUCKET',
     everyMs: backupEveryMs,
     keep: backupsKept,
+    weekly: 4,
+    monthly: 12,
     trialBytes: trialBytesDefault,
     protectMs: 14 * 86_400_000,
   },

@@ -63,6 +63,9 @@ export interface BackupPolicy extends Omit<BackupSettings, 'folder'> {
   readonly folder?: string;
   /** The address of a restic repository, with its login. */
   readonly repository?: string;
+  /** The number of past weeks and months whose first backups stay in the repository; missing: none. */
+  readonly weekly?: number;
+  readonly monthly?: number;
   /** The bytes that test restores may download from the repository in 30 days; missing: the default. */
   readonly trialBytes?: number;
   /** How long the bucket keeps each state of the repository against all keys; missing: it is not protected. */

@@ -30,8 +30,12 @@ export async function prune({ repository, order, parts, settings, signal }: Prun
 
   const own = snapshots.filter((one) => one.system === system);
   const images = expiredImages(own, parts, unusedImages, Date.now());
-  const ofParts = new Set(expiredSnapshots(snapshots, parts, { ...settings, system, trials }));
-  const kept = own.filter((one) => !ofParts.has(one));
+  const ofParts = expiredSnapshots(snapshots, parts, { ...settings, system, trials });
+
+  // A monthly backup of the store must not keep a year of changes.
+  const { keep, everyMs } = settings;
+  const old = new Set(expiredSnapshots(snapshots, parts, { keep, everyMs, system, trials }));
+  const kept = own.filter((one) => !old.has(one));
   const expired = [...ofParts, ...images.expired, ...expiredChanges(kept, system, repository.record?.changes?.chain)];
 
   await repository.update((record) => ({

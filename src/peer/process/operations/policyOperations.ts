@@ -74,8 +74,11 @@ export const policyOperations: readonly Operation[] = [
       if (!values.ok) return reply(values.error.map(textOfProblem).join('\n'), 400);
       if (values.value.backup?.repository !== undefined && !(await reachesLevel(peer.root, levelFor.repository)))
         return reply('backup.repository needs version 0.5.0 on all peers. Upgrade them first.', 409);
-      if (values.value.backup?.protectMs !== undefined && !(await reachesLevel(peer.root, levelFor.lastingBackups)))
-        return reply('backup.protect needs the current version on all peers. Upgrade them first.', 409);
+      if (hasLastingBackups(values.value) && !(await reachesLevel(peer.root, levelFor.lastingBackups)))
+        return reply(
+          'backup.protect, weekly and monthly need the current version on all peers. Upgrade them first.',
+          409,
+        );
       if (values.value.dnsProvider !== undefined && !(await reachesLevel(peer.root, levelFor.resourceLoops)))
         return reply('dns.provider needs version 0.6.0 on all peers. Upgrade them first.', 409);
 
@@ -153,4 +156,9 @@ async function textIn(body: ReadableStream<Uint8Array> | null): Promise<Result<s
   } catch {
     return failure(notText);
   }
+}
+
+/** A manager of an earlier version would let the locks run out, and remove the older backups. */
+function hasLastingBackups({ backup }: GivenSettings): boolean {
+  return (backup?.protectMs ?? backup?.weekly ?? backup?.monthly) !== undefined;
 }

@@ -1,4 +1,4 @@
-import type { Snapshot } from '../../../management/backup/index.ts';
+import { changesAfter, type Snapshot } from '../../../management/backup/index.ts';
 
 /** A plan is known by the snapshots of its records and its keys, which a repeated command must not exchange. */
 export function planIdOf(system: Snapshot, store: Snapshot | undefined): string {
@@ -11,5 +11,9 @@ export function snapshotsForPlan(all: readonly Snapshot[], planId: string): read
   const store = all.find(({ id, kind }) => kind === 'store' && planId.endsWith(id));
   if (system === undefined || planIdOf(system, store) !== planId) return all;
 
-  return all.filter((one) => one === system || one === store || (one.kind !== 'system' && one.kind !== 'store'));
+  // Only the later backups of the store show that an old one has outlived its changes.
+  const hasChanges = store === undefined || changesAfter(all, store).length > 0;
+  const leftOut = hasChanges ? ['system', 'store'] : ['system', 'store', 'changes'];
+
+  return all.filter((one) => one === system || one === store || !leftOut.includes(one.kind));
 }
