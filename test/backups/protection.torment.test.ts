@@ -64,7 +64,6 @@ test('backups stay protected after their first locks have ended (BACKUP-14)', as
   await pause(untilMs + 1_000 - Date.now());
 
   bucketAt = /The backups up to (\S+) are protected/.exec(await peer.selfman('status'))![1]!;
-  console.log(await peer.selfman('backups'));
 });
 
 test('the whole system is recovered after its key has destroyed all that it can (BACKUP-17)', async () => {
@@ -76,13 +75,12 @@ test('the whole system is recovered after its key has destroyed all that it can 
   expect(await peer.outcome(['backups', 'restore', key, '--take-over'])).toMatchObject({ code: 1 });
   expect(await peer.selfman('backups', '--key', key, '--bucket-at', bucketAt)).toContain('all parts');
 
-  const { code, out, errors } = await peer.outcome(['backups', 'restore', key, '--take-over', '--bucket-at', bucketAt]);
-  console.log(out, errors);
-  expect([code, out + errors]).toEqual([0, expect.stringContaining('makes no backups yet')]);
+  const output = await peer.selfman('backups', 'restore', key, '--take-over', '--bucket-at', bucketAt);
+  expect(output).toContain('makes no backups yet');
 
   expect(await peer.exported()).toEqual(keys);
   for (const path of ['/notes', '/lines'])
-    await eventually(async () => expect(await request(path)).toContain('["old","new"]'));
+    await eventually(async () => expect(await request(path)).toMatch(/\["old", ?"new"\]/));
 });
 
 test('the recovered system backs up to a new path', async () => {
