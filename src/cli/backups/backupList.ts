@@ -1,6 +1,7 @@
 import {
   currentSnapshots,
   endOfStore,
+  isInterim,
   lastWriters,
   roundTimes,
   type Snapshot,
@@ -85,6 +86,7 @@ function printListing(listing: Listing, system: string, { json }: ListFlags, rep
 
 function remarkOn(snapshot: Snapshot, all: readonly Snapshot[], system: string): string {
   if (snapshot.system !== system) return ` (of system ${snapshot.system})`;
+  if (isInterim(snapshot)) return ' (interim, not verified)';
 
   return wasRepeated(snapshot, all) ? ' (not verified, and repeated)' : '';
 }
@@ -94,16 +96,23 @@ export function reportText({ name, parts, problem, isKeySaved, protection }: Rep
     nameOf(part),
     part.savedMs === undefined ? 'never' : timeText(part.savedMs),
     part.check === undefined ? 'never' : part.check.problem === undefined ? timeText(part.check.atMs) : 'failed',
+    part.lagMs === undefined ? '-' : lagText(part.lagMs),
     part.problem ?? part.check?.problem ?? '',
   ]);
 
   const lines = [
     `Repository ${name}${problem === undefined ? '' : `: ${problem}.`}`,
     protection ? protectionText(protection) : name.startsWith('s3:') && unprotected,
-    rows.length > 0 && table(['PART', 'LAST SAVED', 'LAST VERIFIED', 'PROBLEM'], rows),
+    rows.length > 0 && table(['PART', 'LAST SAVED', 'LAST VERIFIED', 'LAG', 'PROBLEM'], rows),
     !isKeySaved && 'No recovery file was saved for this repository. Run: selfman backups key > recovery.json',
   ];
   return lines.filter(Boolean).join('\n');
+}
+
+function lagText(ms: number): string {
+  const minutes = Math.ceil(ms / 60_000);
+
+  return minutes < 120 ? `${Math.max(1, minutes)} min` : `${Math.ceil(minutes / 60)} h`;
 }
 
 function nameOf({ kind, name }: Pick<BackupPartReport, 'kind' | 'name'>): string {

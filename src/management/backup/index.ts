@@ -2,6 +2,7 @@
 export { type Amount, amountIn } from './amount.ts';
 export { changesAfter, endOfStore, expiredChanges } from './changeSeries.ts';
 export { FolderTimer } from './folderTimer.ts';
+export { interimPauseMs, isInterim } from './interim.ts';
 export {
   archiveMagic,
   archiveMagics,

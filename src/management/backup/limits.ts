@@ -65,3 +65,13 @@ export const bucketLeadMsMax = 3_600_000;
 /** The running time for which a weekly and a monthly backup count. */
 export const weekMs = 7 * 86_400_000;
 export const monthMsMin = 28 * 86_400_000;
+
+/** The time between two interim backups of a volume. The least leaves five of 15 minutes for the upload. */
+export const interimPauseMsMin = 10 * 60_000;
+export const interimPauseMsMax = 24 * 3_600_000;
+/** That time is also this many times their processor time, so they take a tenth of a core. */
+export const interimCostFactor = 10;
+/** This many of the newest stay, and one for each of that many hours. */
+export const interimsKept = 18;
+export const interimHoursKept = 24;
+export const interimHourMs = 3_600_000;

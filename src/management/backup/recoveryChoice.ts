@@ -1,3 +1,4 @@
+import { isInterim } from './interim.ts';
 import { roundBeginMsMax } from './limits.ts';
 import { isSuccessor, newestFirst, sequenceOf } from './sequence.ts';
 import { type BackupPart, currentSnapshots, type Snapshot, snapshotsOf } from './snapshot.ts';
@@ -62,7 +63,7 @@ function writerOf(snapshots: readonly Snapshot[], system: string): Writer {
 /** Returns, for each round of a system, the first time that selects its backups of all parts. The newest comes first. */
 export function roundTimes(snapshots: readonly Snapshot[], system: string): readonly number[] {
   const own = currentSnapshots(snapshots).filter(
-    (one) => one.system === system && !['video', 'image', 'changes'].includes(one.kind),
+    (one) => one.system === system && !isInterim(one) && !['video', 'image', 'changes'].includes(one.kind),
   );
   const latestFirst = own.sort((a, b) => b.fromMs - a.fromMs);
   const beginnings = latestFirst.filter(({ kind }) => kind === 'store').map(({ fromMs }) => fromMs);

@@ -1,4 +1,5 @@
 import { monthOf, weekOf } from './calendar.ts';
+import { isInterim, keptInterims } from './interim.ts';
 import { forgottenMax, monthMsMin, retentionJitterShare, weekMs } from './limits.ts';
 import { wasRepeated } from './recoveryChoice.ts';
 import { nextSequence, sequenceOf } from './sequence.ts';
@@ -79,7 +80,7 @@ export function expiredSnapshots(
  * `keep` and the newest stay, so their number has a bound. Any backup of an earlier version may be a verified one.
  */
 function keptSeries(own: readonly Snapshot[], verified: string | undefined, retention: LongRetention): Set<string> {
-  const full = currentSnapshots(own).filter(({ continues }) => continues === undefined);
+  const full = currentSnapshots(own).filter((one) => one.continues === undefined && !isInterim(one));
   const position = full.findIndex(({ series }) => series === verified);
   const unverified = position < 0 ? full : full.slice(0, position);
   const older = full.slice(unverified.length);
@@ -91,6 +92,7 @@ function keptSeries(own: readonly Snapshot[], verified: string | undefined, rete
     ...older.slice(0, keptCount(older, retention)),
     ...firstOfPeriods(full, retention.weekly, weekOf, weekMs),
     ...firstOfPeriods(full, retention.monthly, monthOf, monthMsMin),
+    ...keptInterims(own),
   ];
   return new Set(kept.map(({ series }) => series));
 }

@@ -38,6 +38,8 @@ export interface SnapshotLabel {
   readonly chain?: number | undefined;
   /** The number of its files with changes. */
   readonly pieces?: number | undefined;
+  /** 1 for a backup of a volume between two rounds. It has no `round`. */
+  readonly interim?: number | undefined;
 }
 
 /** A part of a system that has snapshots of its own. */
@@ -81,7 +83,16 @@ export interface TrialOutcome {
   readonly runMs?: number | undefined;
 }
 
-const optionalNumbers = ['sequence', 'seriesSequence', 'round', 'runMs', 'markXid', 'chain', 'pieces'] as const;
+const optionalNumbers = [
+  'sequence',
+  'seriesSequence',
+  'round',
+  'runMs',
+  'markXid',
+  'chain',
+  'pieces',
+  'interim',
+] as const;
 
 /** The tag of all snapshots in format 1. Others in the same repository are left alone. */
 export const formatTag = 'selfman=1';

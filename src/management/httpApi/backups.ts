@@ -48,6 +48,8 @@ export interface BackupPartReport {
   readonly trialWaitMs?: number | undefined;
   /** The repository has all that was written before this time. */
   readonly savedMs?: number | undefined;
+  /** The age of `savedMs` on the clock of the reporting peer. Only for parts that applications change. */
+  readonly lagMs?: number | undefined;
   /** The changes of the store are uploaded all the time, so `savedMs` is recent. */
   readonly isContinuous?: boolean;
   /** Why the last attempt has failed. */

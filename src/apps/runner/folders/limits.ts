@@ -32,3 +32,9 @@ export const diskErrorKeptMs = 3_600_000;
 export const trialMsMax = 12 * 3_600_000;
 /** How long it waits for the server of a dump, which may just be starting after a move. */
 export const trialServerMsMax = 120_000;
+/** A write reaches the device of a volume within this time, also without a sync. Linux takes up to 35 s. */
+export const writebackMsMax = 60_000;
+/** A new primary serves for this long before its first interim backup. */
+export const firstInterimMsMin = 60_000;
+/** The processor time of a backup, in that of restic. The volume process and the kernel deliver what it reads. */
+export const resticCostFactor = 2;

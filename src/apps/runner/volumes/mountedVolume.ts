@@ -62,6 +62,7 @@ export class MountedVolume {
     });
 
     const snapshots = new SnapshotSource(context, {
+      mount: this.mount,
       live: this.files,
       space: this.#space,
       newSnapshot: () => new Mount(process, record, 'snapshot'),

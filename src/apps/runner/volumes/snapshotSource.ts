@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { attempt } from '../../../foundation/base/index.ts';
 import type { DataContext } from '../data/index.ts';
 import {
   type BackupSource,
@@ -15,6 +17,7 @@ import { VolumeFiles } from './volumeFiles.ts';
 import type { VolumeSpace } from './volumeSpace.ts';
 
 export interface SnapshotHost {
+  readonly mount: Mount;
   readonly live: VolumeFiles;
   readonly space: VolumeSpace;
   newSnapshot(): Mount;
@@ -29,6 +32,8 @@ export class SnapshotSource implements BackupSource {
   readonly #host: SnapshotHost;
   /** The servers whose dumps could not be loaded. */
   readonly #savedAsFiles = new WeakSet<VolumeUser>();
+  /** The write counter at the last backup that has succeeded; undefined without one during this mount. */
+  #savedWrites: string | undefined;
 
   constructor(context: DataContext, host: SnapshotHost) {
     this.#context = context;
@@ -39,6 +44,10 @@ export class SnapshotSource implements BackupSource {
     return this.#host.isolation();
   }
 
+  hasChanged(): boolean {
+    return this.#savedWrites === undefined || this.#savedWrites !== this.#countWrites();
+  }
+
   withFiles<T>(signal: AbortSignal, save: (files: FilesAtRest) => Promise<T>): Promise<T> {
     return this.#host.space.withoutTrims(() => this.#withSnapshot(signal, save));
   }
@@ -46,6 +55,8 @@ export class SnapshotSource implements BackupSource {
   async #withSnapshot<T>(signal: AbortSignal, save: (files: FilesAtRest) => Promise<T>): Promise<T> {
     await this.#host.live.sync(signal);
 
+    // A write between the count and the snapshot only costs another backup.
+    const writes = this.#countWrites();
     const mount = this.#host.newSnapshot();
 
     try {
@@ -54,12 +65,20 @@ export class SnapshotSource implements BackupSource {
 
       const untilMs = Date.now();
       const bytes = await new VolumeFiles(this.#context, mount).measure(signal);
-      return await save({ parent: mount.folder.own, bytes, untilMs, isSpread: false });
+      const saved = await save({ parent: mount.folder.own, bytes, untilMs, isSpread: false });
+
+      this.#savedWrites = writes;
+      return saved;
     } catch (error) {
       throw mount.signal.aborted ? new Error(`its snapshot has ended: ${mount.signal.reason.message}`) : error;
     } finally {
       await mount.close();
     }
+  }
+
+  /** Returns the kilobytes that the file system has written to its device; undefined after its end. */
+  #countWrites(): string | undefined {
+    return attempt(() => readFileSync(`${this.#host.mount.settings}/session_write_kbytes`, 'utf8'));
   }
 
   async check(files: string, signal: AbortSignal): Promise<void> {

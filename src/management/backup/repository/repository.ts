@@ -23,6 +23,7 @@ import {
   transferMsMax,
 } from './limits.ts';
 import { entriesIn, type Listing, listingOf, listWords } from './listing.ts';
+import { processorMsOf } from './processorTime.ts';
 import { isLockGone, RepositoryError, versionErrorOf } from './repositoryError.ts';
 import { type ResticOutput, type ResticRequest, runRestic } from './resticProcess.ts';
 import { cachedSnapshots, trimCache, withTemporaryCache } from './snapshotCache.ts';
@@ -37,6 +38,8 @@ export interface RepositoryOptions {
   readonly cache?: string | undefined;
   /** Ends all work. */
   readonly signal?: AbortSignal | undefined;
+  /** Gets the processor time that restic has used for a backup so far, each time that it reports progress. */
+  readonly onProcessorTime?: (ms: number) => void;
 }
 
 /** The methods that a peer's own backups use. The hosting world has a model of them. */
@@ -56,10 +59,12 @@ export class Repository {
   readonly #cache: string | undefined;
   readonly #cacheWords: readonly string[];
   readonly #runs: UnfinishedRuns | undefined;
+  readonly #onProcessorTime: RepositoryOptions['onProcessorTime'];
 
-  constructor(access: RepositoryAccess, { cache, signal }: RepositoryOptions = {}) {
+  constructor(access: RepositoryAccess, { cache, signal, onProcessorTime }: RepositoryOptions = {}) {
     this.#access = access;
     this.#signal = signal;
+    this.#onProcessorTime = onProcessorTime;
     this.#cache = cache;
     this.#runs = cache === undefined ? undefined : new UnfinishedRuns(cache);
     this.#cacheWords = cache === undefined ? ['--no-cache'] : ['--cache-dir', cache];
@@ -150,7 +155,10 @@ export class Repository {
   async save(label: SnapshotLabel, directory: string, paths: readonly string[] = ['.']): Promise<Snapshot> {
     let id: string | undefined;
     let done = 0;
-    const onLine = (line: string): boolean => {
+    const onLine = (line: string, pid: number): boolean => {
+      const processorMs = this.#onProcessorTime && processorMsOf(pid);
+      if (processorMs !== undefined) this.#onProcessorTime?.(processorMs);
+
       const progress: Progress = attempt(() => JSON.parse(line)) ?? {};
       const before = done;
       id ??= progress.snapshot_id;

@@ -16,7 +16,7 @@ export interface ResticRequest {
   readonly msMax: number;
   readonly dropsOutput?: true;
   /** Gets each line of the output, and returns whether it shows progress. */
-  readonly onLine?: (line: string) => boolean;
+  readonly onLine?: (line: string, pid: number) => boolean;
   /** Called at the time limit. Returns whether there was progress since the last call. */
   readonly hasProgressed?: () => Promise<boolean>;
   /** Returns whether the errors so far show that further retries are in vain. */
@@ -103,7 +103,7 @@ async function runProcess(request: ResticRequest, env: NodeJS.ProcessEnv, name: 
 
     const lines = output.split('\n');
     output = lines.pop()!;
-    for (const line of lines) if (onLine(line)) late.refresh();
+    for (const line of lines) if (onLine(line, child.pid!)) late.refresh();
   });
   child.once('exit', () => lifeline.end('done\n'));
 

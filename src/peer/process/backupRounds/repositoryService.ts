@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { Backoff } from '../../../management/backup/cycle/index.ts';
 import { locationOf, type RepositoryAccess } from '../../../management/backup/index.ts';
-import type { BackupPartReport, RepositoryReport } from '../../../management/httpApi/index.ts';
+import { type BackupPartReport, neverChanges, type RepositoryReport } from '../../../management/httpApi/index.ts';
 import { LogProgress, type RangeProgress } from '../../../store/state/index.ts';
 import { frameOfChunk } from '../../backupFiles/index.ts';
 import { policyMsMax } from '../core/limits.ts';
@@ -132,7 +132,9 @@ export class RepositoryService {
       backlog: isOpen ? backlogIn(record) : undefined,
       protection: protectionIn(isOpen ? record : undefined, settings.protectMs),
       partialStores: unfinishedIn(record).map(({ store }) => store),
-      parts: isOpen ? partStates(inventory.value, record).map((part) => withChanges(part, record.changes)) : [],
+      parts: isOpen
+        ? partStates(inventory.value, record).map((part) => withLag(withChanges(part, record.changes)))
+        : [],
     });
   }
 
@@ -181,4 +183,12 @@ function withChanges(part: PartReport, changes: ChangesRecord | undefined): Back
   const problem = part.problem ?? changes.problem;
   if (changes.savedMs === undefined) return { ...part, problem };
   return { ...part, problem, savedMs: Math.max(changes.savedMs, part.savedMs ?? 0), isContinuous: true };
+}
+
+/** The other parts are saved when they change, so their age is no lag. */
+function withLag(part: BackupPartReport): BackupPartReport {
+  const { kind, savedMs } = part;
+  if (savedMs === undefined || kind === 'system' || neverChanges(kind)) return part;
+
+  return { ...part, lagMs: Math.max(0, Date.now() - savedMs) };
 }

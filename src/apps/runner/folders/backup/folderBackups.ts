@@ -1,9 +1,12 @@
 import { BackupCycle, type BackupSteps } from '../../../../management/backup/cycle/index.ts';
 import {
+  isInterim,
   isOfRound,
   type RepositoryState,
   type Snapshot,
+  type SnapshotLabel,
   singleSnapshot,
+  snapshotsOf,
   startSeries,
 } from '../../../../management/backup/index.ts';
 import { Repository } from '../../../../management/backup/repository/index.ts';
@@ -12,7 +15,8 @@ import { filesName } from '../../copier/index.ts';
 import type { DataContext } from '../../data/index.ts';
 import type { Owner } from '../../machine/index.ts';
 import { UnloadableDump } from '../engines/dumpTrials.ts';
-import { repositoryGoneMs } from '../limits.ts';
+import { repositoryGoneMs, resticCostFactor } from '../limits.ts';
+import { InterimBackups, type InterimHost, type SavedInterim } from './interimBackups.ts';
 import { Workspace } from './workspace.ts';
 
 /** The files of a folder, in a copy that no program changes. */
@@ -32,6 +36,8 @@ export interface BackupSource {
   withFiles<T>(signal: AbortSignal, save: (files: FilesAtRest) => Promise<T>): Promise<T>;
   /** A further check in a test restore. It may change the files, and rejects with their defect. */
   check?(files: string, signal: AbortSignal): Promise<void>;
+  /** Whether the files may differ from those that were last saved. A source that can tell gets interim backups. */
+  hasChanged?(): boolean;
   /** Frees the space that it keeps between backups. */
   removeFiles?(): void;
 }
@@ -45,6 +51,7 @@ export class FolderBackups {
   readonly #source: BackupSource;
   readonly #scratch: Workspace;
   readonly #cycle = new BackupCycle();
+  #interims = new InterimBackups();
   /** Infinity after the files were removed. */
   #repositorySeenMs = performance.now();
   #stopping = new AbortController();
@@ -86,21 +93,25 @@ export class FolderBackups {
     this.#order = order;
     const { address } = order.access;
     const goal = `${order.dueMs} ${address}`;
+    const { signal } = this.#stopping;
+    if (this.#reached?.goal === goal && this.#source.hasChanged !== undefined)
+      this.#interims.follow(goal, this.#interimHostFor(order, signal), signal);
+
     if (this.#cycle.running !== undefined || !this.#isDue(goal)) return;
 
     if (address !== this.#address) this.state = {};
     this.#address = address;
 
-    const { signal } = this.#stopping;
     this.#cycle.start(goal, this.#stepsOf(goal, order, signal), signal);
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort();
-    await this.#cycle.running;
+    await Promise.all([this.#cycle.running, this.#interims.running]);
 
     this.#stopping = new AbortController();
     this.#cycle.reset();
+    this.#interims = new InterimBackups();
     this.#address = undefined;
     this.#reached = undefined;
     this.state = undefined;
@@ -127,6 +138,8 @@ export class FolderBackups {
     return {
       save: async () => {
         this.#reached = undefined;
+        await this.#interims.running;
+
         const snapshot = await this.#findOrSave(repository, order, signal);
         this.#reached = { goal, stage: 'saved' };
         return snapshot;
@@ -145,23 +158,54 @@ export class FolderBackups {
   /** Returns the snapshot of this round. An earlier primary may have written it. */
   async #findOrSave(repository: Repository, order: BackupOrder, signal: AbortSignal): Promise<Snapshot> {
     const { snapshots } = await repository.list();
-    const newest = snapshots.find(
-      ({ kind, data, system }) => kind === 'folder' && data === this.#record.id && system === order.system,
-    );
-    this.#report(stateOf(newest), signal);
+    const own = snapshotsOf(snapshots, order.system, {
+      kind: 'folder',
+      name: this.#record.name,
+      data: this.#record.id,
+    });
+    const newest = own.find((one) => !isInterim(one));
+    this.#report(stateOf(newest, own[0]), signal);
 
     const { backupQueue } = this.#context;
-    const save = () => this.#save(repository, order, snapshots, signal);
+    const save = () => this.#save((...backup) => repository.save(...backup), order, snapshots, signal);
     const isCurrent = newest !== undefined && isOfRound(newest, order) && newest.id !== this.#unloadable;
     const snapshot = isCurrent ? newest : await backupQueue.run(signal, save);
 
     this.bytes = snapshot.bytes;
-    this.#report({ ...stateOf(snapshot), problem: undefined }, signal);
+    const latest = isCurrent ? own[0]! : snapshot;
+    this.#interims.onRoundSaved(latest);
+    this.#report({ ...stateOf(snapshot, latest), problem: undefined }, signal);
     return snapshot;
   }
 
+  #interimHostFor(order: BackupOrder, signal: AbortSignal): InterimHost {
+    return {
+      hasChanged: () => this.#source.hasChanged!(),
+      save: () => this.#context.backupQueue.run(signal, () => this.#saveInterim(order, signal)),
+      report: (change) => this.#report(change, signal),
+    };
+  }
+
+  /** restic also waits for locks and for the network, so only its processor time counts. A dump counts wholly. */
+  async #saveInterim(order: BackupOrder, signal: AbortSignal): Promise<SavedInterim> {
+    let resticMs = 0;
+    let preparingMs = 0;
+    const onProcessorTime = (ms: number): void => void (resticMs = ms);
+    const repository = new Repository(order.access, { cache: order.cache, signal, onProcessorTime });
+
+    const { snapshots } = await repository.list();
+    const beganMs = performance.now();
+    const upload = (label: SnapshotLabel, parent: string, paths?: readonly string[]): Promise<Snapshot> => {
+      preparingMs = performance.now() - beganMs;
+      return repository.save({ ...label, round: undefined, interim: 1 }, parent, paths);
+    };
+
+    const snapshot = await this.#save(upload, order, snapshots, signal);
+    return { snapshot, beganMs, costMs: preparingMs + resticCostFactor * resticMs };
+  }
+
   #save(
-    repository: Repository,
+    upload: Repository['save'],
     order: BackupOrder,
     listed: readonly Snapshot[],
     signal: AbortSignal,
@@ -176,9 +220,7 @@ export class FolderBackups {
       const { atMs } = startSeries(listed, order, untilMs);
       const place = singleSnapshot({ ...start, atMs });
 
-      return repository.save({ system: order.system, kind: 'folder', name, data, ...place, bytes }, parent, [
-        filesName,
-      ]);
+      return upload({ system: order.system, kind: 'folder', name, data, ...place, bytes }, parent, [filesName]);
     });
   }
 
@@ -203,7 +245,8 @@ export class FolderBackups {
   }
 }
 
-function stateOf(snapshot: Snapshot | undefined): RepositoryState {
-  const { fromMs, toMs, sequence, round, bytes } = snapshot ?? {};
-  return { fullMs: fromMs, savedMs: toMs, sequence, round, bytes };
+/** `full`: the last backup of a round. `latest`: that one, or a later interim backup. */
+function stateOf(full: Snapshot | undefined, latest: Snapshot | undefined): RepositoryState {
+  const { fromMs, round, bytes } = full ?? {};
+  return { fullMs: fromMs, savedMs: latest?.toMs, sequence: latest?.sequence, round, bytes };
 }
