@@ -35,9 +35,9 @@ async function largestNewPack(repository: string, work: () => Promise<unknown>):
     .sort((a, b) => statSync(b).size - statSync(a).size)[0]!;
 }
 
-/** A pruning begins within 23 s after a round, and moves data to other files. */
+/** A pruning begins within 26 s after a round, plus the test restore of the changes, and moves data to other files. */
 async function afterPruning(repository: string): Promise<void> {
-  for (let quietSeconds = 0; quietSeconds < 30; await pause(1_000))
+  for (let quietSeconds = 0; quietSeconds < 45; await pause(1_000))
     quietSeconds = readdirSync(join(repository, 'locks')).length === 0 ? quietSeconds + 1 : 0;
 }
 
@@ -80,6 +80,34 @@ test.each(['missing', 'damaged'])('a %s piece gives a refusal with the last time
 
   await restore(/To undo .* --at (\S+)/.exec(output)![1]!);
   expect(await exported()).toContain('"step","value":"5"');
+});
+
+test('the test restore finds a damaged piece, and the store is saved again (LOG-5)', async () => {
+  const system = await started(1);
+  const { selfman, saveChanges, repository } = await backedUp(system);
+  const redis = clientOf(system);
+  const report = async () => JSON.parse(await selfman('backups', '--json'));
+  const patience = { timeout: 180_000, interval: 2_000 };
+
+  await afterPruning(repository);
+  const first = (await report()).changesCheck;
+  expect(first).toEqual({ atMs: expect.any(Number), series: expect.any(String) });
+
+  const pack = await largestNewPack(repository, async () => {
+    await redis.set('noise', new Random(1).hex(200_000));
+    await saveChanges();
+  });
+  writeFileSync(pack, readFileSync(pack).fill(0, 1_000, 2_000));
+
+  await selfman('backups', 'now');
+  await expect.poll(() => selfman('status').catch(String), patience).toContain('changes of the store has failed');
+  expect(await selfman('backups')).toMatch(/store changes .* failed/);
+
+  const chains = async () => new Set((await report()).snapshots.flatMap(({ chain }) => chain ?? [])).size;
+  await expect.poll(chains, patience).toBe(2);
+
+  await selfman('backups', 'now');
+  await expect.poll(async () => (await report()).changesCheck.problem, patience).toBeUndefined();
 });
 
 test('a restore that could not be undone is refused, until the repository is repaired as it says (BACKUP-13)', async () => {

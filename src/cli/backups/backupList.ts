@@ -91,8 +91,9 @@ function remarkOn(snapshot: Snapshot, all: readonly Snapshot[], system: string):
   return wasRepeated(snapshot, all) ? ' (not verified, and repeated)' : '';
 }
 
-export function reportText({ name, parts, problem, isKeySaved, protection }: RepositoryReport): string {
-  const rows = parts.map((part) => [
+export function reportText(report: RepositoryReport): string {
+  const { name, problem, isKeySaved, protection } = report;
+  const rows = partsWithChanges(report).map((part) => [
     nameOf(part),
     part.savedMs === undefined ? 'never' : timeText(part.savedMs),
     part.check === undefined ? 'never' : part.check.problem === undefined ? timeText(part.check.atMs) : 'failed',
@@ -109,6 +110,15 @@ export function reportText({ name, parts, problem, isKeySaved, protection }: Rep
   return lines.filter(Boolean).join('\n');
 }
 
+/** The changes of the store have a test restore of their own. */
+function partsWithChanges({ parts, changesCheck: check }: RepositoryReport): readonly BackupPartReport[] {
+  return parts.flatMap((part) =>
+    part.kind === 'store' && check !== undefined
+      ? [part, { ...part, kind: 'changes', check, problem: undefined }]
+      : part,
+  );
+}
+
 function lagText(ms: number): string {
   const minutes = Math.ceil(ms / 60_000);
 
@@ -116,6 +126,8 @@ function lagText(ms: number): string {
 }
 
 function nameOf({ kind, name }: Pick<BackupPartReport, 'kind' | 'name'>): string {
+  if (kind === 'changes') return 'store changes';
+
   return kind === 'system' || kind === 'store' ? kind : `${kind} ${name}`;
 }
 

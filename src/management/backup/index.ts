@@ -58,6 +58,7 @@ export {
   snapshotsOf,
   storePart,
   systemPart,
+  type TrialOutcome,
   tagsOf,
 } from './snapshot.ts';
 export { type SystemRecord, savedRecordsIn } from './systemRecord.ts';

@@ -15,6 +15,8 @@ export interface RepositoryReport {
   readonly backlog?: number | undefined;
   /** The stores whose restore to a time runs or was interrupted. Earlier versions leave it out. */
   readonly partialStores?: readonly string[] | undefined;
+  /** The last test restore of the change log of the store; missing before the first. */
+  readonly changesCheck?: BackupPartReport['check'];
   /** Missing unless the policy has `backup.protect`. */
   readonly protection?: ProtectionReport | undefined;
   readonly parts: readonly BackupPartReport[];
@@ -80,5 +82,7 @@ export type RecoveryPhase = 'new' | 'interrupted' | 'serving';
 /** Returns a part in words, such as `the folder shop.web`. */
 export function partText({ kind, name }: Pick<BackupPartReport, 'kind' | 'name'>): string {
   if (kind === 'system') return 'the records of the system';
+  if (kind === 'changes') return 'the changes of the store';
+
   return kind === 'store' ? 'the store' : `the ${kind} ${name}`;
 }

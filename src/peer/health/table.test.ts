@@ -163,6 +163,7 @@ const cases: [string, string, Fault][] = [
   ['repository-backup/store', 'is from', { part: { kind: 'store', name: 'store', fullMs: nowMs + 3 * dayMs } }],
   ['backup-check/shop.db', 'damaged index', { part: { check: { atMs: nowMs, problem: 'damaged index' } } }],
   ['backup-check/shop.db', 'last verified', { part: { check: { atMs: nowMs - 3 * dayMs } } }],
+  ['backup-check/store-changes', 'lacks its file', { repository: { changesCheck: { problem: 'lacks its file' } } }],
   ['partial-store/shop.cache', 'only some of its keys', { repository: { partialStores: ['shop.cache'] } }],
   ['first-backup', 'the database shop.db', { part: { check: undefined } }],
   ['recovery-file', 'No recovery file', { repository: { isKeySaved: false } }],

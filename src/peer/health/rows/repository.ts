@@ -93,6 +93,10 @@ export const repositoryRows: readonly Row[] = [
         if (problem !== undefined) yield about(part, `has failed its test restore: ${problem}`);
         else if (isLate) yield about(part, `was last verified at ${timeOf(atMs!)}`);
       }
+
+      const problem = report?.changesCheck?.problem;
+      if (problem !== undefined)
+        yield about({ kind: 'changes', name: 'store-changes' }, `has failed its test restore: ${problem}`);
     },
   }),
   row({

@@ -11,7 +11,8 @@ import { ChangeUploads, type ChangeUploadsInit } from '../changeLog/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import type { RecordStore } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
-import { asClause, recordsCheckMs } from '../repository/index.ts';
+import { asClause, deferredIn, recordsCheckMs } from '../repository/index.ts';
+import { ChangeTrials, triedChanges } from './changeTrials.ts';
 import { fingerprintOf, type Inventory, newChecks, partStates, readInventory } from './inventory.ts';
 import { localStore, localSystem } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
@@ -38,6 +39,9 @@ export class BackupRounds {
   readonly #system: PartBackups;
   readonly #store: PartBackups;
   readonly #protection: Protection;
+  readonly #changeTrials: ChangeTrials;
+  /** The last check of the records has found a job that holds the pruning up. */
+  #wasBusy = false;
   #seen: { readonly atMs: number; readonly dueMs: number; readonly fingerprint: string } | undefined;
 
   constructor(init: BackupRoundsInit) {
@@ -46,6 +50,7 @@ export class BackupRounds {
     this.#system = new PartBackups(init);
     this.#store = new PartBackups(init);
     this.#protection = new Protection(init);
+    this.#changeTrials = new ChangeTrials(init);
   }
 
   async reconcile(policy: PolicyRecord | undefined): Promise<void> {
@@ -104,6 +109,7 @@ export class BackupRounds {
       problem: undefined,
       parts: undefined,
       changes: undefined,
+      changesTrial: undefined,
       otherWriter: undefined,
       trials: undefined,
       expired: undefined,
@@ -123,7 +129,8 @@ export class BackupRounds {
     const { dueMs } = order;
     await this.#saveStore(order);
 
-    if (this.#seen?.dueMs !== dueMs || performance.now() - this.#seen.atMs >= recordsCheckMs) {
+    const hasJobEnded = this.#wasBusy && !this.#isBusy;
+    if (this.#seen?.dueMs !== dueMs || hasJobEnded || performance.now() - this.#seen.atMs >= recordsCheckMs) {
       const [inventory, users, functions] = await Promise.all([
         readInventory(records),
         records.list(systemRecords.users),
@@ -166,8 +173,13 @@ export class BackupRounds {
     const { repository } = this.#init;
     const { trials: before = {}, runMs = 0 } = repository.record ?? {};
 
-    const trials = countTrials(before, partStates(inventory, repository.record), runMs, trialBytes);
+    const parts = [...partStates(inventory, repository.record), ...triedChanges(repository.record?.changesTrial)];
+    const trials = countTrials(before, parts, runMs, trialBytes);
     if (JSON.stringify(trials) !== JSON.stringify(before)) await repository.update(() => ({ trials }));
+  }
+
+  get #isBusy(): boolean {
+    return this.#protection.isRunning || this.#changeTrials.isRunning;
   }
 
   /** A pruning removes files that the other jobs have listed, so it runs alone. */
@@ -178,9 +190,13 @@ export class BackupRounds {
     const record = repository.record!;
     const parts = partStates(inventory, record);
     const isRoundOver = parts.every((part) => part.problem !== undefined || hasFinishedRound(part, order.dueMs));
+    const isRoundWhole = parts.every((part) => hasFinishedRound(part, order.dueMs));
 
-    this.#protection.follow(order, settings.protectMs, isRoundOver);
-    if (this.#protection.isRunning || !isPruningDue(record, record.pruned ?? {}, isRoundOver)) return;
+    this.#protection.follow(order, settings.protectMs, isRoundWhole);
+    if (isRoundOver) this.#changeTrials.follow({ ...order, deferred: deferredIn(record) });
+
+    this.#wasBusy = this.#isBusy;
+    if (this.#isBusy || !isPruningDue(record, record.pruned ?? {}, isRoundOver)) return;
 
     const onFailure = (problem: string) =>
       repository.update(({ pruned }) => ({ pruned: { atMs: 0, ...pruned, problem: asClause(problem) } }));

@@ -28,12 +28,12 @@ export class Protection {
     return this.#backoff.running !== undefined;
   }
 
-  /** Begins a pass if one is due: at intervals, and when a round is over. */
-  follow({ access: { address }, dueMs }: RepositoryOrder, protectMs: number | undefined, isRoundOver: boolean): void {
+  /** Begins a pass if one is due: at intervals, and when all parts have finished a round. */
+  follow({ access: { address }, dueMs }: RepositoryOrder, protectMs: number | undefined, isRoundWhole: boolean): void {
     const { peer, repository, signal } = this.#init;
     if (protectMs === undefined) return;
 
-    const round = isRoundOver ? dueMs : repository.record?.protection?.last?.round;
+    const round = isRoundWhole ? dueMs : repository.record?.protection?.last?.round;
     const goal = `${protectMs} ${round} ${address}`;
     if (this.#done?.goal === goal && performance.now() - this.#done.atMs < protectionPauseMs(protectMs)) return;
 

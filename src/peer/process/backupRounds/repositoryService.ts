@@ -131,6 +131,7 @@ export class RepositoryService {
       otherWriter: isOpen ? record.otherWriter : undefined,
       backlog: isOpen ? backlogIn(record) : undefined,
       protection: protectionIn(isOpen ? record : undefined, settings.protectMs),
+      changesCheck: isOpen ? record.changesTrial?.check : undefined,
       partialStores: unfinishedIn(record).map(({ store }) => store),
       parts: isOpen
         ? partStates(inventory.value, record).map((part) => withLag(withChanges(part, record.changes)))

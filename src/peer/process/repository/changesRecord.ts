@@ -1,3 +1,4 @@
+import type { TrialOutcome } from '../../../management/backup/index.ts';
 import { LogProgress, type RangeProgress } from '../../../store/state/index.ts';
 
 /** The change log of the store in the repository. */
@@ -12,6 +13,16 @@ export interface ChangesRecord {
   readonly wantedVersion?: number | undefined;
   /** Why the last upload has failed. */
   readonly problem?: string | undefined;
+}
+
+/** The test restores of the change log. */
+export interface ChangesTrial {
+  /** The last round that needs no further one. */
+  readonly round?: number | undefined;
+  /** The last one. Its `series` is its round. */
+  readonly check?: TrialOutcome | undefined;
+  /** The size of the snapshots that the last complete one has read. */
+  readonly bytes?: number | undefined;
 }
 
 interface WithChanges {

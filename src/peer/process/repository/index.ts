@@ -1,6 +1,6 @@
 /** Access to the backup repository, and its record. */
 
-export { type ChangesRecord, closedVersionOf, hasBase, newChain } from './changesRecord.ts';
+export { type ChangesRecord, type ChangesTrial, closedVersionOf, hasBase, newChain } from './changesRecord.ts';
 export {
   backlogMs,
   protectionLateMs,

@@ -8,7 +8,7 @@ import {
   type Snapshot,
   type TrialAccounts,
 } from '../../../management/backup/index.ts';
-import type { ChangesRecord } from './changesRecord.ts';
+import type { ChangesRecord, ChangesTrial } from './changesRecord.ts';
 import type { UnfinishedRestore } from './unfinishedRestores.ts';
 
 /** The backups of a part that a peer saves itself: the records, the store, or a video. */
@@ -50,6 +50,7 @@ export interface RepositoryRecord extends RoundTimes {
   readonly parts?: Readonly<Record<string, PartState>> | undefined;
   /** Missing until all peers record their changes. */
   readonly changes?: ChangesRecord | undefined;
+  readonly changesTrial?: ChangesTrial | undefined;
   readonly unfinishedRestores?: readonly UnfinishedRestore[] | undefined;
   /**
    * A recovery whose command has not seen its end. The id names its snapshots. `hasData`: it has restored them all.
