@@ -1,6 +1,7 @@
 import {
   currentSnapshots,
   endOfStore,
+  isInterim,
   lastWriters,
   roundTimes,
   type Snapshot,
@@ -12,20 +13,26 @@ import type { BackupPartReport, RepositoryReport, StatusReport } from '../../man
 import { candidates, fetchFirst, fetchJson, type PeerFlags, unreachable } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
 import { printJson, size, table } from '../core/format.ts';
+import { protectionText } from '../core/protectionText.ts';
+import { bucketTimeOf } from './bucketTime.ts';
 import { snapshotListMsMax } from './limits.ts';
 import { readRecoveryFile } from './recoveryFile.ts';
 
 interface ListFlags extends PeerFlags {
   readonly key?: string;
   readonly from?: string;
+  readonly bucketAt?: string;
   readonly json?: boolean;
 }
+
+const unprotected = 'Not protected: the key of any peer can delete the backups. See backup.protect in the policy.';
 
 type Listing = Awaited<ReturnType<Repository['list']>>;
 
 export async function listBackups(flags: ListFlags): Promise<void> {
   if (flags.key !== undefined) return listOffline(flags.key, flags);
   if (flags.from !== undefined) throw new Exit(2, '--from needs the recovery file in --key.');
+  if (flags.bucketAt !== undefined) throw new Exit(2, '--bucket-at needs the recovery file in --key.');
 
   const { systemId } = await fetchJson<StatusReport>('/status', flags);
   const report = await fetchJson<RepositoryReport | null>('/backups', flags);
@@ -41,7 +48,8 @@ export async function listBackups(flags: ListFlags): Promise<void> {
 
 async function listOffline(path: string, flags: ListFlags): Promise<void> {
   const file = await readRecoveryFile(path, flags.from);
-  const listing = await new Repository(file).list().catch(({ message }: Error) => {
+  const bucketAtMs = bucketTimeOf(flags.bucketAt, file.address);
+  const listing = await new Repository({ ...file, bucketAtMs }).list().catch(({ message }: Error) => {
     throw new Exit(1, `Cannot list the backups: ${message}.`);
   });
 
@@ -56,7 +64,7 @@ function printListing(listing: Listing, system: string, { json }: ListFlags, rep
     nameOf(one),
     one.id.slice(0, 8),
     size(one.bytes),
-    timesOf(one.kind === 'store' ? { ...one, toMs: endOfStore(changes, one) } : one) + remarkOn(one, snapshots, system),
+    timesOf(one.kind === 'store' ? { ...one, toMs: endOfStore(current, one) } : one) + remarkOn(one, snapshots, system),
   ]);
 
   const rounds = roundTimes(snapshots, system);
@@ -78,27 +86,48 @@ function printListing(listing: Listing, system: string, { json }: ListFlags, rep
 
 function remarkOn(snapshot: Snapshot, all: readonly Snapshot[], system: string): string {
   if (snapshot.system !== system) return ` (of system ${snapshot.system})`;
+  if (isInterim(snapshot)) return ' (interim, not verified)';
 
   return wasRepeated(snapshot, all) ? ' (not verified, and repeated)' : '';
 }
 
-export function reportText({ name, parts, problem, isKeySaved }: RepositoryReport): string {
-  const rows = parts.map((part) => [
+export function reportText(report: RepositoryReport): string {
+  const { name, problem, isKeySaved, protection } = report;
+  const rows = partsWithChanges(report).map((part) => [
     nameOf(part),
     part.savedMs === undefined ? 'never' : timeText(part.savedMs),
     part.check === undefined ? 'never' : part.check.problem === undefined ? timeText(part.check.atMs) : 'failed',
+    part.lagMs === undefined ? '-' : lagText(part.lagMs),
     part.problem ?? part.check?.problem ?? '',
   ]);
 
   const lines = [
     `Repository ${name}${problem === undefined ? '' : `: ${problem}.`}`,
-    rows.length > 0 && table(['PART', 'LAST SAVED', 'LAST VERIFIED', 'PROBLEM'], rows),
+    protection ? protectionText(protection) : name.startsWith('s3:') && unprotected,
+    rows.length > 0 && table(['PART', 'LAST SAVED', 'LAST VERIFIED', 'LAG', 'PROBLEM'], rows),
     !isKeySaved && 'No recovery file was saved for this repository. Run: selfman backups key > recovery.json',
   ];
   return lines.filter(Boolean).join('\n');
 }
 
+/** The changes of the store have a test restore of their own. */
+function partsWithChanges({ parts, changesCheck: check }: RepositoryReport): readonly BackupPartReport[] {
+  return parts.flatMap((part) =>
+    part.kind === 'store' && check !== undefined
+      ? [part, { ...part, kind: 'changes', check, problem: undefined }]
+      : part,
+  );
+}
+
+function lagText(ms: number): string {
+  const minutes = Math.ceil(ms / 60_000);
+
+  return minutes < 120 ? `${Math.max(1, minutes)} min` : `${Math.ceil(minutes / 60)} h`;
+}
+
 function nameOf({ kind, name }: Pick<BackupPartReport, 'kind' | 'name'>): string {
+  if (kind === 'changes') return 'store changes';
+
   return kind === 'system' || kind === 'store' ? kind : `${kind} ${name}`;
 }
 

@@ -111,4 +111,6 @@ export const levelFor = {
   detachedCopies: 15,
   /** Restore points, and rollouts that wait for them. */
   restorePoints: 15,
+  /** Protected, weekly and monthly backups, and a recovery from the past state of a bucket. */
+  lastingBackups: 15,
 } as const;

@@ -15,7 +15,24 @@ export interface RepositoryReport {
   readonly backlog?: number | undefined;
   /** The stores whose restore to a time runs or was interrupted. Earlier versions leave it out. */
   readonly partialStores?: readonly string[] | undefined;
+  /** The last test restore of the change log of the store; missing before the first. */
+  readonly changesCheck?: BackupPartReport['check'];
+  /** Missing unless the policy has `backup.protect`. */
+  readonly protection?: ProtectionReport | undefined;
   readonly parts: readonly BackupPartReport[];
+}
+
+/** The protection of the backups by the Object Lock of their bucket. Its dates are those of the bucket's clock. */
+export interface ProtectionReport {
+  /** The setting `backup.protect`. */
+  readonly protectMs: number;
+  /** The newest protected state, and the end of its locks. Both are missing until the bucket has passed its check. */
+  readonly atMs?: number | undefined;
+  readonly untilMs?: number | undefined;
+  /** The `dueMs` of the last round whose backups are all locked. */
+  readonly round?: number | undefined;
+  /** Why newer backups are not protected. */
+  readonly problem?: string | undefined;
 }
 
 /** A part of the system that has backups of its own. */
@@ -33,6 +50,8 @@ export interface BackupPartReport {
   readonly trialWaitMs?: number | undefined;
   /** The repository has all that was written before this time. */
   readonly savedMs?: number | undefined;
+  /** The age of `savedMs` on the clock of the reporting peer. Only for parts that applications change. */
+  readonly lagMs?: number | undefined;
   /** The changes of the store are uploaded all the time, so `savedMs` is recent. */
   readonly isContinuous?: boolean;
   /** Why the last attempt has failed. */
@@ -63,5 +82,7 @@ export type RecoveryPhase = 'new' | 'interrupted' | 'serving';
 /** Returns a part in words, such as `the folder shop.web`. */
 export function partText({ kind, name }: Pick<BackupPartReport, 'kind' | 'name'>): string {
   if (kind === 'system') return 'the records of the system';
+  if (kind === 'changes') return 'the changes of the store';
+
   return kind === 'store' ? 'the store' : `the ${kind} ${name}`;
 }

@@ -72,6 +72,7 @@ export class MountedVolume {
     );
 
     const snapshots = new SnapshotSource(context, {
+      mount: this.mount,
       live: this.files,
       space: this.#space,
       newSnapshot: () => new Mount(process, record, 'snapshot'),

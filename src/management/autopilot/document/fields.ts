@@ -15,12 +15,16 @@ import {
   keepMost,
   loadLeast,
   memberDeadMost,
+  monthlyMost,
+  protectLeast,
+  protectMost,
   scriptBudgetLeast,
   scriptBudgetMost,
   sizeLeast,
   sizeMost,
   sleepLeast,
   sleepMost,
+  weeklyMost,
 } from './limits.ts';
 import {
   bytesPerHour,
@@ -217,11 +221,29 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     about: 'number of backups that are kept; 7 with a repository if it is missing',
     alsoCalled: ['retention'],
   },
+  'backup.weekly': {
+    name: 'backup.weekly',
+    notation: wholeNumber({ min: 1, max: weeklyMost }),
+    about: 'number of past weeks whose first backup stays in the repository',
+    alsoCalled: ['weeks', 'keep-weekly'],
+  },
+  'backup.monthly': {
+    name: 'backup.monthly',
+    notation: wholeNumber({ min: 1, max: monthlyMost }),
+    about: 'number of past months whose first backup stays in the repository',
+    alsoCalled: ['months', 'keep-monthly'],
+  },
   'backup.trialBytes': {
     name: 'backup.downloads',
     notation: size({ min: sizeLeast, max: copiedMost }),
     about: 'how much test restores download from the repository in 30 days; 100 GB if it is missing',
     alsoCalled: ['verify', 'egress'],
+  },
+  'backup.protectMs': {
+    name: 'backup.protect',
+    notation: duration({ min: protectLeast, max: protectMost }, 'd'),
+    about: 'how long no key can destroy a backup in the bucket; needs S3 Object Lock, and cannot be taken back',
+    alsoCalled: ['lock', 'immutable'],
   },
   alertWebhook: {
     name: 'alerts.webhook',

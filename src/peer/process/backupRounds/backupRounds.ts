@@ -11,10 +11,12 @@ import { ChangeUploads, type ChangeUploadsInit } from '../changeLog/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import type { RecordStore } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
-import { asClause, recordsCheckMs } from '../repository/index.ts';
+import { asClause, deferredIn, recordsCheckMs } from '../repository/index.ts';
+import { ChangeTrials, triedChanges } from './changeTrials.ts';
 import { fingerprintOf, type Inventory, newChecks, partStates, readInventory } from './inventory.ts';
 import { localStore, localSystem } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
+import { Protection } from './protection.ts';
 import { prune } from './pruning.ts';
 
 export interface BackupRoundsInit extends ChangeUploadsInit {
@@ -36,6 +38,10 @@ export class BackupRounds {
   readonly #clock = new RunClock();
   readonly #system: PartBackups;
   readonly #store: PartBackups;
+  readonly #protection: Protection;
+  readonly #changeTrials: ChangeTrials;
+  /** The last check of the records has found a job that holds the pruning up. */
+  #wasBusy = false;
   #seen: { readonly atMs: number; readonly dueMs: number; readonly fingerprint: string } | undefined;
 
   constructor(init: BackupRoundsInit) {
@@ -43,6 +49,8 @@ export class BackupRounds {
     this.changes = new ChangeUploads(init);
     this.#system = new PartBackups(init);
     this.#store = new PartBackups(init);
+    this.#protection = new Protection(init);
+    this.#changeTrials = new ChangeTrials(init);
   }
 
   async reconcile(policy: PolicyRecord | undefined): Promise<void> {
@@ -101,10 +109,13 @@ export class BackupRounds {
       problem: undefined,
       parts: undefined,
       changes: undefined,
+      changesTrial: undefined,
       otherWriter: undefined,
       trials: undefined,
       expired: undefined,
       isRehearsal: undefined,
+      bucketAtMs: undefined,
+      protection: undefined,
     };
     await repository.update((stored) => {
       const round = nextRound(stored, Date.now());
@@ -118,7 +129,8 @@ export class BackupRounds {
     const { dueMs } = order;
     await this.#saveStore(order);
 
-    if (this.#seen?.dueMs !== dueMs || performance.now() - this.#seen.atMs >= recordsCheckMs) {
+    const hasJobEnded = this.#wasBusy && !this.#isBusy;
+    if (this.#seen?.dueMs !== dueMs || hasJobEnded || performance.now() - this.#seen.atMs >= recordsCheckMs) {
       const [inventory, users, functions] = await Promise.all([
         readInventory(records),
         records.list(systemRecords.users),
@@ -131,7 +143,7 @@ export class BackupRounds {
       this.#seen = { atMs: performance.now(), dueMs, fingerprint };
       await this.#storeChecks(inventory.value);
       await this.#countTrials(inventory.value, settings);
-      this.#pruneIfDue(inventory.value, order, settings);
+      this.#maintain(inventory.value, order, settings);
     }
 
     const secrets = { authority: authority(), exported: (json: string) => seal.exported(json) };
@@ -161,16 +173,30 @@ export class BackupRounds {
     const { repository } = this.#init;
     const { trials: before = {}, runMs = 0 } = repository.record ?? {};
 
-    const trials = countTrials(before, partStates(inventory, repository.record), runMs, trialBytes);
+    const parts = [...partStates(inventory, repository.record), ...triedChanges(repository.record?.changesTrial)];
+    const trials = countTrials(before, parts, runMs, trialBytes);
     if (JSON.stringify(trials) !== JSON.stringify(before)) await repository.update(() => ({ trials }));
   }
 
-  #pruneIfDue(inventory: Inventory, order: RepositoryOrder & { dueMs: number }, settings: BackupPolicy): void {
+  get #isBusy(): boolean {
+    return this.#protection.isRunning || this.#changeTrials.isRunning;
+  }
+
+  /** A pruning removes files that the other jobs have listed, so it runs alone. */
+  #maintain(inventory: Inventory, order: RepositoryOrder & { dueMs: number }, settings: BackupPolicy): void {
     const { repository, signal } = this.#init;
+    if (this.#pruning.running !== undefined) return;
+
     const record = repository.record!;
     const parts = partStates(inventory, record);
     const isRoundOver = parts.every((part) => part.problem !== undefined || hasFinishedRound(part, order.dueMs));
-    if (!isPruningDue(record, record.pruned ?? {}, isRoundOver)) return;
+    const isRoundWhole = parts.every((part) => hasFinishedRound(part, order.dueMs));
+
+    this.#protection.follow(order, settings.protectMs, isRoundWhole);
+    if (isRoundOver) this.#changeTrials.follow({ ...order, deferred: deferredIn(record) });
+
+    this.#wasBusy = this.#isBusy;
+    if (this.#isBusy || !isPruningDue(record, record.pruned ?? {}, isRoundOver)) return;
 
     const onFailure = (problem: string) =>
       repository.update(({ pruned }) => ({ pruned: { atMs: 0, ...pruned, problem: asClause(problem) } }));

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { Backoff } from '../../../management/backup/cycle/index.ts';
 import { locationOf, type RepositoryAccess } from '../../../management/backup/index.ts';
-import type { BackupPartReport, RepositoryReport } from '../../../management/httpApi/index.ts';
+import { type BackupPartReport, neverChanges, type RepositoryReport } from '../../../management/httpApi/index.ts';
 import { LogProgress, type RangeProgress } from '../../../store/state/index.ts';
 import { frameOfChunk } from '../../backupFiles/index.ts';
 import { policyMsMax } from '../core/limits.ts';
@@ -27,6 +27,7 @@ import { BackupRounds, type BackupRoundsInit } from './backupRounds.ts';
 import { type PartReport, partStates, readInventory } from './inventory.ts';
 import { localImage, localVideo } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
+import { protectionIn } from './protection.ts';
 import { backlogIn } from './pruning.ts';
 import { Recovery } from './recovery.ts';
 
@@ -100,7 +101,10 @@ export class RepositoryService {
     if (address === undefined) return failure(noRepository);
 
     const record = await this.repository.update(() => (isSaved ? { savedAddress: hashOfAddress(address) } : {}));
-    return record.ok ? success({ address, password: this.#init.seal.open(record.value.password) }) : record;
+    if (!record.ok) return record;
+
+    const bucketAtMs = this.repository.isAt(record.value, address) ? record.value.bucketAtMs : undefined;
+    return success({ address, password: this.#init.seal.open(record.value.password), bucketAtMs });
   }
 
   /** Returns null if the policy names no repository. */
@@ -126,8 +130,12 @@ export class RepositoryService {
       problem: record?.problem ?? (pruning && `old backups cannot be removed: ${pruning}`),
       otherWriter: isOpen ? record.otherWriter : undefined,
       backlog: isOpen ? backlogIn(record) : undefined,
+      protection: protectionIn(isOpen ? record : undefined, settings.protectMs),
+      changesCheck: isOpen ? record.changesTrial?.check : undefined,
       partialStores: unfinishedIn(record).map(({ store }) => store),
-      parts: isOpen ? partStates(inventory.value, record).map((part) => withChanges(part, record.changes)) : [],
+      parts: isOpen
+        ? partStates(inventory.value, record).map((part) => withLag(withChanges(part, record.changes)))
+        : [],
     });
   }
 
@@ -176,4 +184,12 @@ function withChanges(part: PartReport, changes: ChangesRecord | undefined): Back
   const problem = part.problem ?? changes.problem;
   if (changes.savedMs === undefined) return { ...part, problem };
   return { ...part, problem, savedMs: Math.max(changes.savedMs, part.savedMs ?? 0), isContinuous: true };
+}
+
+/** The other parts are saved when they change, so their age is no lag. */
+function withLag(part: BackupPartReport): BackupPartReport {
+  const { kind, savedMs } = part;
+  if (savedMs === undefined || kind === 'system' || neverChanges(kind)) return part;
+
+  return { ...part, lagMs: Math.max(0, Date.now() - savedMs) };
 }

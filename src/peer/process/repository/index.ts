@@ -1,8 +1,9 @@
 /** Access to the backup repository, and its record. */
 
-export { type ChangesRecord, closedVersionOf, hasBase, newChain } from './changesRecord.ts';
+export { type ChangesRecord, type ChangesTrial, closedVersionOf, hasBase, newChain } from './changesRecord.ts';
 export {
   backlogMs,
+  protectionLateMs,
   recordsCheckMs,
   recoveryBytesMax,
   repositoryTickMs,

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { ProtectedState } from '../../../management/backup/bucket/index.ts';
 import {
   deferredTrials,
   type LastPruning,
@@ -7,7 +8,7 @@ import {
   type Snapshot,
   type TrialAccounts,
 } from '../../../management/backup/index.ts';
-import type { ChangesRecord } from './changesRecord.ts';
+import type { ChangesRecord, ChangesTrial } from './changesRecord.ts';
 import type { UnfinishedRestore } from './unfinishedRestores.ts';
 
 /** The backups of a part that a peer saves itself: the records, the store, or a video. */
@@ -15,6 +16,16 @@ export interface PartState extends RepositoryState {
   /** The last snapshot, and the `version` of its part. */
   readonly snapshot?: Pick<Snapshot, 'id' | 'bytes' | 'sequence' | 'round' | 'chain'>;
   readonly version?: string;
+}
+
+/** The passes that lock the objects in the bucket. */
+export interface ProtectionRecord {
+  /** The last one that has succeeded, with its setting and the running time. `round`: the last one that it has wholly. */
+  readonly last?:
+    | (ProtectedState & { readonly protectMs: number; readonly runMs: number; readonly round?: number | undefined })
+    | undefined;
+  /** Why a later one has failed. */
+  readonly problem?: string | undefined;
 }
 
 /** The repository of a system. Times are in milliseconds since 1970. */
@@ -25,6 +36,9 @@ export interface RepositoryRecord extends RoundTimes {
   readonly savedAddress?: string | undefined;
   /** Sealed. Missing until the repository of the policy exists, or a recovery names one. */
   readonly address?: string | undefined;
+  /** A recovery reads the bucket as it was at this time. */
+  readonly bucketAtMs?: number | undefined;
+  readonly protection?: ProtectionRecord | undefined;
   /** When this system began to write there. */
   readonly openedMs?: number;
   /** The `dueMs` of the last round that an operator has begun. Its test restores do not wait for the budget. */
@@ -36,6 +50,7 @@ export interface RepositoryRecord extends RoundTimes {
   readonly parts?: Readonly<Record<string, PartState>> | undefined;
   /** Missing until all peers record their changes. */
   readonly changes?: ChangesRecord | undefined;
+  readonly changesTrial?: ChangesTrial | undefined;
   readonly unfinishedRestores?: readonly UnfinishedRestore[] | undefined;
   /**
    * A recovery whose command has not seen its end. The id names its snapshots. `hasData`: it has restored them all.
