@@ -381,7 +381,7 @@ export class Peer {
 
     // A peer without data may be part of any program, and end at any time.
     if (options.holds) all.start(manager);
-    if (runtime.runner !== undefined) runtime.runner.beginGuardWork = (app) => all.points.beginGuardWork(app);
+    if (runtime.runner !== undefined) runtime.runner.beginGuardWork = (app) => all.guardWork.begin(app);
     return all;
   }
 

@@ -14,7 +14,15 @@ import type { Root } from '../core/root.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import type { HostedData } from '../data/index.ts';
 import type { HostedApps } from '../hosting/index.ts';
-import { appRestore, pointSweepMs, RestorePoints, type RestoreTarget, restorePoint } from '../points/index.ts';
+import {
+  appRestore,
+  GuardWork,
+  pointSweepMs,
+  RestorePoints,
+  type RestoreTarget,
+  restorePoint,
+  sweepPoints,
+} from '../points/index.ts';
 import type { MaintenanceTerm } from '../records/index.ts';
 import {
   type RecoveryCommand,
@@ -91,6 +99,7 @@ async function lacksPeer(root: Root): Promise<boolean> {
 export class LongOperations {
   readonly workflows: Workflows;
   readonly points: RestorePoints;
+  readonly guardWork: GuardWork;
   readonly #init: LongOperationsInit;
   readonly #definitions: ReturnType<typeof definitionsOf>;
   #sweepTimer: NodeJS.Timeout | undefined;
@@ -102,21 +111,16 @@ export class LongOperations {
     this.#definitions = definitionsOf(init, changed, () => this.points);
     this.workflows = new Workflows({ peer, root, all: Object.values(this.#definitions), changed });
 
-    this.points = new RestorePoints({
-      root,
-      workflows: this.workflows,
-      definitions: this.#definitions,
-      listBackups: () => init.data.admin.listBackups(),
-      lacksPeer: () => lacksPeer(root),
-      changed,
-    });
+    const ofPoints = { root, workflows: this.workflows, definitions: this.#definitions };
+    this.points = new RestorePoints({ ...ofPoints, listBackups: () => init.data.admin.listBackups(), changed });
+    this.guardWork = new GuardWork({ ...ofPoints, lacksPeer: () => lacksPeer(root) });
   }
 
   /** Lets this peer own workflows, and sweep the restore points while it is the manager. */
   start(manager: Pick<MaintenanceTerm, 'acquire'>): void {
     const sweep = async (): Promise<void> => {
       const fenced = await manager.acquire();
-      if (fenced !== undefined) await this.points.sweep(fenced);
+      if (fenced !== undefined) await sweepPoints(fenced);
     };
 
     this.workflows.start();

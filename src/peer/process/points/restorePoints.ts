@@ -1,12 +1,4 @@
-import {
-  type App,
-  lostPointSweepsMax,
-  partsOfDataName,
-  pointNameOf,
-  pointSweepsMax,
-  type RestorePoint,
-  releaseOf,
-} from '../../../apps/hosting/index.ts';
+import { type App, partsOfDataName, pointNameOf, type RestorePoint, releaseOf } from '../../../apps/hosting/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import {
   isInProgress,
@@ -18,27 +10,19 @@ import {
 } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
-import { type RecordStore, type RecordTransaction, unreachable } from '../core/recordStore.ts';
+import { unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import { poll } from '../core/timeLimit.ts';
-import { existing, refuseOpen } from '../hosting/index.ts';
+import { refuseOpen } from '../hosting/index.ts';
 import { readAppState, type Workflows } from '../workflows/index.ts';
 import { addCopy, copyOf } from './appCopy.ts';
-import type { AppRestoreInput, appRestore } from './appRestore.ts';
+import type { appRestore } from './appRestore.ts';
 import { breakMsMax } from './limits.ts';
+import { readPlanInput, refusing } from './planInput.ts';
 import { isNeeded, pointsIn, storePoints } from './pointRecords.ts';
 import { planReportOf, pointReportsOf } from './pointReports.ts';
 import type { PointInput, restorePoint } from './pointWorkflow.ts';
-import {
-  type Listing,
-  lostPartsOf,
-  type PlanInput,
-  planOf,
-  planOfPoint,
-  pointWith,
-  type RestorePlan,
-  type RestoreTarget,
-} from './restorePlan.ts';
+import { type Listing, planOf, planOfPoint, pointWith, type RestorePlan, type RestoreTarget } from './restorePlan.ts';
 
 export interface RestorePointsInit {
   readonly root: Root;
@@ -49,20 +33,16 @@ export interface RestorePointsInit {
   };
   /** Undefined without a repository. */
   listBackups(): Promise<Listing | undefined>;
-  lacksPeer(): Promise<boolean>;
   changed(): void;
 }
 
 type Begun = Promise<Result<string, string>>;
 
-const system = 'the system';
 const oldPeers = 'restore points need the current version on all peers. Upgrade them first';
 
 /** The restore points of all applications. The methods that begin a workflow return its id. */
 export class RestorePoints {
   readonly #init: RestorePointsInit;
-  /** The applications whose rollouts are getting their workflows. */
-  readonly #beginning = new Set<string>();
 
   constructor(init: RestorePointsInit) {
     this.#init = init;
@@ -104,7 +84,7 @@ export class RestorePoints {
     by: string,
   ): Promise<Result<RestorePoint | undefined, string>> {
     const { root, workflows } = this.#init;
-    const before = await this.#read(input.app);
+    const before = await readPlanInput(root.records, input.app);
     if (!before.ok) return success(undefined);
 
     const begun = await this.take(input, by);
@@ -145,7 +125,7 @@ export class RestorePoints {
     const point = await this.takeAndWait({ app, cause: 'copy', title: `for the copy ${copy}` }, by);
     if (!point.ok) return point;
 
-    const input = await this.#read(app);
+    const input = await readPlanInput(this.#init.root.records, app);
     const plan = point.value && input.ok ? planOfPoint(point.value, input.value) : undefined;
     return success(plan?.ok ? plan.value : undefined);
   }
@@ -166,8 +146,8 @@ export class RestorePoints {
     return created.ok ? success(plan) : created;
   }
 
-  delete(name: string, number: number): Promise<Result<object, string>> {
-    return this.#transact(this.#init.root.records, async (tx) => {
+  async delete(name: string, number: number): Promise<Result<object, string>> {
+    const done = await this.#init.root.records.transact(async (tx): Promise<Result<object, string>> => {
       const state = await readAppState(tx, name);
       const point = pointWith(number, state);
       if (!point.ok) return point;
@@ -178,6 +158,9 @@ export class RestorePoints {
       storePoints(tx, state, { next, points: points.filter((one) => one.number !== number) });
       return success({});
     });
+    this.#init.changed();
+
+    return done.ok ? done.value : done;
   }
 
   /** `copy`: the name of the new application that would get the data. */
@@ -199,63 +182,6 @@ export class RestorePoints {
     return planned.ok ? workflows.begin(definitions.appRestore, { app: name, plan: planned.value.plan }, by) : planned;
   }
 
-  /** Begins the workflow for which a rollout waits. The manager repeats the call, so a failure needs no retry. */
-  beginGuardWork(name: string): void {
-    if (this.#beginning.has(name)) return;
-
-    this.#beginning.add(name);
-    void this.#beginGuardWork(name).finally(() => this.#beginning.delete(name));
-  }
-
-  /** Counts the age of all points, and removes the old and the lost ones. `records` must be fenced. */
-  async sweep(records: RecordStore): Promise<void> {
-    const all = await records.list(systemRecords.points);
-
-    for (const name of all.ok ? all.value.keys() : [])
-      await this.#transact(records, async (tx) => {
-        const [state, reports] = await Promise.all([readAppState(tx, name), tx.list(systemRecords.dataStates)]);
-        const { next, points } = pointsIn(state);
-        const isLost = (point: RestorePoint): boolean =>
-          lostPartsOf(point, { ...state, app: state.app!, reports }).length > 0;
-
-        const kept = points.flatMap((point) => afterSweep(point, isLost(point)) ?? []);
-        if (state.workflows.length === 0) storePoints(tx, state, { next, points: kept });
-        return success(undefined);
-      });
-  }
-
-  async #beginGuardWork(name: string): Promise<void> {
-    const { workflows, definitions, lacksPeer } = this.#init;
-    const input = await this.#read(name);
-    const rollout = input.ok ? input.value.app.rollout : undefined;
-    if (!input.ok || rollout?.guard === undefined || input.value.workflows.length > 0) return;
-
-    const { to, by = system, guard } = rollout;
-    const last = pointsIn(input.value).points.find(({ number }) => number === guard.lastPoint);
-    const ofRollout = { app: name, nextRelease: to };
-
-    if (guard.stage === 'saving' || guard.stage === 'saving-last') {
-      const title = guard.hasBegun ? `before v${to} got the volumes` : `before v${to}`;
-      const point = {
-        ...ofRollout,
-        stage: guard.stage,
-        cause: 'release',
-        title,
-        lacksPeer: await lacksPeer(),
-      } as const;
-      await workflows.begin(definitions.restorePoint, point, by);
-    } else if (guard.stage === 'keeping') {
-      const title = `as the failed v${to} left it`;
-      await workflows.begin(
-        definitions.restorePoint,
-        { ...ofRollout, stage: guard.stage, cause: 'release', title, comparesWith: last?.id },
-        by,
-      );
-    } else if (guard.stage === 'undoing') {
-      await workflows.begin(definitions.appRestore, { app: name, failed: to, ...undoOf(last, input.value) }, system);
-    }
-  }
-
   async #plan(
     name: string,
     target: RestoreTarget,
@@ -263,7 +189,7 @@ export class RestorePoints {
   ): Promise<Result<{ readonly app: App; readonly plan: RestorePlan }, string>> {
     if (!(await reachesLevel(this.#init.root, levelFor.restorePoints))) return failure(oldPeers);
 
-    const input = await this.#read(name);
+    const input = await readPlanInput(this.#init.root.records, name);
     if (!input.ok) return input;
 
     const { app } = input.value;
@@ -274,57 +200,5 @@ export class RestorePoints {
       if (!isAdmin) for (const number of [app.live, plan.value.release]) refuseOpen(releaseOf(app, number));
       return { app, plan: plan.value };
     });
-  }
-
-  async #read(name: string): Promise<Result<PlanInput, string>> {
-    const { records } = this.#init.root;
-    const [state, reports, repository] = await Promise.all([
-      records.transact((tx) => readAppState(tx, name)),
-      records.list(systemRecords.dataStates),
-      records.get(systemRecords.repository),
-    ]);
-    if (!state.ok || !reports.ok || !repository.ok) return failure(unreachable);
-
-    return refusing(() => ({
-      ...state.value,
-      app: existing(name, state.value.app),
-      reports: reports.value,
-      repository: repository.value,
-    }));
-  }
-
-  async #transact<T>(
-    records: RecordStore,
-    body: (tx: RecordTransaction) => Promise<Result<T, string>>,
-  ): Promise<Result<T, string>> {
-    const done = await records.transact(body);
-    this.#init.changed();
-
-    return done.ok ? done.value : done;
-  }
-}
-
-/** The workflow begins also without its point, because only its failure lets the application go on. */
-function undoOf(point: RestorePoint | undefined, input: PlanInput): Pick<AppRestoreInput, 'plan' | 'problem'> {
-  const plan = point === undefined ? failure('its restore point is gone') : planOfPoint(point, input);
-  const nothing = { atMs: Date.now(), release: input.app.live, parts: [], uncovered: [] };
-
-  return plan.ok ? { plan: plan.value } : { plan: nothing, problem: plan.error };
-}
-
-/** Returns undefined if the point goes. */
-export function afterSweep(point: RestorePoint, isLost: boolean): RestorePoint | undefined {
-  const sweeps = point.sweeps + 1;
-  const lostSweeps = isLost ? (point.lostSweeps ?? 0) + 1 : 0;
-
-  return sweeps > pointSweepsMax || lostSweeps > lostPointSweepsMax ? undefined : { ...point, sweeps, lostSweeps };
-}
-
-/** `make` may throw a sentence. */
-function refusing<T>(make: () => T): Result<T, string> {
-  try {
-    return success(make());
-  } catch (error) {
-    return failure((error as Error).message);
   }
 }

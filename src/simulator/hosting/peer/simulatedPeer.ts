@@ -101,7 +101,7 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
     recovery: { policy, recovery, ...fromSavedSystem },
   });
   operations.start(manager);
-  runner.beginGuardWork = (app) => operations.points.beginGuardWork(app);
+  runner.beginGuardWork = (app) => operations.guardWork.begin(app);
 
   const setDrained = (isDrained: boolean): void => {
     machine.isDrained = isDrained;
