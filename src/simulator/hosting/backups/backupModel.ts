@@ -71,9 +71,9 @@ export class BackupModel {
     return atMs === Number.POSITIVE_INFINITY || atMs <= (chain.closedMs ?? 0) ? saved : 'incomplete';
   }
 
-  /** Returns the commits up to the first mark of a restore point. It tries each chain that has begun by `atMs`. */
-  readPoint(name: string, atMs: number, point: string): number[] | 'too early' | 'incomplete' {
-    const chains = this.#chainsAt(name, atMs);
+  /** Returns the commits up to the first mark of a restore point. It tries each chain. */
+  readPoint(name: string, point: string): number[] | 'too early' | 'incomplete' {
+    const chains = this.#chainsAt(name, Number.POSITIVE_INFINITY);
 
     for (const { log, length } of chains) {
       const end = log.findIndex((entry) => this.#ledger.marks.get(entry) === point);

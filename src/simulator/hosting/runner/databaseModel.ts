@@ -140,9 +140,7 @@ export class DatabaseModel {
 
     const { name } = source!;
     const log =
-      point === undefined
-        ? this.#backups.read(name, isToEnd ? undefined : atMs)
-        : this.#backups.readPoint(name, atMs, point);
+      point === undefined ? this.#backups.read(name, isToEnd ? undefined : atMs) : this.#backups.readPoint(name, point);
     if (log === 'too early') work.problem = 'its backups begin at a later time';
     else if (log !== 'incomplete') this.#host.restored = { lineage, log, timeline: 1, promotedIn: 0 };
     else if (lateMs > archiveWaitMs) work.problem = 'its backups end before that time';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { chooseBackups } from './backupChoice.ts';
+import { chooseBackups, chooseBackupsOfPoint } from './backupChoice.ts';
 
 test('a restore to the end passes over a base backup without a mark only for one that is about as recent', () => {
   const source = { name: 'shop.db', owners: ['x'], ancestors: [] };
@@ -39,4 +39,17 @@ test.each([
   const chosen = chooseBackups({ backups }, { name: 'shop.db', owners: ['x'], ancestors: [] }, 'end');
 
   expect(chosen.map((one) => one.id)).toEqual([id]);
+});
+
+test('a restore point that a late clock has dated before its base backup is looked for there too', () => {
+  const backups = [
+    { id: 'old', owner: 'x', fromMs: 0, toMs: 10_000 },
+    { id: 'replaced', owner: 'x', fromMs: 20_000, toMs: 60_000 },
+    { id: 'own', owner: 'x', fromMs: 61_000, toMs: 90_000 },
+    { id: 'foreign', owner: 'y', fromMs: 0, toMs: 90_000 },
+  ];
+
+  const chosen = chooseBackupsOfPoint({ backups }, { name: 'shop.db', owners: ['x'], ancestors: [] }, 58_000);
+
+  expect(chosen.map(({ id }) => id)).toEqual(['replaced', 'own', 'old']);
 });

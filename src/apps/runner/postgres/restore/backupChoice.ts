@@ -57,6 +57,22 @@ export function chooseBackups<Backup extends BackupRange>(
   throw new Error(problem ?? refusalOf(backups, groups.flat(), source, target));
 }
 
+/**
+ * Returns the backups to try for a restore point, the nearest first. Clocks that differ can date it outside the backup
+ * that has it. A wrong backup fails, because its log lacks the name of the point.
+ */
+export function chooseBackupsOfPoint<Backup extends BackupRange>(
+  list: BackupList<Backup>,
+  source: RestoreSource,
+  atMs: number,
+): readonly Backup[] {
+  const distanceOf = (one: BackupRange): number => Math.max(0, one.fromMs - atMs, atMs - endOf(one));
+  const permitted = permittedGroups(list.backups, source).flat();
+  if (permitted.length === 0) throw new Error(list.problem ?? 'there is no backup of this database');
+
+  return permitted.sort((a, b) => distanceOf(a) - distanceOf(b) || b.fromMs - a.fromMs);
+}
+
 /** PG-7: returns the backups that a restore may take. Those of ancestors serve for the time before its own. */
 export function permittedGroups<Backup extends BackupRange>(
   backups: readonly Backup[],

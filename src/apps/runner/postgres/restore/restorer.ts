@@ -22,7 +22,7 @@ import { restoreAttemptsMax } from '../limits.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import type { PostgresServer } from '../postgresServer.ts';
 import { withScratchFolder } from '../scratchFolder.ts';
-import { chooseBackups, type Target, timeText } from './backupChoice.ts';
+import { chooseBackups, chooseBackupsOfPoint, type Target, timeText } from './backupChoice.ts';
 import { searchBackups } from './backupSearch.ts';
 import type { BackupSource } from './backupSources.ts';
 import { GapError, recoverBackup } from './recovery.ts';
@@ -91,7 +91,11 @@ async function restoreLineage(job: RestoreJob): Promise<RestoreOutcome> {
 
   const source = sourceOfRestore(order.record);
   const found = await searchBackups(parts.places, source, target, signal);
-  const chosen = chooseBackups(found, source, target).slice(0, restoreAttemptsMax);
+  const candidates =
+    restore.point === undefined
+      ? chooseBackups(found, source, target)
+      : chooseBackupsOfPoint(found, source, restore.atMs);
+  const chosen = candidates.slice(0, restoreAttemptsMax);
 
   let failure: Error | undefined;
   for (const backup of chosen) {
