@@ -134,7 +134,7 @@ test('restore points go before a write fails, and a restore needs room for the f
   await write('file', 'new', 150);
   await apps.selfman(['apps', 'restore', 'shop', '--point', 'p1']);
   expect(await apps.inside('tail -1 data/file')).toBe('old');
-  expect(await apps.selfman(['disk', 'shop'])).toMatch(/^points +3\d\d MiB/m);
+  await expect.poll(() => apps.selfman(['disk', 'shop']), patience).toMatch(/^points +3\d\d MiB/m);
 
   await write('large', 'more', 1_000);
   expect(await apps.selfman(['points', 'shop'])).toMatch(/p1 of shop has lost shop.web.*p2 of shop has lost/s);

@@ -395,3 +395,21 @@ test.each([
     volumePlan({ image: 1 }),
   ),
 );
+
+test('OPS-1: a restore closes a connection of selfman proxy before it saves the present state, and refuses another', () =>
+  simulate(
+    async ({ world, commands }) => {
+      await commands().takePoint();
+      const session = commands().openSession(absenceMs);
+      await pause(3_000);
+
+      const restored = commands().restoreApp({ kind: 'point', number: 1 });
+      await world.until(() => world.app(appName).isStopped);
+
+      expect(await commands().openSession(1_000)).toMatchObject({ kind: 'refused' });
+      expect(await restored).toEqual({ kind: 'done' });
+      await session;
+      expect(presentWrites(world, 'database').filter(({ author }) => author.kind === 'session')).toEqual([]);
+    },
+    volumePlan({ image: 1 }),
+  ));

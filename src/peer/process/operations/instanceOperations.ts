@@ -1,4 +1,5 @@
 /** The ways into an application: commands beside and in its instances, and connections to its services. */
+import type { Socket } from 'node:net';
 import type { Context } from 'hono';
 import { z } from 'zod';
 import { canOpenTerminal, type Output, type TerminalSize } from '../../../apps/runner/index.ts';
@@ -145,10 +146,13 @@ export const instanceOperations: readonly Operation[] = [
       'A TCP connection to a service on any peer. The chunks of the body go to it, and the response has its bytes meanwhile',
     run: (peer, input, context) =>
       withTunnel(peer, input, context, async (tunnel) => {
-        const session = await peer.apps.sessions.open(nameOf(context), 'a connection of selfman proxy was open');
+        let link: Socket | undefined;
+        const clause = 'a connection of selfman proxy was open';
+        const session = await peer.apps.sessions.open(nameOf(context), clause, () => link?.destroy());
         if (!session.ok) return reply(`Cannot connect: ${session.error}.`, 409);
 
-        return tunnelResponse(context, tunnel.connect().once('close', session.value));
+        link = tunnel.connect().once('close', session.value);
+        return tunnelResponse(context, link);
       }),
   }),
 ];

@@ -14,7 +14,7 @@ import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import { poll } from '../core/timeLimit.ts';
 import { whenAnswered } from '../data/index.ts';
-import { existing } from '../hosting/index.ts';
+import { existing, openSessionOf } from '../hosting/index.ts';
 import { incompleteStopOf, noteUnfinished, StoreRestore, type StoreRestoreParts } from '../storeRestore/index.ts';
 import {
   type AppState,
@@ -26,7 +26,7 @@ import {
   waitProblemOf,
 } from '../workflows/index.ts';
 import { breakMsMax, quietMs, stopMsMax } from './limits.ts';
-import { addPoint, endHolds, pointsIn } from './pointRecords.ts';
+import { addPoint, endHolds, endRestore, pointsIn } from './pointRecords.ts';
 import { PointTaker, type TakenPoint } from './pointTaker.ts';
 import { namesText, restoreCommandOf } from './pointTexts.ts';
 import type { PlannedPart, RestorePlan } from './restorePlan.ts';
@@ -115,7 +115,7 @@ class AppRestore {
   async save(context: Run): Promise<Partial<State>> {
     const { input } = context;
     const unused = storesIn(input).map((part) => this.#storeOf(part, context).whenUnused(contextFor(part, context)));
-    await Promise.all([this.#whenStopped(context), ...unused]);
+    await Promise.all([this.#whenStopped(context), whenSessionsEnded(context), ...unused]);
 
     const request = { app: input.app, isPatient: input.failed === undefined };
     return { taken: await new PointTaker(this.#parts, request, context).take() };
@@ -168,6 +168,20 @@ class AppRestore {
 
     return store;
   }
+}
+
+/** No further session begins, and the peers end their connections. */
+async function whenSessionsEnded({ input: { app }, records, signal, say }: Run): Promise<void> {
+  const hasEnded = async (): Promise<true | undefined> => {
+    signal.throwIfAborted();
+    const open = await records.transact((tx) => openSessionOf(tx, app));
+
+    return (open.ok && open.value === undefined) || undefined;
+  };
+  if (await poll(hasEnded, quietMs)) return;
+
+  await say(`Closing the connections of selfman proxy to ${app}, and waiting for the commands of operators to end.`);
+  if (!(await poll(hasEnded, stopMsMax))) throw new Error(`a command of an operator still runs in ${app}`);
 }
 
 function storesIn({ plan }: AppRestoreInput): readonly StorePart[] {
@@ -251,7 +265,7 @@ async function switchRelease(
 }
 
 async function switchBack(tx: RecordTransaction, { input, state: { former } }: Commit): Promise<void> {
-  await endHolds(tx, input.app);
+  await endRestore(tx, input.app);
 
   const app = await tx.get(apps.at(input.app));
   const isSwitched = former !== undefined && input.failed === undefined && app !== undefined && app.live !== 0;
@@ -277,7 +291,7 @@ async function finish(tx: RecordTransaction, { input, state, say }: Commit): Pro
     ...(state.undo === undefined ? [] : [`Restore point ${pointNameOf(state.undo)} has what v${failed} left.`]),
   ];
   tx.put(apps.at(name), isUndoing(started, failed) ? afterUndo(started, notes) : started);
-  await endHolds(tx, name);
+  await endRestore(tx, name);
 }
 
 /** A point from before a release command or a canary is still a choice. */

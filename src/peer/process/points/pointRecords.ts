@@ -78,6 +78,13 @@ export async function endHolds(tx: RecordTransaction, name: string): Promise<voi
   storePoints(tx, state, pointsIn(state));
 }
 
+/** Like `endHolds`, for a restore that ends. Its point needs no protection any more. */
+export async function endRestore(tx: RecordTransaction, name: string): Promise<void> {
+  const state = await readAppState(tx, name);
+
+  storePoints(tx, { ...state, workflows: [] }, pointsIn(state));
+}
+
 /** Returns the stored point; undefined if it covers no data. */
 export function addPoint(
   tx: RecordTransaction,

@@ -73,11 +73,6 @@ export class PointChecks {
     for (const { kind, writes } of found)
       if (writes === undefined) log.violate(`POINT-1: a point is not in its ${kind}`);
 
-    const isMisdated = (part: PointPart): boolean =>
-      part.kind === 'database' && part.atMs < world.backups.beganMsOf(part.lineage)!;
-    if (parts.some(isMisdated))
-      log.noteLimit('POINT-1: a point is dated before its base backup, and cannot be restored');
-
     const kept = new Set(found.flatMap(({ writes = [] }) => writes));
     const lastBegun = Math.max(...[...kept].map(({ begun }) => begun));
     const lacking = parts.flatMap(({ kind }) => presentWrites(world, kind)).filter((write) => !kept.has(write));
@@ -102,18 +97,17 @@ export class PointChecks {
     replacement.lost = [...replacement.before, ...later].filter((write) => !kept.has(write));
 
     const { plan } = inputOfRestore(record);
-    if (ended.state === 'done' && plan.point !== undefined) this.#checkResult(plan.point.id, kept, later);
+    if (ended.state === 'done' && plan.point !== undefined) this.#checkResult(plan.point.id, kept);
     if (ended.state !== 'done' || plan.point === undefined || !kindsOf(record).includes('folder'))
       world.imageWatch.onRollback();
   }
 
-  /** A session may already have written to the restored database. `StoreChecks` has the store. */
-  #checkResult(point: string, found: ReadonlySet<AppWrite>, later: readonly AppWrite[]): void {
+  /** `StoreChecks` has the store. */
+  #checkResult(point: string, found: ReadonlySet<AppWrite>): void {
     const wanted = [...this.#points.get(point)!.values()].flat();
-    const isOfSession = (write: AppWrite): boolean => write.author.kind === 'session' && later.includes(write);
 
     const missing = wanted.filter((write) => !found.has(write));
-    const surplus = [...found].filter((write) => !wanted.includes(write) && !isOfSession(write));
+    const surplus = [...found].filter((write) => !wanted.includes(write));
     const wrong = [...missing, ...surplus].find(({ part }) => part !== 'store');
     if (wrong !== undefined)
       this.#world.log.violate(`POINT-1: a restore has left another ${wrong.part} than its point has`);
@@ -130,8 +124,7 @@ export class PointChecks {
     // The restore has warned of a part that its undo lacks.
     if (this.#points.get(undoPointOf(record).id)?.get(write.part)?.includes(write) !== false) return;
 
-    if (kind === 'session') log.noteLimit('OPS-1: the undo point of a restore lacks a write of an open session');
-    else log.violate(`OPS-1: the undo point of a restore lacks a write to the ${write.part}`);
+    log.violate(`OPS-1: the undo point of a restore lacks a write to the ${write.part}`);
   }
 }
 

@@ -202,13 +202,16 @@ export class Commands {
 
   /** `selfman proxy`, through which the operator writes rows until Ctrl-C, or for `ms`. */
   openSession(ms: number): Promise<Outcome> {
-    const endMs = Math.min(this.#endMs, performance.now() + ms);
+    let endMs = Math.min(this.#endMs, performance.now() + ms);
+    const end = (): void => {
+      endMs = performance.now();
+    };
 
     return this.#send(async ({ apps, programs }) => {
-      const session = await apps.sessions.open(appName, 'a connection of selfman proxy was open');
+      const session = await apps.sessions.open(appName, 'a connection of selfman proxy was open', end);
       if (!session.ok) return session;
 
-      void programs?.write({ kind: 'session' }, () => performance.now() < endMs);
+      await programs?.write({ kind: 'session' }, () => performance.now() < endMs);
       await pause(Math.max(0, endMs - performance.now()));
       session.value();
       return session;
