@@ -35,9 +35,11 @@ export const writeFaults = {
     return undefined;
   },
 
-  async 'reply lost'({ execute }) {
+  async 'reply lost'({ world, record, execute }) {
     execute();
-    return 'done';
+
+    // The write that begins the workflow may have met a conflict.
+    return (record ?? world.workflows()[0]) === undefined ? undefined : 'done';
   },
 
   /** The write arrives as late as it can. */
