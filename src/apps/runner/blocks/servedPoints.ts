@@ -75,10 +75,18 @@ export class ServedPoints {
 
   tick(): void {
     const { freeBytes, totalBytes } = this.#host.space;
-    const isLarge = Object.values(this.#bytes).reduce((sum, bytes) => sum + bytes, 0) > pointDiskShareMax * totalBytes;
+    const isLarge = this.#ordinaryBytes > pointDiskShareMax * totalBytes;
     if (this.#keeper?.tick(pointShortageAt(freeBytes) ?? (isLarge ? 'mild' : undefined)) === undefined) return;
 
     this.#host.log('A restore point is removed, because it takes too much of the disk. See selfman points');
+  }
+
+  /** Protected points do not count, because one large one would displace each new point. */
+  get #ordinaryBytes(): number {
+    const bytes = this.#layer?.bytes ?? {};
+    const ordinary = this.#host.order().record.points?.filter(({ isProtected }) => !isProtected) ?? [];
+
+    return ordinary.reduce((sum, { id }) => sum + (bytes[id] ?? 0), 0);
   }
 
   measure(): void {
