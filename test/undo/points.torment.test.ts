@@ -89,7 +89,7 @@ test('a restore to a time takes the database and the store to the last backup of
   await selfman('backups now');
   await afterSomeTurns();
 
-  expect(await selfman('apps restore shop --at 1s')).toContain('That is the last backup of shop.web');
+  expect(await selfman('apps restore shop --at 1s')).toContain('The backups of shop.web reach no later');
   expect(await ask('/stop')).toEqual(saved);
 });
 

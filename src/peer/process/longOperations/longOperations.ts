@@ -147,8 +147,10 @@ export class LongOperations {
   /** Restores an application under the name of a new one. */
   async restoreAppAs(from: string, to: string, target: RestoreTarget, isAdmin: boolean, by: string): Begun {
     const plan = await this.points.createCopy(from, to, target, by, isAdmin);
+    if (!plan.ok) return plan;
 
-    return plan.ok ? this.workflows.begin(this.#definitions.dataCopy, { from, to, plan: plan.value }, by) : plan;
+    const begun = await this.workflows.begin(this.#definitions.dataCopy, { from, to, plan: plan.value }, by);
+    return begun.ok ? begun : failure(`${begun.error}. If ${to} gets no data, remove it: selfman apps remove ${to}`);
   }
 
   restoreStore({ store, atMs, target }: RestoreRequest, { by, ...client }: Submitter): Begun {

@@ -123,7 +123,9 @@ class AppRestore {
 
   /** A new owner must have the keys before anything is replaced. */
   async prepare(context: Run): Promise<void> {
-    await Promise.all([this.fetchStores(context), ...this.#setsOf(context).map((set) => set.prepare())]);
+    const sets = this.#setsOf(context).map((set) => set.prepare());
+
+    await Promise.all([this.fetchStores(context), this.#saveStores(context), ...sets]);
   }
 
   async replace(context: Run): Promise<void> {
@@ -135,6 +137,19 @@ class AppRestore {
     };
 
     await Promise.all([replaceStores(), ...this.#setsOf(context).map((set) => set.replace())]);
+  }
+
+  /** BACKUP-13: the point that undoes the restore needs the last changes of the stores in the repository. */
+  async #saveStores({ input, state, signal, say }: Run): Promise<void> {
+    const stores = storesIn(input).filter(({ name }) => state.taken!.parts.some((part) => part.name === name));
+    if (stores.length === 0) return;
+
+    try {
+      await this.#parts.backups.saveNow(signal);
+    } catch (error) {
+      signal.throwIfAborted();
+      await say(`Warning: the restore of ${namesText(stores)} may have no undo: ${(error as Error).message}`);
+    }
   }
 
   async #whenStopped(context: Run): Promise<void> {

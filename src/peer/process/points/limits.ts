@@ -14,5 +14,9 @@ export const breakMsMax = 60_000;
 export const stopMsMax = 5 * 60_000;
 /** The same for the report of an instance that has just started. */
 export const quietMs = 1_000;
+/** How long a restore waits for the primary of a volume, before it replaces anything. */
+export const primaryWaitMsMax = 5 * 60_000;
+/** The plan of a restore names each backup of a volume that is further than this from its moment. */
+export const backupGapMsMax = 60_000;
 /** The pause between two sweeps. `pointSweepsMax` counts them. */
 export const pointSweepMs = 3_600_000;

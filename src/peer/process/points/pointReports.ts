@@ -10,9 +10,10 @@ import {
 import type { PointReport, RestorePlanReport } from '../../../management/httpApi/index.ts';
 import type { AppState } from '../workflows/index.ts';
 import { setOf } from './coverage.ts';
+import { backupGapMsMax } from './limits.ts';
 import { isProtected, pointsIn } from './pointRecords.ts';
 import { namesText } from './pointTexts.ts';
-import { lostPartsOf, type RestorePlan } from './restorePlan.ts';
+import { lostPartsOf, type PlannedPart, type RestorePlan } from './restorePlan.ts';
 
 /** `records`: the reports of the peers, with their figures. */
 export function pointReportsOf(state: AppState, records: readonly DataRecord[]): readonly PointReport[] {
@@ -48,13 +49,17 @@ export function planReportOf(app: App, plan: RestorePlan, copy?: string): Restor
   const dropped = droppedAddresses(app, releaseOf(app, release)!);
   const backups = plan.parts.filter((part) => part.kind === 'folder' && part.snapshot !== undefined);
 
+  const gaps = plan.parts.flatMap((part) => gapWarningOf(part, atMs) ?? []);
+
   const ofCopy = [
     `${copy} gets the state of ${app.name} at ${source}, with the code and secrets of v${release}. ${app.name} stays as it is.`,
+    ...gaps,
     ...uncovered.map(({ name, reason }) => `Warning: ${copy} does not get ${name}, because ${reason}.`),
   ];
   const inPlace = [
     `${app.name} goes back to ${source}, with the code, secrets and domains of v${release}. It is stopped meanwhile.`,
-    ...(backups.length > 0 ? [`That is the last backup of ${namesText(backups)} up to your time.`] : []),
+    ...(backups.length > 0 ? [`The backups of ${namesText(backups)} reach no later moment up to your time.`] : []),
+    ...gaps,
     `All later changes of ${namesText(parts)} are discarded. A new restore point keeps them.`,
     ...uncovered.map(({ name, reason }) => `Warning: ${name} keeps its present data, because ${reason}.`),
     ...(dropped.length > 0 ? [`Warning: with v${release} ${app.name} no longer serves ${dropped.join(', ')}.`] : []),
@@ -71,4 +76,12 @@ export function planReportOf(app: App, plan: RestorePlan, copy?: string): Restor
     uncovered,
     lines: copy === undefined ? inPlace : ofCopy,
   };
+}
+
+function gapWarningOf(part: PlannedPart, atMs: number): string | undefined {
+  const gapMs = part.kind === 'folder' ? (part.gapMs ?? 0) : 0;
+  if (Math.abs(gapMs) <= backupGapMsMax) return undefined;
+
+  const time = new Date(atMs + gapMs).toISOString();
+  return `Warning: the nearest backup of ${part.name} is from ${time}, so its files may not fit the other data.`;
 }

@@ -2,6 +2,7 @@
 import {
   type App,
   chooseFolderBackup,
+  dataNameOf,
   type KeptFiles,
   type PointMark,
   type PointPart,
@@ -25,9 +26,15 @@ export type RestoreTarget =
   | { readonly kind: 'release'; readonly number?: number | undefined }
   | { readonly kind: 'time'; readonly atMs: number };
 
-/** `point` is the id of one. A folder has that, or the id of a backup. */
+/** `point` is the id of one. A folder has that, or the id of a backup and how much later than the plan that is. */
 export type PlannedPart =
-  | { readonly kind: 'folder'; readonly name: string; readonly point?: string; readonly snapshot?: string }
+  | {
+      readonly kind: 'folder';
+      readonly name: string;
+      readonly point?: string;
+      readonly snapshot?: string;
+      readonly gapMs?: number;
+    }
   | {
       readonly kind: 'database';
       readonly name: string;
@@ -56,6 +63,9 @@ export interface PlanInput extends AppState {
 
 /** The snapshots of the repository, the newest first. */
 export type Listing = Parameters<typeof chooseFolderBackup>[1];
+
+/** `untilMs`: its volume is known to have stayed like this until then. */
+type Backup = Snapshot & { readonly untilMs: number };
 
 /** Returns the parts of a point that can no longer be restored. */
 export function lostPartsOf(
@@ -163,8 +173,8 @@ async function planOfTime(
     part.kind === 'folder' ? ((setOf(part, input.sets) as KeptFiles) ?? []) : [],
   );
   const listing = folders.length === 0 ? undefined : await list();
-  const backups = folders.map((folder) => listing && backupOf(folder, wantedMs, listing));
-  const atMs = Math.min(wantedMs, ...backups.map((backup) => backup?.toMs ?? Number.NEGATIVE_INFINITY));
+  const backups = folders.map((folder) => listing && backupOf(folder, wantedMs, listing, input.reports));
+  const atMs = Math.min(wantedMs, ...backups.map((backup) => backup?.untilMs ?? Number.NEGATIVE_INFINITY));
 
   const isUsable = (one: RestorePoint): boolean =>
     one.atMs <= wantedMs && one.uncovered.length === 0 && lostPartsOf(one, input).length === 0;
@@ -177,10 +187,22 @@ async function planOfTime(
       `${lacking.name} has neither a backup nor a complete restore point up to that time. See selfman points ${name} and selfman backups`,
     );
 
-  return planOfBackups(atMs, backups as Snapshot[], input);
+  const nearest = folders.map((folder, i) =>
+    nearerOf(backups[i]!, backupOf(folder, atMs, listing!, input.reports), atMs),
+  );
+  return planOfBackups(atMs, nearest, input);
 }
 
-function planOfBackups(atMs: number, backups: readonly Snapshot[], input: PlanInput): Result<RestorePlan, string> {
+/** Another volume may have set the moment to an earlier one than that of the last backup. */
+function nearerOf(last: Backup, earlier: Backup | undefined, atMs: number): Backup {
+  return earlier !== undefined && Math.abs(gapMsOf(earlier, atMs)) < Math.abs(gapMsOf(last, atMs)) ? earlier : last;
+}
+
+function gapMsOf({ toMs, untilMs }: Backup, atMs: number): number {
+  return toMs > atMs ? toMs - atMs : Math.min(0, untilMs - atMs);
+}
+
+function planOfBackups(atMs: number, backups: readonly Backup[], input: PlanInput): Result<RestorePlan, string> {
   const { app, sets, repository } = input;
   const release = releaseAt(app, atMs);
   if (release === undefined) return failure(`${app.name} keeps no release from the time of its backups`);
@@ -198,19 +220,36 @@ function planOfBackups(atMs: number, backups: readonly Snapshot[], input: PlanIn
 
     const obstacle = obstacles[kind]();
     if (obstacle !== undefined) uncovered.push({ ...data, reason: obstacle.reason });
-    else parts.push(kind === 'folder' ? { kind, name, snapshot: backup!.id } : { kind, name, atMs });
+    else
+      parts.push(
+        kind === 'folder' ? { kind, name, snapshot: backup!.id, gapMs: gapMsOf(backup!, atMs) } : { kind, name, atMs },
+      );
   }
 
   const reasons = uncovered.map(({ name, reason }) => `${name} cannot be restored, because ${reason}`);
   return parts.length > 0
-    ? success({ atMs, release, parts, uncovered })
+    ? success({ atMs, release, ahead: release === app.live ? aheadIn(app, backups) : undefined, parts, uncovered })
     : failure(reasons.join('. ') || `${app.name} had no data then`);
 }
 
-function backupOf({ name, id, ancestors = [] }: KeptFiles, atMs: number, listing: Listing): Snapshot | undefined {
-  const chosen = chooseFolderBackup({ name, owners: [id, ...ancestors], atMs }, listing);
+/** POINT-4: a service keeps the image of a failed release, unless its volume gets a backup from before that. */
+function aheadIn(app: App, backups: readonly Backup[]): App['ahead'] {
+  const isUndone = (service: string, release: number): boolean =>
+    backups.some(({ name, toMs }) => name === dataNameOf(app.name, service) && toMs < releaseOf(app, release)!.atMs);
+  const kept = Object.entries(app.ahead ?? {}).filter(([service, release]) => !isUndone(service, release));
 
-  return chosen.ok ? chosen.value : undefined;
+  return kept.length === 0 ? undefined : Object.fromEntries(kept);
+}
+
+function backupOf(folder: KeptFiles, atMs: number, listing: Listing, reports: Reports): Backup | undefined {
+  const { name, id, primary, ancestors = [] } = folder;
+  const chosen = chooseFolderBackup({ name, owners: [id, ...ancestors], atMs }, listing);
+  if (!chosen.ok) return undefined;
+
+  const { sequence, data, toMs } = chosen.value;
+  const saved = reports.get(primary)?.volumes?.[id]?.repository;
+  const isLast = data === id && sequence !== undefined && saved?.sequence === sequence;
+  return { ...chosen.value, untilMs: Math.max(toMs, (isLast && saved.savedMs) || toMs) };
 }
 
 /** The record has no history of rollbacks, so before the last change it goes by the times of the deployments. */

@@ -4,7 +4,9 @@ import { type AnySet, idOfRecord, idOfSet, type Volume } from '../../../apps/hos
 import { systemRecords } from '../../../store/records/index.ts';
 import { type DataAdmin, newDataId, whenAnswered } from '../data/index.ts';
 import { type RunContext, waitPollMs } from '../workflows/index.ts';
+import { primaryWaitMsMax } from './limits.ts';
 import type { PlannedPart } from './restorePlan.ts';
+import { reversalObstacleOf } from './reversalCheck.ts';
 
 export type SetPart = Exclude<PlannedPart, { readonly kind: 'store' }>;
 
@@ -27,9 +29,9 @@ export class StagedPart {
     this.#context = context;
   }
 
-  /** Resolves when the restored data waits beside the present data. A point of a volume always does. */
+  /** Resolves when the restored data waits beside the present data. */
   async prepare(): Promise<void> {
-    if (this.#isReversal) return;
+    if (this.#isReversal) return this.#whenRevertible();
 
     await this.#begin(true);
     await this.#until((set) => set.restore!.staging === 'ready' || isRestored(set));
@@ -64,6 +66,22 @@ export class StagedPart {
         ? data.restore(part.name, { atMs: part.atMs, point: part.point }, requester)
         : data.restoreFolder(part.name, { snapshot: part.snapshot }, requester);
     await whenAnswered<AnySet>(begin, this.#context);
+  }
+
+  async #whenRevertible(): Promise<void> {
+    const { records, signal } = this.#context;
+    const endMs = performance.now() + primaryWaitMsMax;
+
+    for (; ; await pause(waitPollMs, undefined, { signal })) {
+      const set = this.#required(await whenAnswered(() => records.get(this.#record), this.#context));
+      const peers = await whenAnswered(() => records.list(systemRecords.data.below('peer/')), this.#context);
+      const reports = [...peers.values()].filter((one) => one.kind === 'peer');
+
+      const obstacle = reversalObstacleOf(set as Volume, this.#part.point!, reports);
+      if (obstacle === undefined) return;
+      if (!obstacle.isPassing || performance.now() > endMs)
+        throw new Error(`${set.name} cannot be restored, because ${obstacle.reason}`);
+    }
   }
 
   async #revert(): Promise<void> {
