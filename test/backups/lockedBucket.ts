@@ -33,7 +33,12 @@ export class LockedBucket {
     return bucket;
   }
 
-  async send(method: string, path: string, body?: string, headers = {}): Promise<{ status: number; text: string }> {
+  async send(
+    method: string,
+    path: string,
+    body?: string | Buffer,
+    headers = {},
+  ): Promise<{ status: number; text: string }> {
     const checksum = body === undefined ? {} : { 'content-md5': hash('md5', body, 'base64') };
     const response = await client.fetch(this.#url + path, { method, body, headers: { ...headers, ...checksum } });
 
@@ -47,10 +52,18 @@ export class LockedBucket {
     return Date.parse(textIn(text, 'RetainUntilDate') ?? '');
   }
 
+  /** Locks each version up to a date. */
+  async extendLocks(untilMs: number): Promise<void> {
+    const until = new Date(untilMs).toISOString();
+    const lock = `<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>${until}</RetainUntilDate></Retention>`;
+
+    for (const { key, id } of await this.#versions()) await this.send('PUT', `/${key}?retention&versionId=${id}`, lock);
+  }
+
   /** Overwrites each object. `isDeleted`: then it gets a delete marker. */
-  async overwriteAll(isDeleted: boolean): Promise<void> {
+  async overwriteAll(isDeleted: boolean, headers = {}): Promise<void> {
     for (const key of new Set((await this.#versions()).map(({ key }) => key))) {
-      await this.send('PUT', `/${key}`, 'overwritten');
+      await this.send('PUT', `/${key}`, 'overwritten', headers);
       if (isDeleted) await this.send('DELETE', `/${key}`);
     }
   }

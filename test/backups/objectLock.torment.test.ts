@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { Protector, servePast } from '../../src/management/backup/bucket/index.ts';
+import { encodeCatalog } from '../../src/management/backup/bucket/catalog.ts';
+import { listStates, Protector, servePast } from '../../src/management/backup/bucket/index.ts';
 import { storePart } from '../../src/management/backup/index.ts';
 import { Repository } from '../../src/management/backup/repository/index.ts';
 import { sized } from '../fixtures/size.ts';
@@ -37,9 +38,17 @@ async function newRepository(name: string, hasLocks?: boolean): Promise<LockedBu
   return bucket;
 }
 
+/** Returns a time that lies between all earlier and all later requests, also in whole seconds. */
+async function quietMoment(): Promise<number> {
+  await pause(1_100);
+  const atMs = Date.now();
+  await pause(1_100);
+  return atMs;
+}
+
 /** Returns the contents of all snapshots, the newest first. */
-async function contentsAt({ address }: LockedBucket, bucketAtMs: number): Promise<string[]> {
-  const repository = new Repository({ address, password, bucketAtMs });
+async function contentsAt({ address }: LockedBucket, bucketAt: number | string): Promise<string[]> {
+  const repository = new Repository({ address, password, bucketAt });
   const contents: string[] = [];
 
   for (const { id } of (await repository.list()).snapshots) {
@@ -68,6 +77,7 @@ describe.each(sized<BucketServer[]>({ small: ['seaweedfs'], large: ['seaweedfs',
     const protector = new Protector(bucket.address);
     const older = await save(bucket);
     const first = await protector.protect(protectMs, undefined);
+    const firstMs = await quietMoment();
 
     // restic still removes its locks and old backups.
     const [expired] = (await repository.list()).snapshots;
@@ -80,11 +90,60 @@ describe.each(sized<BucketServer[]>({ small: ['seaweedfs'], large: ['seaweedfs',
     expect(await bucket.destroy()).toBeGreaterThan(0);
 
     await expect(repository.list()).rejects.toThrow();
-    expect(await contentsAt(bucket, first.atMs)).toEqual([older]);
-    expect(await contentsAt(bucket, second.atMs)).toEqual([newer]);
+    expect(await contentsAt(bucket, firstMs)).toEqual([older]);
+    expect(await contentsAt(bucket, second.catalog)).toEqual([newer]);
     await expect(contentsAt(bucket, first.atMs - dayMs)).rejects.toThrow('has no repository of');
-    await expect(contentsAt(bucket, Date.now())).rejects.toThrow('Choose an earlier time');
+    expect(await contentsAt(bucket, Date.now())).toEqual([newer]);
+    await expect(contentsAt(bucket, '0'.repeat(20))).rejects.toThrow('has no state');
     await expect(contentsAt(bucket, Date.now() + dayMs)).rejects.toThrow('in the future');
+  });
+
+  test('an earlier state can be read after its locks were renewed (BACKUP-17)', async () => {
+    const bucket = await newRepository('renewals');
+    const protector = new Protector(bucket.address);
+    const older = await save(bucket);
+    const first = await protector.protect(protectMs, undefined);
+    const firstMs = await quietMoment();
+
+    await save(bucket);
+    const { untilMs } = await protector.protect(2 * protectMs, first.catalog);
+    expect(await bucket.lockEndMsOf('config')).toBe(untilMs);
+    expect(await contentsAt(bucket, firstMs)).toEqual([older]);
+
+    await bucket.extendLocks(untilMs + dayMs);
+    expect(await contentsAt(bucket, first.catalog)).toEqual([older]);
+  });
+
+  test('backdated junk and a forged catalog do not replace a state (BACKUP-17)', async () => {
+    const bucket = await newRepository('forgeries');
+    const content = await save(bucket);
+    const { catalog, untilMs } = await new Protector(bucket.address).protect(protectMs, undefined);
+    const atMs = await quietMoment();
+
+    // MinIO takes the date of a version from this header.
+    const backdated = { 'x-minio-source-mtime': new Date(atMs - 1).toISOString() };
+    const forged = await encodeCatalog({ atMs, untilMs, files: [] });
+    await bucket.overwriteAll(false, backdated);
+    await bucket.send('PUT', '/production/selfman-catalog', forged.subarray(0, -1), backdated);
+    expect(await contentsAt(bucket, atMs)).toEqual([content]);
+
+    await bucket.send('PUT', '/production/selfman-catalog', forged);
+    await expect(contentsAt(bucket, atMs)).rejects.toThrow('may be forged');
+    expect((await listStates(bucket.address)).map(({ id }) => id)).toContain(catalog);
+
+    await bucket.send('PUT', '/production/selfman-catalog', forged, backdated);
+    expect(await contentsAt(bucket, catalog)).toEqual([content]);
+  });
+
+  test('a pass reports the time at which it has listed the snapshots', async () => {
+    const bucket = await newRepository('times');
+    const { requests } = server;
+    const pass = new Protector(bucket.address).protect(protectMs, undefined);
+
+    // The clock of the bucket jumps after the listing.
+    await vi.waitUntil(() => server.requests > requests + 2, { interval: 1, timeout: 60_000 });
+    server.leadMs = 30_000;
+    expect((await pass).atMs).toBeLessThanOrEqual(Date.now());
   });
 
   test('a wrong clock sets no longer lock (BACKUP-15)', async () => {
@@ -133,9 +192,7 @@ describe.each(sized<BucketServer[]>({ small: ['seaweedfs'], large: ['seaweedfs',
     );
 
     const content = await save(bucket);
-    await pause(1_100);
-    const atMs = Date.now();
-    await pause(1_100);
+    const atMs = await quietMoment();
     await bucket.overwriteAll(true);
     expect(await contentsAt(bucket, atMs)).toEqual([content]);
   });
@@ -145,10 +202,10 @@ describe.each(sized<BucketServer[]>({ small: ['seaweedfs'], large: ['seaweedfs',
     const names = Array.from({ length: 1_010 }, (_, i) => `data/00/${String(i).padStart(64, '0')}`);
     for (const name of names) await bucket.send('PUT', `/production/${name}`, 'pack');
 
-    const { atMs, untilMs } = await new Protector(bucket.address).protect(protectMs, undefined);
+    const { catalog, untilMs } = await new Protector(bucket.address).protect(protectMs, undefined);
     expect(await bucket.lockEndMsOf(names.at(-1)!)).toBe(untilMs);
 
-    const past = await servePast(bucket.address, atMs);
+    const past = await servePast(bucket.address, catalog);
     const { origin, username, password: secret } = new URL(past.address.slice('rest:'.length));
     const headers = { authorization: `Basic ${btoa(`${username}:${secret}`)}` };
     try {

@@ -63,7 +63,7 @@ test('backups stay protected after their first locks have ended (BACKUP-14)', as
   await peer.selfman('backups', 'now');
   await pause(untilMs + 1_000 - Date.now());
 
-  bucketAt = /The backups up to (\S+) are protected/.exec(await peer.selfman('status'))![1]!;
+  bucketAt = /are protected as state (\w+)/.exec(await peer.selfman('status'))![1]!;
 });
 
 test('the whole system is recovered after its key has destroyed all that it can (BACKUP-17)', async () => {
@@ -73,7 +73,8 @@ test('the whole system is recovered after its key has destroyed all that it can 
 
   peer = await LonePeer.start();
   expect(await peer.outcome(['backups', 'restore', key, '--take-over'])).toMatchObject({ code: 1 });
-  expect(await peer.selfman('backups', '--key', key, '--bucket-at', bucketAt)).toContain('all parts');
+  expect(await peer.selfman('backups', '--key', key, '--bucket-states')).toContain(bucketAt);
+  expect(await peer.selfman('backups', '--key', key, '--bucket-at', '0s')).toContain('all parts');
 
   const output = await peer.selfman('backups', 'restore', key, '--take-over', '--bucket-at', bucketAt);
   expect(output).toContain('makes no backups yet');

@@ -14,7 +14,7 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
   ] as const;
   const bucketAt = [
     '--bucket-at <time>',
-    'with the recovery file: read the bucket as it was at this time, before its backups were deleted or overwritten',
+    'with the recovery file: read the bucket as it was at this time, or in the protected state with this id',
   ] as const;
 
   const backups = add(
@@ -25,6 +25,7 @@ export function addBackupCommands(program: Command, ofPeers: readonly Option[]):
     .option('--key <file>', 'read the repository with this recovery file, without a running system')
     .option(...from)
     .option(...bucketAt)
+    .option('--bucket-states', 'with the recovery file: list the protected states of the bucket')
     .option('--json', 'print JSON')
     .action(async (options) => (await import('./backupList.ts')).listBackups(options));
 

@@ -1,8 +1,10 @@
+import { listStates } from '../../management/backup/bucket/index.ts';
 import {
   currentSnapshots,
   endOfStore,
   isInterim,
   lastWriters,
+  locationOf,
   roundTimes,
   type Snapshot,
   wasRepeated,
@@ -22,6 +24,7 @@ interface ListFlags extends PeerFlags {
   readonly key?: string;
   readonly from?: string;
   readonly bucketAt?: string;
+  readonly bucketStates?: boolean;
   readonly json?: boolean;
 }
 
@@ -30,6 +33,7 @@ const unprotected = 'Not protected: the key of any peer can delete the backups. 
 type Listing = Awaited<ReturnType<Repository['list']>>;
 
 export async function listBackups(flags: ListFlags): Promise<void> {
+  if (flags.bucketStates) return listBucketStates(flags);
   if (flags.key !== undefined) return listOffline(flags.key, flags);
   if (flags.from !== undefined) throw new Exit(2, '--from needs the recovery file in --key.');
   if (flags.bucketAt !== undefined) throw new Exit(2, '--bucket-at needs the recovery file in --key.');
@@ -48,12 +52,29 @@ export async function listBackups(flags: ListFlags): Promise<void> {
 
 async function listOffline(path: string, flags: ListFlags): Promise<void> {
   const file = await readRecoveryFile(path, flags.from);
-  const bucketAtMs = bucketTimeOf(flags.bucketAt, file.address);
-  const listing = await new Repository({ ...file, bucketAtMs }).list().catch(({ message }: Error) => {
+  const bucketAt = bucketTimeOf(flags.bucketAt, file.address);
+  const listing = await new Repository({ ...file, bucketAt }).list().catch(({ message }: Error) => {
     throw new Exit(1, `Cannot list the backups: ${message}.`);
   });
 
   printListing(listing, lastWriters(listing.snapshots, Infinity)[0]?.system ?? file.system, flags, null);
+}
+
+async function listBucketStates({ key, from, json }: ListFlags): Promise<void> {
+  if (key === undefined) throw new Exit(2, '--bucket-states needs the recovery file in --key.');
+
+  const { address } = await readRecoveryFile(key, from);
+  if (locationOf(address)?.login === undefined)
+    throw new Exit(2, '--bucket-states needs a repository in a bucket. A path has no past state.');
+
+  const states = await listStates(address).catch(({ message }: Error) => {
+    throw new Exit(1, `Cannot list the states: ${message}.`);
+  });
+  const rows = states.map(({ id, atMs, modifiedMs }) => [id, timeText(atMs), timeText(modifiedMs)]);
+
+  if (json) printJson(states.map(({ id, atMs, modifiedMs }) => ({ id, atMs, modifiedMs })));
+  else if (rows.length === 0) console.log('The bucket has no protected state.');
+  else console.log(table(['STATE', 'BACKUPS UP TO', 'STORED OR CHANGED'], rows));
 }
 
 function printListing(listing: Listing, system: string, { json }: ListFlags, report: RepositoryReport | null): void {

@@ -20,12 +20,12 @@ export interface RecoveryFlags extends PeerFlags {
 /** Lets the peers of a new system restore a whole one. The same command follows a recovery that runs already. */
 export async function recover(
   path: string,
-  { from, bucketAt, at, system, takeOver, allowMissing, ...peer }: RecoveryFlags,
+  { from, bucketAt: past, at, system, takeOver, allowMissing, ...peer }: RecoveryFlags,
 ): Promise<void> {
   const atMs = at === undefined ? undefined : sinceMsOf(at, Date.now(), '--at');
   const { address, password, system: printedBy } = await readRecoveryFile(path, from);
-  const bucketAtMs = bucketTimeOf(bucketAt, address);
-  if (!(await reachesLevel(bucketAtMs === undefined ? levelFor.workflows : levelFor.lastingBackups, peer)))
+  const bucketAt = bucketTimeOf(past, address);
+  if (!(await reachesLevel(bucketAt === undefined ? levelFor.workflows : levelFor.lastingBackups, peer)))
     throw new Exit(1, 'Nothing was restored: a recovery needs the current version on all peers. Upgrade them first.');
 
   const request = {
@@ -34,7 +34,7 @@ export async function recover(
     printedBy,
     system,
     atMs,
-    bucketAtMs,
+    bucketAt,
     isTakeover: takeOver ?? false,
     allowsMissing: allowMissing ?? false,
   };

@@ -1,12 +1,13 @@
 import type { ProtectionReport } from '../../management/httpApi/index.ts';
 
 /** Returns a line that says whether the bucket really protects the backups. */
-export function protectionText({ atMs, untilMs, problem }: ProtectionReport): string {
+export function protectionText({ atMs, untilMs, state, problem }: ProtectionReport): string {
   if (atMs === undefined || untilMs === undefined)
     return `The backups are not protected${problem === undefined ? ' yet: the bucket is being checked' : `: ${problem}`}.`;
 
-  const state = `The backups up to ${timeOf(atMs)} are protected: the bucket locks them until ${timeOf(untilMs)}.`;
-  return problem === undefined ? state : `${state} Later ones are not protected: ${problem}.`;
+  const lock = `the bucket locks them until ${timeOf(untilMs)}`;
+  const text = `The backups up to ${timeOf(atMs)} are protected as state ${state}: ${lock}.`;
+  return problem === undefined ? text : `${text} Later ones are not protected: ${problem}.`;
 }
 
 function timeOf(atMs: number): string {

@@ -23,7 +23,7 @@ export {
 } from './newSeries.ts';
 export { type ArchivedCell, type BackupRecord, PieceWriter } from './piece.ts';
 export { PieceReader } from './pieceReader.ts';
-export { isBucketAhead, lockEndMs, protectionPauseMs } from './protection.ts';
+export { isBucketAhead, lockEndMs, protectionPauseMs, stateIdLength, stateIdPattern } from './protection.ts';
 export {
   ancestorsAt,
   inheritedSnapshot,

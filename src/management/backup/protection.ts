@@ -2,6 +2,10 @@
 import { assert } from '../../foundation/base/index.ts';
 import { bucketLeadMsMax, lockReserveShare, protectionPauseMsMax, protectionPauseShare } from './limits.ts';
 
+/** The id of a protected state is the start of a hash, in hexadecimal digits. It is too long to be forged. */
+export const stateIdLength = 20;
+export const stateIdPattern = new RegExp(`^[\\da-f]{${stateIdLength}}$`);
+
 /** Returns the time between two passes that lock the new objects. */
 export function protectionPauseMs(protectMs: number): number {
   return Math.min(protectionPauseMsMax, protectMs * protectionPauseShare);

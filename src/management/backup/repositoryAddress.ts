@@ -6,8 +6,8 @@ export interface RepositoryAccess {
   /** As in the policy: `https://KEY:SECRET@HOST/BUCKET/PATH?region=REGION`, or an absolute path. */
   readonly address: string;
   readonly password: string;
-  /** Reads the bucket as it was at this time of its clock, in milliseconds since 1970. It cannot be written then. */
-  readonly bucketAtMs?: number | undefined;
+  /** Reads a past state of the bucket, and writes nothing: a time of its clock in milliseconds since 1970, or an id. */
+  readonly bucketAt?: number | string | undefined;
 }
 
 export interface RepositoryLocation {

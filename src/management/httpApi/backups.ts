@@ -29,6 +29,8 @@ export interface ProtectionReport {
   /** The newest protected state, and the end of its locks. Both are missing until the bucket has passed its check. */
   readonly atMs?: number | undefined;
   readonly untilMs?: number | undefined;
+  /** The id of that state, for `--bucket-at`. */
+  readonly state?: string | undefined;
   /** The `dueMs` of the last round whose backups are all locked. */
   readonly round?: number | undefined;
   /** Why newer backups are not protected. */

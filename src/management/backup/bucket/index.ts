@@ -3,3 +3,4 @@
 export { BucketError } from './bucket.ts';
 export { type PastServer, servePast } from './pastServer.ts';
 export { type ProtectedState, Protector } from './protector.ts';
+export { listStates } from './storedCatalogs.ts';

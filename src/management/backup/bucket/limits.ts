@@ -10,7 +10,10 @@ export const xmlBytesMax = 4 * 2 ** 20;
 export const reasonLengthMax = 200;
 /** Maximum number of objects in a protected repository, which is about 3 TB, and the size of their catalog as text. */
 export const objectsMax = 200_000;
-export const catalogBytesMax = 32 * 2 ** 20;
+export const catalogBytesMax = 64 * 2 ** 20;
+/** Maximum size of the first line of a catalog, and the number of those lines that are read at once. */
+export const catalogHeadBytesMax = 128;
+export const parallelHeadsMax = 16;
 /** Maximum number of pages of one listing. */
 export const pagesMax = 20_000;
 /** The time between two checks that the bucket enforces its locks. */

@@ -6,12 +6,13 @@ export interface StoredObject {
   /** Its path within the repository. */
   readonly name: string;
   readonly bytes: number;
-  /** When it was written, by the clock of the bucket. */
-  readonly modifiedMs: number;
+  readonly versionId: string;
 }
 
 export interface ObjectVersion extends StoredObject {
-  readonly id: string;
+  /** Its date in the bucket. Some servers renew it with each change of a lock, and some let the writer choose it. */
+  readonly modifiedMs: number;
+  readonly isLatest: boolean;
   readonly isDeleteMarker: boolean;
 }
 
@@ -21,13 +22,9 @@ export const repositoryFilePattern = /^(?:config|(?:keys|index|snapshots|data\/[
 /** Returns the live files of restic whose paths begin with `start`. */
 export async function listFiles(bucket: Bucket, start: string): Promise<readonly StoredObject[]> {
   const files: StoredObject[] = [];
-  const query = { 'list-type': '2', prefix: bucket.prefix + start };
 
-  for await (const xml of pagesOf(bucket, query, { 'continuation-token': 'NextContinuationToken' })) {
-    const objects = elementsIn(xml, 'Contents').map((entry) => objectIn(entry, bucket));
-    files.push(...objects.filter(({ name }) => repositoryFilePattern.test(name)));
-    requireFewObjects(files.length);
-  }
+  for await (const one of versionsOf(bucket, start))
+    if (one.isLatest && !one.isDeleteMarker && repositoryFilePattern.test(one.name)) requireFewObjects(files.push(one));
 
   return files;
 }
@@ -51,7 +48,7 @@ export async function* versionsOf(bucket: Bucket, start: string): AsyncGenerator
 function versionsIn(xml: string, element: 'Version' | 'DeleteMarker', bucket: Bucket): readonly ObjectVersion[] {
   return elementsIn(xml, element).map((entry) => ({
     ...objectIn(entry, bucket),
-    id: textIn(entry, 'VersionId') ?? 'null',
+    isLatest: textIn(entry, 'IsLatest') === 'true',
     isDeleteMarker: element === 'DeleteMarker',
   }));
 }
@@ -80,12 +77,12 @@ async function* pagesOf(
   throw new BucketError(`a listing of the bucket has more than ${pagesMax} pages`);
 }
 
-function objectIn(entry: string, { prefix }: Bucket): StoredObject {
+function objectIn(entry: string, { prefix }: Bucket): Omit<ObjectVersion, 'isLatest' | 'isDeleteMarker'> {
   const name = textIn(entry, 'Key')?.slice(prefix.length);
   const bytes = Number(textIn(entry, 'Size') ?? 0);
   const modifiedMs = Date.parse(textIn(entry, 'LastModified') ?? '');
   if (name === undefined || !Number.isSafeInteger(bytes) || bytes < 0 || !(modifiedMs >= 0))
     throw new BucketError('a listing of the bucket has an invalid entry');
 
-  return { name, bytes, modifiedMs };
+  return { name, bytes, modifiedMs, versionId: textIn(entry, 'VersionId') || 'null' };
 }

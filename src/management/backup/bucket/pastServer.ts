@@ -6,7 +6,7 @@ import { basename } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { Bucket } from './bucket.ts';
 import { connectionsMax } from './limits.ts';
-import { PastState } from './pastState.ts';
+import { type PastState, readPastState } from './pastState.ts';
 
 export interface PastServer {
   /** The repository for restic, with a secret. */
@@ -19,12 +19,12 @@ export interface PastServer {
 const listType = 'application/vnd.x.restic.rest.v2';
 
 /**
- * Serves a repository as it was at a time, on loopback and in the REST protocol of restic, which cannot name versions
- * itself. It only reads. Rejects with a `BucketError`.
+ * Serves a repository as it was at a time or in a protected state, on loopback and in the REST protocol of restic, which
+ * cannot name versions itself. It only reads. Rejects with a `BucketError`.
  */
-export async function servePast(address: string, atMs: number, signal?: AbortSignal): Promise<PastServer> {
+export async function servePast(address: string, at: number | string, signal?: AbortSignal): Promise<PastServer> {
   const bucket = new Bucket(address, signal);
-  const state = await PastState.read(bucket, atMs);
+  const state = await readPastState(bucket, at);
   const login = `restic:${randomBytes(16).toString('hex')}`;
   const expected = hash('sha256', `Basic ${btoa(login)}`);
 
@@ -70,11 +70,11 @@ async function respond(
   const name = url.slice(1).replace(/^data\/(..)/, 'data/$1/$1');
   if (name.endsWith('/')) return response.writeHead(200, { 'content-type': listType }).end(listOf(state, name));
 
-  const file = state.files.get(name);
-  const versionId = file && (await state.versionOf(name));
-  if (file === undefined || versionId === undefined) return response.writeHead(404).end();
+  const file = state.get(name);
+  if (file === undefined) return response.writeHead(404).end();
   if (method === 'HEAD') return response.writeHead(200, { 'content-length': file.bytes }).end();
 
+  const { versionId } = file;
   const request = { method, name, query: { versionId }, headers: range === undefined ? {} : { range } } as const;
   const { statusCode, headers, body } = await bucket.open(request);
   const passed = Object.entries(headers).filter(([field]) => field === 'content-length' || field === 'content-range');
@@ -82,8 +82,8 @@ async function respond(
   return pipeline(body, response.writeHead(statusCode, Object.fromEntries(passed)));
 }
 
-function listOf({ files }: PastState, folder: string): string {
-  const within = [...files.values()].filter(({ name }) => name.startsWith(folder));
+function listOf(state: PastState, folder: string): string {
+  const within = [...state.values()].filter(({ name }) => name.startsWith(folder));
 
   return JSON.stringify(within.map(({ name, bytes }) => ({ name: basename(name), size: bytes })));
 }

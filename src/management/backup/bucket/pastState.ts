@@ -1,6 +1,5 @@
 import { type Bucket, BucketError } from './bucket.ts';
-import { catalogName, decodeCatalog } from './catalog.ts';
-import { catalogBytesMax, dateStepMs } from './limits.ts';
+import { dateStepMs } from './limits.ts';
 import {
   type ObjectVersion,
   repositoryFilePattern,
@@ -8,60 +7,50 @@ import {
   type StoredObject,
   versionsOf,
 } from './listings.ts';
+import { firstWholeCatalog, listCatalogs } from './storedCatalogs.ts';
 
-/** The files of a repository at a past time. Only the times of the bucket choose among their versions (BACKUP-17). */
-export class PastState {
-  readonly files: ReadonlyMap<string, StoredObject>;
-  readonly #bucket: Bucket;
-  readonly #atMs: number;
-  /** By the name of a file. */
-  readonly #versions = new Map<string, Promise<string | undefined>>();
+/** The files of a repository in the past, by their names. Each has the id of its version (BACKUP-17). */
+export type PastState = ReadonlyMap<string, StoredObject>;
 
-  private constructor(bucket: Bucket, atMs: number, files: readonly StoredObject[]) {
-    this.#bucket = bucket;
-    this.#atMs = atMs;
-    this.files = new Map(files.map((file) => [file.name, file]));
-  }
+/** `at`: the id of a protected state, or a time on the clock of the bucket. */
+export async function readPastState(bucket: Bucket, at: number | string): Promise<PastState> {
+  const files = await (typeof at === 'string' ? filesOfState(bucket, at) : filesAt(bucket, at));
+  if (files.every(({ name }) => name !== 'config'))
+    throw new BucketError(`the bucket has no repository of ${typeof at === 'string' ? at : timeOf(at)}`);
 
-  /** Reads the last protected state up to a time. A repository that had none is read by its delete markers. */
-  static async read(bucket: Bucket, atMs: number): Promise<PastState> {
-    const time = new Date(atMs).toISOString();
-    const version = await lastVersionOf(bucket, catalogName, atMs);
-    if (atMs > bucket.dateMs + dateStepMs) throw new BucketError(`${time} is in the future of the bucket`);
-
-    const files = await (version === undefined ? undeletedFiles(bucket, atMs) : filesIn(bucket, version));
-    if (files.every(({ name }) => name !== 'config')) throw new BucketError(`the bucket has no repository of ${time}`);
-
-    return new PastState(bucket, version?.modifiedMs ?? atMs, files);
-  }
-
-  /** Returns the id of the version of one of its files; undefined if that is gone. */
-  versionOf(name: string): Promise<string | undefined> {
-    const known = this.#versions.get(name);
-    if (known !== undefined) return known;
-
-    const search = lastVersionOf(this.#bucket, name, this.#atMs).then((version) => version?.id);
-    this.#versions.set(name, search);
-    search.catch(() => this.#versions.delete(name));
-    return search;
-  }
+  return new Map(files.map((file) => [file.name, file]));
 }
 
-async function lastVersionOf(bucket: Bucket, name: string, atMs: number): Promise<ObjectVersion | undefined> {
-  let last: ObjectVersion | undefined;
-  for await (const one of versionsOf(bucket, name))
-    if (one.name === name && !one.isDeleteMarker && isLater(one, last, atMs)) last = one;
-
-  return last;
-}
-
-async function filesIn(bucket: Bucket, { id, modifiedMs }: ObjectVersion): Promise<readonly StoredObject[]> {
-  const bytes = await bucket.read({ method: 'GET', name: catalogName, query: { versionId: id } }, catalogBytesMax);
-  const catalog = await decodeCatalog(bytes);
-  if (catalog === undefined)
-    throw new BucketError(`the catalog of ${new Date(modifiedMs).toISOString()} is damaged. Choose an earlier time`);
+async function filesOfState(bucket: Bucket, id: string): Promise<readonly StoredObject[]> {
+  const candidates = (await listCatalogs(bucket)).filter((one) => one.id === id);
+  const catalog = await firstWholeCatalog(bucket, candidates);
+  if (catalog === undefined) throw new BucketError(`the bucket has no state ${id}, or it is damaged`);
 
   return catalog.files;
+}
+
+/** Reads the last protected state up to a time. A repository that had none is read by its delete markers. */
+async function filesAt(bucket: Bucket, atMs: number): Promise<readonly StoredObject[]> {
+  const candidates = (await listCatalogs(bucket)).filter((one) => one.atMs <= atMs);
+  if (atMs > bucket.dateMs + dateStepMs) throw new BucketError(`${timeOf(atMs)} is in the future of the bucket`);
+
+  const catalog = await firstWholeCatalog(bucket, candidates);
+  if (catalog === undefined) return undeletedFiles(bucket, atMs);
+  if (catalog.modifiedMs <= atMs) return catalog.files;
+
+  // A forgery looks like a pass that was still running, or like an extended lock. So the operator must choose.
+  const earlier = candidates.find(({ modifiedMs }) => modifiedMs <= atMs);
+  const sentences = [
+    `state ${catalog.id} of ${timeOf(catalog.atMs)} was stored or changed at ${timeOf(catalog.modifiedMs)}`,
+    `That is after ${timeOf(atMs)}, so it may be forged`,
+    earlier && `The last state that was stored by then is ${earlier.id} of ${timeOf(earlier.atMs)}`,
+    'Pass the id of a state to --bucket-at. To list all states, run: selfman backups --key FILE --bucket-states',
+  ];
+  throw new BucketError(sentences.filter(Boolean).join('. '));
+}
+
+function timeOf(atMs: number): string {
+  return new Date(atMs).toISOString();
 }
 
 /** A listing has the versions of a file together, so a file that was deleted by then needs no memory. */

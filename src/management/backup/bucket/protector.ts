@@ -1,23 +1,22 @@
-import { hash } from 'node:crypto';
 import { assert } from '../../../foundation/base/index.ts';
 import { isBucketAhead, lockEndMs } from '../index.ts';
 import { Bucket, BucketError, isRefusal } from './bucket.ts';
-import { catalogName, decodeCatalog, encodeCatalog, lineOf } from './catalog.ts';
+import { type Catalog, catalogName, decodeCatalog, decodeHead, encodeCatalog, lineOf } from './catalog.ts';
 import { catalogBytesMax, dateStepMs, parallelLocksMax, probePauseMs } from './limits.ts';
 import { listFiles, type StoredObject } from './listings.ts';
 import { lockObject, probeLocks } from './objectLocks.ts';
 
 /** The result of a pass. Times are in milliseconds since 1970, by the clock of the bucket. */
 export interface ProtectedState {
-  /** The hash of its catalog. */
+  /** The id of its catalog. */
   readonly catalog: string;
-  /** The bucket can be read as it was at this time, at least up to `untilMs`. */
+  /** When the snapshots were listed. All that existed then can be read at least up to `untilMs`. */
   readonly atMs: number;
   readonly untilMs: number;
 }
 
 interface KnownCatalog {
-  readonly hash: string;
+  readonly id: string;
   readonly untilMs: number;
   /** The lines of its snapshots. */
   readonly snapshots: string;
@@ -37,14 +36,17 @@ export class Protector {
   }
 
   /**
-   * Makes one pass, which fails beside a pruning. Without new snapshots it takes one request. `lastCatalog`: the hash
+   * Makes one pass, which fails beside a pruning. Without new snapshots it takes one request. `lastCatalog`: the id
    * from the last pass of any peer. Rejects with a `BucketError`.
    */
   async protect(protectMs: number, lastCatalog: string | undefined): Promise<ProtectedState> {
     const bucket = this.#bucket;
-    if (lastCatalog !== this.#catalog?.hash) await this.#load(lastCatalog);
+    if (lastCatalog !== this.#catalog?.id) await this.#load(lastCatalog);
 
+    const startMs = performance.now();
     const snapshots = await listFiles(bucket, 'snapshots/');
+    // The date is that of the last page, and the first one may lack a snapshot that was written meanwhile.
+    const atMs = bucket.dateMs - Math.floor((performance.now() - startMs) / dateStepMs) * dateStepMs;
     if (isBucketAhead(bucket.dateMs, Date.now()))
       throw new BucketError(
         `the clock of the bucket shows ${new Date(bucket.dateMs).toISOString()}, which is far ahead of this peer`,
@@ -56,10 +58,10 @@ export class Protector {
     if (this.#catalog?.untilMs !== untilMs || this.#catalog.snapshots !== snapshotLines(snapshots)) {
       const files = await this.#listWith(snapshots);
       await this.#lockAll(files, untilMs);
-      await this.#writeCatalog(files, untilMs);
+      await this.#writeCatalog({ atMs, untilMs, files });
     }
 
-    return { catalog: this.#catalog!.hash, atMs: bucket.dateMs + dateStepMs, untilMs };
+    return { catalog: this.#catalog!.id, atMs, untilMs };
   }
 
   /** Anyone with a key can write a catalog, so only the expected one spares requests. */
@@ -70,11 +72,11 @@ export class Protector {
     const bytes = await this.#bucket.read({ method: 'GET', name: catalogName }, catalogBytesMax).catch((error) => {
       if (!isRefusal(error)) throw error;
     });
-    const catalog = bytes && hash('sha256', bytes) === expected ? await decodeCatalog(bytes) : undefined;
+    const catalog = bytes && (await decodeCatalog(bytes, expected));
     if (catalog === undefined) return;
 
     const { untilMs, files } = catalog;
-    this.#catalog = { hash: expected, untilMs, snapshots: snapshotLines(files) };
+    this.#catalog = { id: expected, untilMs, snapshots: snapshotLines(files) };
     this.#locked = { untilMs, lines: new Set(files.map(lineOf)) };
   }
 
@@ -118,17 +120,17 @@ export class Protector {
     if (failures.length > 0) throw failures[0];
   }
 
-  async #writeCatalog(files: readonly StoredObject[], untilMs: number): Promise<void> {
+  async #writeCatalog({ atMs, untilMs, files }: Catalog): Promise<void> {
     assert(
       files.every((file) => this.#locked?.lines.has(lineOf(file))),
       'BACKUP-14: a catalog names only locked files',
     );
 
-    const bytes = await encodeCatalog({ untilMs, files });
+    const bytes = await encodeCatalog({ atMs, untilMs, files });
     const versionId = await this.#bucket.write(catalogName, bytes);
     await lockObject(this.#bucket, { name: catalogName, versionId }, untilMs);
 
-    this.#catalog = { hash: hash('sha256', bytes), untilMs, snapshots: snapshotLines(files) };
+    this.#catalog = { id: decodeHead(bytes)!.id, untilMs, snapshots: snapshotLines(files) };
   }
 }
 

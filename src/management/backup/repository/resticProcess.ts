@@ -41,9 +41,9 @@ export async function runRestic(request: ResticRequest): Promise<ResticOutput> {
   const { access, signal } = request;
   const env = environmentOf(access);
   const name = env.RESTIC_REPOSITORY;
-  if (access.bucketAtMs === undefined) return runProcess(request, env, name);
+  if (access.bucketAt === undefined) return runProcess(request, env, name);
 
-  const past = await servePast(access.address, access.bucketAtMs, signal).catch((error) => {
+  const past = await servePast(access.address, access.bucketAt, signal).catch((error) => {
     throw error instanceof BucketError ? new RepositoryError('other', `cannot read ${name}: ${error.message}`) : error;
   });
 

@@ -114,7 +114,7 @@ export class BackupRounds {
       trials: undefined,
       expired: undefined,
       isRehearsal: undefined,
-      bucketAtMs: undefined,
+      bucketAt: undefined,
       protection: undefined,
     };
     await repository.update((stored) => {

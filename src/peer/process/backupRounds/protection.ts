@@ -72,7 +72,14 @@ export function protectionIn(
   const { last, problem } = record?.protection ?? {};
   if (last?.protectMs !== protectMs) return { protectMs, problem };
 
-  const { atMs, untilMs, round, runMs } = last;
+  const { catalog: state, atMs, untilMs, round, runMs } = last;
   const isLate = (record?.runMs ?? 0) - runMs > protectionLateMs;
-  return { protectMs, atMs, untilMs, round, problem: problem ?? (isLate ? 'their locks are overdue' : undefined) };
+  return {
+    protectMs,
+    atMs,
+    untilMs,
+    state,
+    round,
+    problem: problem ?? (isLate ? 'their locks are overdue' : undefined),
+  };
 }

@@ -23,14 +23,14 @@ export const newSystemAdvice = 'Start a new system with empty folders for it';
 
 /** Returns the fields that let the peers read a repository. They write to it only when the policy names it (BACKUP-2). */
 export function withRecovery(
-  { id, address, password, bucketAtMs, isRehearsal }: RecoveryRequest,
+  { id, address, password, bucketAt, isRehearsal }: RecoveryRequest,
   hasData: boolean,
   seal: SecretSeal,
 ) {
   return {
     address: seal.seal(address),
     password: seal.seal(password),
-    bucketAtMs,
+    bucketAt,
     recovery: { id, hasData },
     isRehearsal: isRehearsal || undefined,
     savedAddress: hashOfAddress(address),

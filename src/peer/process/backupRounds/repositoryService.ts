@@ -103,8 +103,8 @@ export class RepositoryService {
     const record = await this.repository.update(() => (isSaved ? { savedAddress: hashOfAddress(address) } : {}));
     if (!record.ok) return record;
 
-    const bucketAtMs = this.repository.isAt(record.value, address) ? record.value.bucketAtMs : undefined;
-    return success({ address, password: this.#init.seal.open(record.value.password), bucketAtMs });
+    const bucketAt = this.repository.isAt(record.value, address) ? record.value.bucketAt : undefined;
+    return success({ address, password: this.#init.seal.open(record.value.password), bucketAt });
   }
 
   /** Returns null if the policy names no repository. */

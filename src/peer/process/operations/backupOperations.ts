@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { streamNamePattern } from '../../../apps/hosting/index.ts';
 import { attempt, levelFor } from '../../../foundation/base/index.ts';
-import { locationOf } from '../../../management/backup/index.ts';
+import { locationOf, stateIdPattern } from '../../../management/backup/index.ts';
 import { shareScopes } from '../../../management/httpApi/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import { publishBytesMax } from '../core/limits.ts';
@@ -38,7 +38,7 @@ const commandSchema = recoverySchema.pick({ address: true, password: true }).ext
   printedBy: systemId,
   system: systemId.optional(),
   atMs: z.number().optional(),
-  bucketAtMs: z.int().min(0).max(dateMsMax).optional(),
+  bucketAt: z.union([z.int().min(0).max(dateMsMax), z.string().regex(stateIdPattern)]).optional(),
   isTakeover: z.boolean(),
   allowsMissing: z.boolean(),
 });
@@ -122,15 +122,15 @@ export const backupOperations: readonly Operation[] = [
     ...recovering,
     route: 'POST /backups/recovery',
     summary:
-      '[Recovers a whole system](../operate/total-loss.md) on a new one. The body is JSON with the `address` and `password` of the repository, the id of the system that has printed them as `printedBy`, `isTakeover`, `allowsMissing`, and optionally `system`, `atMs` and `bucketAtMs`. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
+      '[Recovers a whole system](../operate/total-loss.md) on a new one. The body is JSON with the `address` and `password` of the repository, the id of the system that has printed them as `printedBy`, `isTakeover`, `allowsMissing`, and optionally `system`, `atMs` and `bucketAt`. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
     async run({ root, longOperations }, _, context) {
       const { data } = commandSchema.safeParse(await context.req.json().catch(() => undefined));
       if (data === undefined)
         return reply('Invalid body. Use JSON with address, password, printedBy, isTakeover and allowsMissing.', 400);
-      if (data.bucketAtMs !== undefined && locationOf(data.address)?.login === undefined)
-        return reply('bucketAtMs needs the address of a bucket. A path has no past state.', 400);
-      if (data.bucketAtMs !== undefined && !(await reachesLevel(root, levelFor.lastingBackups)))
-        return reply('bucketAtMs needs the current version on all peers. Upgrade them first.', 409);
+      if (data.bucketAt !== undefined && locationOf(data.address)?.login === undefined)
+        return reply('bucketAt needs the address of a bucket. A path has no past state.', 400);
+      if (data.bucketAt !== undefined && !(await reachesLevel(root, levelFor.lastingBackups)))
+        return reply('bucketAt needs the current version on all peers. Upgrade them first.', 409);
 
       return workflowLines(context, longOperations, 'Nothing was restored: ', (client) =>
         longOperations.recover(data, client),

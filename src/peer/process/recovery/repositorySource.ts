@@ -60,7 +60,7 @@ class RepositorySource implements RecoverySource {
     this.#attempt = attempt;
     this.#scratch = scratch;
     this.#folder = folder;
-    this.#isPast = access.bucketAtMs !== undefined;
+    this.#isPast = access.bucketAt !== undefined;
   }
 
   async plan(choice: RecoveryChoice, check: (id: string) => Promise<void>): Promise<RecoveryPlan> {

@@ -94,7 +94,7 @@ export async function restoreSteering(work: Work, access: RepositoryAccess): Pro
 
 /** The present state of a bucket that was read in the past is not to be trusted, and neither is its key. */
 function policyAfterTakeover(record: SystemRecord, access: RepositoryAccess, say: (note: string) => void) {
-  if (access.bucketAtMs === undefined) return policyWithRepository(record, access.address);
+  if (access.bucketAt === undefined) return policyWithRepository(record, access.address);
 
   return policyWithout(record, ['backup'], () => say(newRepositoryAdvice));
 }

@@ -186,13 +186,13 @@ class TotalRecovery {
     const { root, seal } = this.#host;
     if (context.state.plan === undefined) return openedAccess(context.input, seal);
 
-    const { address, password, bucketAtMs } = (await whenAnswered(() => root.records.get(repository), context))!;
-    return openedAccess({ address: address!, password, bucketAtMs }, seal);
+    const { address, password, bucketAt } = (await whenAnswered(() => root.records.get(repository), context))!;
+    return openedAccess({ address: address!, password, bucketAt }, seal);
   }
 }
 
-function openedAccess({ address, password, bucketAtMs }: RepositoryAccess, seal: SecretSeal): RepositoryAccess {
-  return { address: seal.open(address), password: seal.open(password), bucketAtMs };
+function openedAccess({ address, password, bucketAt }: RepositoryAccess, seal: SecretSeal): RepositoryAccess {
+  return { address: seal.open(address), password: seal.open(password), bucketAt };
 }
 
 async function noteData(tx: RecordTransaction): Promise<void> {

@@ -36,8 +36,8 @@ export interface RepositoryRecord extends RoundTimes {
   readonly savedAddress?: string | undefined;
   /** Sealed. Missing until the repository of the policy exists, or a recovery names one. */
   readonly address?: string | undefined;
-  /** A recovery reads the bucket as it was at this time. */
-  readonly bucketAtMs?: number | undefined;
+  /** A recovery reads the bucket as it was at this time, or in the protected state with this id. */
+  readonly bucketAt?: number | string | undefined;
   readonly protection?: ProtectionRecord | undefined;
   /** When this system began to write there. */
   readonly openedMs?: number;

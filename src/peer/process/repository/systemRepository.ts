@@ -109,8 +109,8 @@ export class SystemRepository {
     // During a rotation the new key may arrive after the record.
     if (!seal.canOpen(record.address) || !seal.canOpen(record.password)) return;
 
-    const { bucketAtMs } = record;
-    const access = { address: seal.open(record.address), password: seal.open(record.password), bucketAtMs };
+    const { bucketAt } = record;
+    const access = { address: seal.open(record.address), password: seal.open(record.password), bucketAt };
     const round = { dueMs: record.dueMs, runMs: record.runMs, deferred: deferredIn(record) };
     this.order = { access, cache: join(folder, 'cache'), system: systemId(), ...round };
   }
