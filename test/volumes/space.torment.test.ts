@@ -1,13 +1,19 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { condaPrograms } from '../fixtures/testBed/condaPrograms.ts';
 import { imageIn, megabytesOf } from '../fixtures/testBed/volumeFiles.ts';
 import { FolderSystem, patience, shellApp } from './copiedFolders/shellApp.ts';
 
 /** Rewrites and syncs one block, which needs no new space. It ends with its first error. */
 const load = `head -c 4096 /dev/zero > data/page
   { while dd if=/dev/urandom of=data/page bs=4096 count=1 conv=notrunc,fsync status=none; do sleep 0.05; done; } > $TMPDIR/errors 2>&1 &`;
+
+/** Claims to be the last version without `--sparse`. */
+const oldRestic = (programs) => `#!/bin/sh
+[ "$1" = version ] && echo restic 0.14.0 || exec ${programs}/restic "$@"`;
 
 function giveSmallDisk({ data }) {
   const stores = join(data, 'stores');
@@ -150,4 +156,36 @@ test('restore points go before a write fails, and a restore needs room for the f
   await write('file', 'new', 1);
   await apps.selfman(['backups', 'restore', '--folder', 'shop.web', '--at', '0s']);
   await expect.poll(() => apps.inside('head -1 data/file').catch(String), patience).toBe('old');
+});
+
+test('a sparse file that is longer than the disk is verified and restored', { timeout: 600_000 }, async () => {
+  const restic = await condaPrograms('restic');
+  const programs = mkdtempSync(join(tmpdir(), 'selfman-programs-'));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(programs, { recursive: true });
+  });
+  vi.stubEnv('PATH', `${programs}:${process.env.PATH}`);
+
+  const apps = await FolderSystem.of(1, 'jail', 'volume');
+  const [peer] = apps.running;
+  giveSmallDisk(peer);
+  await apps.deployFiles(shellApp);
+  await apps.inside('echo old > "data/a map"; truncate --size 2500M "data/a map"; echo end >> "data/a map"');
+
+  writeFileSync(join(programs, 'restic'), oldRestic(restic), { mode: 0o755 });
+  const policy = join(peer.data, 'policy.yaml');
+  writeFileSync(policy, `backup:\n  repository: ${peer.data}.repository\n`);
+  await apps.selfman(['policy', 'set', policy]);
+  await expect(apps.selfman(['backups', 'now'])).rejects.toThrow('Install restic 0.15');
+  expect(await apps.selfman(['logs', 'shop'])).toContain('"a map" is a sparse file');
+
+  rmSync(join(programs, 'restic'));
+  symlinkSync(join(restic, 'restic'), join(programs, 'restic'));
+  await apps.inside('echo new > "data/a map"');
+  await apps.selfman(['backups', 'restore', '--folder', 'shop.web', '--at', '0s']);
+
+  const ends = 'head -c 4 "data/a map"; tail -c 4 "data/a map"';
+  await expect.poll(() => apps.inside(ends).catch(String), patience).toBe('old\nend');
+  expect(Number.parseInt(await apps.inside('du -m "data/a map"'), 10)).toBeLessThan(3);
 });

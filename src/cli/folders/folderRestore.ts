@@ -103,7 +103,7 @@ async function writeDirectory(
     if (!chosen.ok) throw new Error(chosen.error);
 
     console.log(`Restoring ${name} from the backup of ${new Date(chosen.value.toMs).toISOString()}.`);
-    await repository.restore(chosen.value.id, scratch);
+    await repository.restoreFolder(chosen.value, scratch);
   });
 
   console.log(`${directory} has the files of ${name}.`);

@@ -19,6 +19,8 @@ export interface SnapshotLabel {
   readonly toMs: number;
   /** The size of its files. */
   readonly bytes: number;
+  /** The part of `bytes` that lies in holes of sparse files, and takes no room after a sparse restore. */
+  readonly holeBytes?: number | undefined;
   /** The version of PostgreSQL. */
   readonly major?: number;
   /** The last segment in the log of a database. */
@@ -92,6 +94,7 @@ const optionalNumbers = [
   'chain',
   'pieces',
   'interim',
+  'holeBytes',
 ] as const;
 
 /** The tag of all snapshots in format 1. Others in the same repository are left alone. */

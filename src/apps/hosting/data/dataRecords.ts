@@ -170,7 +170,7 @@ export interface Folder extends DataSet {
 /** The last restore of a folder. The folder serves while its primary is `fetching` and verifying the files. */
 export interface FolderRestore extends RestoreOrigin {
   readonly id: string;
-  readonly snapshot: Pick<Snapshot, 'id' | 'data' | 'toMs' | 'bytes'>;
+  readonly snapshot: Pick<Snapshot, 'id' | 'data' | 'toMs' | 'bytes' | 'holeBytes'>;
   /** The files come from the restore point `snapshot.id` of this volume, which has the same primary. */
   readonly pointOf?: Pick<Volume, 'name' | 'id' | 'term'> | undefined;
   readonly phase: 'fetching' | 'installing' | 'done' | 'failed';

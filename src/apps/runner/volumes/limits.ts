@@ -47,3 +47,8 @@ export const restartMs = 500;
 export const probePauseMs = 60_000;
 /** The threads of the volume process beyond those for mounts and transfers: for syncs and snapshots. */
 export const spareThreads = 32;
+/** The holes of smaller files count as data, and so do those of all but the largest sparse files. */
+export const sparseBytesMin = 64 * 2 ** 20;
+export const sparseFilesMax = 16;
+/** restic cuts no chunk below this size, so a restore may write that many zeros after each run of data. */
+export const resticChunkBytesMin = 512 * 2 ** 10;

@@ -34,6 +34,8 @@ export class SnapshotSource implements BackupSource {
   readonly #savedAsFiles = new WeakSet<VolumeUser>();
   /** The write counter at the last backup that has succeeded; undefined without one during this mount. */
   #savedWrites: string | undefined;
+  /** The sparse file that the log has named. */
+  #namedSparse: string | undefined;
 
   constructor(context: DataContext, host: SnapshotHost) {
     this.#context = context;
@@ -64,8 +66,10 @@ export class SnapshotSource implements BackupSource {
       if (this.isolation() === 'container') await this.#replaceByDumps(mount, signal);
 
       const untilMs = Date.now();
-      const bytes = await new VolumeFiles(this.#context, mount).measure(signal);
-      const saved = await save({ parent: mount.folder.own, bytes, untilMs, isSpread: false });
+      const files = new VolumeFiles(this.#context, mount);
+      const bytes = await files.measure(signal);
+      const holeBytes = await this.#measureHoles(files, signal);
+      const saved = await save({ parent: mount.folder.own, bytes, holeBytes, untilMs, isSpread: false });
 
       this.#savedWrites = writes;
       return saved;
@@ -74,6 +78,23 @@ export class SnapshotSource implements BackupSource {
     } finally {
       await mount.close();
     }
+  }
+
+  /** Returns undefined without sparse files. restic reads their holes, so the log explains a slow backup. */
+  async #measureHoles(files: VolumeFiles, signal: AbortSignal): Promise<number | undefined> {
+    const sparse = await files.findSparse(signal);
+    const [largest] = sparse;
+    if (largest === undefined) return undefined;
+
+    if (largest.path !== this.#namedSparse) {
+      const megabytes = Math.round(largest.holeBytes / 2 ** 20);
+      this.#host.log(
+        `${JSON.stringify(largest.path)} is a sparse file. Each backup reads its ${megabytes} MB of holes.`,
+      );
+      this.#namedSparse = largest.path;
+    }
+
+    return sparse.reduce((sum, { holeBytes }) => sum + holeBytes, 0);
   }
 
   /** Returns the kilobytes that the file system has written to its device; undefined after its end. */

@@ -4,6 +4,7 @@ import { filesName } from '../copier/index.ts';
 import { type DataContext, replacedName } from '../data/index.ts';
 import { replacedKeptMs } from '../folders/index.ts';
 import { makePassage } from '../machine/index.ts';
+import { resticChunkBytesMin, sparseBytesMin, sparseFilesMax } from './limits.ts';
 import type { Mount } from './mounts/mount.ts';
 import { runScript, type Variables } from './mounts/shell.ts';
 
@@ -12,6 +13,12 @@ const files = `own/${filesName}`;
 const preamble = `cd "$base/lost+found"; cd ..
 umask 077
 commit() { sync --file-system .; }`;
+
+export interface SparseFile {
+  /** Within the folder. */
+  readonly path: string;
+  readonly holeBytes: number;
+}
 
 /**
  * The changes that Selfman makes within a mounted volume. Each is durable at its end, and can be repeated after a crash.
@@ -171,9 +178,27 @@ export class VolumeFiles {
     return (await this.#run(script, { point })) !== '';
   }
 
-  /** Returns the room that a restore of the folder needs. restic fills the holes of sparse files. */
+  /** Returns the length of all files, with their holes. */
   async measure(signal: AbortSignal): Promise<number> {
     return Number.parseInt(await this.#run(`du --summarize --bytes ${files}`, {}, signal), 10);
+  }
+
+  /** Returns the large files that are mostly holes, with the bytes that a sparse restore certainly does not write. */
+  async findSparse(signal: AbortSignal): Promise<readonly SparseFile[]> {
+    const script = `find ${files} -type f -links 1 -size "+\${bytes}c" -printf '%s %b %P\\0'`;
+    const lines = (await this.#run(script, { bytes: sparseBytesMin }, signal)).split('\0').slice(0, -1);
+    const candidates = lines.map(holesIn).filter(({ bytes, holeBytes }) => holeBytes > bytes / 2);
+
+    const found: SparseFile[] = [];
+    for (const { path, holeBytes } of candidates.sort((a, b) => b.holeBytes - a.holeBytes).slice(0, sparseFilesMax)) {
+      // A name that is not UTF-8 is not found again.
+      const report = await this.#run(`filefrag "${files}/$path" || true`, { path }, signal);
+      const extents = Number(/(\d+) extents? found$/.exec(report)?.[1]);
+      const keptBytes = holeBytes - (extents + 1) * resticChunkBytesMin;
+      if (keptBytes > 0) found.push({ path, holeBytes: keptBytes });
+    }
+
+    return found;
   }
 
   /** For a snapshot: deletes all that a subfolder has. */
@@ -193,4 +218,11 @@ export class VolumeFiles {
     const { base } = this.#mount.folder;
     return runScript(this.#context.machine, `${preamble}\n${script}`, { base, ...variables }, signal);
   }
+}
+
+/** `line`: the length of a file, its blocks of 512 bytes, and its path. */
+function holesIn(line: string): SparseFile & { readonly bytes: number } {
+  const [bytes, blocks, ...path] = line.split(' ');
+
+  return { path: path.join(' '), bytes: Number(bytes), holeBytes: Number(bytes) - 512 * Number(blocks) };
 }

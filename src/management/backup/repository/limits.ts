@@ -24,3 +24,5 @@ export const deadLockMs = 30 * 60_000;
 export const unfinishedRunsMax = 64;
 /** The first version of restic with compression, and with the format of repositories that later versions create. */
 export const resticVersionMin = { major: 0, minor: 14 } as const;
+/** The first one with `restore --sparse`. */
+export const sparseResticVersionMin = { major: 0, minor: 15 } as const;

@@ -19,12 +19,13 @@ import {
   lockRetryMs,
   readAttemptsMax,
   repackedMax,
+  sparseResticVersionMin,
   stallMsMax,
   transferMsMax,
 } from './limits.ts';
 import { entriesIn, type Listing, listingOf, listWords } from './listing.ts';
 import { processorMsOf } from './processorTime.ts';
-import { isLockGone, RepositoryError, versionErrorOf } from './repositoryError.ts';
+import { isLockGone, isOlderThan, RepositoryError, versionErrorOf } from './repositoryError.ts';
 import { type ResticOutput, type ResticRequest, runRestic } from './resticProcess.ts';
 import { cachedSnapshots, trimCache, withTemporaryCache } from './snapshotCache.ts';
 import { UnfinishedRuns } from './unfinishedRuns.ts';
@@ -184,15 +185,33 @@ export class Repository {
    * comes from the repository, and nothing from the cache. After a failure the caller removes the directory. `names`
    * selects some files of its root.
    */
-  async restore(id: string, directory: string, names: readonly string[] = []): Promise<void> {
+  restore(id: string, directory: string, names: readonly string[] = []): Promise<void> {
     const selection = names.flatMap((name) => ['--include', `/${name}`]);
+
+    return this.#restore(id, directory, selection);
+  }
+
+  /** Like `restore`. Sparse files keep their holes, if restic can do that. */
+  async restoreFolder(snapshot: Pick<Snapshot, 'id' | 'holeBytes'>, directory: string): Promise<void> {
+    await this.#restore(snapshot.id, directory, (await this.keepsHolesOf(snapshot)) ? ['--sparse'] : []);
+  }
+
+  /** Whether a snapshot has sparse files that `restoreFolder` does not fill. */
+  async keepsHolesOf({ holeBytes }: Pick<Snapshot, 'holeBytes'>): Promise<boolean> {
+    if (holeBytes === undefined) return false;
+
+    const { output } = await this.#run(['version'], { msMax: listMsMax });
+    return !isOlderThan(sparseResticVersionMin, output);
+  }
+
+  async #restore(id: string, directory: string, options: readonly string[]): Promise<void> {
     const words = [
       'restore',
       '--no-lock',
       '--no-cache',
       '--quiet',
       '--verify',
-      ...selection,
+      ...options,
       '--target',
       directory,
       '--',

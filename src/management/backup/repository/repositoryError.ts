@@ -1,5 +1,7 @@
 import { reasonLengthMax, resticVersionMin } from './limits.ts';
 
+const versionPattern = /^restic (\d+)\.(\d+)\S*/;
+
 /** `incomplete`: restic could not read some files, but has made a snapshot. */
 type Kind =
   | 'no program'
@@ -47,10 +49,14 @@ export function isLockGone(errors: string): boolean {
 
 /** Returns an error unless the output of `restic version` names a version that is recent enough, or none. */
 export function versionErrorOf(output: string): RepositoryError | undefined {
-  const [text, major, minor] = /^restic (\d+)\.(\d+)\S*/.exec(output) ?? [];
-  const difference = Number(major) - resticVersionMin.major || Number(minor) - resticVersionMin.minor;
+  return isOlderThan(resticVersionMin, output) ? tooOld(versionPattern.exec(output)![0]) : undefined;
+}
 
-  return text !== undefined && difference < 0 ? tooOld(text) : undefined;
+/** `output`: that of `restic version`. An unknown version counts as new. */
+export function isOlderThan(version: { readonly major: number; readonly minor: number }, output: string): boolean {
+  const [, major, minor] = versionPattern.exec(output) ?? [];
+
+  return (Number(major) - version.major || Number(minor) - version.minor) < 0;
 }
 
 function tooOld(program: string): RepositoryError {

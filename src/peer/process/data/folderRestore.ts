@@ -131,8 +131,9 @@ async function chooseSource(
     : sourceIn(original, point!, data);
   if (!chosen.ok) return chosen;
 
-  const { id, data: owner, toMs, bytes } = chosen.value;
-  return success({ data, snapshot: { id, data: owner, toMs, bytes }, original, isOwn: owners.includes(owner) });
+  const { id, data: owner, toMs, bytes, holeBytes } = chosen.value;
+  const snapshot = { id, data: owner, toMs, bytes, holeBytes };
+  return success({ data, snapshot, original, isOwn: owners.includes(owner) });
 }
 
 /** Describes the restore point of a volume like a backup. Its size is taken to be the present one. */

@@ -101,12 +101,12 @@ export class RestoreFetcher {
     );
 
     // Without room for the data twice, the checked files go, and are downloaded again into the volume.
-    if (direct?.hasRoomFor(restore.snapshot.bytes) === false) {
+    const { bytes, holeBytes = 0 } = restore.snapshot;
+    if (direct?.hasRoomFor(bytes - holeBytes) === false) {
       await direct.check(workspace.files, signal);
       await workspace.remove();
 
-      const download = async (parent: string): Promise<void> =>
-        void (await repository.restore(restore.snapshot.id, parent));
+      const download = (parent: string): Promise<void> => repository.restoreFolder(restore.snapshot, parent);
       return { warning, ...(await this.#fill(restore, owner, signal, download)) };
     }
 

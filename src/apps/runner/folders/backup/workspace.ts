@@ -8,6 +8,8 @@ import { type DataContext, diskReserveBytes, StoreFolder } from '../../data/inde
 import { belongsToContainers, handOver, type Owner, remove, spaceOf } from '../../machine/index.ts';
 import { type CopierRequest, runCopier, startCopier } from '../copierProcess.ts';
 
+const sparseAdvice = 'Some are sparse, and this restic fills their holes. Install restic 0.15 or later';
+
 /**
  * A further copy of a folder on this machine, which restic reads or writes with the rights of the peer. It has a user
  * of its own, so the application cannot put links into it meanwhile.
@@ -26,15 +28,19 @@ export class Workspace {
   }
 
   /** Replaces its files by those of a snapshot, which restic compares with their checksums. */
-  async download(repository: Repository, { id, bytes }: Pick<Snapshot, 'id' | 'bytes'>): Promise<void> {
+  async download(repository: Repository, snapshot: Pick<Snapshot, 'id' | 'bytes' | 'holeBytes'>): Promise<void> {
+    const { id, bytes, holeBytes = 0 } = snapshot;
     await this.remove();
     await this.folder.prepare(undefined);
 
-    const lackingBytes = bytes + diskReserveBytes - spaceOf(this.folder.base).free;
-    if (lackingBytes > 0)
-      throw new Error(`the disk needs ${Math.ceil(lackingBytes / 2 ** 20)} MB more for the restored files`);
+    const isSparse = await repository.keepsHolesOf(snapshot);
+    const lackingBytes = bytes - (isSparse ? holeBytes : 0) + diskReserveBytes - spaceOf(this.folder.base).free;
+    if (lackingBytes > 0) {
+      const advice = holeBytes > 0 && !isSparse ? `. ${sparseAdvice}` : '';
+      throw new Error(`the disk needs ${Math.ceil(lackingBytes / 2 ** 20)} MB more for the restored files${advice}`);
+    }
 
-    await repository.restore(id, this.folder.own);
+    await repository.restoreFolder(snapshot, this.folder.own);
     if (!existsSync(this.files)) throw new Error(`the backup ${id} has no folder "${filesName}"`);
 
     // The files have the user that they had on another machine.
