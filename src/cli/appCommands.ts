@@ -17,10 +17,11 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
   add(program, 'rollback <name>', 'Go back to an earlier release of an application.')
     .option('--to <release>', 'number of the release (default: the one before)')
     .option('--with-data', 'also take all its data back to the end of that release')
+    .option('--dry-run', 'with --with-data: only say what would happen')
     .option('-y, --yes', 'with --with-data: do not ask on a terminal')
     .action(async (name, { withData, ...options }) =>
-      withData
-        ? (await import('./points/appRestore.ts')).rollbackWithData(name, options.to, options)
+      withData || options.dryRun
+        ? (await import('./points/appRestore.ts')).rollbackWithData(name, { ...options, withData })
         : (await import('./apps/apps.ts')).rollback(name, options),
     );
   addPointCommands(program, add);

@@ -19,6 +19,11 @@ interface RestoreFlags extends ConfirmFlags {
   readonly at?: string;
 }
 
+interface RollbackFlags extends ConfirmFlags {
+  readonly to?: string;
+  readonly withData?: boolean;
+}
+
 /** Without a point or a time, it brings a removed application back. */
 export async function restoreApp(name: string, { point, at, ...flags }: RestoreFlags): Promise<void> {
   if (point !== undefined && at !== undefined) throw new Exit(2, 'Name either --point or --at.');
@@ -30,7 +35,9 @@ export async function restoreApp(name: string, { point, at, ...flags }: RestoreF
   return bringBack(name, flags);
 }
 
-export function rollbackWithData(name: string, to: string | undefined, flags: ConfirmFlags): Promise<void> {
+export function rollbackWithData(name: string, { to, withData, ...flags }: RollbackFlags): Promise<void> {
+  if (!withData) throw new Exit(2, '--dry-run needs --with-data.');
+
   return restoreTo(name, { release: to?.replace(/^v/, '') ?? 'previous' }, flags);
 }
 
