@@ -2,6 +2,7 @@ import type { Context } from 'hono';
 import { appNamePattern } from '../../../apps/hosting/document/index.ts';
 import { pointNoteLengthMax } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { unreachable } from '../core/recordStore.ts';
 import {
   changeResponse,
   isAdmin,
@@ -28,11 +29,13 @@ export const pointOperations: readonly Operation[] = [
     forTokens: 'filtered',
     input: { app: optional('NAME') },
     summary: 'JSON: the [restore points](../operate/undo.md) of all applications, or of one (type `PointReport`)',
-    run: async ({ longOperations }, { app }, context) =>
-      jsonOr(
-        'Cannot list the restore points',
-        ofUsableApps(context, await longOperations.points.list(app), (point) => point.app),
-      ),
+    async run({ longOperations }, { app }, context) {
+      const refusal = app === undefined ? undefined : refusalOfApp(context, app);
+      if (refusal !== undefined) return refusal;
+
+      const found = ofUsableApps(context, await longOperations.points.list(app), (point) => point.app);
+      return jsonOr('Cannot list the restore points', found, !found.ok && found.error === unreachable ? 503 : 404);
+    },
   }),
   operation({
     ...codeChange,
