@@ -81,6 +81,7 @@ export {
   partsOfDataName,
   type RepositoryOrder,
   releasesWithData,
+  unusedReleasesWithData,
   type VolumeOrder,
 } from './data/dataOrder.ts';
 export { DataPeer, dataSources, textWithoutFigures } from './data/dataPeer.ts';

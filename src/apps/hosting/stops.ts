@@ -10,6 +10,8 @@ export interface Stop {
   /** The requester, and the time in milliseconds since 1970. Missing if an older peer or a restore has stopped it. */
   readonly by?: string | undefined;
   readonly atMs?: number | undefined;
+  /** For a restore: further releases whose data runs meanwhile, so that it can be saved and replaced. */
+  readonly releases?: readonly number[] | undefined;
 }
 
 /** The owner of a stop that `apps start` and `deploy` end. */

@@ -235,11 +235,14 @@ function showDelays({ instances }: AppReport, number: number, dueMs: Map<string,
   }
 }
 
-function failureText(name: string, { to, reason, isUnprepared }: Rollout): string {
+function failureText(name: string, { to, reason, isUnprepared, choice }: Rollout): string {
   const next = isUnprepared
     ? `Nothing starts before the release command has succeeded. See selfman logs ${name}.prepare, fix the cause and deploy again.`
     : 'The peers keep trying to start its instances.';
-  return `v${to}: ${reason}.\n${next}`;
+  const back =
+    choice && `To go back to before v${to}, with all data: selfman apps restore ${name} --point ${choice.point}`;
+
+  return [`v${to}: ${reason}.`, next, back].filter(Boolean).join('\n');
 }
 
 /** Returns the message for a release that has become live. */

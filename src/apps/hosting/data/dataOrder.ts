@@ -93,7 +93,16 @@ export function partsOfDataName(name: string): { readonly app: string; readonly 
 /** Returns the release that serves, and then one that is rolled out. The settings of the later one count for data. */
 export function releasesWithData(app: App): readonly Release[] {
   const coming = app.rollout === null || app.rollout.phase === 'back' ? 0 : app.rollout.to;
-  return [app.live, coming].flatMap((number) => releaseOf(app, number) ?? []);
+  const numbers = [...unusedReleasesWithData(app).filter((number) => number !== app.live), app.live, coming];
+
+  return numbers.flatMap((number) => releaseOf(app, number) ?? []);
+}
+
+/** Returns the releases whose data runs only for a restore point or a restore. */
+export function unusedReleasesWithData({ stops = [], rollout }: App): readonly number[] {
+  const former = rollout?.guard?.stage === 'saving' ? rollout.guard.former : undefined;
+
+  return [...stops.flatMap(({ releases = [] }) => releases), ...(former === undefined ? [] : [former.live])];
 }
 
 /** A stopped application keeps its data. */

@@ -20,6 +20,8 @@ export type GuardStage =
 
 export interface Guard {
   readonly stage: GuardStage;
+  /** The application was removed in this state. Its first point has that, and no release serves meanwhile. */
+  readonly former?: Pick<App, 'live' | 'ahead'> | undefined;
   /** The stage `beside` has been reached. */
   readonly hasBegun?: true;
   /** The services that have no instances in this stage. */

@@ -60,7 +60,9 @@ function mustStartIdle({ app, ageMs }: AppSnapshot): boolean {
 
 /** Whether the rollout stops an instance with a folder. */
 export function replacesData(app: App): boolean {
-  return replacedIn(app, releaseOf(app, app.live)!).some(({ keep }) => keep !== undefined);
+  const live = releaseOf(app, app.live);
+
+  return live !== undefined && replacedIn(app, live).some(({ keep }) => keep !== undefined);
 }
 
 /** Enters the phase `replacing`. Undefined while an instance is on a lost peer, because its successor must wait for it. */

@@ -37,6 +37,8 @@ export interface RestorePoint extends PointData {
   /** The release that fits the data. Its time tells it from that of a later application with the same name. */
   readonly release: Pick<Release, 'number' | 'atMs'>;
   readonly ahead?: App['ahead'];
+  /** The releases with those of its parts that `release` does not use. A restore has replaced these parts. */
+  readonly otherReleases?: readonly number[] | undefined;
   /** The release whose rollout has taken it. */
   readonly nextRelease?: number | undefined;
   /** The hourly sweeps since it was taken, and those that have found a part missing. */
@@ -84,7 +86,11 @@ export function withPoint(all: AppPoints, point: Omit<RestorePoint, 'number' | '
 
 /** Returns the numbers of the releases that must stay for these points. */
 export function releasesOfPoints(points: readonly RestorePoint[]): readonly number[] {
-  return points.flatMap(({ release, ahead }) => [release.number, ...Object.values(ahead ?? {})]);
+  return points.flatMap(({ release, ahead, otherReleases = [] }) => [
+    release.number,
+    ...Object.values(ahead ?? {}),
+    ...otherReleases,
+  ]);
 }
 
 declare module '../../../store/records/index.ts' {

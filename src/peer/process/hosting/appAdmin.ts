@@ -20,9 +20,7 @@ import {
   isStepIn,
   keeperFor,
   keptReleasesOf,
-  needsGuard,
   newApp,
-  noAppPoints,
   noPlacements,
   operatorStop,
   type PlacedApp,
@@ -32,13 +30,11 @@ import {
   releaseBytesMax,
   releaseOf,
   releasesKept,
-  releasesOfPoints,
   removalOf,
   requestedOf,
   runOf,
   servicesOpenedBy,
   unusedSecrets,
-  usablePointsOf,
   withCancelledRuns,
   withoutStop,
   withRelease,
@@ -63,6 +59,7 @@ import {
 } from '../workflows/index.ts';
 import { existing, unknownApp } from './appLifecycle.ts';
 import { unnamedLosses, wouldUndoDomains } from './appSetup.ts';
+import { releaseBasisOf } from './releaseBasis.ts';
 import { differingSecrets, listedSecrets, neededSecrets, secretsAsIn, secretsForCopy } from './releaseSecrets.ts';
 import { withSecretsAsVariables } from './releaseVariables.ts';
 
@@ -241,9 +238,12 @@ export class AppAdmin {
       const services = withUnchanged(content, releaseOf(app, app.live), (a, b) => this.#seal.isSame(a, b));
       const includes = isDeployment ? undefined : unfinishedReleasesOf(app);
       const running = state.placed.runs.filter((run) => !hasEnded(run)).map((run) => run.release);
-      const needed = [...running, ...releasesOfPoints(usablePointsOf(app, state.points ?? noAppPoints))];
-      const guard = allowsPoints && needsGuard(app) ? ({ stage: 'new' } as const) : undefined;
-      const next = withRelease(app, { ...content, services }, Date.now(), { by, includes, guard }, needed);
+      const { releases, guard, needed } = releaseBasisOf(app, state, allowsPoints);
+      const origin = { by, includes, guard };
+      const next = withRelease({ ...app, releases }, { ...content, services }, Date.now(), origin, [
+        ...running,
+        ...needed,
+      ]);
       const files = new Set(next.releases.map((release) => release.files));
       dropped = keptReleasesOf(app)
         .map((release) => release.files)

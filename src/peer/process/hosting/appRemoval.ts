@@ -192,7 +192,7 @@ function restored(name: string, state: AppState, all: readonly App[]): App {
   );
 }
 
-/** A later release has the number 1 again, and must not take over the instances or the release command of this one. */
+/** A later release may have the number 1 again, and must not take over the instances or the release command of this one. */
 function withoutWork(placed: AppPlacements): AppPlacements {
   return { ...placed, instances: [], runs: [] };
 }

@@ -130,7 +130,8 @@ function roomReporter(all: readonly PlacedApp[], hosts: readonly Host[]) {
 
 function rolloutReport(app: App, rollout: Rollout): NonNullable<AppReport['rollout']> {
   const { to, phase, rolledBackBy, includes, reason, undone, guard } = rollout;
-  const hasChoice = phase === 'back' && guard?.stage === 'over' && guard.point !== undefined;
+  const hasFailed = phase === 'failing' || (phase === 'back' && guard?.stage === 'over');
+  const hasChoice = hasFailed && guard?.point !== undefined;
 
   return {
     to,

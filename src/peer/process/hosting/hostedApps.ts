@@ -305,7 +305,7 @@ export class HostedApps {
     const newer = this.admin.newerSecretsOf(app);
     const notes: string[] = [];
     if (removalOf(app) !== undefined)
-      notes.push(`${app.name} was removed. This release gets its secrets and domains, and its earlier releases go.`);
+      notes.push(`${app.name} was removed. This release gets its data, secrets and domains.`);
     if (newer.length > 0) notes.push(`Secrets that have changed since v${app.live}: ${newer.join(', ')}.`);
     if (unused.length > 0) notes.push(unusedText(unused));
 

@@ -10,6 +10,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
+import type { RecordTransaction } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import { storesWithKeys } from '../records/index.ts';
 import { readAppState } from '../workflows/index.ts';
@@ -31,8 +32,20 @@ export function copyOf(original: App, name: string, number: number, by: string):
   return withStop(withRelease(empty, content, Date.now(), { by }), stop);
 }
 
-export async function addCopy(root: Root, copy: App): Promise<Result<undefined, string>> {
-  const { name } = copy;
+export function addCopy(root: Root, copy: App): Promise<Result<undefined, string>> {
+  return withFreeName(root, copy.name, (tx) => tx.put(systemRecords.apps.at(copy.name), copy));
+}
+
+/** Fails as `addCopy` would. */
+export function checkCopyName(root: Root, name: string): Promise<Result<undefined, string>> {
+  return withFreeName(root, name, () => undefined);
+}
+
+async function withFreeName(
+  root: Root,
+  name: string,
+  write: (tx: RecordTransaction) => void,
+): Promise<Result<undefined, string>> {
   const stores = await storesWithKeys(root, name);
   if (!stores.ok) return stores;
 
@@ -42,7 +55,7 @@ export async function addCopy(root: Root, copy: App): Promise<Result<undefined, 
       return failure(`${name} or its data exists. Choose another name`);
     if (all.size >= appsMax) return failure(`a system has at most ${appsMax} applications`);
 
-    tx.put(systemRecords.apps.at(name), copy);
+    write(tx);
     return success(undefined);
   });
 

@@ -117,7 +117,8 @@ class AppRestore {
     const unused = storesIn(input).map((part) => this.#storeOf(part, context).whenUnused(contextFor(part, context)));
     await Promise.all([this.#whenStopped(context), whenSessionsEnded(context), ...unused]);
 
-    const request = { app: input.app, isPatient: input.failed === undefined };
+    const others = input.plan.parts.map(({ kind, name }) => ({ kind, name }));
+    const request = { app: input.app, others, isPatient: input.failed === undefined };
     return { taken: await new PointTaker(this.#parts, request, context).take() };
   }
 
@@ -228,9 +229,10 @@ async function keepFailedData(tx: RecordTransaction, { input }: Commit): Promise
 }
 
 async function stopApp(tx: RecordTransaction, { input, by, say }: Commit): Promise<Partial<State>> {
-  const { app: name } = input;
+  const { app: name, plan } = input;
   const before = stopsOf(existing(name, await tx.get(apps.at(name)))).map(({ owner }) => owner);
-  const own = { owner: restoreStop, by, reason: 'it is not completely restored' };
+  const releases = [...(plan.otherReleases ?? []), plan.release];
+  const own = { owner: restoreStop, by, reason: 'it is not completely restored', releases };
   const stops = [own, ...storesIn(input).map((store) => incompleteStopOf(store.name, by))];
 
   for (const stop of stops) if (await addStop(tx, name, stop)) say(`Stopping ${name}.`);
@@ -246,7 +248,7 @@ async function startApp(tx: RecordTransaction, { input, state }: Commit): Promis
   if (app !== undefined) tx.put(apps.at(app.name), (state.stops ?? []).reduce(withoutStop, app));
 }
 
-/** The release changes before the data, because only its databases run. */
+/** The release changes before the data, because its images run the databases. */
 async function switchRelease(
   tx: RecordTransaction,
   { input, state: { taken }, by, say }: Commit,

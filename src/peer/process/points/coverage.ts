@@ -25,10 +25,20 @@ export interface Obstacle {
 const withoutBackups = { reason: 'it has no backups. Name a backup.repository in the policy' };
 
 export function dataOf(app: App, release: number): readonly Data[] {
-  const specs = dataSpecsOf({ ...app, live: release, rollout: null }).map(({ kind, name }) => ({ kind, name }));
+  const alone = { ...app, live: release, rollout: null, stops: undefined };
+  const specs = dataSpecsOf(alone).map(({ kind, name }) => ({ kind, name }));
   const stores = storesIn(app.name, releaseOf(app, release)!).map((name) => ({ kind: 'store', name }) as const);
 
   return [...specs, ...stores];
+}
+
+/** Returns the release that fits the present data: the live one, or a first one that has not become live. */
+export function presentReleaseOf({ live, rollout }: App): number {
+  return live === 0 ? rollout!.to : live;
+}
+
+export function isAmong(all: readonly Data[], { kind, name }: Data): boolean {
+  return all.some((one) => one.kind === kind && one.name === name);
 }
 
 export function setOf({ kind, name }: Data, sets: readonly AnySet[]): AnySet | undefined {

@@ -42,7 +42,9 @@ export class GuardWork {
 
     if (stage === 'saving' || stage === 'saving-last') {
       const title = guard.hasBegun ? `before v${to} got the volumes` : `before v${to}`;
-      await workflows.begin(definitions.restorePoint, { ...point, stage, title, lacksPeer: await lacksPeer() }, by);
+      const former = guard.former && { release: guard.former.live, ahead: guard.former.ahead, isPatient: true };
+      const request = { ...point, ...former, stage, title, lacksPeer: await lacksPeer() };
+      await workflows.begin(definitions.restorePoint, request, by);
     } else if (stage === 'keeping') {
       const title = `as the failed v${to} left it`;
       await workflows.begin(definitions.restorePoint, { ...point, stage, title, comparesWith: last?.id }, by);

@@ -7,18 +7,21 @@ import {
   isRollingOut,
   isSettling,
   noAppPoints,
+  type PointData,
   type RestorePoint,
   releaseOf,
+  unusedReleasesWithData,
   usablePointsOf,
   withPoint,
 } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import { type AppState, readAppState } from '../workflows/index.ts';
+import { dataOf, isAmong, presentReleaseOf } from './coverage.ts';
 import type { TakenPoint } from './pointTaker.ts';
 
-/** The origin of a point. `release`: the number of the one that fits its data; missing: the live one. */
-export interface PointOrigin extends Pick<RestorePoint, 'cause' | 'title' | 'by' | 'nextRelease'> {
+/** The origin of a point. `release`: the number of the one that fits its data; missing: the present one. */
+export interface PointOrigin extends Pick<RestorePoint, 'cause' | 'title' | 'by' | 'nextRelease' | 'ahead'> {
   readonly release?: number | undefined;
 }
 
@@ -90,13 +93,23 @@ export function addPoint(
   tx: RecordTransaction,
   state: AppState & { readonly app: App },
   { unchanged: _unchanged, ...taken }: TakenPoint,
-  { release: number = state.app.live, ...origin }: PointOrigin,
+  { release: number = presentReleaseOf(state.app), ...origin }: PointOrigin,
 ): RestorePoint | undefined {
   const { app } = state;
   const release = { number, atMs: releaseOf(app, number)!.atMs };
-  const point = { ...taken, ...origin, release, ahead: number === app.live ? app.ahead : undefined };
+  const ahead = number === app.live ? app.ahead : origin.ahead;
+  const point = { ...taken, ...origin, release, ahead, otherReleases: otherReleasesOf(app, number, taken) };
   const all = taken.parts.length === 0 ? pointsIn(state) : withPoint(pointsIn(state), point, restoredPointIn(state));
   storePoints(tx, state, all);
 
   return all.points.find(({ id }) => id === taken.id);
+}
+
+function otherReleasesOf(app: App, release: number, { parts }: PointData): RestorePoint['otherReleases'] {
+  const own = dataOf(app, release);
+  const others = parts.filter((part) => !isAmong(own, part));
+  const candidates = [...new Set([app.live, ...unusedReleasesWithData(app)])].filter((one) => releaseOf(app, one));
+  const needed = candidates.filter((one) => dataOf(app, one).some((part) => isAmong(others, part)));
+
+  return needed.length === 0 ? undefined : needed;
 }

@@ -9,7 +9,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import type { PointReport, RestorePlanReport } from '../../../management/httpApi/index.ts';
 import type { AppState } from '../workflows/index.ts';
-import { setOf } from './coverage.ts';
+import { dataOf, isAmong, presentReleaseOf, setOf } from './coverage.ts';
 import { backupGapMsMax } from './limits.ts';
 import { isProtected, pointsIn } from './pointRecords.ts';
 import { namesText } from './pointTexts.ts';
@@ -49,6 +49,7 @@ export function planReportOf(app: App, plan: RestorePlan, copy?: string): Restor
   const dropped = droppedAddresses(app, releaseOf(app, release)!);
   const backups = plan.parts.filter((part) => part.kind === 'folder' && part.snapshot !== undefined);
 
+  const left = dataOf(app, presentReleaseOf(app)).filter((part) => !isAmong([...parts, ...uncovered], part));
   const gaps = plan.parts.flatMap((part) => gapWarningOf(part, atMs) ?? []);
 
   const ofCopy = [
@@ -62,6 +63,7 @@ export function planReportOf(app: App, plan: RestorePlan, copy?: string): Restor
     ...gaps,
     `All later changes of ${namesText(parts)} are discarded. A new restore point keeps them.`,
     ...uncovered.map(({ name, reason }) => `Warning: ${name} keeps its present data, because ${reason}.`),
+    ...left.map(({ name }) => `v${release} does not use ${name}. Its data stays as it is, also for a later release.`),
     ...(dropped.length > 0 ? [`Warning: with v${release} ${app.name} no longer serves ${dropped.join(', ')}.`] : []),
     ...servicesOpenedBy(app, release).map(
       (service) => `Warning: v${release} has no basic_auth for ${service}, so everyone will reach that service.`,

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import {
   type AnySet,
+  type App,
   type Data,
   type Hold,
   type HoldState,
@@ -22,8 +23,10 @@ import {
   dataOf,
   delayOf,
   holdStateOf,
+  isAmong,
   type Obstacle,
   obstacleOf,
+  presentReleaseOf,
   type Reports,
   setOf,
   storeObstacleOf,
@@ -38,6 +41,10 @@ export interface PointTakerParts {
 
 export interface PointRequest {
   readonly app: string;
+  /** The release whose data it has; missing: the present one. */
+  readonly release?: number | undefined;
+  /** Further data, which that release need not use. */
+  readonly others?: readonly Data[];
   /** See `Hold`. */
   readonly comparesWith?: string | undefined;
   /** Data that it leaves out is about to be replaced for good. */
@@ -148,13 +155,20 @@ export class PointTaker {
       return delay;
     };
 
-    const all = dataOf(app, app.live).map((part) => ({ part, obstacle: findObstacle(part) }));
+    const all = this.#dataIn(app).map((part) => ({ part, obstacle: findObstacle(part) }));
     return {
       sets,
       stores: all.flatMap(({ part, obstacle }) => (part.kind === 'store' && obstacle === undefined ? part.name : [])),
       uncovered: all.flatMap(({ part, obstacle }) => (obstacle ? { ...part, reason: obstacle.reason } : [])),
       isDelayed: all.some(({ obstacle }) => obstacle?.isPassing),
     };
+  }
+
+  #dataIn(app: App): readonly Data[] {
+    const { release = presentReleaseOf(app), others = [] } = this.#request;
+    const own = dataOf(app, release);
+
+    return [...own, ...others.filter((part) => !isAmong(own, part))];
   }
 
   #spoilerOf({ name }: Data): Obstacle | undefined {

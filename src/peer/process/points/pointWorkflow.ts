@@ -81,11 +81,11 @@ function isAwaited(app: App | undefined, { stage, nextRelease }: PointInput): ap
 }
 
 async function store(tx: RecordTransaction, { input, state: { taken }, by, say }: Commit): Promise<void> {
-  const { cause, title, release, nextRelease } = input;
+  const { cause, title, release, ahead, nextRelease } = input;
   const state = await readAppState(tx, input.app);
   const app = existing(input.app, state.app);
 
-  const point = addPoint(tx, { ...state, app }, taken!, { cause, title, release, nextRelease, by });
+  const point = addPoint(tx, { ...state, app }, taken!, { cause, title, release, ahead, nextRelease, by });
   if (point === undefined && cause === 'request') throw new Error(emptyText(input.app, taken!));
 
   const lines = takenLines(taken!, point);

@@ -2,6 +2,7 @@
 import {
   type App,
   chooseFolderBackup,
+  type Data,
   dataNameOf,
   type KeptFiles,
   type PointMark,
@@ -17,7 +18,7 @@ import { timeOfVersion } from '../../../store/state/index.ts';
 import { earlierReleaseOf } from '../hosting/index.ts';
 import type { RepositoryRecord } from '../repository/index.ts';
 import type { AppState } from '../workflows/index.ts';
-import { dataOf, obstacleOf, type Reports, setOf, storeObstacleOf } from './coverage.ts';
+import { dataOf, isAmong, obstacleOf, type Reports, setOf, storeObstacleOf } from './coverage.ts';
 import { pointsIn } from './pointRecords.ts';
 
 /** `release`: the point before the one that has replaced it; missing: that of a rollback. */
@@ -50,6 +51,7 @@ export interface RestorePlan {
   readonly point?: Pick<RestorePoint, 'id' | 'number' | 'title'>;
   readonly release: number;
   readonly ahead?: App['ahead'];
+  readonly otherReleases?: RestorePoint['otherReleases'];
   readonly parts: readonly PlannedPart[];
   /** Data that keeps its present state. */
   readonly uncovered: readonly Uncovered[];
@@ -67,13 +69,21 @@ export type Listing = Parameters<typeof chooseFolderBackup>[1];
 /** `untilMs`: its volume is known to have stayed like this until then. */
 type Backup = Snapshot & { readonly untilMs: number };
 
-/** Returns the parts of a point that can no longer be restored. */
-export function lostPartsOf(
-  point: RestorePoint,
-  input: Pick<PlanInput, 'app' | 'sets' | 'reports'>,
-): readonly Uncovered[] {
-  const needed =
-    releaseOf(input.app, point.release.number) === undefined ? [] : dataOf(input.app, point.release.number);
+type PartsInput = Pick<PlanInput, 'app' | 'sets' | 'reports'>;
+
+/** Returns the parts that are gone, and without which the point cannot be restored. Its release uses them. */
+export function lostPartsOf(point: RestorePoint, input: PartsInput): readonly Uncovered[] {
+  const used = usedDataOf(point, input.app).map(({ name }) => name);
+
+  return gonePartsOf(point, input).filter(({ name }) => point.otherReleases === undefined || used.includes(name));
+}
+
+function usedDataOf({ release }: RestorePoint, app: App): readonly Data[] {
+  return releaseOf(app, release.number) === undefined ? [] : dataOf(app, release.number);
+}
+
+function gonePartsOf(point: RestorePoint, input: PartsInput): readonly Uncovered[] {
+  const needed = usedDataOf(point, input.app);
 
   const reasonFor = (part: PointPart): string | undefined => {
     if (part.kind === 'store') return undefined;
@@ -97,11 +107,13 @@ export function lostPartsOf(
 }
 
 export function planOfPoint(point: RestorePoint, input: PlanInput): Result<RestorePlan, string> {
-  const { id, number, title, atMs, release, ahead, uncovered } = point;
+  const { id, number, title, atMs, release, ahead, otherReleases } = point;
   const [lost] = lostPartsOf(point, input);
   if (lost !== undefined) return failure(`${pointNameOf(number)} has lost ${lost.name}, because ${lost.reason}`);
 
-  const parts = point.parts.map((part): PlannedPart => {
+  const gone = gonePartsOf(point, input);
+  const kept = point.parts.filter((part) => !isAmong(gone, part));
+  const parts = kept.map((part): PlannedPart => {
     const { name } = part;
     if (part.kind === 'folder') return { kind: 'folder', name, point: id };
     if (part.kind === 'store') return { kind: 'store', name, atMs: timeOfVersion(part.version), version: part.version };
@@ -115,7 +127,24 @@ export function planOfPoint(point: RestorePoint, input: PlanInput): Result<Resto
     };
   });
 
-  return success({ atMs, point: { id, number, title }, release: release.number, ahead, parts, uncovered });
+  const uncovered = [...point.uncovered, ...gone];
+  return success({
+    atMs,
+    point: { id, number, title },
+    release: release.number,
+    ahead,
+    otherReleases,
+    parts,
+    uncovered,
+  });
+}
+
+/** A copy gets only the data that its release uses. */
+export function planOfCopy(app: App, plan: RestorePlan): RestorePlan {
+  const used = dataOf(app, plan.release);
+  const isUsed = (part: Data): boolean => isAmong(used, part);
+
+  return { ...plan, parts: plan.parts.filter(isUsed), uncovered: plan.uncovered.filter(isUsed) };
 }
 
 /** `list` is called only for a time. */
@@ -144,6 +173,12 @@ function pointAfter(wanted: number | undefined, input: PlanInput): Result<Restor
   const hasFailed = app.rollout?.phase === 'back' && app.rollout.guard?.point !== undefined;
   const number = wanted ?? (hasFailed ? app.live : earlierReleaseOf(app)?.number);
   if (number === undefined) return failure(`${name} has no earlier release that ran`);
+
+  // Whoever has just seen a deployment fail does not mean the one before it.
+  if (wanted === undefined && app.rollout?.phase === 'back' && number !== app.live)
+    return failure(
+      `the failed v${app.rollout.to} is taken back already. To take v${app.live} back too: selfman rollback ${name} --to ${number} --with-data`,
+    );
 
   const own = pointsIn(input).points.filter(({ cause, release }) => cause === 'release' && release.number === number);
   const ordinary = own.filter(({ ahead }) => ahead === undefined);

@@ -15,14 +15,22 @@ import type { Root } from '../core/root.ts';
 import { poll } from '../core/timeLimit.ts';
 import { refuseOpen } from '../hosting/index.ts';
 import { readAppState, type Workflows } from '../workflows/index.ts';
-import { addCopy, copyOf } from './appCopy.ts';
+import { addCopy, checkCopyName, copyOf } from './appCopy.ts';
 import type { appRestore } from './appRestore.ts';
 import { breakMsMax } from './limits.ts';
 import { readPlanInput, refusing } from './planInput.ts';
 import { isNeeded, pointsIn, storePoints } from './pointRecords.ts';
 import { planReportOf, pointReportsOf } from './pointReports.ts';
 import type { PointInput, restorePoint } from './pointWorkflow.ts';
-import { type Listing, planOf, planOfPoint, pointWith, type RestorePlan, type RestoreTarget } from './restorePlan.ts';
+import {
+  type Listing,
+  planOf,
+  planOfCopy,
+  planOfPoint,
+  pointWith,
+  type RestorePlan,
+  type RestoreTarget,
+} from './restorePlan.ts';
 
 export interface RestorePointsInit {
   readonly root: Root;
@@ -141,7 +149,8 @@ export class RestorePoints {
     const planned = await this.#plan(name, target, isAdmin);
     if (!planned.ok) return planned;
 
-    const { app, plan } = planned.value;
+    const { app } = planned.value;
+    const plan = planOfCopy(app, planned.value.plan);
     const created = await addCopy(this.#init.root, copyOf(app, copy, plan.release, by));
     return created.ok ? success(plan) : created;
   }
@@ -171,8 +180,13 @@ export class RestorePoints {
     copy?: string,
   ): Promise<Result<RestorePlanReport, string>> {
     const planned = await this.#plan(name, target, isAdmin);
+    if (!planned.ok) return planned;
 
-    return planned.ok ? success(planReportOf(planned.value.app, planned.value.plan, copy)) : planned;
+    const { app, plan } = planned.value;
+    if (copy === undefined) return success(planReportOf(app, plan));
+
+    const free = await checkCopyName(this.#init.root, copy);
+    return free.ok ? success(planReportOf(app, planOfCopy(app, plan), copy)) : free;
   }
 
   async restore(name: string, target: RestoreTarget, by: string, isAdmin: boolean): Begun {
