@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { beforeAll, expect, test, vi } from 'vitest';
+import { pointContract } from '../contract/points.ts';
 import { setUpBackups } from '../fixtures/containers/containerBed.ts';
 import { deployFiles } from '../fixtures/containers/projects.ts';
 import { pause } from '../fixtures/peers/processes.ts';
@@ -108,6 +109,37 @@ test('a restore under another name gets all three parts of a point, and leaves t
   await eventually(() => selfman('apps delete-data old.web'));
   await selfman('apps delete-data old.db');
 });
+
+let absent = null;
+const running = () => bed.machines.find((machine) => machine !== absent);
+
+const system = {
+  write: afterSomeTurns,
+  async has(write) {
+    const present = await ask('/stop', running());
+
+    return ['file', 'rows', 'counter'].map((part) => present[part] >= write[part]);
+  },
+  takePoint: async () => Number(/point p(\d+)/.exec(await selfman('points create shop'))[1]),
+  restore: (point) =>
+    selfman(`apps restore shop --point p${point}`, running()).then(
+      (output) => Number(/To undo this restore: .* p(\d+)/.exec(output)[1]),
+      (error) => console.log(error.message),
+    ),
+  async withoutPrimary(meanwhile) {
+    const { primary } = (await untilCopiesFollow(bed.first, commandMsMax)).find(({ service }) => service === 'web');
+    absent = bed.machine(primary);
+    await absent.powerOff();
+    await ask('/stop', running());
+    await meanwhile();
+
+    await absent.powerOn();
+    absent = null;
+    await untilCopiesFollow(bed.first, commandMsMax);
+  },
+};
+
+test.each(Object.entries(pointContract))('%s', (_, run) => run(system));
 
 test('POINT-1: each point is a state after a power loss, with three primaries on three clocks', async () => {
   const [{ leader }] = (await bed.first.status()).cells;

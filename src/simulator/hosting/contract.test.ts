@@ -1,12 +1,25 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { hostingContract, storeContract } from '../../../test/contract/hosting.ts';
+import { pointContract } from '../../../test/contract/points.ts';
 import { checkRepository } from '../../../test/contract/repository.ts';
-import { databaseName, previewName, shopPlan, storeName, storePlan } from './applications.ts';
+import {
+  appName,
+  databaseName,
+  previewName,
+  shopPlan,
+  storeName,
+  storePlan,
+  volumeName,
+  volumePlan,
+} from './applications.ts';
 import { watchWorkflows } from './checks/recordChanges.ts';
-import { deployShop } from './hostingRun.ts';
+import { addVolume, deployShop } from './hostingRun.ts';
 import { HostingWorld } from './hostingWorld.ts';
 import { quietMsMax } from './limits.ts';
 import { Commands } from './operators/commands.ts';
+import { keepOrdering } from './operators/visitors.ts';
+import { presentWrites } from './points/partContent.ts';
 import { writesIn } from './store/storeWrites.ts';
 
 function modelOf(world) {
@@ -81,6 +94,39 @@ function storeModelOf(world) {
   };
 }
 
+function pointModelOf(world) {
+  const commands = () => new Commands(world, quietMsMax);
+  const newestPoint = () => world.points(appName).at(-1).number;
+
+  return {
+    /** The programs and their visitors write all the time. */
+    async write() {
+      const marker = world.ledger.writes.tick();
+      const find = (kind) => world.ledger.writes.since(marker).find((one) => one.part === kind && one.acknowledged);
+      const found = () => ['folder', 'database', 'store'].map(find);
+      expect(await world.until(() => found().every(Boolean))).toBe(true);
+
+      return found();
+    },
+    has: async (writes) => writes.map((write) => presentWrites(world, write.part).includes(write)),
+    takePoint: () => commands().takePoint().then(newestPoint),
+    async restore(number) {
+      const { kind } = await commands().restoreApp({ kind: 'point', number });
+
+      return kind === 'done' ? newestPoint() : undefined;
+    },
+    async withoutPrimary(meanwhile) {
+      const machine = world.machines.find(({ name }) => name === world.volume(volumeName).primary);
+      machine.crash();
+      await pause(30_000);
+      await meanwhile();
+
+      machine.start();
+      await pause(30_000);
+    },
+  };
+}
+
 test.each(Object.entries(hostingContract))('%s', async (_, run) => {
   const world = new HostingWorld(1);
   await world.run(async () => {
@@ -96,6 +142,19 @@ test.each(Object.entries(storeContract))('%s', async (_, run) => {
   await world.run(async () => {
     await deployShop(world, storePlan());
     await run(storeModelOf(world));
+  });
+
+  expect([...world.log.violations]).toEqual([]);
+});
+
+test.each(Object.entries(pointContract))('%s', async (_, run) => {
+  const world = new HostingWorld(1);
+  addVolume(world);
+
+  await world.run(async () => {
+    await deployShop(world, volumePlan({ image: 1 }));
+    void keepOrdering(world);
+    await run(pointModelOf(world));
   });
 
   expect([...world.log.violations]).toEqual([]);
