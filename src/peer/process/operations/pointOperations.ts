@@ -68,12 +68,13 @@ export const pointOperations: readonly Operation[] = [
     summary: 'JSON: what `restore-data` would do with the same input (type `RestorePlanReport`). It changes nothing',
     async run({ longOperations }, input, context) {
       const wanted = targetOf(input);
+      if (!wanted.ok) return changeResponse(wanted);
 
-      return changeResponse(
-        wanted.ok
-          ? await longOperations.points.describe(nameOf(context), wanted.value, isAdmin(context), input.as)
-          : wanted,
-      );
+      const { as } = input;
+      const refusal = as === undefined ? undefined : refusalOfApp(context, as);
+      if (refusal !== undefined) return refusal;
+
+      return changeResponse(await longOperations.points.describe(nameOf(context), wanted.value, isAdmin(context), as));
     },
   }),
   operation({
