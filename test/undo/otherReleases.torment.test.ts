@@ -58,4 +58,7 @@ test('after an automatic undo, rollback --with-data does not take the release be
 
   await expect(apps.selfman(['rollback', 'shop', '--with-data'])).rejects.toThrow('--to 1 --with-data');
   expect(await apps.inside('cat data/note')).toBe('second');
+
+  const now = new Date().toISOString();
+  expect(await apps.selfman(['apps', 'restore', 'shop', '--at', now, '--dry-run'])).toContain('(before v3)');
 });

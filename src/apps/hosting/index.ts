@@ -262,6 +262,7 @@ export {
   type AppPoints,
   isOnlyCopyPoint,
   noAppPoints,
+  type PastRestore,
   type PointData,
   type PointPart,
   pointNameOf,
@@ -269,6 +270,7 @@ export {
   releasesOfPoints,
   type Uncovered,
   usablePointsOf,
+  withPastRestore,
   withPoint,
 } from './points/restorePoint.ts';
 export { Apps, type ServiceFigures } from './port.ts';

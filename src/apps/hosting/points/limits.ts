@@ -7,6 +7,8 @@ export const pointSweepsMax = 7 * 24;
 /** A protected point that a volume has lost stays in the list for this many sweeps, and raises a condition. */
 export const lostPointSweepsMax = 24;
 export const pointNoteLengthMax = 200;
+/** An application remembers this many restores, so that a restore to a time avoids what they have discarded. */
+export const pastRestoresMax = 100;
 
 /** A primary holds its writes at most this long for a point. That attempt then fails. */
 export const holdMsMax = 3_000;

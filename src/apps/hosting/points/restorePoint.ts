@@ -4,7 +4,7 @@ import { type App, type Release, releaseOf } from '../app.ts';
 import { asLastDeployed } from '../removal.ts';
 import type { Data } from '../rollout/leftData.ts';
 import type { PointMark } from './holds.ts';
-import { pointsMax } from './limits.ts';
+import { pastRestoresMax, pointsMax } from './limits.ts';
 
 /** `data` is the id of the volume or the database. */
 export type PointPart =
@@ -46,10 +46,19 @@ export interface RestorePoint extends PointData {
   readonly lostSweeps?: number;
 }
 
+/** A restore of an application that has succeeded. Times are in milliseconds since 1970. */
+export interface PastRestore {
+  readonly endedMs: number;
+  /** The moment and the release that it has brought back. */
+  readonly toMs: number;
+  readonly release: number;
+}
+
 export interface AppPoints {
   readonly next: number;
   /** The oldest first. */
   readonly points: readonly RestorePoint[];
+  readonly restores?: readonly PastRestore[] | undefined;
 }
 
 export const noAppPoints: AppPoints = { next: 1, points: [] };
@@ -81,7 +90,11 @@ export function withPoint(all: AppPoints, point: Omit<RestorePoint, 'number' | '
   const surplus = same.filter(({ id }) => id !== needed).slice(0, surplusCount);
   const kept = all.points.filter((one) => !surplus.includes(one));
 
-  return { next: all.next + 1, points: [...kept, { ...point, number: all.next, sweeps: 0 }] };
+  return { ...all, next: all.next + 1, points: [...kept, { ...point, number: all.next, sweeps: 0 }] };
+}
+
+export function withPastRestore(all: AppPoints, restore: PastRestore): AppPoints {
+  return { ...all, restores: [...(all.restores ?? []), restore].slice(-pastRestoresMax) };
 }
 
 /** Returns the numbers of the releases that must stay for these points. */

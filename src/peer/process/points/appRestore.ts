@@ -308,7 +308,7 @@ async function finish(tx: RecordTransaction, { input, state, say }: Commit): Pro
     ...(state.undo === undefined ? [] : [`Restore point ${pointNameOf(state.undo)} has what v${failed} left.`]),
   ];
   tx.put(apps.at(name), isUndoing(started, failed) ? afterUndo(started, notes) : started);
-  await endRestore(tx, name);
+  await endRestore(tx, name, { endedMs: Date.now(), toMs: plan.atMs, release: plan.release });
 }
 
 /** A point from before a release command or a canary is still a choice. */

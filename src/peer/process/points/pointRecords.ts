@@ -7,11 +7,13 @@ import {
   isRollingOut,
   isSettling,
   noAppPoints,
+  type PastRestore,
   type PointData,
   type RestorePoint,
   releaseOf,
   unusedReleasesWithData,
   usablePointsOf,
+  withPastRestore,
   withPoint,
 } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
@@ -27,7 +29,7 @@ export interface PointOrigin extends Pick<RestorePoint, 'cause' | 'title' | 'by'
 
 /** Returns those whose releases still exist. */
 export function pointsIn({ app, points = noAppPoints }: Pick<AppState, 'app' | 'points'>): AppPoints {
-  return { next: points.next, points: usablePointsOf(app, points) };
+  return { ...points, points: usablePointsOf(app, points) };
 }
 
 /** Returns the id of the point that a restore in progress reads. */
@@ -82,10 +84,11 @@ export async function endHolds(tx: RecordTransaction, name: string): Promise<voi
 }
 
 /** Like `endHolds`, for a restore that ends. Its point needs no protection any more. */
-export async function endRestore(tx: RecordTransaction, name: string): Promise<void> {
+export async function endRestore(tx: RecordTransaction, name: string, done?: PastRestore): Promise<void> {
   const state = await readAppState(tx, name);
+  const all = pointsIn(state);
 
-  storePoints(tx, { ...state, workflows: [] }, pointsIn(state));
+  storePoints(tx, { ...state, workflows: [] }, done === undefined ? all : withPastRestore(all, done));
 }
 
 /** Returns the stored point; undefined if it covers no data. */

@@ -15,10 +15,10 @@ export async function sweepPoints(records: RecordStore): Promise<void> {
     const state = await readAppState(tx, name);
     if (state.workflows.length > 0) return;
 
-    const { next, points } = pointsIn(state);
+    const own = pointsIn(state);
     const isLost = (point: RestorePoint): boolean =>
       lostPartsOf(point, { app: asLastDeployed(state.app!), sets: state.sets, reports: reports.value }).length > 0;
-    storePoints(tx, state, { next, points: points.flatMap((point) => afterSweep(point, isLost(point)) ?? []) });
+    storePoints(tx, state, { ...own, points: own.points.flatMap((point) => afterSweep(point, isLost(point)) ?? []) });
   };
 
   for (const name of all.value.keys()) await records.transact((tx) => sweep(tx, name));

@@ -1,10 +1,7 @@
 /** Chooses the state to which the restore of an application goes. */
 import {
   type App,
-  chooseFolderBackup,
   type Data,
-  dataNameOf,
-  type KeptFiles,
   type PointMark,
   type PointPart,
   pointNameOf,
@@ -13,12 +10,11 @@ import {
   type Uncovered,
 } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import type { Snapshot } from '../../../management/backup/index.ts';
 import { timeOfVersion } from '../../../store/state/index.ts';
 import { earlierReleaseOf } from '../hosting/index.ts';
 import type { RepositoryRecord } from '../repository/index.ts';
 import type { AppState } from '../workflows/index.ts';
-import { dataOf, isAmong, obstacleOf, type Reports, setOf, storeObstacleOf } from './coverage.ts';
+import { dataOf, isAmong, type Reports, setOf } from './coverage.ts';
 import { pointsIn } from './pointRecords.ts';
 
 /** `release`: the point before the one that has replaced it; missing: that of a rollback. */
@@ -62,12 +58,6 @@ export interface PlanInput extends AppState {
   readonly reports: Reports;
   readonly repository: RepositoryRecord | undefined;
 }
-
-/** The snapshots of the repository, the newest first. */
-export type Listing = Parameters<typeof chooseFolderBackup>[1];
-
-/** `untilMs`: its volume is known to have stayed like this until then. */
-type Backup = Snapshot & { readonly untilMs: number };
 
 type PartsInput = Pick<PlanInput, 'app' | 'sets' | 'reports'>;
 
@@ -147,15 +137,12 @@ export function planOfCopy(app: App, plan: RestorePlan): RestorePlan {
   return { ...plan, parts: plan.parts.filter(isUsed), uncovered: plan.uncovered.filter(isUsed) };
 }
 
-/** `list` is called only for a time. */
-export async function planOf(
-  target: RestoreTarget,
+export function planOfTarget(
+  target: Exclude<RestoreTarget, { readonly kind: 'time' }>,
   input: PlanInput,
-  list: () => Promise<Listing | undefined>,
-): Promise<Result<RestorePlan, string>> {
-  if (target.kind === 'time') return planOfTime(target.atMs, input, list);
-
+): Result<RestorePlan, string> {
   const point = target.kind === 'point' ? pointWith(target.number, input) : pointAfter(target.number, input);
+
   return point.ok ? planOfPoint(point.value, input) : point;
 }
 
@@ -172,7 +159,7 @@ function pointAfter(wanted: number | undefined, input: PlanInput): Result<Restor
   const { name, app } = input;
   const hasFailed = app.rollout?.phase === 'back' && app.rollout.guard?.point !== undefined;
   const number = wanted ?? (hasFailed ? app.live : earlierReleaseOf(app)?.number);
-  if (number === undefined) return failure(`${name} has no earlier release that ran`);
+  if (number === undefined) return failure(`${name} has no earlier release that ran. See selfman points ${name}`);
 
   // Whoever has just seen a deployment fail does not mean the one before it.
   if (wanted === undefined && app.rollout?.phase === 'back' && number !== app.live)
@@ -189,108 +176,4 @@ function pointAfter(wanted: number | undefined, input: PlanInput): Result<Restor
     : failure(
         `${name} has no restore point from the end of v${number}. selfman points ${name} lists them, and selfman apps restore --at takes a time`,
       );
-}
-
-/** Databases and stores reach any time, and folders only their points and backups. So those decide. */
-async function planOfTime(
-  wantedMs: number,
-  input: PlanInput,
-  list: () => Promise<Listing | undefined>,
-): Promise<Result<RestorePlan, string>> {
-  const { name, app } = input;
-  if (wantedMs > Date.now()) return failure(`${new Date(wantedMs).toISOString()} is in the future. Times are in UTC`);
-
-  const release = releaseAt(app, wantedMs);
-  if (release === undefined)
-    return failure(`${name} keeps no release from that time. selfman apps ${name} --releases lists them`);
-
-  const folders = dataOf(app, release).flatMap((part) =>
-    part.kind === 'folder' ? ((setOf(part, input.sets) as KeptFiles) ?? []) : [],
-  );
-  const listing = folders.length === 0 ? undefined : await list();
-  const backups = folders.map((folder) => listing && backupOf(folder, wantedMs, listing, input.reports));
-  const atMs = Math.min(wantedMs, ...backups.map((backup) => backup?.untilMs ?? Number.NEGATIVE_INFINITY));
-
-  const isUsable = (one: RestorePoint): boolean =>
-    one.atMs <= wantedMs && one.uncovered.length === 0 && lostPartsOf(one, input).length === 0;
-  const point = pointsIn(input).points.findLast(isUsable);
-  if (point !== undefined && point.atMs >= atMs) return planOfPoint(point, input);
-
-  const lacking = folders.find((_, i) => backups[i] === undefined);
-  if (lacking !== undefined)
-    return failure(
-      `${lacking.name} has neither a backup nor a complete restore point up to that time. See selfman points ${name} and selfman backups`,
-    );
-
-  const nearest = folders.map((folder, i) =>
-    nearerOf(backups[i]!, backupOf(folder, atMs, listing!, input.reports), atMs),
-  );
-  return planOfBackups(atMs, nearest, input);
-}
-
-/** Another volume may have set the moment to an earlier one than that of the last backup. */
-function nearerOf(last: Backup, earlier: Backup | undefined, atMs: number): Backup {
-  return earlier !== undefined && Math.abs(gapMsOf(earlier, atMs)) < Math.abs(gapMsOf(last, atMs)) ? earlier : last;
-}
-
-function gapMsOf({ toMs, untilMs }: Backup, atMs: number): number {
-  return toMs > atMs ? toMs - atMs : Math.min(0, untilMs - atMs);
-}
-
-function planOfBackups(atMs: number, backups: readonly Backup[], input: PlanInput): Result<RestorePlan, string> {
-  const { app, sets, repository } = input;
-  const release = releaseAt(app, atMs);
-  if (release === undefined) return failure(`${app.name} keeps no release from the time of its backups`);
-
-  const parts: PlannedPart[] = [];
-  const uncovered: Uncovered[] = [];
-  for (const data of dataOf(app, release)) {
-    const { kind, name } = data;
-    const backup = backups.find((one) => one.name === name);
-    const obstacles = {
-      folder: () => (backup ? undefined : { reason: 'it has no backup from that time' }),
-      database: () => obstacleOf(setOf(data, sets), app, repository),
-      store: () => storeObstacleOf(repository),
-    };
-
-    const obstacle = obstacles[kind]();
-    if (obstacle !== undefined) uncovered.push({ ...data, reason: obstacle.reason });
-    else
-      parts.push(
-        kind === 'folder' ? { kind, name, snapshot: backup!.id, gapMs: gapMsOf(backup!, atMs) } : { kind, name, atMs },
-      );
-  }
-
-  const reasons = uncovered.map(({ name, reason }) => `${name} cannot be restored, because ${reason}`);
-  return parts.length > 0
-    ? success({ atMs, release, ahead: release === app.live ? aheadIn(app, backups) : undefined, parts, uncovered })
-    : failure(reasons.join('. ') || `${app.name} had no data then`);
-}
-
-/** POINT-4: a service keeps the image of a failed release, unless its volume gets a backup from before that. */
-function aheadIn(app: App, backups: readonly Backup[]): App['ahead'] {
-  const isUndone = (service: string, release: number): boolean =>
-    backups.some(({ name, toMs }) => name === dataNameOf(app.name, service) && toMs < releaseOf(app, release)!.atMs);
-  const kept = Object.entries(app.ahead ?? {}).filter(([service, release]) => !isUndone(service, release));
-
-  return kept.length === 0 ? undefined : Object.fromEntries(kept);
-}
-
-function backupOf(folder: KeptFiles, atMs: number, listing: Listing, reports: Reports): Backup | undefined {
-  const { name, id, primary, ancestors = [] } = folder;
-  const chosen = chooseFolderBackup({ name, owners: [id, ...ancestors], atMs }, listing);
-  if (!chosen.ok) return undefined;
-
-  const { sequence, data, toMs } = chosen.value;
-  const saved = reports.get(primary)?.volumes?.[id]?.repository;
-  const isLast = data === id && sequence !== undefined && saved?.sequence === sequence;
-  return { ...chosen.value, untilMs: Math.max(toMs, (isLast && saved.savedMs) || toMs) };
-}
-
-/** The record has no history of rollbacks, so before the last change it goes by the times of the deployments. */
-function releaseAt(app: App, atMs: number): number | undefined {
-  const { rollout, live, releases } = app;
-  if (rollout?.phase === 'live' && rollout.sinceMs <= atMs) return live;
-
-  return releases.findLast((one) => one.wasLive && one.atMs <= atMs)?.number;
 }

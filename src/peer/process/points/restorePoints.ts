@@ -23,14 +23,14 @@ import { isNeeded, pointsIn, storePoints } from './pointRecords.ts';
 import { planReportOf, pointReportsOf } from './pointReports.ts';
 import type { PointInput, restorePoint } from './pointWorkflow.ts';
 import {
-  type Listing,
-  planOf,
   planOfCopy,
   planOfPoint,
+  planOfTarget,
   pointWith,
   type RestorePlan,
   type RestoreTarget,
 } from './restorePlan.ts';
+import { type Listing, planOfTime } from './timePlan.ts';
 
 export interface RestorePointsInit {
   readonly root: Root;
@@ -163,8 +163,8 @@ export class RestorePoints {
       if (isNeeded(point.value, state) || state.workflows.length > 0)
         return failure(`an operation on ${name} may need ${pointNameOf(number)}. selfman operations shows it`);
 
-      const { next, points } = pointsIn(state);
-      storePoints(tx, state, { next, points: points.filter((one) => one.number !== number) });
+      const all = pointsIn(state);
+      storePoints(tx, state, { ...all, points: all.points.filter((one) => one.number !== number) });
       return success({});
     });
     this.#init.changed();
@@ -207,7 +207,10 @@ export class RestorePoints {
     if (!input.ok) return input;
 
     const { app } = input.value;
-    const plan = await planOf(target, input.value, this.#init.listBackups);
+    const plan =
+      target.kind === 'time'
+        ? await planOfTime(target.atMs, input.value, this.#init.listBackups)
+        : planOfTarget(target, input.value);
     if (!plan.ok) return plan;
 
     return refusing(() => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { planReportOf } from './pointReports.ts';
-import { planOf } from './restorePlan.ts';
+import { planOfTime } from './timePlan.ts';
 
 const hourMs = 3_600_000;
 const services = ['busy', 'idle'].map((name) => ({ name, keep: 'data', domains: [], instances: 1 }));
@@ -12,7 +12,7 @@ const app = { name: 'shop', live: 1, releases, rollout: null };
 const sets = services.map(({ name }) => ({ kind: 'volume', name: `shop.${name}`, id: name, primary: 'a' }));
 
 /** `hours`: those of the backups of each volume. */
-async function planFor(wantedHour, hours, { idle, ahead } = {}) {
+async function planFor(wantedHour, hours, { idle, ahead, points } = {}) {
   const snapshots = Object.entries(hours).flatMap(([data, all]) =>
     all.map((hour) => ({
       kind: 'folder',
@@ -24,9 +24,9 @@ async function planFor(wantedHour, hours, { idle, ahead } = {}) {
     })),
   );
   const reports = new Map([['a', { volumes: { idle: { repository: idle } } }]]);
-  const input = { name: 'shop', app: { ...app, ahead }, sets, reports };
+  const input = { name: 'shop', app: { ...app, ahead }, sets, reports, points };
 
-  return (await planOf({ kind: 'time', atMs: wantedHour * hourMs }, input, async () => ({ snapshots }))).value;
+  return (await planOfTime(wantedHour * hourMs, input, async () => ({ snapshots }))).value;
 }
 
 const backupsIn = ({ parts }) => parts.map(({ snapshot }) => snapshot);
@@ -54,4 +54,35 @@ test.each([
   const plan = await planFor(hour, { busy: [4, 6], idle: [4, 6] }, { ahead: { busy: 2 } });
 
   expect(plan.ahead).toEqual(ahead);
+});
+
+const pointAt = (hour, cause) => ({
+  number: hour,
+  atMs: hour * hourMs,
+  cause,
+  release: releases[0],
+  parts: [],
+  uncovered: [],
+});
+const restoreAt = (hour, toHour) => ({ endedMs: hour * hourMs, toMs: toHour * hourMs, release: 1 });
+
+test.each([
+  ['before a restore reaches what that has discarded', 6.5, 6],
+  ['after a restore reaches what that has brought back', 8, 2],
+  ['after the undo of a restore reaches what was discarded before', 10, 6],
+  ['after a later backup reaches that', 12, 11],
+])('a time %s', async (_, wantedHour, reachedHour) => {
+  const points = {
+    points: [pointAt(2, 'request'), pointAt(6, 'restore')],
+    restores: [restoreAt(7, 2), restoreAt(9, 6)],
+  };
+  const plan = await planFor(wantedHour, { busy: [1, 5, 11], idle: [1, 5, 11] }, { points });
+
+  expect(plan.atMs).toBe(reachedHour * hourMs);
+});
+
+test('a time does not reach what a failed release has left', async () => {
+  const points = { points: [pointAt(2, 'release'), pointAt(3, 'failure')] };
+
+  expect(await planFor(4, { busy: [1], idle: [1] }, { points })).toMatchObject({ point: { number: 2 } });
 });
