@@ -241,7 +241,7 @@ test('the stop of an abandoned restore outlasts the removal of its application',
     await new Commands(world, 20_000).deploy(storePlan());
   });
 
-  expect(world.app(appName).releases).toHaveLength(1);
+  expect(world.app(appName).rollout.to).toBe(2);
   expect(stopOwnersIn(world)).toEqual(['store shop.cache']);
 });
 

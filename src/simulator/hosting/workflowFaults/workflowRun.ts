@@ -36,33 +36,38 @@ const seed = 1;
 
 /** Runs one workflow in a new world, which behaves the same each time up to the fault. */
 export function runWorkflow(kind: WorkflowKind, at?: Interference, trace?: TraceFilter): Promise<WorkflowRunReport> {
-  return new WorkflowRun(new HostingWorld(seed, trace), at).run(kind);
+  return new WorkflowRun(new HostingWorld(seed, trace), kind, at).run();
 }
 
 class WorkflowRun {
   readonly #world: HostingWorld;
   readonly #checks: Checks;
+  readonly #kind: WorkflowKind;
   readonly #at: Interference | undefined;
   #id: string | undefined;
   #writes = 0;
   #hasRenewed = false;
   #fault: Promise<OperationReport['state'] | undefined> | undefined;
 
-  constructor(world: HostingWorld, at: Interference | undefined) {
+  constructor(world: HostingWorld, kind: WorkflowKind, at: Interference | undefined) {
     this.#world = world;
     this.#checks = new Checks(world);
+    this.#kind = kind;
     this.#at = at;
   }
 
-  async run(kind: WorkflowKind): Promise<WorkflowRunReport> {
+  async run(): Promise<WorkflowRunReport> {
     const world = this.#world;
+    const kind = this.#kind;
     const { log, records, keys } = world;
     if (kindsWithVolume.includes(kind)) addVolume(world);
 
     await world.run(async () => {
       const { begin, effect } = await workflowCases[kind](world);
+
+      // A command may take a restore point first.
       watchWorkflows(world, ({ after }) => {
-        this.#id ??= after?.id;
+        if (after?.kind === kind) this.#id ??= after.id;
       });
 
       records.intercept = (message) => (this.#isOwnRecordWrite(message) ? this.#onWrite(message) : undefined);
@@ -103,7 +108,8 @@ class WorkflowRun {
   /** Whether it begins the workflow, or its owner writes a key or a value that has its id. */
   #isOwnRecordWrite({ caller, command }: Message): boolean {
     const texts = textsOf(command);
-    if (this.#id === undefined) return texts.some((text) => text.startsWith(workflows.range.from));
+    const isOfKind = texts.some((text) => text.includes(`"kind":"${this.#kind}"`));
+    if (this.#id === undefined) return isOfKind && texts.some((text) => text.startsWith(workflows.range.from));
 
     const [record] = this.#world.workflows();
     const isOwner = record !== undefined && (record.owner?.peer ?? caller.node.name) === caller.node.name;
