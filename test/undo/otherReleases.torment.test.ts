@@ -62,3 +62,16 @@ test('after an automatic undo, rollback --with-data does not take the release be
   const now = new Date().toISOString();
   expect(await apps.selfman(['apps', 'restore', 'shop', '--at', now, '--dry-run'])).toContain('(before v3)');
 });
+
+test('after a rollback, rollback --with-data takes only the data of that release back', async () => {
+  const apps = await shopWithNote();
+
+  for (const note of ['second', 'third']) {
+    await apps.deployFiles({ ...shellApp, [note]: '' });
+    await apps.inside(`echo ${note} > data/note && sync data/note`);
+  }
+
+  expect(await noteAfter(apps, 'rollback shop')).toMatchObject({ note: 'third' });
+  expect(await noteAfter(apps, 'rollback shop --with-data')).toMatchObject({ note: 'second' });
+  expect(await noteAfter(apps, 'rollback shop --with-data')).toMatchObject({ note: 'first' });
+});

@@ -158,7 +158,7 @@ export function pointWith(number: number, state: AppState): Result<RestorePoint,
 function pointAfter(wanted: number | undefined, input: PlanInput): Result<RestorePoint, string> {
   const { name, app } = input;
   const hasFailed = app.rollout?.phase === 'back' && app.rollout.guard?.point !== undefined;
-  const number = wanted ?? (hasFailed ? app.live : earlierReleaseOf(app)?.number);
+  const number = wanted ?? (hasFailed || hasOnlyCodeReturned(input) ? app.live : earlierReleaseOf(app)?.number);
   if (number === undefined) return failure(`${name} has no earlier release that ran. See selfman points ${name}`);
 
   // Whoever has just seen a deployment fail does not mean the one before it.
@@ -176,4 +176,12 @@ function pointAfter(wanted: number | undefined, input: PlanInput): Result<Restor
     : failure(
         `${name} has no restore point from the end of v${number}. selfman points ${name} lists them, and selfman apps restore --at takes a time`,
       );
+}
+
+/** Whether the last change was a rollback without the data. */
+function hasOnlyCodeReturned(input: PlanInput): boolean {
+  const { rollout } = input.app;
+  const restoredMs = pointsIn(input).restores?.at(-1)?.endedMs ?? 0;
+
+  return rollout?.rolledBackBy !== undefined && rollout.phase === 'live' && rollout.beganMs > restoredMs;
 }
