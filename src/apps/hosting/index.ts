@@ -139,7 +139,7 @@ export {
   surveyMs,
   volumesMax,
 } from './data/limits.ts';
-export { bestForBackups, ownBackupsOf, restoresCopy, sourceOfRestore } from './data/restoreRules.ts';
+export { baseDelayMsOf, bestForBackups, ownBackupsOf, restoresCopy, sourceOfRestore } from './data/restoreRules.ts';
 export { withFailedRestore } from './data/restoreWatch.ts';
 export type { DataMember } from './data/situation.ts';
 export { emptyVolume, wantsVolume } from './data/volumeRules.ts';

@@ -38,8 +38,8 @@ export class Ledger {
     return this.#last.get(lineage);
   }
 
-  newEntry(): number {
-    return this.#timesMs.push(Date.now()) - 1;
+  newEntry(atMs = Date.now()): number {
+    return this.#timesMs.push(atMs) - 1;
   }
 
   /** In milliseconds since 1970. */

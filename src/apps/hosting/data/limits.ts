@@ -78,3 +78,5 @@ export const wakingMsMax = 30_000;
 /** This many databases of sleeping applications run at a time for backups and repairs. Further ones wait at most so long. */
 export const upkeepMax = 4;
 export const upkeepWaitMsMax = 600_000;
+/** The first base backup after a restore waits at most this long for a clock that is behind (PG-19). */
+export const baseDelayMsMax = 60_000;

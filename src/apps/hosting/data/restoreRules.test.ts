@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ancestorsAfter, finishRestore, restoresCopy } from './restoreRules.ts';
+import { ancestorsAfter, baseDelayMsOf, finishRestore, restoresCopy } from './restoreRules.ts';
 
 const begun = { id: 'new', lineage: 'new', peer: 'b' };
 const closed = { ...begun, isClosing: true, closedMs: 7 };
@@ -52,4 +52,13 @@ test('the original of a copy is no ancestor, because a later restore would enabl
   expect(after({ disabled: { subscriptions: 0 } })).toEqual(['lost']);
   expect(after({})).toEqual(['other', 'lost']);
   expect(after({ disabled: { subscriptions: 1 }, isRehearsal: true })).toEqual(['other', 'lost']);
+});
+
+test.each([
+  [5_000, 5_001],
+  [0, 1],
+  [-1, 0],
+  [3_600_000, 0],
+])('PG-19: with a clock %i ms behind the time of an undo, a base backup waits %i ms', (behindMs, delayMs) => {
+  expect(baseDelayMsOf({ restore: { undoMs: behindMs } }, 0)).toBe(delayMs);
 });

@@ -7,7 +7,7 @@ import {
   type RestoreSource,
   withPrimary,
 } from './dataRecords.ts';
-import { ancestorsMax, catchUpMsMax, closingMsMax, primaryDownMs } from './limits.ts';
+import { ancestorsMax, baseDelayMsMax, catchUpMsMax, closingMsMax, primaryDownMs } from './limits.ts';
 import type { Situation, Step } from './situation.ts';
 
 /** Returns the backups that a database may take without naming one (PG-7). */
@@ -89,6 +89,16 @@ export function finishRestore(database: Database, situation: Situation): Step<Da
   const note = { change: 'lead', peer: self.peer, reason: 'a backup was restored there' } as const;
 
   return { record: { ...withPrimary(ended, self.peer), lineage, origin: '', major, ancestors }, note };
+}
+
+/**
+ * PG-19: returns how long a base backup waits for its date, by the clock of the primary. The time that undoes the last
+ * restore comes from another clock, and must select the backups of the replaced database.
+ */
+export function baseDelayMsOf({ restore }: Database, nowMs: number): number {
+  const delayMs = restore?.undoMs === undefined ? 0 : restore.undoMs + 1 - nowMs;
+
+  return delayMs > 0 && delayMs <= baseDelayMsMax ? delayMs : 0;
 }
 
 /** PG-19: the primary stops taking writes, and the backups get the rest of its log. A failed database delays nothing. */

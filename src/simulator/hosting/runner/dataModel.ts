@@ -110,7 +110,7 @@ export class DataModel {
   }
 
   #filesOf(id: string): DatabaseFiles {
-    const { scheduler, ledger } = this.#world;
+    const { scheduler, ledger, clocks } = this.#world;
     const machine = this.#machine;
 
     const files: DatabaseFiles = machine.logs.get(id) ?? {
@@ -120,7 +120,7 @@ export class DataModel {
       restored: undefined,
       isFull: false,
       nowMs: () => scheduler.elapsedMs,
-      newEntry: () => ledger.newEntry(),
+      newEntry: () => ledger.newEntry(clocks.wallMsOf(machine.name)),
       reach: (peer) => machine.reach(peer, id)?.server,
       onAcknowledged: (_term, log, position) => ledger.onAcknowledged({ lineage: files.disk!.lineage, log, position }),
     };

@@ -1,4 +1,5 @@
 import {
+  baseDelayMsOf,
   type Database,
   type DatabaseOrder,
   type DatabaseState,
@@ -126,7 +127,10 @@ export class DatabaseModel {
     const { role, timeline } = this.server.state!;
     if (role !== 'primary' && (role !== 'standby' || timeline === 0 || this.server.isTrap)) return;
 
-    this.#backups.archive(record.name, disk, this.#clocks.wallMsOf(record.primary));
+    const nowMs = this.#clocks.wallMsOf(record.primary);
+    if (this.#backups.beganMsOf(record.lineage) === undefined && baseDelayMsOf(record, nowMs) > 0) return;
+
+    this.#backups.archive(record.name, disk, nowMs);
     if (closedMs === undefined || this.#host.reach(record.primary)?.position !== disk.log.length) return;
 
     this.#backups.close(record.lineage, closedMs);

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { baseDelayMsOf } from '../../../hosting/index.ts';
 import { type BaseBackup, baseNameAt, firstSegmentName, fromImageName, placeName } from '../chains/backupChains.ts';
 import { baseBackupPollMs, lastSegmentMsMax } from '../limits.ts';
 import { backupNameOf } from '../settings.ts';
@@ -46,8 +47,7 @@ async function addBase(job: BackupJob, write: (draft: string) => Promise<string>
     await files.writeNote(join(draft, firstSegmentName), await write(draft));
     if (job.record.hasImage) await files.writeNote(join(draft, fromImageName), '');
 
-    // The times of commits are on the clock of the primary too.
-    const [{ atMs }] = (await withPrimarySession(job, (client) => client.query(timeQuery))).rows;
+    const atMs = await dateOfBase(job);
     const place = job.placeBase?.();
     if (place !== undefined) await files.writeNote(join(draft, placeName), `${place.sequence} ${place.runMs}`);
 
@@ -56,6 +56,17 @@ async function addBase(job: BackupJob, write: (draft: string) => Promise<string>
     return { chain, path, atMs, ...place };
   } finally {
     await files.rm(draft, { recursive: true, force: true });
+  }
+}
+
+/** The times of commits are on the clock of the primary too. */
+async function dateOfBase(job: BackupJob): Promise<number> {
+  for (;;) {
+    const [{ atMs }] = (await withPrimarySession(job, (client) => client.query(timeQuery))).rows;
+    const delayMs = baseDelayMsOf(job.record, atMs);
+    if (delayMs === 0) return atMs;
+
+    await pause(delayMs, undefined, { signal: job.signal });
   }
 }
 
