@@ -118,6 +118,8 @@ export interface App {
   /** By service: a failed release that it keeps, because the image of the live one may refuse its volume (POINT-4). */
   readonly ahead?: Readonly<Record<string, number>> | undefined;
   readonly rollout: Rollout | null;
+  /** The last rollbacks: which release they have made live, and when. A restore to a time reads them. */
+  readonly rollbacks?: readonly { readonly release: number; readonly endedMs: number }[] | undefined;
   /** The last ones, the newest last. */
   readonly releases: readonly Release[];
   readonly overrides: Readonly<Record<string, Override>>;

@@ -15,6 +15,7 @@ export const releaseBytesMax = 64 * 1024 * 1024;
 export const partBytes = 256 * 1024;
 /** How many of the last releases of an application are kept, and how many of the last ones that served. */
 export const releasesKept = 5;
+export const rollbacksKept = 20;
 /** Runs of an application that are remembered after their end. */
 export const runsKept = 20;
 /** Memory of an instance without a limit of its own. */

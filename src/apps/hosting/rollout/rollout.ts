@@ -11,7 +11,7 @@ import {
 } from '../app.ts';
 import { canRunOn } from '../containers/requirements.ts';
 import type { Host, InstanceReport } from '../instance.ts';
-import { capacityWaitMs, containerRetriesMax, containerRetryMsMax, slowPasses } from '../limits.ts';
+import { capacityWaitMs, containerRetriesMax, containerRetryMsMax, rollbacksKept, slowPasses } from '../limits.ts';
 import { claimedBytes, needOf } from '../memory/need.ts';
 import { type AppSnapshot, isOnceIn } from '../placement.ts';
 import { isClosed, isSettling, isWaitingForPoint } from '../points/guard.ts';
@@ -97,8 +97,10 @@ function live(app: App, { number }: Release, wallMs: number): App {
   const releases = app.releases.map((one) =>
     changed.includes(one.number) ? { ...one, wasLive: one.number === number } : one,
   );
+  const next = { ...enter(app, app.rollout!, 'live', wallMs, ''), live: number, ahead: undefined, releases };
+  if (app.rollout!.rolledBackBy === undefined) return next;
 
-  return { ...enter(app, app.rollout!, 'live', wallMs, ''), live: number, ahead: undefined, releases };
+  return { ...next, rollbacks: [...(app.rollbacks ?? []), { release: number, endedMs: wallMs }].slice(-rollbacksKept) };
 }
 
 function afterPreparation({ placed, app }: AppSnapshot, release: Release, to: (phase: RolloutPhase) => App): App {

@@ -12,7 +12,7 @@ const app = { name: 'shop', live: 1, releases, rollout: null };
 const sets = services.map(({ name }) => ({ kind: 'volume', name: `shop.${name}`, id: name, primary: 'a' }));
 
 /** `hours`: those of the backups of each volume. */
-async function planFor(wantedHour, hours, { idle, ahead, points } = {}) {
+async function planFor(wantedHour, hours, { idle, points, ...changes } = {}) {
   const snapshots = Object.entries(hours).flatMap(([data, all]) =>
     all.map((hour) => ({
       kind: 'folder',
@@ -24,7 +24,7 @@ async function planFor(wantedHour, hours, { idle, ahead, points } = {}) {
     })),
   );
   const reports = new Map([['a', { volumes: { idle: { repository: idle } } }]]);
-  const input = { name: 'shop', app: { ...app, ahead }, sets, reports, points };
+  const input = { name: 'shop', app: { ...app, ...changes }, sets, reports, points };
 
   return (await planOfTime(wantedHour * hourMs, input, async () => ({ snapshots }))).value;
 }
@@ -85,4 +85,16 @@ test('a time does not reach what a failed release has left', async () => {
   const points = { points: [pointAt(2, 'release'), pointAt(3, 'failure')] };
 
   expect(await planFor(4, { busy: [1], idle: [1] }, { points })).toMatchObject({ point: { number: 2 } });
+});
+
+test.each([
+  [6, 2],
+  [8, 1],
+])('at hour %i, around a rollback, the release is v%i', async (hour, release) => {
+  const served = releases.map((one) => ({ ...one, wasLive: true }));
+  const rollbacks = [{ release: 1, endedMs: 7 * hourMs }];
+
+  expect(await planFor(hour, { busy: [6, 8], idle: [6, 8] }, { releases: served, rollbacks })).toMatchObject({
+    release,
+  });
 });

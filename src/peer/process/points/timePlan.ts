@@ -138,14 +138,19 @@ function backupOf(folder: KeptFiles, atMs: number, listing: Listing, reports: Re
   return { ...chosen.value, untilMs: Math.max(toMs, (isLast && saved.savedMs) || toMs) };
 }
 
-/** The record has no history of rollbacks, so before the last change it goes by the deployments and the restores. */
+/** Returns the release of the last deployment, rollback or restore up to a time. */
 function releaseAt(input: PlanInput, atMs: number): number | undefined {
-  const { rollout, live, releases } = input.app;
+  const { rollout, live, releases, rollbacks = [] } = input.app;
   if (rollout?.phase === 'live' && rollout.sinceMs <= atMs) return live;
 
-  const deployed = releases.findLast((one) => one.wasLive && one.atMs <= atMs);
-  const restore = restoreBefore(atMs, input);
-  const isRestored = restore !== undefined && restore.endedMs > (deployed?.atMs ?? 0);
+  const deployments = releases.filter((one) => one.wasLive).map((one) => ({ release: one.number, endedMs: one.atMs }));
+  const changes = [...deployments, ...rollbacks, ...(pointsIn(input).restores ?? [])];
+  const last = changes
+    .filter(({ endedMs }) => endedMs <= atMs)
+    .sort((a, b) => a.endedMs - b.endedMs)
+    .at(-1);
 
-  return (isRestored ? releaseOf(input.app, restore.release) : deployed)?.number;
+  // After a removal a later release can have that number.
+  const release = last && releaseOf(input.app, last.release);
+  return release !== undefined && release.atMs <= atMs ? release.number : undefined;
 }
