@@ -68,6 +68,7 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags, ad
       );
 
     if (rollout.phase !== 'back') showNotes(rollout, notes);
+    if (rollout.isSettling) showSettling(rollout, delays);
     if (rollout.isSettling || (rollout.awaitsPoint && !app.isStopped)) continue;
 
     if (app.isStopped && isRollingOut(app) && !isPreparing(app, release))
@@ -93,6 +94,14 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags, ad
   throw new Exit(
     1,
     `v${release} is not live after ${deployMsMax / 60_000} minutes. The rollout continues, and selfman apps shows it.`,
+  );
+}
+
+/** An undo needs the backups, and so can take long. */
+function showSettling({ to }: Rollout, dueMs: Map<string, number>): void {
+  showIfLasting(
+    `v${to} has failed. Its data is being saved or restored, and selfman operations shows the step.`,
+    dueMs,
   );
 }
 
@@ -227,12 +236,16 @@ function showDelays({ instances }: AppReport, number: number, dueMs: Map<string,
     if (isolation !== 'container' && !isOverdue) continue;
 
     const line = `${id}: ${problem}${isOverdue ? '. It gets more time, because it may be working on its data' : ''}`;
-    if (!dueMs.has(line)) dueMs.set(line, performance.now() + delayShownMs);
-    if (performance.now() < dueMs.get(line)!) continue;
-
-    console.log(line);
-    dueMs.set(line, Number.POSITIVE_INFINITY);
+    showIfLasting(line, dueMs);
   }
+}
+
+function showIfLasting(line: string, dueMs: Map<string, number>): void {
+  if (!dueMs.has(line)) dueMs.set(line, performance.now() + delayShownMs);
+  if (performance.now() < dueMs.get(line)!) return;
+
+  console.log(line);
+  dueMs.set(line, Number.POSITIVE_INFINITY);
 }
 
 function failureText(name: string, { to, reason, isUnprepared, choice }: Rollout): string {

@@ -12,7 +12,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
-import { poll } from '../core/timeLimit.ts';
+import { poll, withTimeLimit } from '../core/timeLimit.ts';
 import { whenAnswered } from '../data/index.ts';
 import { existing, openSessionOf } from '../hosting/index.ts';
 import { incompleteStopOf, noteUnfinished, StoreRestore, type StoreRestoreParts } from '../storeRestore/index.ts';
@@ -25,7 +25,7 @@ import {
   type Workflow,
   waitProblemOf,
 } from '../workflows/index.ts';
-import { breakMsMax, quietMs, stopMsMax } from './limits.ts';
+import { breakMsMax, quietMs, slowRepositoryMs, stopMsMax } from './limits.ts';
 import { addPoint, endHolds, endRestore, pointsIn } from './pointRecords.ts';
 import { PointTaker, type TakenPoint } from './pointTaker.ts';
 import { namesText, restoreCommandOf } from './pointTexts.ts';
@@ -69,7 +69,7 @@ export function appRestore(parts: AppRestoreParts): Workflow<AppRestoreInput, St
     describe: ({ app }) => ({ app, title: `the restore of ${app}` }),
     admit: async (_, state, input) => admissionProblemOf(state, input),
     steps: [
-      { text: 'reads the backups', run: (context) => work.fetchStores(context), undo: keepFailedData },
+      { text: 'reads the backups', run: (context) => work.read(context), undo: keepFailedData },
       { text: 'stops the application', commit: stopApp, undo: startApp },
       {
         text: 'saves the present state',
@@ -106,10 +106,22 @@ class AppRestore {
     this.#parts = parts;
   }
 
-  async fetchStores(context: Run): Promise<void> {
-    if (context.input.problem !== undefined) throw new Error(context.input.problem);
+  /** A repository that hangs must show before the application stops. */
+  async read(context: Run): Promise<void> {
+    const { problem, plan, failed } = context.input;
+    if (problem !== undefined) throw new Error(problem);
 
-    for (const part of storesIn(context.input)) await this.#storeOf(part, context).fetch(contextFor(part, context));
+    const needsBackups = plan.parts.some(
+      (part) => part.kind === 'database' || (part.kind === 'folder' && part.snapshot),
+    );
+    const listed = needsBackups && failed === undefined ? this.#parts.data.listBackups() : undefined;
+    const read = Promise.all([listed, this.#fetchStores(context)]);
+
+    if ((await withTimeLimit(read, slowRepositoryMs)) === undefined)
+      await context.say(
+        'Still reading from the repository. If this lasts, check whether its bucket or server answers.',
+      );
+    await read;
   }
 
   async save(context: Run): Promise<Partial<State>> {
@@ -126,7 +138,7 @@ class AppRestore {
   async prepare(context: Run): Promise<void> {
     const sets = this.#setsOf(context).map((set) => set.prepare());
 
-    await Promise.all([this.fetchStores(context), this.#saveStores(context), ...sets]);
+    await Promise.all([this.#fetchStores(context), this.#saveStores(context), ...sets]);
   }
 
   async replace(context: Run): Promise<void> {
@@ -138,6 +150,10 @@ class AppRestore {
     };
 
     await Promise.all([replaceStores(), ...this.#setsOf(context).map((set) => set.replace())]);
+  }
+
+  async #fetchStores(context: Run): Promise<void> {
+    for (const part of storesIn(context.input)) await this.#storeOf(part, context).fetch(contextFor(part, context));
   }
 
   /** BACKUP-13: the point that undoes the restore needs the last changes of the stores in the repository. */

@@ -20,3 +20,5 @@ export const primaryWaitMsMax = 5 * 60_000;
 export const backupGapMsMax = 60_000;
 /** The pause between two sweeps. `pointSweepsMax` counts them. */
 export const pointSweepMs = 3_600_000;
+/** A restore says that it waits for the repository after this long. */
+export const slowRepositoryMs = 10_000;

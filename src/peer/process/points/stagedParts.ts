@@ -13,7 +13,7 @@ export type SetPart = Exclude<PlannedPart, { readonly kind: 'store' }>;
 type Run = Pick<RunContext<unknown, unknown>, 'id' | 'by' | 'records' | 'requireLease' | 'signal' | 'say'>;
 
 export interface StagingParts {
-  readonly data: Pick<DataAdmin, 'restore' | 'restoreFolder'>;
+  readonly data: Pick<DataAdmin, 'restore' | 'restoreFolder' | 'listBackups'>;
   changed(): void;
 }
 

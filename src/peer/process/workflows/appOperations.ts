@@ -91,7 +91,7 @@ function rolloutOperation(app: App, rollout: Rollout, { runs }: AppPlacements): 
 
 function rolloutProgress(app: App, { phase, reason }: Rollout, run: Run | undefined): Progress {
   if (run !== undefined && !hasEnded(run)) return runProgress(run);
-  if (isSettling(app)) return { state: 'running', step: 'has failed, and looks after the data' };
+  if (isSettling(app)) return { state: 'running', step: 'has failed, and waits until its data is saved or restored' };
   if (phase === 'live') return { state: 'done' };
   if (phase === 'failing' || !isRollingOut(app)) return failed(reason);
   if (app.isStopped) return { state: 'waiting', step: `waits until ${app.name} is started` };
