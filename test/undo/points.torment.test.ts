@@ -68,6 +68,7 @@ test('POINT-2: a command of an operator keeps a failed release from taking the d
   expect(failure).toMatch(/stays, because a command of an operator was running.*rollback shop --with-data/s);
   expect(await ask('/stop')).toMatchObject({ file: 0, rows: 0, isMigrated: true });
 
+  shell.kill('SIGINT');
   await selfman('rollback shop --with-data');
   expect(await ask('/stop')).toEqual(before);
 });
