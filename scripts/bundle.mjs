@@ -84,6 +84,10 @@ function licences(modules) {
 
 rmSync(target, { recursive: true, force: true });
 
+// Released peers would need `upgrade --fetch` for a further dependency.
+const signer = join(root, 'node_modules/aws4fetch/dist/aws4fetch.esm.mjs');
+copyFileSync(signer, join(dist, 'management/backup/bucket/signer.js'));
+
 // The engine is native, and so are the optional helpers of ws.
 const bundled = [
   await bundle('.', { start: './cli/launch/start.js', threadMain: './peer/process/threadMain.js' }, ['lmdb']),
@@ -92,7 +96,7 @@ const bundled = [
   await bundle('blocks', './apps/runner/blocks/main.js', isOtherPackage),
   await bundle('cli', './cli/commandLine.js', isOtherPackage),
 ];
-writeFileSync(join(target, 'LICENCES'), licences(bundled.flat()).join('\n---\n\n'));
+writeFileSync(join(target, 'LICENCES'), licences([signer, ...bundled.flat()]).join('\n---\n\n'));
 
 await buildClientPackage(root);
 

@@ -1,11 +1,11 @@
 import { hash } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { AwsV4Signer } from 'aws4fetch';
 import type { Dispatcher } from 'undici';
 import { assert } from '../../../foundation/base/index.ts';
 import { locationOf, type RepositoryLocation } from '../index.ts';
 import { bucketConnections } from './connections.ts';
 import { attemptsMax, reasonLengthMax, retryMs, signatureSkewMs, xmlBytesMax } from './limits.ts';
+import { AwsV4Signer } from './signer.ts';
 import { textIn } from './xml.ts';
 
 export interface BucketRequest {
