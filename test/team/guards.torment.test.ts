@@ -65,7 +65,7 @@ test('UNDO-2: a removed application comes back whole, by one command or by its n
   expect(await selfman('run gone.web -- ls data < /dev/null')).toContain('upload');
 
   await selfman('apps remove gone');
-  expect(await deployFiles(bed.first, 'gone', files)).toContain('gets its secrets and domains');
+  expect(await deployFiles(bed.first, 'gone', files)).toContain('gets its data, secrets and domains');
   await expectServed();
 
   await selfman('apps remove gone --forget');
