@@ -57,6 +57,7 @@ export function obstacleOf(
   set: AnySet | undefined,
   app: App,
   repository: RepositoryRecord | undefined,
+  reports: Reports,
 ): Obstacle | undefined {
   if (set === undefined || (set.kind !== 'database' && set.isNew)) return { reason: 'it has no data yet' };
   if (set.kind === 'folder')
@@ -65,7 +66,9 @@ export function obstacleOf(
   if (set.kind === 'volume') return undefined;
   if (app.expiresMs !== undefined) return { reason: 'a preview has no backups' };
 
-  return set.archiver === noPeer && repository?.dueMs === undefined ? withoutBackups : undefined;
+  // The archiver keeps its role when the policy ends the backups.
+  const lacksFolder = set.archiver === noPeer || reports.get(set.archiver)?.hasBackupFolder === false;
+  return lacksFolder && repository?.dueMs === undefined ? withoutBackups : undefined;
 }
 
 export function holdStateOf({ kind, id, primary, term, hold }: Replicated, reports: Reports) {

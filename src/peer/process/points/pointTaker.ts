@@ -144,7 +144,7 @@ export class PointTaker {
       if (part.kind === 'store') return this.#spoilerOf(part) ?? storeObstacleOf(backups);
 
       const found = setOf(part, state.sets);
-      const obstacle = this.#spoilerOf(part) ?? obstacleOf(found, app, backups);
+      const obstacle = this.#spoilerOf(part) ?? obstacleOf(found, app, backups, reports);
       if (obstacle !== undefined) return obstacle;
 
       const set = { ...(found as Replicated), hold };

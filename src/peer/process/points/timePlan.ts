@@ -100,7 +100,7 @@ function planOfBackups(atMs: number, backups: readonly Backup[], input: PlanInpu
     const backup = backups.find((one) => one.name === name);
     const obstacles = {
       folder: () => (backup ? undefined : { reason: 'it has no backup from that time' }),
-      database: () => obstacleOf(setOf(data, sets), app, repository),
+      database: () => obstacleOf(setOf(data, sets), app, repository, input.reports),
       store: () => storeObstacleOf(repository),
     };
 
