@@ -11,7 +11,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import type { AppState } from '../workflows/index.ts';
 
-/** What restore points ask of a new release. */
+/** The earlier releases and the guard of a new release. */
 export interface ReleaseBasis {
   /** The releases that it follows, and the numbers of those that must stay. */
   readonly releases: readonly Release[];

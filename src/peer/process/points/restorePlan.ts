@@ -161,7 +161,7 @@ function pointAfter(wanted: number | undefined, input: PlanInput): Result<Restor
   const number = wanted ?? (hasFailed || hasOnlyCodeReturned(input) ? app.live : earlierReleaseOf(app)?.number);
   if (number === undefined) return failure(`${name} has no earlier release that ran. See selfman points ${name}`);
 
-  // Whoever has just seen a deployment fail does not mean the one before it.
+  // The operator means the failed release, so the default must not discard the live one too.
   if (wanted === undefined && app.rollout?.phase === 'back' && number !== app.live)
     return failure(
       `the failed v${app.rollout.to} is taken back already. To take v${app.live} back too: selfman rollback ${name} --to ${number} --with-data`,
