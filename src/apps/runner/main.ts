@@ -143,6 +143,7 @@ const containers = new Containers({
   router: tcpRouter,
   admit: (app, service, client) => data.admit(app, service, client),
   openImage: (digest) => images.open(digest),
+  onFault: (text) => send({ kind: 'fault', text }),
 });
 const workloads = new Workloads({ machine, storage: data.storage, containers, servicesFor });
 const tasks: TaskList = new TaskList(folder, workloads);

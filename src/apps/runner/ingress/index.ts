@@ -5,7 +5,7 @@ export { chooseRelease } from './canaryRouting.ts';
 export type { HostCertificate } from './certificates.ts';
 export { forward, newPool, type ResponseObserver } from './forward.ts';
 export { Ingress } from './ingress.ts';
-export { drainMsMax } from './limits.ts';
+export { drainMsMax, lingerMs, streamsMs } from './limits.ts';
 export { PeerLinks } from './peerLinks.ts';
 export { ReleaseWatch } from './releaseWatch.ts';
 export { RequestLog } from './requestLog.ts';

@@ -15,10 +15,12 @@ import {
   affinityKeyOf,
   type Backend,
   forward,
+  lingerMs,
   newPool,
   type Outcome,
   RequestTracker,
   type ResponseObserver,
+  streamsMs,
 } from '../ingress/index.ts';
 import { hungMsMax, measuresMax, restartFirstMs, restartMsMax, stableMs } from '../limits.ts';
 import type { PortOfService } from '../links/index.ts';
@@ -154,11 +156,11 @@ export class Program extends Instance<InstanceTask> implements Backend {
   }
 
   /** Opens a connection for a client of a TCP service; undefined if the instance refuses it. */
-  async openStream({ port, protocol }: PortOfService): Promise<Duplex | undefined> {
+  async openStream({ port, protocol, caller }: PortOfService): Promise<Duplex | undefined> {
     if (this.isStopping) return undefined;
-    if (protocol === 'udp') return this.#workload?.connectUdp?.(port!);
+    if (protocol === 'udp') return this.#workload?.connectUdp?.(port!, caller);
 
-    const socket = await this.#workload?.connect(port);
+    const socket = await this.#workload?.connect(port, caller);
     // A single instance has no successor yet, so it ends its connections itself.
     if (!this.task.isOnce)
       socket?.once(
@@ -235,7 +237,9 @@ export class Program extends Instance<InstanceTask> implements Backend {
     this.#update('stopping');
 
     // The successor of an instance with a folder waits for its end.
+    const withdrawal = this.#workload?.withdraw?.(hasServed && !this.task.isOnce ? lingerMs + streamsMs : 0);
     if (hasServed) await this.tracker.drain(this.#claim && 0);
+    await withdrawal;
     // Open responses may continue until the program exits.
     void this.#pool?.close().catch(() => undefined);
 

@@ -24,9 +24,10 @@ export type { PeerDialer, RemoteRunner } from './peerDialer.ts';
 export { PublicPorts } from './publicPorts.ts';
 export { RunnerStreams } from './runnerStreams.ts';
 export { StreamCredential, type TrustedPeers } from './streamCredential.ts';
+export { bestInstancesOf, type PortOfService } from './tcp/instanceChoice.ts';
 export { dialLocalPort, type LocalAddress, LocalPort } from './tcp/localPort.ts';
 export { splice } from './tcp/splice.ts';
-export { type PortOfService, TcpRouter, type TcpTarget } from './tcp/tcpRouter.ts';
+export { TcpRouter, type TcpTarget } from './tcp/tcpRouter.ts';
 export { connectDatagrams, DatagramStream } from './udp/datagramStream.ts';
 export { serveFlows } from './udp/udpFlows.ts';
 export {

@@ -49,7 +49,15 @@ export { Machine, type Owner, type StartRequest } from './machine.ts';
 export { machineMemory } from './machineMemory.ts';
 export { memoryProblem, memoryUseOf } from './memoryUse.ts';
 export { oomScoreOf } from './oomScore.ts';
-export { connectTo, freePort, listeningPorts, loopbackHosts, portsInNetworkOf, portsOfProcesses } from './ports.ts';
+export {
+  clientsInNetworkOf,
+  connectTo,
+  freePort,
+  listeningPorts,
+  loopbackHosts,
+  portsInNetworkOf,
+  portsOfProcesses,
+} from './ports.ts';
 export { type Exit, type Print, ProcessGroup } from './processGroup.ts';
 export { ProcessSurvey } from './processSurvey.ts';
 export { isStopped, type Process, processes, readProcFile, signal } from './processTable.ts';

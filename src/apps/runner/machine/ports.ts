@@ -66,16 +66,31 @@ export function portsOfUsers(users: ReadonlySet<number>, protocol: Protocol): re
 
 /** The ports in the network namespace of a process, except those on loopback. None until it has left that of the runner. */
 export async function portsInNetworkOf(pid: number, protocol: Protocol = 'tcp'): Promise<readonly number[]> {
+  return portsOf(listenersIn(await tablesInNetworkOf(pid, protocol), protocol).filter(isBeyondLoopback));
+}
+
+/** The IPv4 addresses of the open connections to some TCP ports there. */
+export async function clientsInNetworkOf(pid: number, ports: readonly number[]): Promise<readonly string[]> {
+  const rows = (await tablesInNetworkOf(pid, 'tcp')).flatMap((table) => [...table.matchAll(establishedPattern)]);
+
+  return rows
+    .filter(([, port]) => ports.includes(Number.parseInt(port!, 16)))
+    .map(([, , address]) => Buffer.from(address!, 'hex').reverse().join('.'));
+}
+
+async function tablesInNetworkOf(pid: number, protocol: Protocol): Promise<readonly string[]> {
   const [theirs, own] = [pid, 'self'].map((one) => attempt(() => readlinkSync(`/proc/${one}/ns/net`)));
   if (theirs === own) return [];
 
   // A table is missing after the end of the process, and on a machine without that version of IP.
   const tables = [protocol, `${protocol}6`].map((name) => readFile(`/proc/${pid}/net/${name}`, 'utf8').catch(() => ''));
-  return portsOf(listenersIn(await Promise.all(tables), protocol).filter(isBeyondLoopback));
+  return Promise.all(tables);
 }
 
 /** 127.0.0.0/8 and ::1, as a little-endian kernel prints them. */
 const loopbackPattern = /^(0{16}FFFF0000)?.{6}7F$|^0{24}01000000$/;
+/** The own port and the partner of a connection. A socket for IPv6 has the address of IPv4 at the end. */
+const establishedPattern = /^ *\d+: \w+:(\w+) \w*(\w{8}):\w+ 01 /gm;
 /** For UDP: that of a socket without a fixed partner. */
 const listeningStates = { tcp: '0A', udp: '07' } as const;
 /** A row of a TCP table with another state. */

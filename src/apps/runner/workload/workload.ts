@@ -36,10 +36,12 @@ export interface Workload {
   start(start: WorkloadStart): ProcessGroup;
   /** Starts a further program with the files, variables and network of the started one. */
   enter(entry: WorkloadEntry): ProcessGroup;
-  /** Connects to a port of a container, or else to the one port. Undefined if it refuses. */
-  connect(port?: number): Promise<Socket | undefined>;
+  /** Connects to a port of a container, or else to the one port. Undefined if it refuses. `caller`: the service of the client. */
+  connect(port?: number, caller?: string): Promise<Socket | undefined>;
   /** Returns the datagrams to and from a port of a container. They end with the container. */
-  connectUdp?(port: number): Promise<Duplex | undefined>;
+  connectUdp?(port: number, caller?: string): Promise<Duplex | undefined>;
+  /** Ends new connections that bypass the runner, and waits up to `patienceMs` for the end of the open ones. */
+  withdraw?(patienceMs: number): Promise<void>;
   /** Reports each result. Resolves with the reason only if it fails to start or hangs. */
   runChecks(request: CheckRequest, onResult: OnCheck): Promise<string>;
   /** Frees what was prepared, after its processes have ended or if it never starts. */

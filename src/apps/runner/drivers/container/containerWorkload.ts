@@ -6,8 +6,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { assert, attempt } from '../../../../foundation/base/index.ts';
 import type { Container, Endpoint } from '../../../hosting/index.ts';
 import { loadDump, mysqlMethod, pendingDumps } from '../../folders/index.ts';
-import type { TcpRouter } from '../../links/index.ts';
+import type { TcpRouter, TcpTarget } from '../../links/index.ts';
 import {
+  clientsInNetworkOf,
   ErrorTail,
   type Machine,
   type Print,
@@ -32,9 +33,11 @@ import { runContainerChecks } from './containerChecks.ts';
 import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './containerProcess.ts';
 import { userIn } from './imageFiles.ts';
 import type { UnpackedImage } from './images/imageUnpacking.ts';
-import { startingCheckMs, trialProbeMs } from './limits.ts';
-import { nameServerAddress } from './network/addresses.ts';
+import { callerPollMs, startingCheckMs, trialProbeMs } from './limits.ts';
+import { hostnameOf } from './network/addressBook.ts';
+import { isContainerAddress, nameServerAddress } from './network/addresses.ts';
 import { ContainerPorts } from './network/containerPorts.ts';
+import type { OpenPorts } from './network/directRoutes.ts';
 import { PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
 import type { Member, ServiceSwitch } from './network/serviceSwitch.ts';
 import { processLimitsOf } from './processLimits.ts';
@@ -48,7 +51,7 @@ export interface ContainerHost {
   readonly serviceSwitch: ServiceSwitch;
   readonly router: TcpRouter;
   /** Passes on a connection that a container has made to a service. */
-  route(socket: Socket, from: ContainerWorkload, endpoint: Endpoint, port: number): void;
+  route(socket: Socket, from: ContainerWorkload, kind: Endpoint['kind'], target: TcpTarget): void;
 }
 
 const initPath = '/dev/init';
@@ -75,6 +78,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
   #portTimer: NodeJS.Timeout | undefined;
   /** The restored dumps that it has to load, by their volumes. */
   #dumps = new Map<string, string>();
+  #isWithdrawn = false;
   speaksHttp = false;
   fault: string | undefined;
 
@@ -111,6 +115,10 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     return this.#ports.udp;
   }
 
+  get openPorts(): OpenPorts {
+    return this.#isWithdrawn ? { tcp: [], udp: [] } : this.#ports;
+  }
+
   get mayComplete(): boolean {
     if (this.task.kind === 'command') return true;
 
@@ -125,7 +133,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     const { task } = this;
     const isSingle = task.kind === 'instance' && task.isOnce;
 
-    return this.#settings.hostname ?? (isSingle ? task.service : task.id.replaceAll(/\W/g, '-'));
+    return this.#settings.hostname ?? (isSingle ? task.service : hostnameOf(task.id));
   }
 
   start({ kept, print, input, terminal }: WorkloadStart): ProcessGroup {
@@ -164,21 +172,36 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     return machine.spawn(launch, { cwd: '/', env: runc.environment, input, terminal }, print);
   }
 
-  async connect(port = this.#settings.port): Promise<Socket | undefined> {
+  async connect(port = this.#settings.port, caller?: string): Promise<Socket | undefined> {
     const target = port ?? this.ports[0];
     if (target === undefined || this.#address === undefined) return undefined;
 
-    return this.#host.serviceSwitch.connect(this.#address, target);
+    return this.#host.serviceSwitch.connect(this.#address, target, caller);
   }
 
-  async connectUdp(port: number): Promise<Duplex | undefined> {
+  async connectUdp(port: number, caller?: string): Promise<Duplex | undefined> {
     const flow =
-      this.#address === undefined ? undefined : await this.#host.serviceSwitch.connectUdp(this.#address, port);
+      this.#address === undefined ? undefined : await this.#host.serviceSwitch.connectUdp(this.#address, port, caller);
     if (flow === undefined) return undefined;
     if (this.#address === undefined) flow.destroy();
 
     this.#udpFlows.add(flow);
     return flow.once('close', () => this.#udpFlows.delete(flow));
+  }
+
+  async withdraw(patienceMs: number): Promise<void> {
+    const endMs = performance.now() + patienceMs;
+    this.#isWithdrawn = true;
+    await this.#host.serviceSwitch.update();
+
+    while (performance.now() < endMs && (await this.#hasCallers())) await pause(callerPollMs);
+  }
+
+  async #hasCallers(): Promise<boolean> {
+    if (this.#group?.hasEnded !== false) return false;
+
+    const clients = await clientsInNetworkOf(this.#group.id, this.ports);
+    return clients.some((address) => address !== this.#address && isContainerAddress(address));
   }
 
   get isServing(): boolean {
@@ -282,12 +305,12 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     });
   }
 
-  onConnection(socket: Socket, endpoint: Endpoint, port: number): void {
-    this.#host.route(socket, this, endpoint, port);
+  onConnection(socket: Socket, kind: Endpoint['kind'], target: TcpTarget): void {
+    this.#host.route(socket, this, kind, target);
   }
 
-  onDatagrams(flow: Duplex, { app, service }: Endpoint, port: number): void {
-    this.#host.router.pass(flow, { app, service, port, protocol: 'udp', release: this.task.release });
+  onDatagrams(flow: Duplex, target: TcpTarget): void {
+    this.#host.router.pass(flow, target);
   }
 
   close(): void {

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { attempt, splitAddress } from '../../../../foundation/base/index.ts';
 import type { Endpoint } from '../../../hosting/index.ts';
-import { splice, type TcpRouter } from '../../links/index.ts';
+import { splice, type TcpRouter, type TcpTarget } from '../../links/index.ts';
 import { connectTo, type Machine } from '../../machine/index.ts';
 import { frontPostgres, frontRedis } from '../../postgres/index.ts';
 import { addressesOf, type ContainerTask, type Driver, type WorkloadInit } from '../../workload/index.ts';
@@ -19,6 +19,8 @@ export interface ContainersInit {
   admit(app: string, service: string, client: Socket): void;
   /** Fetches and unpacks an image, unless this machine has it. */
   openImage(digest: string): Promise<UnpackedImage>;
+  /** Gets a line for the log of the peer. */
+  onFault(text: string): void;
 }
 
 /** The containers of this machine, and the network between them. Nothing is set up before the first one. */
@@ -41,7 +43,7 @@ export class Containers implements ContainerHost, Driver<ContainerTask> {
 
   get serviceSwitch(): ServiceSwitch {
     if (this.#switch === undefined) {
-      this.#switch = new ServiceSwitch();
+      this.#switch = new ServiceSwitch(this.#init.onFault);
       this.#switch.follow(this.#endpoints);
     }
     return this.#switch;
@@ -67,13 +69,9 @@ export class Containers implements ContainerHost, Driver<ContainerTask> {
     }
   }
 
-  route(
-    socket: Socket,
-    { task, init, variables }: ContainerWorkload,
-    { app, service, kind }: Endpoint,
-    port: number,
-  ): void {
-    if (kind === 'container') return this.router.pass(socket, { app, service, port, release: task.release });
+  route(socket: Socket, { task, init, variables }: ContainerWorkload, kind: Endpoint['kind'], target: TcpTarget): void {
+    const { app, service } = target;
+    if (kind === 'container') return this.router.pass(socket, target);
 
     // Other services are reached only by those that depend on them.
     const address = addressesOf(task, init.services).get(service);

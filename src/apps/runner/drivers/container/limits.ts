@@ -45,3 +45,12 @@ export const nameConnectionMsMax = 10_000;
 export const httpAttemptsMax = 3;
 /** How long the checks of a server on which others rely wait for its port. Its first start may load a database. */
 export const awaitedPortMsMax = 120_000;
+/** How long the kernel remembers a connection between two containers after its end, and while it is idle. */
+export const closedFlowSeconds = 2;
+export const idleFlowSeconds = 20 * 86_400;
+/** The ended connections of a switch that keep their ports. */
+export const closedSocketsMax = 8_192;
+/** The pause after the rules of a switch could not be loaded. */
+export const tableRetryMs = 2_000;
+/** How often a stopping container is asked whether others are still connected to it. */
+export const callerPollMs = 250;

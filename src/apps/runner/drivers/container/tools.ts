@@ -22,7 +22,7 @@ const packages = {
 export type Tool = keyof typeof packages;
 
 /** The path of a service or of `sudo` often lacks these. */
-const rootFolders = ['/usr/sbin', '/sbin'];
+export const rootFolders = ['/usr/sbin', '/sbin'];
 const architectures: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386', ppc64: 'ppc64le' };
 
 let known: { readonly support: ContainerSupport; readonly atMs: number } | undefined;

@@ -6,19 +6,10 @@ import { AppClients } from '../appClients.ts';
 import type { DataLinks } from '../dataLinks.ts';
 import { linkRetryMs, movingMsMax, readyMsMax, tcpConnectionsMax } from '../limits.ts';
 import { tcpOptions } from '../listening.ts';
+import { candidatesOf, type InstanceChoice, type PortOfService } from './instanceChoice.ts';
 import { splice } from './splice.ts';
 
-export interface PortOfService {
-  /** The port in a container; missing: the one port of the service. */
-  readonly port?: number | undefined;
-  /** With it the client is a `DatagramStream`. */
-  readonly protocol?: 'udp' | undefined;
-}
-
-export interface TcpTarget extends Pick<Endpoint, 'app' | 'service'>, PortOfService {
-  /** The preferred release; missing: the one that serves. */
-  readonly release?: number;
-}
+export interface TcpTarget extends Pick<Endpoint, 'app' | 'service'>, InstanceChoice {}
 
 /** Connects to an instance on this peer; undefined if that fails. */
 export type ConnectHere = (app: string, id: string, port: PortOfService) => Promise<Duplex | undefined>;
@@ -37,10 +28,11 @@ export class TcpRouter {
     this.#links = links;
     this.#connectHere = connectHere;
 
-    links.serve('tcp', async ([app = '', id = '', port, protocol]) => {
+    links.serve('tcp', async ([app = '', id = '', port, protocol, caller]) => {
       const target = await connectHere(app, id, {
         port: port === undefined ? undefined : Number(port),
         protocol: protocol === 'udp' ? protocol : undefined,
+        caller,
       });
       return target && ((link) => void splice(link, Promise.resolve(target)));
     });
@@ -99,34 +91,19 @@ export class TcpRouter {
     return undefined;
   }
 
-  /** As with Docker, an unhealthy container is reached too, if there is no other. Equal ones come in random order. */
-  #candidatesFor({ app, service, port, protocol, release }: TcpTarget): readonly EndpointInstance[] {
-    const endpoint = this.#endpoints.get(`${app} ${service}`);
-    if (endpoint === undefined) return [];
+  #candidatesFor(target: TcpTarget): readonly EndpointInstance[] {
+    const endpoint = this.#endpoints.get(`${target.app} ${target.service}`);
 
-    const accepts = ({ state, ports = [], udpPorts = [] }: EndpointInstance): boolean =>
-      port === undefined
-        ? state === 'ready'
-        : state !== 'stopping' && (protocol === 'udp' ? udpPorts : ports).includes(port);
-    const rankOf = (one: EndpointInstance): number =>
-      2 * Number(one.state !== 'ready') + Number(one.release !== (release ?? endpoint.release)) + Math.random();
-
-    return endpoint.instances
-      .filter(accepts)
-      .map((instance) => ({ instance, rank: rankOf(instance) }))
-      .sort((a, b) => a.rank - b.rank)
-      .map(({ instance }) => instance);
+    return endpoint === undefined ? [] : candidatesOf(endpoint, target);
   }
 
-  async #dial({ id, runner }: EndpointInstance, { app, port, protocol }: TcpTarget): Promise<Duplex | undefined> {
-    if (runner === undefined) return this.#connectHere(app, id, { port, protocol });
+  async #dial({ id, runner }: EndpointInstance, target: TcpTarget): Promise<Duplex | undefined> {
+    const { app, port, protocol, caller } = target;
+    if (runner === undefined) return this.#connectHere(app, id, { port, protocol, caller });
 
-    const link = await this.#links.open(runner, [
-      'tcp',
-      app,
-      id,
-      ...[port, protocol].filter((part) => part !== undefined),
-    ]);
+    // Older peers ignore the caller.
+    const parts = caller === undefined ? [port, protocol] : [port, protocol ?? 'tcp', caller];
+    const link = await this.#links.open(runner, ['tcp', app, id, ...parts.filter((part) => part !== undefined)]);
     if (link === undefined) return undefined;
 
     this.#remote.set(link, `${app} ${id}`);

@@ -12,22 +12,29 @@ import {
 } from '../../../machine/index.ts';
 import { hostAddressPollMs } from '../limits.ts';
 import { pathOf, runTool } from '../tools.ts';
-import { outboundNetwork, ownNetwork, resolverAddress } from './addresses.ts';
+import { outboundGateway, outboundNetwork, ownNetwork, resolverAddress } from './addresses.ts';
 import { hostAddresses } from './hostAddresses.ts';
 
 /** Clouds hand out the credentials of a machine there. */
 const linkLocalNetwork = '169.254.0.0/16';
 const kernelSettings = {
-  'ipv4/ip_forward': '0',
   // For the address of the name server.
   'ipv4/conf/all/route_localnet': '1',
   'ipv4/ip_unprivileged_port_start': '0',
   'ipv4/ping_group_range': `${containerRoot} ${containerRoot + containerIdCount - 1}`,
 };
 
-/** Runs commands of `ip` in a network namespace. */
-export async function configure({ path }: Pick<Namespace, 'path'>, commands: readonly string[]): Promise<void> {
-  const settings = Object.entries(kernelSettings).map(([name, value]) => `echo '${value}' > /proc/sys/net/${name}`);
+/** A new namespace inherits this setting from the machine. */
+export const withoutForwarding = { 'ipv4/ip_forward': '0' };
+
+/** Runs commands of `ip` in a network namespace. `own`: further settings in `/proc/sys/net`. */
+export async function configure(
+  { path }: Pick<Namespace, 'path'>,
+  commands: readonly string[],
+  own: Readonly<Record<string, string>> = withoutForwarding,
+): Promise<void> {
+  const all = Object.entries({ ...kernelSettings, ...own });
+  const settings = all.map(([name, value]) => `echo '${value}' > /proc/sys/net/${name}`);
   const script = [...settings, 'exec "$0" -batch -'].join(' && ');
 
   await runTool('nsenter', [`--net=${path}`, '/bin/sh', '-c', script, pathOf('ip')], commands.join('\n'));
@@ -68,6 +75,16 @@ export class PrivateNetwork {
     await this.#startSlirp();
 
     if (!this.#isClosed) this.#addressPoll = setInterval(() => this.#guardNewAddresses(), hostAddressPollMs).unref();
+  }
+
+  /** Runs the commands that give it an address, and takes that of the way out away. Programs announce any that they find. */
+  useOnly(address: string, commands: readonly string[]): Promise<void> {
+    const wayOut = [
+      'address flush dev tap0',
+      `route replace default via ${outboundGateway} dev tap0 onlink src ${address}`,
+    ];
+
+    return configure(this, [...commands, ...(this.#slirp === undefined ? [] : wayOut)]);
   }
 
   close(): void {

@@ -1,26 +1,26 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { Endpoint } from '../../../../hosting/index.ts';
-import { connectDatagrams, serveFlows } from '../../../links/index.ts';
+import type { Endpoint, EndpointInstance } from '../../../../hosting/index.ts';
+import { connectDatagrams, serveFlows, type TcpTarget } from '../../../links/index.ts';
 import { Namespace } from '../../../machine/index.ts';
 import { type ContainerTask, serviceOf } from '../../../workload/index.ts';
+import { closedSocketsMax } from '../limits.ts';
+import { AddressBook, type Destination } from './addressBook.ts';
 import {
-  blockAt,
-  blockSize,
-  blocksMax,
-  containerAddressAt,
-  containersMax,
-  Numbering,
+  instanceRange,
   nameServerAddress,
   nameServerPort,
-  serviceAddressAt,
-  serviceNetwork,
+  networkOf,
+  serviceRange,
   switchAddress,
 } from './addresses.ts';
+import { directRoutesOf, type OpenPorts } from './directRoutes.ts';
 import { type NameScope, NameServer } from './nameServer.ts';
-import { configure, type PrivateNetwork } from './privateNetwork.ts';
+import { configure, type PrivateNetwork, withoutForwarding } from './privateNetwork.ts';
 import { SocketProcess } from './socketProcess.ts';
 import { SwitchListeners } from './switchListeners.ts';
+import { type RoutedContainer, switchRulesOf } from './switchRules.ts';
+import { SwitchTable } from './switchTable.ts';
 
 /** The ports at which containers find the services that are no containers. */
 export const fixedPorts = { http: 80, tcp: 7000, redis: 6379, postgres: 5432 } as const;
@@ -29,118 +29,165 @@ export const fixedPorts = { http: 80, tcp: 7000, redis: 6379, postgres: 5432 } a
 export interface Member {
   readonly task: ContainerTask;
   readonly network: PrivateNetwork;
+  readonly openPorts: OpenPorts;
   /** Gets the addresses of the services of its application by their host names, now and after each change. */
   onNames(addresses: ReadonlyMap<string, string>, own: string): void;
-  /** Takes a connection that it has made to one of them. */
-  onConnection(socket: Socket, endpoint: Endpoint, port: number): void;
-  onDatagrams(flow: Duplex, endpoint: Endpoint, port: number): void;
+  /** Takes a connection that it has made to one of them, unless the kernel carries that. */
+  onConnection(socket: Socket, kind: Endpoint['kind'], target: TcpTarget): void;
+  onDatagrams(flow: Duplex, target: TcpTarget): void;
 }
 
+const networks = [instanceRange, serviceRange].map(networkOf);
+const switchSettings = {
+  ...withoutForwarding,
+  // A connection with a chosen source needs a port of its own, also for a minute after its end.
+  'ipv4/tcp_max_tw_buckets': String(closedSocketsMax),
+};
+
 /**
- * A network namespace with a link to each container of this peer. It has the addresses of all services, and listens
- * wherever one of their instances does. It forwards no packets, so containers reach each other only through the runner.
+ * A network namespace with a link to each container of this peer, between which the kernel routes. It has all other
+ * addresses itself, and listens there wherever an instance does. The runner passes those connections on.
  */
 export class ServiceSwitch {
   readonly #namespace = new Namespace('net');
   readonly #sockets = new SocketProcess(this.#namespace);
   readonly #members = new Map<string, Member>();
-  readonly #memberNumbers = new Numbering<Member>(containersMax);
-  readonly #blocks = new Numbering<string>(blocksMax);
-  readonly #serviceNumbers = new Map<string, Numbering<string>>();
+  readonly #book = new AddressBook();
   readonly #listeners = new SwitchListeners(this.#sockets);
   readonly #names = new NameServer((address) => this.#scopeOf(address));
+  readonly #table: SwitchTable;
+  #links = 0;
+  #opening: Promise<void> | undefined;
   #hasAddresses = false;
   #endpoints: readonly Endpoint[] = [];
-  #endpointsByAddress = new Map<string, Endpoint>();
+
+  /** `onFault` gets a line for the log of the peer. */
+  constructor(onFault: (text: string) => void) {
+    this.#table = new SwitchTable(this.#namespace, onFault);
+  }
 
   follow(endpoints: readonly Endpoint[]): void {
     this.#endpoints = endpoints;
+    this.#book.follow(
+      endpoints,
+      [...this.#members.values()].map(({ task }) => task),
+    );
 
-    const apps = new Set([...this.#members.values()].map(({ task }) => task.app));
-    this.#blocks.retain((app) => apps.has(app));
-    for (const app of this.#serviceNumbers.keys()) if (!apps.has(app)) this.#serviceNumbers.delete(app);
-    this.#endpointsByAddress = new Map([...apps].flatMap((app) => this.#addressesOf(app)));
+    for (const [address, member] of this.#members) member.onNames(this.#namesFor(member, address), address);
+    if (!this.#hasAddresses) return;
 
     this.#updateListeners();
-    for (const [address, member] of this.#members) member.onNames(this.#namesFor(member, address), address);
+    this.#table.follow(switchRulesOf(this.#routedContainers()));
+  }
+
+  /** Resolves when the kernel follows the present `openPorts` of all members. */
+  async update(): Promise<void> {
+    this.follow(this.#endpoints);
+    await this.#table.settled;
   }
 
   /** Resolves when the container can reach the services that listen. The link ends with its network. */
   async add(member: Member): Promise<void> {
-    const number = this.#memberNumbers.of(member);
-    const address = containerAddressAt(number);
-    const link = `c${number}`;
+    const address = this.#book.addressOfInstance(member.task.app, member.task.id);
+    const link = `c${++this.#links}`;
     this.#members.set(address, member);
 
-    await configure(this.#namespace, [
-      'link set lo up',
-      `route replace local ${serviceNetwork} dev lo`,
-      `link add ${link} type veth peer name eth0 netns ${member.network.path}`,
-      `address add ${switchAddress} peer ${address} dev ${link}`,
-      `link set ${link} up`,
-    ]);
-    this.#hasAddresses = true;
+    this.#opening ??= this.#open();
+    await this.#opening;
 
-    await configure(member.network, [
+    const commands = [
+      `link add ${link} type veth peer name eth0 netns ${member.network.path}`,
+      `address add ${switchAddress} dev ${link}`,
+      `link set ${link} up`,
+      `route replace table local unicast ${address} dev ${link} src ${switchAddress}`,
+    ];
+    await configure(this.#namespace, commands, {});
+
+    await member.network.useOnly(address, [
       `address add ${address} peer ${switchAddress} dev eth0`,
       'link set eth0 up',
-      `route add ${blockAt(this.#blocks.of(member.task.app))} via ${switchAddress}`,
+      ...networks.map((network) => `route add ${network} via ${switchAddress}`),
       `route add table local unicast ${nameServerAddress} via ${switchAddress} dev eth0 onlink src ${address}`,
     ]);
 
-    this.follow(this.#endpoints);
+    await this.update();
     await this.#listeners.opened();
   }
 
   remove(member: Member): void {
     for (const [address, other] of this.#members) if (other === member) this.#members.delete(address);
-    this.#memberNumbers.retain((other) => other !== member);
     this.follow(this.#endpoints);
   }
 
-  /** Returns undefined if the container refuses the connection. */
-  connect(address: string, port: number): Promise<Socket | undefined> {
-    return this.#sockets.connect(address, port);
+  /** Returns undefined if the container refuses the connection. `caller`: the service that it comes from. */
+  connect(address: string, port: number, caller?: string): Promise<Socket | undefined> {
+    return this.#sockets.connect(address, port, this.#sourceFor(address, caller));
   }
 
-  async connectUdp(address: string, port: number): Promise<Duplex | undefined> {
-    const socket = await this.#sockets.bindUdp(switchAddress, 0);
+  async connectUdp(address: string, port: number, caller?: string): Promise<Duplex | undefined> {
+    const socket = await this.#sockets.bindUdp(this.#sourceFor(address, caller) ?? switchAddress, 0);
 
     return socket && connectDatagrams(socket, address, port);
   }
 
-  #addressesOf(app: string): readonly (readonly [string, Endpoint])[] {
-    const own = this.#endpoints.filter((endpoint) => endpoint.app === app);
-    const numbers = this.#serviceNumbers.get(app) ?? new Numbering<string>(blockSize);
-    this.#serviceNumbers.set(app, numbers);
-    numbers.retain((name) => own.some(({ service }) => service === name));
+  /** After a failure the next container tries again. */
+  async #open(): Promise<void> {
+    const routes = networks.map((network) => `route replace local ${network} dev lo`);
 
-    return own.map((endpoint) => [serviceAddressAt(this.#blocks.of(app), numbers.of(endpoint.service)), endpoint]);
+    try {
+      await configure(this.#namespace, ['link set lo up', ...routes], switchSettings);
+      this.#hasAddresses = true;
+    } finally {
+      if (!this.#hasAddresses) this.#opening = undefined;
+    }
   }
 
-  /** Programs listen on the name of their own service, so that name has the address of the container. */
+  #sourceFor(address: string, caller: string | undefined): string | undefined {
+    const member = this.#members.get(address);
+
+    return member && this.#book.addressOfService(member.task.app, caller);
+  }
+
   #namesFor({ task }: Member, own: string): ReadonlyMap<string, string> {
-    const pairs = [...this.#endpointsByAddress].flatMap(([address, { app, service, names }]) =>
-      app === task.app ? names.map((name) => [name, service === serviceOf(task) ? own : address] as const) : [],
-    );
-    return new Map(pairs);
+    return this.#book.serviceNamesFor(task.app, serviceOf(task), own);
   }
 
   #scopeOf(address: string): NameScope | undefined {
     const member = this.#members.get(address);
+    if (member === undefined) return undefined;
 
-    return member && { names: this.#namesFor(member, address), reachesOutside: !member.task.container.isInternal };
+    const { app, container } = member.task;
+    const names = new Map([...this.#book.instanceNamesFor(app), ...this.#namesFor(member, address)]);
+    return { names, reachesOutside: !container.isInternal };
+  }
+
+  #routedContainers(): readonly RoutedContainer[] {
+    const open = new Map([...this.#members].map(([address, { openPorts }]) => [address, openPorts]));
+    const apps = new Map<string, Set<string>>();
+    const addressesOf = (app: string): Set<string> => apps.get(app) ?? apps.set(app, new Set()).get(app)!;
+
+    for (const [address, { endpoint }] of this.#book.destinations) addressesOf(endpoint.app).add(address);
+    for (const [address, { task }] of this.#members) addressesOf(task.app).add(address);
+
+    return [...this.#members].map(([address, { task }]) => ({
+      address,
+      serviceAddress: this.#book.addressOfService(task.app, serviceOf(task)),
+      reachable: [...addressesOf(task.app)],
+      routes: directRoutesOf({ ...task, service: serviceOf(task) }, this.#book, open),
+    }));
   }
 
   /** A port without a listening instance refuses connections, which scripts that wait for a service rely on. */
   #updateListeners(): void {
     const listeners = this.#listeners;
-    if (!this.#hasAddresses) return;
 
     listeners.keepTcp(nameServerAddress, nameServerPort, (client) => this.#names.acceptTcp(client));
     listeners.keepUdp(nameServerAddress, nameServerPort, (socket) => this.#names.serveUdp(socket));
 
-    for (const [address, { kind, instances }] of this.#endpointsByAddress) {
+    for (const [address, destination] of this.#book.destinations) {
+      const { kind } = destination.endpoint;
+      const instances = instancesBehind(destination);
+
       for (const port of kind === 'container' ? instances.flatMap(({ ports = [] }) => ports) : [fixedPorts[kind]])
         listeners.keepTcp(address, port, (client) => this.#acceptTcp(client, address, port));
 
@@ -157,21 +204,38 @@ export class ServiceSwitch {
     const way = this.#wayBetween(client.remoteAddress ?? '', address);
 
     if (way === undefined) client.destroy();
-    else way.member.onConnection(client, way.endpoint, port);
+    else way.member.onConnection(client, way.kind, { ...way.target, port });
   }
 
   #acceptUdp(flow: Duplex, source: string, address: string, port: number): void {
     const way = this.#wayBetween(source, address);
 
     if (way === undefined) flow.destroy();
-    else way.member.onDatagrams(flow, way.endpoint, port);
+    else way.member.onDatagrams(flow, { ...way.target, port, protocol: 'udp' });
   }
 
   /** CONT-3: the source address names the container, which cannot forge one. */
-  #wayBetween(source: string, address: string): { member: Member; endpoint: Endpoint } | undefined {
+  #wayBetween(source: string, address: string): Way | undefined {
     const member = this.#members.get(source);
-    const endpoint = this.#endpointsByAddress.get(address);
+    const { endpoint, instance } = this.#book.destinations.get(address) ?? {};
+    if (endpoint === undefined || member?.task.app !== endpoint.app) return undefined;
 
-    return endpoint !== undefined && member?.task.app === endpoint.app ? { member, endpoint } : undefined;
+    const { app, service, kind } = endpoint;
+    const { task } = member;
+    const choice = { release: task.release, instance: instance?.id, prefersOtherPeers: this.#table.isForwarding };
+    return { member, kind, target: { app, service, caller: serviceOf(task), ...choice } };
   }
+}
+
+interface Way {
+  readonly member: Member;
+  readonly kind: Endpoint['kind'];
+  readonly target: TcpTarget;
+}
+
+/** A container on this peer has its address itself. */
+function instancesBehind({ endpoint, instance }: Destination): readonly EndpointInstance[] {
+  if (instance === undefined) return endpoint.instances;
+
+  return instance.runner === undefined ? [] : [instance];
 }

@@ -8,9 +8,11 @@ export interface SocketRequest {
   readonly kind: 'listen' | 'connect' | 'udp';
   readonly host: string;
   readonly port: number;
+  /** The own address of a connection. */
+  readonly source?: string | undefined;
 }
 
-function open({ id, kind, host, port }: SocketRequest): void {
+function open({ id, kind, host, port, source }: SocketRequest): void {
   const refuse = (): void => void process.send!(id);
 
   if (kind === 'listen') {
@@ -26,7 +28,7 @@ function open({ id, kind, host, port }: SocketRequest): void {
   }
 
   // A paused socket leaves the greeting of a server to the parent.
-  const socket = connect({ host, port, timeout: socketConnectMsMax }).pause();
+  const socket = connect({ host, port, timeout: socketConnectMsMax, ...(source && { localAddress: source }) }).pause();
   socket.once('timeout', () => socket.destroy(new Error('timeout'))).once('error', refuse);
   socket.once('connect', () => process.send!(id, socket.setTimeout(0)));
 }

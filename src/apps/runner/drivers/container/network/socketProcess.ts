@@ -30,8 +30,8 @@ export class SocketProcess {
     return this.#request({ kind: 'udp', host, port });
   }
 
-  async connect(host: string, port: number): Promise<Socket | undefined> {
-    const socket = await this.#request<Socket>({ kind: 'connect', host, port });
+  async connect(host: string, port: number, source?: string): Promise<Socket | undefined> {
+    const socket = await this.#request<Socket>({ kind: 'connect', host, port, source });
     return socket?.setNoDelay().on('error', () => socket.destroy());
   }
 

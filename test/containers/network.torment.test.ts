@@ -1,0 +1,131 @@
+import { beforeAll, expect, test, vi } from 'vitest';
+import { processWith } from '../../src/apps/runner/machine/processTable.ts';
+import { runnerOf, startWithImages } from '../fixtures/containers/containerBed.ts';
+import { deployFiles, reportOf } from '../fixtures/containers/projects.ts';
+import { pause } from '../fixtures/peers/processes.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { eventually } from '../fixtures/testBed/dataChecks.ts';
+import { processesIn } from '../fixtures/testBed/namespaceProcesses.ts';
+
+vi.setConfig({ testTimeout: testMsMax });
+
+/** Answers each line with its release, its host name and the address of its client. */
+const server = `use IO::Socket; use Sys::Hostname;
+$SIG{CHLD} = 'IGNORE';
+$tcp = IO::Socket::INET->new(LocalPort => 70, Listen => 99, ReuseAddr => 1);
+$udp = IO::Socket::INET->new(LocalPort => 70, Proto => 'udp');
+sub answer { join(' ', $ENV{WORD}, hostname, shift->peerhost) . "\\n" }
+if (!fork) { $udp->send(answer($udp)) while $udp->recv($_, 99) }
+while ($client = $tcp->accept) { if (!fork) { print $client answer($client) while <$client>; exit } }`;
+
+const bed = bedForFile({ machines: 2 });
+
+const deploy = (word, replicas) =>
+  deployFiles(bed.first, 'net', {
+    'server.pl': server,
+    'compose.yaml': `x-base: &base { image: debian, init: true }
+services:
+  client: { <<: *base, command: [tail, -f, /dev/null] }
+  server:
+    <<: *base
+    command: [perl, /server.pl]
+    environment: [WORD=${word}]
+    volumes: ["./server.pl:/server.pl:ro"]
+    deploy: { replicas: ${replicas} }`,
+  });
+
+const inClient = async (script) =>
+  (await bed.first.selfman(`exec net.client -- bash -ec '${script}' < /dev/null`, testMsMax)).trim();
+const askLine = (host, protocol = 'tcp') => `exec 3<> /dev/${protocol}/${host}/70; echo >&3; timeout 3 head -n 1 <&3`;
+const ask = async (host, protocol) => (await inClient(askLine(host, protocol))).split(' ');
+const servers = async () => (await reportOf(bed.first, 'net')).instances.filter(({ service }) => service === 'server');
+
+beforeAll(async () => {
+  await startWithImages(bed, { debian: 'debian' });
+  await deploy('one', 2);
+}, testMsMax);
+
+test('each container has one address, at which others reach it from any machine', async () => {
+  const instances = await servers();
+  expect(new Set(instances.map(({ peer }) => peer)).size).toBe(2);
+
+  for (const { id } of instances) {
+    const inServer = async (words) => (await bed.first.selfman(`exec net.${id} -- ${words} < /dev/null`)).trim();
+    const name = await inServer('hostname');
+    const address = await inServer('hostname -I');
+
+    for (const protocol of ['tcp', 'udp'])
+      await eventually(async () => expect((await ask(address, protocol))[1]).toBe(name));
+    expect((await ask(name))[1]).toBe(name);
+  }
+});
+
+test('all instances get connections, which come from the address of the calling service', async () => {
+  const source = await bed.first.selfman('exec net.server -- getent hosts net-client-1 < /dev/null');
+
+  for (const protocol of ['tcp', 'udp']) {
+    const answers = (await inClient(`for i in {1..40}; do ${askLine('server', protocol)}; done`)).split('\n');
+
+    expect(new Set(answers).size).toBe(2);
+    for (const answer of answers) expect(answer.split(' ')[2]).toBe(source.split(' ')[0]);
+  }
+});
+
+test('no byte between containers on one machine passes through the runner', async () => {
+  const { instances } = await reportOf(bed.first, 'net');
+  const machine = bed.machine(instances.find(({ service }) => service === 'client').peer);
+  const client = [...processesIn(machine.namespace)].find((pid) => processWith(pid)?.name === 'tail');
+  const [address] = (await inClient('getent hosts server')).split(' ');
+  const runner = await runnerOf(machine);
+
+  // Half of the connections are for the other machine.
+  const script = `for i in {1..16}; do (${askLine(address).replace('timeout 3', 'timeout 1')}) & done; wait`;
+  process.kill(runner, 'SIGSTOP');
+  const output = await machine
+    .run(`nsenter --net --target ${client} bash -c '${script}'`)
+    .finally(() => process.kill(runner, 'SIGCONT'));
+
+  expect(output).toContain('one');
+});
+
+test('a release refuses no connection, lets an open one finish, and takes a stream of datagrams along', async () => {
+  const until = (word) => `until grep -q ${word} /tmp/end; do`;
+  await inClient('echo > /tmp/end');
+
+  const { peer } = (await reportOf(bed.first, 'net')).instances.find(({ service }) => service === 'client');
+  const near = (await servers()).find((one) => one.peer === peer);
+  const name = (await bed.first.selfman(`exec net.${near.id} -- hostname < /dev/null`)).trim();
+
+  const connections = inClient(`${until('all')} ${askLine('server')}; sleep 0.02; done`);
+  const datagrams = inClient(
+    `exec 3<> /dev/udp/server/70; ${until('all')} echo >&3 || :; timeout 1 head -n 1 <&3 || :; sleep 0.1; done`,
+  );
+  const session = inClient(
+    `exec 3<> /dev/tcp/${name}/70; ${until('session')} sleep 0.1; done; echo >&3; head -n 1 <&3`,
+  );
+  const release = deploy('two', 2);
+
+  await eventually(async () => expect((await servers()).find(({ id }) => id === near.id).state).toBe('stopping'));
+  await pause(4_000);
+  await inClient('echo session > /tmp/end');
+  expect(await session).toMatch(/^one /);
+
+  await release;
+  await eventually(async () => expect(await servers()).toHaveLength(2));
+  await pause(2_000);
+  await inClient('echo all > /tmp/end');
+
+  expect(await connections).toMatch(/^one .*\ntwo [^\n]*$/s);
+  expect(await datagrams).toMatch(/^one .*\ntwo [^\n]*$/s);
+});
+
+test('without nft the runner carries the traffic, and the log says so', async () => {
+  for (const machine of bed.machines) {
+    machine.wrapper = `unshare --mount sh -c 'mount --bind /dev/null /usr/sbin/nft && exec "$@"' sh`;
+    await machine.stopPeer();
+    await machine.startPeer();
+  }
+
+  await eventually(async () => expect((await ask('server'))[0]).toBe('two'), 120_000);
+  expect(bed.machines.map(({ log }) => log).join()).toContain('The kernel cannot route between containers');
+});
