@@ -18,6 +18,7 @@ import {
   scaleMs,
   silentMsMax,
 } from './limits.ts';
+import { hasUnplacedDatabase } from './locality/home.ts';
 import { MemoryLedger } from './memory/ledger.ts';
 import { withMeasuredUse } from './memory/measuredUse.ts';
 import { byPriority, Evictions } from './memory/priority.ts';
@@ -210,7 +211,8 @@ export class AppController {
     const waitMsMax = hosts.length < 2 ? silentMsMax : peersKnownMs;
     const isEmpty = before.placed.instances.length === 0 && app.sleep === undefined;
     const isNew = isEmpty && seen.ageMs(`empty ${app.rollout?.to}`) < waitMsMax;
-    const isEarly = (isNew && hosts.length < input.alive.size) || isSilent(seen, input.alive);
+    const awaitsHome = isNew && hosts.length > 1 && hasUnplacedDatabase(app, hosts);
+    const isEarly = (isNew && hosts.length < input.alive.size) || awaitsHome || isSilent(seen, input.alive);
     const isChanging = isRollingOut(app) || isSettling(app);
     const mayPlace = (input.mayPlace || isChanging || app !== before.app || app.sleep !== undefined) && !isEarly;
     const placed = mayPlace ? place({ ...seen, app }) : seen.placed;

@@ -4,8 +4,8 @@ import type { RunnerReport } from './order.ts';
 /** Returns the report of a peer for the others. Empty lists are left out. */
 export function hostReportOf(peer: Pick<HostReport, 'peer' | 'life' | 'isLeaving'>, runner: RunnerReport): HostReport {
   const { ingress, relay, freeBytes, memory, hasRoom, instances, traffic, folders, cannotMount, containers } = runner;
-  const { installed, pinned, volumes, images, regressions, blockedPorts } = runner;
-  const lists = Object.entries({ installed, pinned, volumes, images, regressions, blockedPorts });
+  const { installed, pinned, volumes, databases, images, regressions, blockedPorts } = runner;
+  const lists = Object.entries({ installed, pinned, volumes, databases, images, regressions, blockedPorts });
 
   return {
     ...peer,

@@ -10,7 +10,7 @@ export interface Placement {
   readonly peer: string;
   readonly release: number;
   readonly restarts: number;
-  /** The instance that ends when this one is ready, because its peer is crowded or harmful; empty: none. */
+  /** The instance that ends when this one is ready, because its peer is crowded, harmful or far from the data; empty: none. */
   readonly instead: string;
   /** Its container has completed, and does not run again, not even after the loss of its peer. */
   readonly isDone?: true;
@@ -190,6 +190,8 @@ export interface HostReport {
   readonly cannotMount?: boolean | undefined;
   /** The names of the volumes whose primary it is. */
   readonly volumes?: readonly string[] | undefined;
+  /** The same for databases. Missing in older versions. */
+  readonly databases?: readonly string[] | undefined;
   readonly containers?: ContainerSupport;
   /** The images that it has, by `shortDigest`. */
   readonly images?: readonly string[];

@@ -68,6 +68,8 @@ export const restartsMax = 5;
 export const avoidedMs = 600_000;
 /** How often an instance may move because its peer runs more than others. */
 export const balanceMs = 60_000;
+/** A service moves an instance to the primary data of its application after it has had none there for this long. */
+export const homeSettledMs = 30_000;
 
 /** A release is rolled back if no peer has capacity for it for this long. */
 export const capacityWaitMs = 8_000;

@@ -26,6 +26,7 @@ import {
 } from './instance.ts';
 import { modelOf } from './jobs/runModel.ts';
 import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts';
+import { homeOf } from './locality/home.ts';
 import type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 import { runsOnce } from './placement.ts';
 import { isClosed, releaseOfService } from './points/guard.ts';
@@ -132,6 +133,8 @@ export interface Route extends RequestLimits {
   readonly protection?: Protection;
   /** Missing if it is open to everyone. */
   readonly logins?: readonly RouteLogin[] | undefined;
+  /** The peer with the primary data of its application; missing if it has none. */
+  readonly home?: { readonly peer: string; readonly isHere: boolean };
   /** Other peers with ready instances, and the releases of those. */
   readonly others: readonly {
     readonly peer: string;
@@ -170,6 +173,7 @@ export interface RunnerReport
     HostReport,
     | 'pinned'
     | 'volumes'
+    | 'databases'
     | 'cannotMount'
     | 'containers'
     | 'images'
@@ -254,7 +258,9 @@ export function orderFor(
   const data = apps.flatMap(({ app }) => dataSpecsOf(app).map((spec) => withIdleness(spec, app, hosts)));
   const serving = withoutSleepingInstances(hosts, apps);
   const others = hostsByApp(serving.filter((host) => host.peer !== peer && host.relay !== ''));
-  const routes = apps.flatMap(({ app }) => withMoves(routesOf(app, others.get(app.name) ?? []), app, hosts));
+  const routes = apps.flatMap(({ app }) =>
+    withHome(withMoves(routesOf(app, others.get(app.name) ?? []), app, hosts), homeOf(app, hosts), peer),
+  );
   const endpoints = apps.flatMap(({ app }) => withMoves(endpointsOf(app, peer, serving), app, hosts));
   const images = wantedImagesOf(
     apps.map(({ app }) => app),
@@ -265,6 +271,10 @@ export function orderFor(
   const failingData = apps.flatMap((one) => failingDataOf(one, hosts));
   const servers = apps.flatMap(({ app }) => serversOf(app));
   return { assignments, standby, data, servers, failingData, routes, recipients, endpoints, images };
+}
+
+function withHome(routes: readonly Route[], home: string | undefined, self: string): readonly Route[] {
+  return home === undefined ? routes : routes.map((one) => ({ ...one, home: { peer: home, isHere: home === self } }));
 }
 
 function withIdleness(spec: DataSpec, app: App, hosts: readonly Host[]): DataSpec {

@@ -1,20 +1,31 @@
-import { type App, baseOf, isAsleep, isSameIn, type Release, releaseOf, requestedOf, wantedOf } from './app.ts';
+import {
+  type App,
+  baseOf,
+  isAsleep,
+  isRollingOut,
+  isSameIn,
+  type Release,
+  releaseOf,
+  requestedOf,
+  wantedOf,
+} from './app.ts';
 import { shortDigest } from './containers/imageOrder.ts';
 import { canRunOn } from './containers/requirements.ts';
 import { isStepIn } from './containers/startOrder.ts';
 import { dataNameOf } from './data/dataOrder.ts';
 import { isCutOffFromVolume, isFencedByVolume, peerOfVolume } from './data/volumePlacement.ts';
 import { type AppPlacements, type Host, type InstanceReport, isHealthy, type Placement } from './instance.ts';
-import { onceStartMs } from './limits.ts';
+import { homeSettledMs, onceStartMs } from './limits.ts';
+import { firstPeerOf, hasAmpleMemory, homeOf } from './locality/home.ts';
 import type { MemoryLedger } from './memory/ledger.ts';
 import { type MemoryNeed, needOf, noNeed } from './memory/need.ts';
 import type { Move } from './memory/relief.ts';
 import type { PlacedApp } from './order.ts';
-import { isHeldBack, releaseOfService } from './points/guard.ts';
+import { isHeldBack, isSettling, releaseOfService } from './points/guard.ts';
 import type { Suspicion } from './quarantine/diagnosis.ts';
 import { restartsOf } from './rollout/restarts.ts';
 import { isPreparingRollback } from './rollout/rollbackFiles.ts';
-import { isWorker, keeperOf, kindOf, type StoredService } from './service/index.ts';
+import { isWorker, keeperOf, kindOf, runsCode, type StoredService } from './service/index.ts';
 
 /** The input of a decision about an application. */
 export interface AppSnapshot {
@@ -140,10 +151,12 @@ class PlacementPlan {
   readonly #instances: Placement[] = [];
   /** The peers of new instances, which they do not report yet. */
   readonly #added: string[] = [];
+  readonly home: string | undefined;
   #next: number;
 
   constructor(snapshot: AppSnapshot) {
     this.snapshot = snapshot;
+    this.home = homeOf(snapshot.app, snapshot.hosts);
     this.#next = snapshot.placed.next;
   }
 
@@ -240,8 +253,8 @@ class PlacementPlan {
   }
 
   /**
-   * Spreads over zones, then machines, then peers, and then prefers free memory. A peer where the release has failed
-   * comes last, one with its folder first.
+   * Spreads over zones, then machines, then peers. Then it prefers the home of the application, and free memory. A peer
+   * where the release has failed comes last, one with its folder first.
    */
   bestFor(part: Part, beside: readonly Placement[]): Host | undefined {
     const { name, release, need, service } = part;
@@ -255,6 +268,8 @@ class PlacementPlan {
     const isPrepared = ({ images, installed }: Host) =>
       image ? images?.includes(shortDigest(image.digest)) : installed?.includes(files);
     const addedOn = (host: Host) => this.#added.filter((peer) => peer === host.peer);
+    const others = [...this.#instances, ...this.snapshot.placed.instances].filter((one) => one.service !== name);
+    const home = service && runsCode(service) ? (this.home ?? firstPeerOf(app, others)) : undefined;
     const ranks = (host: Host): readonly number[] => [
       Number(hasFailed(name, release, host.peer)),
       Number(this.#copyOn(host, part) === 'none'),
@@ -263,6 +278,7 @@ class PlacementPlan {
       sharing(host, ({ zone }) => zone !== '' && zone === host.zone),
       sharing(host, ({ machine }) => machine !== '' && machine === host.machine),
       beside.filter(({ peer }) => peer === host.peer).length,
+      Number(host.peer !== home || !hasAmpleMemory(host, need, memory)),
       memory.crowdingOn(host, need),
       Number(!isPrepared(host)),
       host.instances.length + addedOn(host).length,
@@ -358,7 +374,30 @@ function beginMove(part: Part, current: readonly Placement[], plan: PlacementPla
   if (move !== undefined)
     return current.some(({ id }) => id === move.id) ? plan.add(1, { ...part, peer: move.to }, current, move.id) : [];
 
-  return current.filter(plan.isReady).length === part.wanted ? balance(part, current, plan) : [];
+  if (current.filter(plan.isReady).length !== part.wanted) return [];
+
+  const balancing = balance(part, current, plan);
+  return balancing.length > 0 ? balancing : moveHome(part, current, plan);
+}
+
+/** One more instance beside the data, if the service has none there and stays as well spread. Nothing else moves for that. */
+function moveHome(part: Part, current: readonly Placement[], plan: PlacementPlan): readonly Placement[] {
+  const { app, ageMs, memory } = plan.snapshot;
+  const { home } = plan;
+  if (home === undefined || current.some(({ peer }) => peer === home) || isRollingOut(app) || isSettling(app))
+    return [];
+  if (part.service === undefined || !runsCode(part.service)) return [];
+  if (ageMs(`away ${part.name} ${home}`) < homeSettledMs) return [];
+
+  for (const leaving of current) {
+    const staying = current.filter((one) => one !== leaving);
+    const host = plan.bestFor(part, staying);
+    const isFit = host?.peer === home && !plan.isAvoided(part, host) && hasAmpleMemory(host, part.need, memory);
+
+    if (isFit) return plan.add(1, part, staying, leaving.id);
+  }
+
+  return [];
 }
 
 /** One more instance on a peer that has at least two fewer than another one. It replaces one of that peer. */
@@ -373,8 +412,7 @@ function balance(part: Part, current: readonly Placement[], plan: PlacementPlan)
   if (free === undefined || plan.isAvoided(part, free)) return [];
 
   // It may have been moved away from there for lack of memory.
-  const { memory } = plan.snapshot;
-  if (memory.spareOn(free) < part.need.expectedBytes + (memory.accountOf(free)?.reserveBytes ?? 0)) return [];
+  if (!hasAmpleMemory(free, part.need, plan.snapshot.memory)) return [];
 
   const isCrowded = on(crowded.peer).length >= on(free.peer).length + 2;
   return isCrowded ? plan.add(1, part, current, crowded.id) : [];

@@ -80,15 +80,15 @@ test('a container waits for a step, which is not repeated after the loss of its 
     [web, containerService('step')],
     reported('step', () => ({ state })),
   );
-  expect(orderAt(cluster, 'a').assignments).toMatchObject([{ reasonToWait: 'it waits until step has completed' }]);
+  expect(orderAt(cluster, 'a').assignments[0]).toMatchObject({ reasonToWait: 'it waits until step has completed' });
 
   state = 'ended';
   cluster.run(3);
-  cluster.kill('b');
+  cluster.kill(placementOf(cluster, 'step').peer);
   cluster.run(60);
 
   expect(cluster.app.live).toBe(1);
-  expect([...'ac'].flatMap((peer) => orderAt(cluster, peer).assignments)).toMatchObject([{ reasonToWait: undefined }]);
+  expect([...'bc'].flatMap((peer) => orderAt(cluster, peer).assignments)).toMatchObject([{ reasonToWait: undefined }]);
 });
 
 test('a container may exit while another one starts, but not afterwards', () => {
@@ -142,11 +142,11 @@ test('a release whose step fails is taken back without the old step running agai
   expect(placementOf(cluster, 'step')).toMatchObject({ release: 1, isDone: true });
 });
 
-test('containers spread, also if one peer has the release already', () => {
+test('the single containers of an application run together, whichever peer has the release already', () => {
   const cluster = clusterWith(
     [...'xyz'].map((name) => containerService(name)),
     (peer) => ({ installed: peer === 'b' ? [''] : [] }),
   );
 
-  expect(cluster.placed.instances.map(({ peer }) => peer)).toEqual([...'abc']);
+  expect(cluster.placed.instances.map(({ peer }) => peer)).toEqual([...'aaa']);
 });

@@ -66,11 +66,14 @@ export function firstCopies(first: string, able: readonly DataHost[], situation:
   return copies;
 }
 
-/** Avoids quarantined peers, and spreads over zones, then machines. Then it prefers the fewest copies and primaries. */
+/**
+ * Avoids quarantined peers, and spreads over zones, then machines. Then it prefers the peers of the application's other
+ * data, and the fewest copies and primaries.
+ */
 export function bestHost(
   able: readonly DataHost[],
   copies: readonly string[],
-  { hosts }: Situation,
+  { hosts, siblings = [] }: Situation,
 ): string | undefined {
   const sharing = (host: DataHost, domain: 'zone' | 'machine'): number =>
     copies.filter((peer) => host[domain] !== '' && hosts.get(peer)?.[domain] === host[domain]).length;
@@ -79,6 +82,8 @@ export function bestHost(
       (sum, { role }) => sum + (role === 'primary' ? 2 : 1),
       Object.keys(folders).length,
     );
+  const siblingsOn = ({ peer }: DataHost): number =>
+    siblings.filter((set) => (copies.length === 0 ? set.primary === peer : set.copies.includes(peer))).length;
   return able
     .filter(({ peer }) => !copies.includes(peer))
     .sort(
@@ -86,6 +91,7 @@ export function bestHost(
         Number(a.isQuarantined ?? false) - Number(b.isQuarantined ?? false) ||
         sharing(a, 'zone') - sharing(b, 'zone') ||
         sharing(a, 'machine') - sharing(b, 'machine') ||
+        siblingsOn(b) - siblingsOn(a) ||
         loadOf(a) - loadOf(b) ||
         (a.peer < b.peer ? -1 : 1),
     )[0]?.peer;

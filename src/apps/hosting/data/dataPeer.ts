@@ -35,6 +35,7 @@ import {
   lateReportMs,
   staleReportMs,
 } from './limits.ts';
+import { siblingsIn } from './siblings.ts';
 import { type DataHost, type DataMember, isStaying, type Note, type Situation, type Step } from './situation.ts';
 
 export interface DataPeerHost extends LoopControlHost {
@@ -282,9 +283,11 @@ export class DataPeer {
 
     this.#passes++;
     let upkeepCount = this.sets.filter((set) => specOf(set, specs)?.isIdle && !isStopped(set)).length;
-    const situationFor = (scope: string): Situation => ({
+    const siblingsOf = siblingsIn(this.sets.filter((set) => specOf(set, specs) !== undefined));
+    const situationFor = (scope: string, name: string): Situation => ({
       self,
       hosts,
+      siblings: siblingsOf(name),
       upkeepCount,
       wallMs: this.#host.wallMs(),
       newId: () => this.#host.newId(),
@@ -297,7 +300,7 @@ export class DataPeer {
 
     const changes = stored.flatMap(({ value: set, version }) => {
       if (!isDataSet(set)) return [];
-      const step = decide(set, version, specOf(set, specs), situationFor(`${set.id} ${set.term}`));
+      const step = decide(set, version, specOf(set, specs), situationFor(`${set.id} ${set.term}`, set.name));
       if (step !== undefined && isStopped(set) && !isStopped(step.record)) upkeepCount++;
 
       return step === undefined ? [] : [{ ...step, version }];
@@ -306,7 +309,7 @@ export class DataPeer {
     const missing = specs.filter((spec) => this.sets.every((set) => specOf(set, [spec]) === undefined));
     const created = missing.flatMap((spec) => {
       const { kind, name } = spec;
-      const situation = situationFor(`${kind} ${name}`);
+      const situation = situationFor(`${kind} ${name}`, name);
       // After a deletion this peer may not know yet that the application is gone.
       const wasDeleted = this.records.some((one) => one.kind === 'deleted' && one.name === name);
       const waitMs =

@@ -7,6 +7,7 @@ import { bestStandby } from './standbyChoice.ts';
 const database = {
   kind: 'database',
   id: 'x',
+  name: 'shop.main',
   term: 2,
   lineage: 'l',
   origin: '',
@@ -18,7 +19,7 @@ const database = {
 };
 
 /** The record that primary a writes after the situation has lasted for some time. */
-function decided(sync, peers, forMs = 0) {
+function decided(sync, peers, forMs = 0, siblings = []) {
   const hostOf = (peer) => {
     const role = peer === 'a' ? 'primary' : 'standby';
     const state = { role, term: 2, lineage: 'l', timeline: 1, standbys: ['b', 'c'], figures: { bytes: 0 } };
@@ -38,6 +39,7 @@ function decided(sync, peers, forMs = 0) {
   const situation = {
     self: hosts.get('a'),
     hosts,
+    siblings,
     mayHeal: () => true,
     hasLasted: durations.hasLasted.bind(durations),
   };
@@ -58,6 +60,16 @@ test('the nearest standby is named, and replaces a distant one after a while', (
   expect(named('', peers)).toBe('c');
   expect(named('b', peers)).toBeUndefined();
   expect(named('b', peers, betterStandbyMs)).toBe('c');
+});
+
+test('the data of one application name the same standby, unless that is placed worse', () => {
+  const namedBeside = (sibling, peers = {}) =>
+    decided('b', peers, betterStandbyMs, [{ name: 'shop.files', primary: 'a', sync: 'c', ...sibling }])?.next;
+
+  expect(namedBeside({})).toBe('c');
+  expect(namedBeside({}, { c: { machine: 'a' } })).toBeUndefined();
+  expect(namedBeside({ primary: 'b' })).toBeUndefined();
+  expect(namedBeside({ name: 'shop.uploads' })).toBeUndefined();
 });
 
 test('another zone counts more than the distance', () => {

@@ -22,6 +22,7 @@ import {
   volumeAloneAfterMs,
 } from './limits.ts';
 import { bestForBackups } from './restoreRules.ts';
+import { sharedStandbyOf } from './siblings.ts';
 import { isStaying, type Situation, type Step } from './situation.ts';
 import { bestStandby } from './standbyChoice.ts';
 
@@ -104,6 +105,7 @@ function replaceStandby({ set, own, followers, situation }: Primary): Step<Repli
   const next = bestStandby(
     followers.filter((peer) => peer !== sync),
     situation,
+    sharedStandbyOf(set, situation),
   );
   if (next !== undefined) return { record: { ...set, next } };
   return goOnAlone(set, own, situation);
@@ -134,12 +136,12 @@ function goOnAlone(set: Replicated, { standbys }: CopyState, situation: Situatio
   return { record: { ...set, sync: noPeer, isAlone: true, lastWhole }, note };
 }
 
-/** Begins to name a standby that is nearer, or in another failure domain. The first one is named for being ready first. */
+/** Begins to name a standby that is nearer, in another failure domain, or that of a sibling. The first one is named for being ready first. */
 function improveStandby({ set, followers, situation }: Primary): Step<Replicated> | undefined {
   const { sync, next, preferred } = set;
   if (next !== noPeer || preferred !== noPeer || !followers.includes(sync)) return undefined;
 
-  const best = bestStandby([sync, ...followers], situation) ?? sync;
+  const best = bestStandby([sync, ...followers], situation, sharedStandbyOf(set, situation)) ?? sync;
   const isDue = situation.hasLasted(`better ${best}`, best !== sync, betterStandbyMs);
   const advice = { change: 'standby', peer: best, reason: `it is better placed than ${sync}` } as const;
   return isDue && situation.mayHeal(set, advice) ? { record: { ...set, next: best } } : undefined;

@@ -1,6 +1,6 @@
 import type { DataChange } from '../../../management/autopilot/index.ts';
 import type { Host } from '../instance.ts';
-import type { AnySet, DataPeerReport } from './dataRecords.ts';
+import type { AnySet, DataPeerReport, Replicated } from './dataRecords.ts';
 
 /** A peer that is alive, with its failure domains. */
 export interface DataMember extends Pick<Host, 'peer' | 'zone' | 'machine' | 'isQuarantined'> {
@@ -27,6 +27,8 @@ export interface Situation {
   newId(): string;
   /** Milliseconds since 1970. */
   readonly wallMs: number;
+  /** The other databases and volumes of its application, in the order of their names. */
+  readonly siblings?: readonly Replicated[];
   /** The number of databases that run although their applications sleep. */
   readonly upkeepCount?: number;
 }

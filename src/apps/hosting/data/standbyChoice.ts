@@ -5,11 +5,17 @@ import type { DataMember, Situation } from './situation.ts';
 /**
  * Returns the standby for which commits should wait: one in another zone than the primary, else on another machine,
  * and of those the nearest. An earlier candidate stays unless a later one is clearly better. A quarantined one is
- * the last choice.
+ * the last choice. `shared`, the standby of a sibling, counts as the earliest.
  */
-export function bestStandby(candidates: readonly string[], { self, hosts }: Situation): string | undefined {
+export function bestStandby(
+  candidates: readonly string[],
+  { self, hosts }: Situation,
+  shared?: string,
+): string | undefined {
+  const ordered = candidates.toSorted((a, b) => Number(b === shared) - Number(a === shared));
+
   let best: DataMember | undefined;
-  for (const candidate of candidates.flatMap((peer) => hosts.get(peer) ?? []))
+  for (const candidate of ordered.flatMap((peer) => hosts.get(peer) ?? []))
     if (best === undefined || isBetter(candidate, best, self)) best = candidate;
   return best?.peer;
 }

@@ -30,6 +30,8 @@ export const latencyWeight = 0.1;
 export const idleMsMax = 1_000;
 /** The first requests of an instance are not counted in its latency. */
 export const warmRequests = 20;
+/** The instance beside the data of its application is preferred while it has at most this many more open requests. */
+export const homeLeadMax = 2;
 /** A draining instance stops when its requests are complete and no new one has arrived for this time. */
 export const lingerMs = 1_500;
 export const drainPollMs = 50;

@@ -18,10 +18,10 @@ const remote = (peer, roundTripMs) => ({
 });
 
 /** The peers that get any of 200 requests. */
-function chosen(here, others, headers = {}) {
+function chosen(here, others, headers = {}, way = route) {
   const request = { url: '/', headers };
   const candidates = { here, others, affinity: new Affinity(request, route), owner: undefined };
-  const peers = Array.from({ length: 200 }, () => choose(request, route, candidates).target.peer ?? 'here');
+  const peers = Array.from({ length: 200 }, () => choose(request, way, candidates).target.peer ?? 'here');
   return [...new Set(peers)].sort();
 }
 
@@ -45,4 +45,17 @@ test('a peer without a working path is chosen only if there is no other', () => 
 
 test('a client stays with its instance, however far away', () => {
   expect(chosen([local(0, 1)], [remote('b', 80)], { cookie: 'selfman-instance-web=b' })).toEqual(['b']);
+});
+
+test('the instance beside the data is preferred until it is busy, or out of reach', () => {
+  const atB = { ...route, home: { peer: 'b', isHere: false } };
+  const withOpen = (inFlight) => ({ ...remote('b', 2), tracker: { inFlight, latencyMs: 0 } });
+  const browser = { 'user-agent': 'Mozilla/5.0' };
+
+  expect(chosen([local(0, 1)], [withOpen(2), remote('c', 2)], {}, atB)).toEqual(['b']);
+  expect(chosen([local(0, 1)], [withOpen(3)], {}, atB)).toEqual(['here']);
+  expect(chosen([local(0, 1)], [withOpen(0)], browser, atB)).toEqual(['b']);
+  expect(chosen([local(0, 1)], [withOpen(1)], browser, atB)).toContain('here');
+  expect(chosen([local(0, 1)], [remote('b', Number.POSITIVE_INFINITY)], {}, atB)).toEqual(['here']);
+  expect(chosen([local(2, 1)], [withOpen(0)], {}, { ...route, home: { peer: 'a', isHere: true } })).toEqual(['here']);
 });

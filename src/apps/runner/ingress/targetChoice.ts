@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { type Route, sameDistanceMs } from '../../hosting/index.ts';
 import type { Backend } from './backend.ts';
 import { chooseRelease, type ReleaseChoice } from './canaryRouting.ts';
+import { homeLeadMax } from './limits.ts';
 import type { RemoteBackend } from './peerLinks.ts';
 import type { Affinity } from './sessionAffinity.ts';
 
@@ -27,8 +28,8 @@ export function isRemote(target: Target): target is RemoteBackend {
 }
 
 /**
- * Load balancing for a client: chooses the release, then the instance that the client is tied to, or else a nearby
- * one with little load.
+ * Load balancing for a client: chooses the release, then the instance that the client is tied to, or else one
+ * beside the data, or a nearby one with little load.
  */
 export function choose(request: IncomingMessage, route: Route, candidates: Candidates): Choice | undefined {
   const { here, others, affinity, owner } = candidates;
@@ -39,7 +40,7 @@ export function choose(request: IncomingMessage, route: Route, candidates: Candi
   const releaseChoice = chooseRelease(request, route, new Set(ready.map(({ release }) => release)));
   const isWanted = ({ release }: Target): boolean => releaseChoice.release === 0 || release === releaseChoice.release;
   const ending = releaseChoice.isPartOfPage ? here.filter((one) => one.isEnding && isWanted(one)) : [];
-  const target = pick([ready.filter(isWanted), ending, ready], affinity);
+  const target = pick([ready.filter(isWanted), ending, ready], affinity, route.home);
   return target && { target, releaseChoice };
 }
 
@@ -57,12 +58,15 @@ function fixedRelease(release: number): ReleaseChoice {
 }
 
 /** Picks from the first of the lists that is not empty. */
-function pick(lists: readonly (readonly Target[])[], affinity: Affinity): Target | undefined {
+function pick(lists: readonly (readonly Target[])[], affinity: Affinity, home?: Route['home']): Target | undefined {
   const all = lists.find((list) => list.length > 0);
   if (all === undefined) return undefined;
 
   const tied = affinity.key === '' ? undefined : all.find((one) => keysOf(one).includes(affinity.key));
   if (tied !== undefined) return tied;
+
+  const besideData = home === undefined || all.length === 1 ? undefined : idleAt(home, all, affinity);
+  if (besideData !== undefined) return besideData;
 
   const balance = affinity.isSticky ? lighterInstance : localOrLighter;
   const nearMs = Math.min(...all.map(roundTripOf)) + sameDistanceMs;
@@ -72,6 +76,16 @@ function pick(lists: readonly (readonly Target[])[], affinity: Affinity): Target
   const near = balance(all.filter((one) => roundTripOf(one) <= nearMs));
   const far = balance(distant);
   return savedMs(near, far) > roundTripOf(far) - roundTripOf(near) ? far : near;
+}
+
+/** Returns an instance beside the data, unless that is busy. A sticky client brings further requests, so it needs an idle one. */
+function idleAt(home: NonNullable<Route['home']>, all: readonly Target[], { isSticky }: Affinity): Target | undefined {
+  const inFlightMax = Math.min(...all.map(({ tracker }) => tracker.inFlight)) + (isSticky ? 0 : homeLeadMax);
+  const isAtHome = (one: Target): boolean =>
+    isRemote(one) ? one.peer === home.peer && Number.isFinite(one.roundTripMs) : home.isHere;
+
+  const idle = all.filter((one) => isAtHome(one) && one.tracker.inFlight <= inFlightMax);
+  return idle.length === 0 ? undefined : lighter(idle, ({ tracker }) => tracker.inFlight);
 }
 
 /**

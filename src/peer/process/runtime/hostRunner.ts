@@ -151,7 +151,7 @@ export class HostRunner implements Runner {
 
   get report(): StateReport {
     const { relay, instances, ...report } = this.#process?.report ?? idle;
-    const { folders, pinned, volumes, cannotMount } = this.data;
+    const { folders, pinned, volumes, databases, cannotMount } = this.data;
     return {
       ...report,
       relay: this.#advertised(relay),
@@ -159,6 +159,7 @@ export class HostRunner implements Runner {
       folders,
       pinned,
       volumes,
+      databases,
       cannotMount,
     };
   }

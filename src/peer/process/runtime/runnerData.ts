@@ -20,6 +20,7 @@ export class RunnerData {
   folders: RunnerReport['folders'];
   pinned: RunnerReport['pinned'];
   volumes: RunnerReport['volumes'];
+  databases: RunnerReport['databases'];
   /** Called after the specs, the members or the state of a copy have changed. */
   onChange: () => void = () => undefined;
 
@@ -43,7 +44,7 @@ export class RunnerData {
     return this.#report?.volumeObstacle !== undefined;
   }
 
-  onOrder({ self, folders, volumes }: DataMessage): void {
+  onOrder({ self, folders, volumes, databases }: DataMessage): void {
     this.#unansweredMs ??= Math.max(this.#answeredMs, performance.now() - calmPassMs / 2);
     const own = [...folders, ...volumes]
       .filter(({ record }) =>
@@ -53,6 +54,7 @@ export class RunnerData {
     this.folders = own.length === 0 ? undefined : Object.fromEntries(own);
     this.pinned = folders.flatMap(({ record }) => (record.primary === self && record.pinnedBy ? record.name : []));
     this.volumes = volumes.flatMap(({ record }) => (record.primary === self ? record.name : []));
+    this.databases = databases.flatMap(({ record }) => (record.primary === self ? record.name : []));
   }
 
   /** `report`: undefined after the runner has ended. */

@@ -98,10 +98,11 @@ export class RunnerModel implements Runner, ConversionRunner {
   }
 
   get report(): RunnerReport {
-    const { folders, pinned, volumes } = this.data;
+    const { folders, pinned, volumes, databases } = this.data;
+    const data = { folders, pinned, volumes, databases };
     const { report } = this.#programs;
 
-    return { ...report, ...this.ingress.report, ...this.#memoryOf(report), containers, folders, pinned, volumes };
+    return { ...report, ...this.ingress.report, ...this.#memoryOf(report), containers, ...data };
   }
 
   #memoryOf({ instances }: RunnerReport): Pick<RunnerReport, 'memory' | 'machineMemory'> {
