@@ -67,6 +67,22 @@ async function bundle(name, input, external) {
   return output.flatMap(({ moduleIds }) => moduleIds ?? []);
 }
 
+/** Writes a CommonJS package with its dependencies as one module that exports it as `name`. Returns the ids of its modules. */
+async function inline(source, name, file) {
+  const entry = `export { default as ${name} } from '${source}';`;
+  const plugin = {
+    name: 'entry',
+    resolveId: (id) => (id === file ? id : null),
+    load: (id) => (id === file ? entry : null),
+  };
+  const build = await rolldown({ input: file, cwd: root, plugins: [plugin] });
+
+  const { output } = await build.write({ file, format: 'esm', comments: false });
+  await build.close();
+
+  return output[0].moduleIds;
+}
+
 /** Whether an import names a package, other than those that most commands load. */
 function isOtherPackage(source) {
   return !/^([./]|(commander|yaml|zod)\b)/.test(source);
@@ -88,6 +104,9 @@ rmSync(target, { recursive: true, force: true });
 const signer = join(root, 'node_modules/aws4fetch/dist/aws4fetch.esm.mjs');
 copyFileSync(signer, join(dist, 'management/backup/bucket/signer.js'));
 
+const negotiatorPath = join(dist, 'apps/runner/ingress/compression/negotiator.js');
+const negotiator = await inline('negotiator', 'Negotiator', negotiatorPath);
+
 // The engine is native, and so are the optional helpers of ws.
 const bundled = [
   await bundle('.', { start: './cli/launch/start.js', threadMain: './peer/process/threadMain.js' }, ['lmdb']),
@@ -96,7 +115,7 @@ const bundled = [
   await bundle('blocks', './apps/runner/blocks/main.js', isOtherPackage),
   await bundle('cli', './cli/commandLine.js', isOtherPackage),
 ];
-writeFileSync(join(target, 'LICENCES'), licences([signer, ...bundled.flat()]).join('\n---\n\n'));
+writeFileSync(join(target, 'LICENCES'), licences([signer, ...negotiator, ...bundled.flat()]).join('\n---\n\n'));
 
 await buildClientPackage(root);
 

@@ -57,6 +57,7 @@ export {
   needsContainerLevel,
   needsNetworkLevel,
   obstacleTo,
+  requestSettingIn,
 } from './containers/requirements.ts';
 export { isStepIn } from './containers/startOrder.ts';
 export { withUnchanged } from './containers/unchangedServices.ts';

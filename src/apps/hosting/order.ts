@@ -129,6 +129,7 @@ export interface Route extends RequestLimits {
   readonly isMoving?: true;
   /** Only other services of the application reach it (POINT-2). */
   readonly isClosed?: true;
+  readonly isUncompressed?: true;
   /** Missing below `levelFor.overload`. */
   readonly protection?: Protection;
   /** Missing if it is open to everyone. */
@@ -527,6 +528,7 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
     return {
       ...common,
       logins: loginsOf(app, service),
+      ...(stored.isUncompressed && { isUncompressed: true }),
       ...(isRollingOut(app) && { isRollingOut: true }),
       ...(isClosed(app) && runsCode(stored) && { isClosed: true }),
       canary,

@@ -1,4 +1,10 @@
-import { dataKindOf, hasRequestLimits, needsContainerLevel, needsNetworkLevel } from '../../apps/hosting/index.ts';
+import {
+  dataKindOf,
+  hasRequestLimits,
+  needsContainerLevel,
+  needsNetworkLevel,
+  requestSettingIn,
+} from '../../apps/hosting/index.ts';
 import { levelFor } from '../../foundation/base/index.ts';
 import { previewSecondsMax } from '../../management/httpApi/index.ts';
 import { exitFor, followOperation } from '../apps/operationFollower.ts';
@@ -62,6 +68,9 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
     await checkLevel('basic_auth', levelFor.basicAuth, 'the current version', flags);
   if (file.services.some(({ keepLimitBytes }) => keepLimitBytes))
     await checkLevel('keep_limit', levelFor.volumeLimits, 'the current version', flags);
+
+  const setting = requestSettingIn(file);
+  if (setting !== undefined) await checkLevel(setting, levelFor.requestSettings, 'the current version', flags);
 
   if (flags.expires !== undefined) await checkLevel('--expires', levelFor.previews, 'the current version', flags);
   if (flags.dataFrom !== undefined) await checkLevel('--data-from', levelFor.workflows, 'the current version', flags);

@@ -49,3 +49,10 @@ export function needsContainerLevel({ services, jobs }: AppPlan): boolean {
 export function needsNetworkLevel({ services }: AppPlan): boolean {
   return services.some(({ container }) => container?.udpPorts ?? container?.isInternal ?? container?.tlsPort);
 }
+
+/** Names a setting of a plan that peers below `levelFor.requestSettings` would ignore or refuse. */
+export function requestSettingIn({ services }: AppPlan): string | undefined {
+  if (services.some(({ isUncompressed }) => isUncompressed)) return 'compress';
+
+  return undefined;
+}

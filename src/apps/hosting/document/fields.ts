@@ -50,7 +50,7 @@ import { appNamePattern, readName, readNamed } from './readers/names.ts';
 import { postgresSchema, readExtensions, readSettings, readStore, readVersion } from './readers/postgresFields.ts';
 import { rateSchema, readBodySize, readRates } from './readers/requestLimitFields.ts';
 import { readPriority } from './readers/resourceFields.ts';
-import { readCheck, readDomains, readPath, reasonToIgnoreCheck } from './readers/routeFields.ts';
+import { readCheck, readCompress, readDomains, readPath, reasonToIgnoreCheck } from './readers/routeFields.ts';
 import { readSchedule } from './readers/scheduleField.ts';
 import { amountInto, commandInto, wordInto } from './readers/singleValues.ts';
 import { readFallback, readRoot } from './readers/siteFields.ts';
@@ -366,6 +366,16 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     example: '10 GB',
     default: 'the free space of the disk',
     help: `The most that the files in its [volume](folders.md#space) may take: ${keepSize.allowed}.`,
+  },
+  compress: {
+    kinds: instanceKinds,
+    isInCompose: true,
+    alsoCalled: ['compression', 'gzip', 'brotli', 'encode'],
+    read: readCompress,
+    stored: { isUncompressed: z.literal(true).optional() },
+    example: 'false',
+    default: '`true`',
+    help: 'With `false`, the ingress does not [compress](requests.md#compression) its responses.',
   },
 };
 

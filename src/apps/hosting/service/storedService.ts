@@ -54,6 +54,8 @@ export interface StoredService extends RequestLimits {
   readonly domains: readonly string[];
   /** Clients must log in as one of these. */
   readonly basicAuth?: readonly AuthUser[] | undefined;
+  /** The ingress does not compress its responses. */
+  readonly isUncompressed?: true | undefined;
   readonly instances: Count;
   /** The latency goal for autoscaling: the 99th percentile of its responses; 0 if there is none. */
   readonly goalMs: number;

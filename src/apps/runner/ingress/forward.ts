@@ -3,6 +3,8 @@ import type { Readable } from 'node:stream';
 import { type Dispatcher, errors, Pool } from 'undici';
 import { responseHeaderBytesMax } from '../links/index.ts';
 import type { Outcome } from './backend.ts';
+import { CompressedBody } from './compression/compressedBody.ts';
+import type { Compressor } from './compression/compressor.ts';
 import { hasBody, hasOtherCoding, instanceHeader, withoutConnection } from './headers.ts';
 import { abandonedAfterMs, idleMsMax } from './limits.ts';
 import { markBrokenBody } from './requestOutcomes.ts';
@@ -33,6 +35,8 @@ export interface ResponseObserver {
   /** Called before the client gets the chunk. */
   onData?(chunk: Buffer): void;
   readonly guard?: ExchangeGuard | undefined;
+  /** Missing if the response must stay as it is. */
+  readonly compressor?: Compressor | undefined;
 }
 
 /** Returns a connection pool for `host:port`. Responses have no timeout. */
@@ -79,6 +83,13 @@ export function forward(
   });
 }
 
+/** Takes the body of a response. */
+interface BodySink {
+  write(chunk: Buffer): boolean;
+  once(event: 'drain', listener: () => void): void;
+  end(): void;
+}
+
 /** One proxied request and its response. */
 class Exchange implements Dispatcher.DispatchHandler {
   readonly #response: ServerResponse;
@@ -90,6 +101,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   /** Missing until there is a connection, and after the end. */
   #controller: Dispatcher.DispatchController | undefined;
   #hasResponse = false;
+  #sink: BodySink;
   /** `sized`: it has a length, so its pieces are due at once. Events may end at any time. */
   #body: 'sized' | 'chunked' | 'events' = 'chunked';
   #progressMs = 0;
@@ -102,6 +114,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     resolve: (outcome: Outcome) => void,
   ) {
     this.#response = response;
+    this.#sink = response;
     this.#trace = traceOf(response);
     this.#tracker = tracker;
     this.#resolve = resolve;
@@ -152,7 +165,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     // body that they omit (RFC 9110, 8.6).
     const length = upstream['content-length'];
     if (length !== undefined && status !== 204) headers['content-length'] = length;
-    sendHead(response, status, headers);
+    this.#sendHead(status, headers);
 
     this.#body = isStream(upstream) ? 'events' : length === undefined ? 'chunked' : 'sized';
     this.#progressMs = performance.now();
@@ -161,17 +174,25 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (status === 304 || status === 204) response.end();
   }
 
+  #sendHead(status: number, headers: IncomingHttpHeaders): void {
+    const compressor = this.#observer?.compressor;
+    const coding = compressor?.negotiate(this.#response.req, status, headers);
+
+    if (coding === undefined) sendHead(this.#response, status, headers);
+    else this.#sink = new CompressedBody(compressor!, this.#response, { status, headers }, coding);
+  }
+
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
     this.#progressMs = performance.now();
     this.#observer?.onData?.(chunk);
     if (this.#trace !== undefined) this.#trace.bytes = (this.#trace.bytes ?? 0) + chunk.length;
-    if (this.#response.write(chunk) || controller.paused) return;
+    if (this.#sink.write(chunk) || controller.paused) return;
     controller.pause();
-    this.#response.once('drain', () => this.#controller?.resume());
+    this.#sink.once('drain', () => this.#controller?.resume());
   }
 
   onResponseEnd(): void {
-    this.#response.end();
+    this.#sink.end();
     this.#end('done');
   }
 
@@ -186,7 +207,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     const isCutOff = this.#hasResponse && !isOver(response) && !response.writableEnded;
     if (isCutOff && this.#body !== 'events') markBrokenBody(response, 'failed');
 
-    const isDone = isOver(response) || response.headersSent;
+    const isDone = isOver(response) || response.headersSent || this.#sink !== response;
     if (!this.#hasResponse) this.#onResponse?.(!isOver(response) && !isRefused);
     if (isDone && !isRefused && !response.writableEnded) abortResponse(response);
     this.#end(isDone ? 'done' : this.#controller === undefined ? 'again' : outcomeOf(error));

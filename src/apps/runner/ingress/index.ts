@@ -3,6 +3,7 @@
 export type { Backend, Outcome } from './backend.ts';
 export { chooseRelease } from './canaryRouting.ts';
 export type { HostCertificate } from './certificates.ts';
+export type { Compressor } from './compression/compressor.ts';
 export { forward, newPool, type ResponseObserver } from './forward.ts';
 export { Ingress } from './ingress.ts';
 export { drainMsMax, lingerMs, streamsMs } from './limits.ts';

@@ -16,6 +16,7 @@ import { type Denial, PasswordGuard } from './auth/passwordGuard.ts';
 import type { Backend, Outcome } from './backend.ts';
 import { cookieFor } from './canaryRouting.ts';
 import { Certificates } from './certificates.ts';
+import { Compressor } from './compression/compressor.ts';
 import { ContainerRoutes } from './containerRoutes.ts';
 import { isRepeatable } from './forward.ts';
 import { instanceHeader, internalHeader, passedHeaders, requestIdHeader, sessionHeader } from './headers.ts';
@@ -61,6 +62,7 @@ export class Ingress {
   readonly #table = new RouteTable();
   readonly #sessions = new SessionTable<Target>();
   readonly #passwords = new PasswordGuard(this.#table);
+  readonly #compressor = new Compressor();
   #hasRoutes = false;
   readonly certificates = new Certificates();
   readonly containers = new ContainerRoutes(this.#table, this.certificates);
@@ -268,6 +270,7 @@ export class Ingress {
       if (proxied.isLeft() || response.headersSent) return;
     }
 
+    const compressor = isFromOutside(proxied) && !route.isUncompressed ? this.#compressor : undefined;
     const outcome = await this.#try(proxied, ({ target, releaseChoice }) => {
       if (releaseChoice.isNew) response.setHeader('set-cookie', cookieFor(target.release, route));
       else if (response.hasHeader('set-cookie')) response.removeHeader('set-cookie');
@@ -281,7 +284,7 @@ export class Ingress {
           request,
           response,
           headersFor(proxied, target, this.#passwords),
-          affinity.observer(key, onSession, guard),
+          affinity.observer(key, onSession, guard, compressor),
         ),
       );
     });

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Route } from '../../hosting/index.ts';
+import type { Compressor } from './compression/compressor.ts';
 import type { ExchangeGuard, ResponseObserver } from './forward.ts';
 import { handshakeBytesMax, sessionsMax } from './limits.ts';
 
@@ -76,7 +77,12 @@ export class Affinity {
   }
 
   /** `key` identifies the responding instance. It is empty for one on another peer, whose ingress sets the cookie. */
-  observer(key: string, onSession: (session: string) => void, guard?: ExchangeGuard): ResponseObserver {
+  observer(
+    key: string,
+    onSession: (session: string) => void,
+    guard?: ExchangeGuard,
+    compressor?: Compressor,
+  ): ResponseObserver {
     let handshake = '';
     const onData = (chunk: Buffer): void => {
       if (handshake.length >= handshakeBytesMax) return;
@@ -87,6 +93,7 @@ export class Affinity {
     };
     return {
       guard,
+      compressor,
       isLongPoll: this.isLongPoll,
       cookieFor: (headers) => this.#cookieFor(key, headers),
       ...(this.isHandshake && { onData }),

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Site } from '../drivers/index.ts';
-import { type Backend, type Outcome, RequestTracker } from '../ingress/index.ts';
+import { type Backend, type Outcome, RequestTracker, type ResponseObserver } from '../ingress/index.ts';
 import { restartMsMax } from '../limits.ts';
 import type { SiteTask } from '../workload/index.ts';
 import { Instance } from './instance.ts';
@@ -45,10 +45,15 @@ export class Files extends Instance<SiteTask> implements Backend {
     return 'jail';
   }
 
-  async serve(request: IncomingMessage, response: ServerResponse, _headers: IncomingHttpHeaders): Promise<Outcome> {
+  async serve(
+    request: IncomingMessage,
+    response: ServerResponse,
+    _headers: IncomingHttpHeaders,
+    observer?: ResponseObserver,
+  ): Promise<Outcome> {
     if (this.#site === undefined) return 'again';
     const onResponse = this.tracker.begin();
-    await this.#site.serve(request, response);
+    await this.#site.serve(request, response, observer?.compressor);
     onResponse(response.statusCode >= 500);
     this.tracker.end();
     return 'done';

@@ -10,6 +10,7 @@ import {
   needsNetworkLevel,
   releaseOf,
   renamedVolumeProblem,
+  requestSettingIn,
   withImageVolumes,
   withKeepHistory,
   withVolumeFolders,
@@ -57,6 +58,10 @@ export async function completePlan(completion: Completion): Promise<Result<AppPl
   const hasKeepLimit = plan.services.some(({ keepLimitBytes }) => keepLimitBytes);
   if (hasKeepLimit && !(await reachesLevel(completion.root, levelFor.volumeLimits)))
     return failure('keep_limit needs the current version on all peers. Upgrade them first');
+
+  const setting = requestSettingIn(plan);
+  if (setting !== undefined && !(await reachesLevel(completion.root, levelFor.requestSettings)))
+    return failure(`${setting} needs the current version on all peers. Upgrade them first`);
 
   const hasResourceFields = plan.priority !== undefined || plan.sleepAfterMs !== undefined;
   if (hasResourceFields && !(await reachesLevel(completion.root, levelFor.resourceLoops)))

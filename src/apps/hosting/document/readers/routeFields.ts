@@ -48,6 +48,12 @@ export function readCheck({ text = '' }: FieldValue, service: OpenService): Advi
   return undefined;
 }
 
+export function readCompress({ text = '' }: FieldValue, service: OpenService): Advice {
+  if (/^(false|no|off)$/i.test(text)) service.isUncompressed = true;
+
+  return /^(true|yes|on|false|no|off)$/i.test(text) ? undefined : 'Use true or false.';
+}
+
 function isUrlPath(text: string): boolean {
   return /^\/\S*$/.test(text) && text.length <= pathLengthMax;
 }

@@ -1,11 +1,8 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { createGzip } from 'node:zlib';
-import { parseAccept } from 'hono/utils/accept';
-import { COMPRESSIBLE_CONTENT_TYPE_REGEX as compressible } from 'hono/utils/compress';
 import { getMimeType, mimes } from 'hono/utils/mime';
-import { compressedBytesMin } from './limits.ts';
+import type { Compressor } from '../../ingress/index.ts';
 
 /** An open file. It can be sent even if it is removed meanwhile. */
 export interface FoundFile {
@@ -16,6 +13,13 @@ export interface FoundFile {
   readonly etag: string;
 }
 
+export interface FileExchange {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  /** Missing if the response must stay as it is. */
+  readonly compressor: Compressor | undefined;
+}
+
 /** The first and the last requested byte. */
 interface Range {
   readonly start: number;
@@ -23,7 +27,8 @@ interface Range {
 }
 
 /** Sends a file, or the requested range of it. */
-export async function send(found: FoundFile, request: IncomingMessage, response: ServerResponse): Promise<void> {
+export async function send(found: FoundFile, exchange: FileExchange): Promise<void> {
+  const { request, response, compressor } = exchange;
   const { bytes, etag } = found;
   // Clients revalidate each time, so they see a new release at once.
   const headers = { etag, 'cache-control': 'no-cache', ...typeOf(found) };
@@ -34,19 +39,21 @@ export async function send(found: FoundFile, request: IncomingMessage, response:
     return;
   }
 
-  // The client may list several ETags, and that of a compressed response is weak.
+  // The client may list several ETags, and a proxy may have made them weak.
   if (known === '*' || known?.includes(etag)) {
+    compressor?.negotiate(request, 304, headers);
     response.writeHead(304, headers).end();
     return;
   }
 
   const range = rangeOf(request.headers, found);
-  if (range === undefined) return sendWhole(found, 200, headers, request, response);
+  if (range === undefined) return sendWhole(found, 200, headers, exchange);
   if (range.start >= bytes) {
     response.writeHead(416, { 'content-range': `bytes */${bytes}` }).end();
     return;
   }
 
+  compressor?.negotiate(request, 206, headers);
   response.writeHead(206, {
     ...headers,
     'content-range': `bytes ${range.start}-${range.end}/${bytes}`,
@@ -62,12 +69,12 @@ export async function send(found: FoundFile, request: IncomingMessage, response:
 }
 
 /** Sends a 404 response, with the site's own page if it has one. */
-export async function sendMissing(page: FoundFile | undefined, request: IncomingMessage, response: ServerResponse) {
+export async function sendMissing(page: FoundFile | undefined, exchange: FileExchange) {
   if (page === undefined) {
-    response.writeHead(404).end('There is no such page.\n');
+    exchange.response.writeHead(404).end('There is no such page.\n');
     return;
   }
-  await sendWhole(page, 404, typeOf(page), request, response);
+  await sendWhole(page, 404, typeOf(page), exchange);
 }
 
 /** Browsers refuse subtitles and modules of an unknown type, and hono lacks these. */
@@ -88,38 +95,21 @@ function typeOf({ name }: FoundFile): { readonly 'content-type'?: string } {
 
 type Headers = Readonly<Record<string, string>>;
 
-/** Sends a whole file, and compresses text if the client accepts that. */
 async function sendWhole(
-  { file, bytes, etag }: FoundFile,
+  { file, bytes }: FoundFile,
   status: number,
-  headers: Headers,
-  request: IncomingMessage,
-  response: ServerResponse,
+  common: Headers,
+  { request, response, compressor }: FileExchange,
 ): Promise<void> {
-  const isText = bytes >= compressedBytesMin && compressible.test(headers['content-type'] ?? '');
-  const isCompressed = isText && takesGzip(request);
-  response.writeHead(status, {
-    ...headers,
-    ...(isText && { vary: 'accept-encoding' }),
-    // Ranges are parts of the file, not of the compressed bytes.
-    ...(isCompressed
-      ? { 'content-encoding': 'gzip', etag: `W/${etag}` }
-      : { 'accept-ranges': 'bytes', 'content-length': bytes }),
-  });
+  const headers = { ...common, 'accept-ranges': 'bytes', 'content-length': String(bytes) };
+  const coding = compressor?.negotiate(request, status, headers);
+  const body =
+    coding === undefined
+      ? response.writeHead(status, headers)
+      : compressor!.begin(response, { status, headers }, coding);
 
-  if (request.method === 'HEAD' || bytes === 0) {
-    response.end();
-    return;
-  }
-
-  if (isCompressed) await pipeline(file.createReadStream(), createGzip(), response);
-  else await pipeline(file.createReadStream({ end: bytes - 1 }), response);
-}
-
-function takesGzip({ headers }: IncomingMessage): boolean {
-  const accepted = parseAccept(String(headers['accept-encoding'] ?? ''));
-  const found = accepted.find(({ type }) => type === 'gzip') ?? accepted.find(({ type }) => type === '*');
-  return found !== undefined && found.q > 0;
+  if (request.method === 'HEAD' || bytes === 0) body.end();
+  else await pipeline(file.createReadStream({ end: bytes - 1 }), body);
 }
 
 /** Undefined means the whole file. That also applies to an invalid range, and to several ranges (RFC 9110, 14.2). */

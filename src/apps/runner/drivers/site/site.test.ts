@@ -14,6 +14,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { Compressor } from '../../ingress/compression/compressor.ts';
 import { Site } from './site.ts';
 
 let folder: string;
@@ -33,7 +34,10 @@ beforeEach(async () => {
   writeFileSync(join(release, 'public/docs/index.html'), 'docs');
   writeFileSync(join(release, 'public/digits.txt'), '0123456789');
   site = await Site.open(release, place);
-  server = createServer((request, response) => void site.serve(request, response)).listen(0, '127.0.0.1');
+  server = createServer((request, response) => void site.serve(request, response, new Compressor())).listen(
+    0,
+    '127.0.0.1',
+  );
   await new Promise((resolve) => server.once('listening', resolve));
   address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/site`;
 });
@@ -110,9 +114,9 @@ test('a client that can read it gets texts compressed, and keeps them until they
     const { headers, ...response } = await rawResponse(path, { 'accept-encoding': accepted }, method);
     return [headers['content-encoding'], headers['content-length'], response.body.length < 1_000];
   };
-  expect(await told('/site.css', 'br, gzip;q=0.5')).toEqual(['gzip', undefined, true]);
-  expect(await told('/site.css', 'br, gzip;q=0')).toEqual([undefined, `${text.length}`, false]);
-  expect(await told('/site.css', 'gzip', 'HEAD')).toEqual(['gzip', undefined, true]);
+  expect(await told('/site.css', 'br, gzip;q=0.5')).toEqual(['br', undefined, true]);
+  expect(await told('/site.css', 'zstd, gzip;q=0')).toEqual([undefined, `${text.length}`, false]);
+  expect(await told('/site.css', 'gzip', 'HEAD')).toEqual([undefined, `${text.length}`, true]);
   expect(await told('/photo.jpg', 'gzip')).toEqual([undefined, `${text.length}`, false]);
   const { headers } = await fetch(`${address}/site.css`);
   expect(await ask('/site.css')).toBe(`200 ${text}`);

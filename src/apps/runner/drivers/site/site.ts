@@ -4,6 +4,7 @@ import { open, realpath } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join, posix, relative, sep } from 'node:path';
 import { attempt } from '../../../../foundation/base/index.ts';
+import type { Compressor } from '../../ingress/index.ts';
 import type { SiteTask } from '../../workload/index.ts';
 import { type FoundFile, send, sendMissing } from './fileResponse.ts';
 
@@ -36,9 +37,9 @@ export class Site {
   }
 
   /** Resolves when the response is complete or aborted. */
-  async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async serve(request: IncomingMessage, response: ServerResponse, compressor?: Compressor): Promise<void> {
     try {
-      await this.#response(request, response);
+      await this.#response(request, response, compressor);
     } catch {
       // The client has left, or the disk has failed. A truncated response must not look complete.
       if (response.headersSent) response.destroy();
@@ -46,7 +47,7 @@ export class Site {
     }
   }
 
-  async #response(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #response(request: IncomingMessage, response: ServerResponse, compressor?: Compressor): Promise<void> {
     const path = this.#pathOf(request);
     const page = await this.#find(path);
     const found = page ?? (await this.#open(missingPage));
@@ -57,8 +58,8 @@ export class Site {
       if (page !== undefined && !isRead)
         response.writeHead(request.method === 'OPTIONS' ? 204 : 405, { allow: 'GET, HEAD, OPTIONS' }).end();
       else if (location !== undefined) response.writeHead(302, { location }).end();
-      else if (page !== undefined) await send(page, request, response);
-      else await sendMissing(found, request, response);
+      else if (page !== undefined) await send(page, { request, response, compressor });
+      else await sendMissing(found, { request, response, compressor });
     } finally {
       await found?.file.close();
     }
