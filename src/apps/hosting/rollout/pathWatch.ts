@@ -45,7 +45,9 @@ interface Outage extends Counts {
 
 /** Parts with a digit are mostly ids, and may be secrets. */
 function watchedPathOf(method: string, url: string): string {
-  const [path = ''] = url.split('?', 1);
+  const queryAt = url.indexOf('?');
+  const path = queryAt < 0 ? url : url.slice(0, queryAt);
+  if (!/\d/.test(path)) return `${method} ${path}`;
 
   return `${method} ${path.replaceAll(/\/(?!v\d+(?:\/|$))[^/\d]*\d[^/]*/g, '/*')}`;
 }

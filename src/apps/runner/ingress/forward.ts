@@ -5,10 +5,10 @@ import { responseHeaderBytesMax } from '../links/index.ts';
 import type { Outcome } from './backend.ts';
 import { CompressedBody } from './compression/compressedBody.ts';
 import type { Compressor } from './compression/compressor.ts';
-import { hasBody, hasOtherCoding, instanceHeader, withoutConnection } from './headers.ts';
+import { hasBody, hasOtherCoding, instanceHeader, requestIdHeader, withoutConnection } from './headers.ts';
 import { abandonedAfterMs, idleMsMax } from './limits.ts';
 import { markBrokenBody } from './requestOutcomes.ts';
-import { type RequestTrace, traceOf } from './requestTrace.ts';
+import { type RequestTrace, traceOf, withRequestId } from './requestTrace.ts';
 import type { RequestTracker } from './requestTracker.ts';
 import { abortResponse, isOver, isValidStatus, sendHead, sendInterim } from './response.ts';
 
@@ -156,6 +156,11 @@ class Exchange implements Dispatcher.DispatchHandler {
 
     const response = this.#response;
     const headers = withoutConnection(upstream, isWithheld);
+    if (this.#trace !== undefined) {
+      headers[requestIdHeader] ??= this.#trace.id;
+      this.#trace.responseId = headers[requestIdHeader];
+    }
+
     const ofRelease = response.getHeader('set-cookie');
     const ofInstance = this.#observer?.cookieFor(upstream);
     if (ofRelease !== undefined || ofInstance !== undefined)
@@ -200,7 +205,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     const response = this.#response;
     const isRefused = !this.#hasResponse && response.headersSent;
     if (error instanceof errors.HeadersOverflowError && !response.headersSent && !isOver(response))
-      response
+      withRequestId(response)
         .writeHead(502)
         .end(`The headers of the response are larger than ${responseHeaderBytesMax / 1_024} KB.\n`);
 

@@ -19,8 +19,8 @@ export const internalHeader = 'x-selfman-internal';
 export const instanceHeader = 'x-selfman-instance';
 export const requestIdHeader = 'x-request-id';
 
-/** A client or a proxy may choose the id, if it fits into a log line. */
-const requestIdPattern = new RegExp(`^[!#-\\[\\]-~]{1,${headerShownMax}}$`);
+/** A value that fits into a log line as it is. A client or a proxy may choose such an id for its request. */
+export const plainWordPattern = new RegExp(`^[!#-\\[\\]-~]{1,${headerShownMax}}$`);
 
 /** Frameworks trust these headers about the client. Some read an underscore in a name as a dash. */
 const alwaysReplaced = /^(forwarded|x.real.ip|x.forwarded.(for|host|proto))$/;
@@ -47,7 +47,7 @@ export function passedHeaders({ headers }: IncomingMessage, origin: Origin | und
   kept['x-forwarded-proto'] = origin.scheme;
 
   const id = headers[requestIdHeader];
-  kept[requestIdHeader] = typeof id === 'string' && requestIdPattern.test(id) ? id : randomUUID();
+  kept[requestIdHeader] = typeof id === 'string' && plainWordPattern.test(id) ? id : randomUUID();
   return kept;
 }
 

@@ -10,6 +10,7 @@ export { drainMsMax, lingerMs, streamsMs } from './limits.ts';
 export { PeerLinks } from './peerLinks.ts';
 export { ReleaseWatch } from './releaseWatch.ts';
 export { RequestLog } from './requestLog.ts';
+export { withRequestId } from './requestTrace.ts';
 export { RequestTracker } from './requestTracker.ts';
 export { affinityKeyOf } from './sessionAffinity.ts';
 export type { CommandClient } from './tls/commandPassage.ts';

@@ -19,7 +19,7 @@ import { Certificates } from './certificates.ts';
 import { Compressor } from './compression/compressor.ts';
 import { ContainerRoutes } from './containerRoutes.ts';
 import { isRepeatable } from './forward.ts';
-import { instanceHeader, internalHeader, passedHeaders, requestIdHeader, sessionHeader } from './headers.ts';
+import { instanceHeader, internalHeader, passedHeaders, sessionHeader } from './headers.ts';
 import { abandonedAfterMs } from './limits.ts';
 import { Listeners } from './listeners.ts';
 import { clientNameOf } from './overload/clientName.ts';
@@ -30,7 +30,7 @@ import { openPlainPort, openPort, type Timeouts } from './port.ts';
 import { ReleaseWatch } from './releaseWatch.ts';
 import type { RequestLog } from './requestLog.ts';
 import { type Ending, RequestOutcomes } from './requestOutcomes.ts';
-import { traceOf } from './requestTrace.ts';
+import { traceOf, withRequestId } from './requestTrace.ts';
 import { abortResponse, isOver } from './response.ts';
 import { hostNameOf, hostOf, RouteTable } from './routeTable.ts';
 import { Affinity, SessionTable } from './sessionAffinity.ts';
@@ -215,11 +215,7 @@ export class Ingress {
         if (route === undefined) return isRepeated ? abortResponse(response) : refuse(request, response, isUnknown());
 
         const proxied = proxiedOf(request, route, () => isOver(response));
-        if (!isRelayed) {
-          response.setHeader(requestIdHeader, proxied.headers[requestIdHeader]!);
-          this.#log.begin(route, request, proxied.headers, response);
-        }
-
+        if (!isRelayed) this.#log.begin(route, request, proxied.headers, response);
         if (!this.overload.admit(proxied, response)) return;
 
         this.#pass(proxied, response).catch((error) => {
@@ -244,12 +240,16 @@ export class Ingress {
     };
   }
 
-  #countOutcome({ route, request, client }: ProxiedRequest, response: ServerResponse): void {
-    const end = this.outcomes.begin(route, request, response);
+  /** Counts a request until its response is closed, with one listener for all counts. */
+  #count(proxied: ProxiedRequest, response: ServerResponse): void {
+    const { route, request, affinity } = proxied;
+    const endUse = isFromOutside(proxied) ? this.#clients.begin(route.app) : undefined;
+    const endOutcome = affinity.isLongPoll ? undefined : this.outcomes.begin(route, request, response);
 
-    response.once('close', () => {
-      end();
-      if (client !== undefined) this.releases.count(route, request, response);
+    response.on('close', () => {
+      endUse?.();
+      endOutcome?.();
+      if (isFromOutside(proxied) && !affinity.isLongPoll) this.releases.count(route, request, response);
     });
   }
 
@@ -261,8 +261,7 @@ export class Ingress {
     if (denial !== undefined) return respond(response, denial.status, denial.headers, denial.text);
     if (proxied.isLeft()) return;
 
-    if (isFromOutside(proxied)) this.#clients.add(route.app, response);
-    if (!isRelayed && !affinity.isLongPoll) this.#countOutcome(proxied, response);
+    if (!isRelayed) this.#count(proxied, response);
 
     const bodyStart = this.overload.waitForBody(proxied, response);
     if (bodyStart !== undefined) {
@@ -293,6 +292,7 @@ export class Ingress {
     if (outcome === 'again' && !isRepeatedElsewhere) this.outcomes.onRefused(route);
     if (outcome === 'done' || proxied.isLeft()) return;
 
+    withRequestId(response);
     if (outcome === 'invalid') response.writeHead(502).end('The application sent an invalid response.\n');
     // The relaying ingress finds another instance sooner.
     else if (isRepeatedElsewhere) abortResponse(response);

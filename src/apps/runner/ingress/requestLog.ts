@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Route } from '../../hosting/index.ts';
-import { requestIdHeader } from './headers.ts';
+import { plainWordPattern, requestIdHeader } from './headers.ts';
 import { headerShownMax, pathShownMax, requestLogMs } from './limits.ts';
 import { beginTrace, type RequestTrace } from './requestTrace.ts';
 
@@ -22,7 +22,7 @@ export class RequestLog {
     headers: IncomingHttpHeaders,
     response: ServerResponse,
   ): void {
-    const trace = beginTrace(response);
+    const trace = beginTrace(response, String(headers[requestIdHeader]));
     const beganMs = performance.now();
     const { url = '/' } = request;
     // The query may contain secrets.
@@ -60,14 +60,13 @@ export class RequestLog {
 }
 
 function detailsOf(headers: IncomingHttpHeaders, response: ServerResponse, trace: RequestTrace): string {
-  const id = headers[requestIdHeader];
-  const ownId = response.getHeader(requestIdHeader) ?? id;
+  const { id, responseId } = trace;
   const hasWholeBody = response.writableEnded && response.req.method !== 'HEAD' && response.statusCode !== 304;
   const bytes = trace.bytes ?? (hasWholeBody ? response.getHeader('content-length') : 0);
 
   const ofClient = `client=${word(headers['x-real-ip'])} host=${word(headers.host)}`;
   const ofInstance = `instance=${word(trace.instance)}${trace.peer === undefined ? '' : ` peer=${word(trace.peer)}`}`;
-  const ids = `id=${id}${ownId === id ? '' : ` response-id=${word(ownId)}`}`;
+  const ids = `id=${id}${responseId === id ? '' : ` response-id=${word(responseId)}`}`;
   return `${ofClient} ${ofInstance} ${ids} bytes=${word(bytes)} agent="${escaped(shortened(headers['user-agent']))}"`;
 }
 
@@ -77,10 +76,14 @@ function shortened(value: unknown = ''): string {
 
 /** A value without spaces, or `-` for none. */
 function word(value: unknown): string {
+  if (typeof value === 'number' || (typeof value === 'string' && plainWordPattern.test(value))) return String(value);
+
   return escaped(shortened(value)).replaceAll(' ', '\\x20') || '-';
 }
 
 /** Headers are bytes. Those that could end a field or command a terminal are written as `\xNN`. */
 function escaped(text: string): string {
+  if (!/[^ !#-[\]-~]/.test(text)) return text;
+
   return text.replace(/[^ !#-[\]-~]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Site } from '../drivers/index.ts';
-import { type Backend, type Outcome, RequestTracker, type ResponseObserver } from '../ingress/index.ts';
+import { type Backend, type Outcome, RequestTracker, type ResponseObserver, withRequestId } from '../ingress/index.ts';
 import { restartMsMax } from '../limits.ts';
 import type { SiteTask } from '../workload/index.ts';
 import { Instance } from './instance.ts';
@@ -53,7 +53,7 @@ export class Files extends Instance<SiteTask> implements Backend {
   ): Promise<Outcome> {
     if (this.#site === undefined) return 'again';
     const onResponse = this.tracker.begin();
-    await this.#site.serve(request, response, observer?.compressor);
+    await this.#site.serve(request, withRequestId(response), observer?.compressor);
     onResponse(response.statusCode >= 500);
     this.tracker.end();
     return 'done';

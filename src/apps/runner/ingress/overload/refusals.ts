@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { type RefusalCount, RefusalPacer, type Throttling } from '../../../hosting/index.ts';
 import { hasBody } from '../headers.ts';
+import { withRequestId } from '../requestTrace.ts';
 import { abortResponse, isOver } from '../response.ts';
 import { discardMsMax, throttlingsMax } from './limits.ts';
 
@@ -89,7 +90,7 @@ export function sendTimeout(response: ServerResponse): void {
 export function respond(response: ServerResponse, status: number, headers: Record<string, string>, text: string): void {
   if (isOver(response) || response.headersSent) return;
 
-  response.writeHead(status, { ...plainText, ...headers, 'content-length': text.length });
+  withRequestId(response).writeHead(status, { ...plainText, ...headers, 'content-length': text.length });
 
   // Without keep-alive the end of the response closes the socket, and a client that still sends would only see that.
   const request = response.req;
