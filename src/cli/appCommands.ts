@@ -84,7 +84,7 @@ function addDeployCommand(program: Command, add: Add): void {
     .option('--profile <name>', 'also run the Compose services of this profile; can be repeated', repeated)
     .option('--env-file <path>', 'variables for the Compose file, instead of .env; can be repeated', repeated)
     .option(
-      '--domain <[service=]name[:port]>',
+      '--domain <[service=]name[:port][/path]>',
       'also serve it under this name; can be repeated, and is remembered',
       repeated,
     )

@@ -38,6 +38,7 @@ import { type InstanceStanding, standingOf } from './rollout/standing.ts';
 import { loginsOf, type RouteLogin } from './routeLogins.ts';
 import {
   type Container,
+  type ExtraAddress,
   hasInstances,
   isImageDatabase,
   isolationOf,
@@ -119,6 +120,7 @@ export interface Route extends RequestLimits {
   /** The beginning of the paths that it serves; empty: only other services of the application reach it. */
   readonly path: string;
   readonly domains: readonly string[];
+  readonly extraAddresses?: readonly ExtraAddress[];
   /** The release that most clients get, and the canary that the others get; 0 if there is none. */
   readonly release: number;
   readonly canary: number;
@@ -528,6 +530,7 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
     return {
       ...common,
       logins: loginsOf(app, service),
+      ...(stored.extraAddresses && { extraAddresses: stored.extraAddresses }),
       ...(stored.isUncompressed && { isUncompressed: true }),
       ...(isRollingOut(app) && { isRollingOut: true }),
       ...(isClosed(app) && runsCode(stored) && { isClosed: true }),

@@ -1,3 +1,4 @@
+import { addressesIn } from '../../apps/hosting/index.ts';
 import { kindOf } from '../../apps/hosting/service/index.ts';
 import type { AppSetup } from '../../management/httpApi/index.ts';
 import type { PeerFlags } from '../connection/httpClient.ts';
@@ -38,7 +39,7 @@ export async function checkDeployment(folder: string, flags: CheckFlags): Promis
 }
 
 function withLossNote(app: DeployedApp, { liveDomains = [] }: AppSetup): DeployedApp {
-  const kept = app.file.services.flatMap(({ domains }) => domains);
+  const kept = addressesIn(app.file).map(({ domain }) => domain);
   const lost = new Set(liveDomains.map(({ domain }) => domain).filter((domain) => !kept.includes(domain)));
   if (lost.size === 0) return app;
 

@@ -21,9 +21,10 @@ export function outlookOf(service: StoredService): Outlook {
   const { path, domains = [] } = routeOf(service) ?? {};
   const addresses =
     path === undefined ? [] : domains.length === 0 ? [path] : domains.map((domain) => textOfAddress({ domain, path }));
+  const extras = service.extraAddresses?.map(textOfAddress) ?? [];
   const ports = publicPortsOf(service).map((port) => `:${nameOfPort(port)}`);
 
-  return { reachableAt: [...addresses, ...ports], onLoss: lossOf(service) };
+  return { reachableAt: [...addresses, ...extras, ...ports], onLoss: lossOf(service) };
 }
 
 function lossOf(service: StoredService): Outlook['onLoss'] {

@@ -47,6 +47,9 @@ function serviceLines(service: StoredService): readonly string[] {
   const rows: readonly Row[] = [
     ...rowsOfKind(spec, service),
     ['HTTP', addresses && addresses + toPort(service.container?.port)],
+    ...(service.extraAddresses ?? []).map(
+      ({ domain, path, port = service.container?.port }): Row => ['HTTP', domain + path + toPort(port)],
+    ),
     ['password', service.basicAuth && `for ${service.basicAuth.map((user) => user.name).join(', ')}`],
     ['HTTPS', service.container?.tlsPort ? `unread${toPort(service.container.tlsPort)}` : undefined],
     ...publicPorts.map(

@@ -110,6 +110,12 @@ export interface AppReport {
     /** The path at which clients reach it; empty if they do not. */
     readonly path: string;
     readonly domains: readonly string[];
+    /** Its addresses with another path, or with another port of its container. */
+    readonly extraAddresses?: readonly {
+      readonly domain: string;
+      readonly path: string;
+      readonly port?: number | undefined;
+    }[];
     /** How many instances should run, and the range for that. */
     readonly wanted: number;
     readonly min: number;
@@ -180,7 +186,11 @@ export interface Commit {
 export interface GivenDomain {
   readonly service: string;
   readonly domain: string;
+  /** Missing: the path of the service. */
+  readonly path?: string | undefined;
+  /** Without `path` and `hasOwnPort`, it is the port of the whole service. */
   readonly port?: number | undefined;
+  readonly hasOwnPort?: true | undefined;
   /** The service had it from its file or the policy. If the file names domains, those take its place. */
   readonly isInherited?: true | undefined;
 }

@@ -59,7 +59,9 @@ function missingIn(observation: Observation): readonly string[] {
 
 /** A certificate stays after its domain is gone. That is no problem, and an ordered one is not renewed. */
 function usedCertificates({ certificates, apps, streams }: Observation): Observation['certificates'] {
-  const domains = new Set(apps?.flatMap(({ services }) => services.flatMap((service) => service.domains)));
+  const services = apps?.flatMap((app) => app.services) ?? [];
+  const extras = services.flatMap(({ extraAddresses = [] }) => extraAddresses.map(({ domain }) => domain));
+  const domains = new Set([...services.flatMap((service) => service.domains), ...extras]);
 
   // A given one may also serve video, or an application by the first label of its name.
   const mayBeServed = (domain: string): boolean =>

@@ -51,8 +51,12 @@ export function needsNetworkLevel({ services }: AppPlan): boolean {
 }
 
 /** Names a setting of a plan that peers below `levelFor.requestSettings` would ignore or refuse. */
-export function requestSettingIn({ services }: AppPlan): string | undefined {
+export function requestSettingIn({ services, remembered }: AppPlan): string | undefined {
   if (services.some(({ isUncompressed }) => isUncompressed)) return 'compress';
+
+  const hasOwnTarget = remembered?.domains?.some(({ path, hasOwnPort }) => path ?? hasOwnPort);
+  if (hasOwnTarget || services.some(({ extraAddresses }) => extraAddresses))
+    return 'a domain with its own path or port';
 
   return undefined;
 }

@@ -50,7 +50,14 @@ import { appNamePattern, readName, readNamed } from './readers/names.ts';
 import { postgresSchema, readExtensions, readSettings, readStore, readVersion } from './readers/postgresFields.ts';
 import { rateSchema, readBodySize, readRates } from './readers/requestLimitFields.ts';
 import { readPriority } from './readers/resourceFields.ts';
-import { readCheck, readCompress, readDomains, readPath, reasonToIgnoreCheck } from './readers/routeFields.ts';
+import {
+  readCheck,
+  readCompress,
+  readDomains,
+  readPath,
+  reasonToIgnoreCheck,
+  urlPathSchema,
+} from './readers/routeFields.ts';
 import { readSchedule } from './readers/scheduleField.ts';
 import { amountInto, commandInto, wordInto } from './readers/singleValues.ts';
 import { readFallback, readRoot } from './readers/siteFields.ts';
@@ -64,6 +71,7 @@ const command = z.string().max(commandLengthMax);
 const count = z.number().int().min(1).max(instancesMax);
 const keptPath = shortText.refine(isKeepable);
 const publicPort = z.object({ published: portSchema, target: portSchema.optional() });
+const extraAddress = z.object({ domain: hostNameSchema, path: urlPathSchema, port: portSchema.optional() });
 const postgres = postgresSchema.optional();
 const container = containerSchema.optional();
 
@@ -262,7 +270,11 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     isInCompose: true,
     alsoCalled: ['domain', 'host', 'hosts', 'url'],
     read: readDomains,
-    stored: { domains: z.array(shortText).max(domainsMax) },
+    stored: {
+      domains: z.array(shortText).max(domainsMax),
+      // Only options and labels give these.
+      extraAddresses: z.array(extraAddress).min(1).max(domainsMax).optional(),
+    },
     example: '[shop.example.org]',
     default: 'none',
     help: `Up to ${domainsMax} [host names](../operate/app-requests.md) besides that of the application. Case is ignored. Use Punycode, and no wildcards.`,

@@ -3,12 +3,13 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { domainPattern } from '../../../management/autopilot/document/index.ts';
 import type { AppSetup, GivenDomain, Remembered } from '../../../management/httpApi/index.ts';
-import { domainsMax } from '../index.ts';
-import { hasInstances, isPostgresImage, type StoredService } from '../service/index.ts';
+import { domainsMax, rootPath } from '../index.ts';
+import { hasInstances, isPostgresImage, kindOf, type StoredService } from '../service/index.ts';
 import { normalisedName } from './compose/names.ts';
 import type { Open } from './fieldRow.ts';
+import { addressesFor, isSameAddress, withDomain } from './givenAddresses.ts';
 import { pathLengthMax } from './limits.ts';
-import { adviceForDomain, routesOf } from './readers/routeFields.ts';
+import { adviceForDomain, routesOf, urlPathSchema } from './readers/routeFields.ts';
 import { parsePort } from './readers/tcpFields.ts';
 
 /** Without a service it means the one that gets the requests. */
@@ -24,15 +25,34 @@ export interface DomainRequest {
 
 type Services = readonly Open<StoredService>[];
 
-/** Reads `[SERVICE=]NAME[:PORT]`. */
+/** Reads `[SERVICE=]NAME[:PORT][/PATH]`. The port may also come last. */
 export function parseDomainOption(text: string): Result<DomainOption, string> {
-  const [, service, domain = '', digits] = /^(?:([^=]+)=)?(.*?)(?::(\d+))?$/s.exec(text.toLowerCase())!;
-  const port = digits === undefined ? undefined : parsePort(digits);
-  if (domain.includes('/')) return failure('Write only the host name, without https:// or a path.');
-  if (domain.length > pathLengthMax || !domainPattern.test(domain)) return failure(adviceForDomain(domain));
-  if (digits !== undefined && port === undefined) return failure('After the colon, name a port of the container.');
+  if (text.includes('://')) return failure('Write only the host name, without https://.');
 
-  return success({ service: service && normalisedName(service, 'service'), domain, port });
+  const [, service, name = '', before, path, after] =
+    /^(?:([^=/]+)=)?([^/]*?)(?::(\d+))?(?:(\/.*?)(?::(\d+))?)?$/s.exec(text)!;
+  const domain = name.toLowerCase();
+  const digits = before ?? after;
+  const port = digits === undefined ? undefined : parsePort(digits);
+
+  if (domain.length > pathLengthMax || !domainPattern.test(domain)) return failure(adviceForDomain(domain));
+  if (before !== undefined && after !== undefined) return failure('Name only one port.');
+  if (digits !== undefined && port === undefined) return failure('After the colon, name a port of the container.');
+  if (path !== undefined && !isPlainPath(path))
+    return failure('Write a path such as /api, without *, ? or spaces. It includes all paths below it.');
+
+  // A final slash would leave out the path itself. A lone one comes from the address bar of a browser.
+  const prefix = path?.replace(/\/$/, '');
+  return success({
+    service: service && normalisedName(service.toLowerCase(), 'service'),
+    domain,
+    port,
+    ...(prefix && { path: prefix }),
+  });
+}
+
+function isPlainPath(path: string): boolean {
+  return urlPathSchema.safeParse(path).success && !/\/\/|\/\.\.?(\/|$)|:$/.test(path);
 }
 
 /** Returns the services of a plan with their domains, and what the next deployment must know of those. */
@@ -81,21 +101,16 @@ export function giveDomains(
   if (usual === undefined && options.some(({ service }) => service === undefined))
     return failure('No service gets HTTP requests. Name one: --domain SERVICE=NAME');
 
-  const added = options.map(({ service = usual!, domain, port }) => ({
-    service,
-    domain,
-    port: port ?? earlier.find((one) => one.service === service)?.port,
-  }));
-  const kept = [...earlier, ...inheritedDomains(added, earlier, setup)].flatMap((old) => {
-    const own = added.filter(({ service }) => service === old.service);
-    const isMoved =
-      added.some(({ domain }) => domain === old.domain) && own.every(({ domain }) => domain !== old.domain);
+  const added = options.map(({ service = usual!, ...address }) => ({ service, ...address }));
+  const isMoved = (old: GivenDomain): boolean => {
+    const takers = added.filter((one) => isSameAddress(one, old));
+    return takers.length > 0 && takers.every(({ service }) => service !== old.service);
+  };
 
-    return isMoved
-      ? []
-      : (own.find(({ domain }) => domain === old.domain) ?? { ...old, port: own[0]?.port ?? old.port });
-  });
-  const all = withFileDomains([...new Set([...kept, ...added])], services);
+  const kept: readonly GivenDomain[] = [...earlier, ...inheritedDomains(added, earlier, setup)].filter(
+    (old) => !isMoved(old),
+  );
+  const all = withFileDomains(added.reduce(withDomain, kept), services);
   if (all.length === 0) return success(undefined);
 
   // The next deployment takes the first one for the main service.
@@ -132,7 +147,7 @@ function inheritedDomains(
 
 /** A service that has inherited domains keeps following its file. */
 function withFileDomains(given: readonly GivenDomain[], services: Services): GivenDomain[] {
-  const isChosen = (domain: string): boolean => given.some((one) => one.domain === domain && !one.isInherited);
+  const isChosen = (domain: string): boolean => given.some((one) => isSameAddress(one, { domain }) && !one.isInherited);
 
   return given.flatMap((one) => {
     const ofFile = services.find(({ name }) => name === one.service)?.domains ?? [];
@@ -149,21 +164,22 @@ function giveTo(name: string, services: Services, given: readonly GivenDomain[])
   if (service === undefined)
     return `${given[0]!.domain} is for ${name}, but the services for HTTP are ${able.map((one) => one.name).join(', ')}. Use --domain SERVICE=${given[0]!.domain}, or --forget-domains`;
 
-  const [port, otherPort] = new Set(given.flatMap((one) => one.port ?? []));
-  if (otherPort !== undefined) return `${name} gets its requests at one port, not at ${port} and ${otherPort}`;
-  if (port !== undefined && service.container === undefined)
-    return `${name} listens at the port in PORT. Leave :${port} out`;
-  if (port !== undefined) Object.assign(service.container!, { port });
+  const { domains, path, port, extraAddresses } = addressesFor(given, service.path || rootPath);
+  const namedPort = given.find((one) => one.port !== undefined)?.port;
+  if (namedPort !== undefined && service.container === undefined)
+    return `${name} listens at the port in PORT. Leave :${namedPort} out`;
+  if (extraAddresses !== undefined && kindOf(service) === 'static')
+    return `${name} is a static site, which has one path for all its domains`;
+  if (given.length > domainsMax) return `${name} would have more than ${domainsMax} domains. Remove some first`;
 
   // The services at other paths of the same site move with it.
-  const site = service.domains.join();
-  const domains = [...new Set(given.map(({ domain }) => domain))];
-  if (domains.length > domainsMax) return `${name} would have more than ${domainsMax} domains. Remove some first`;
-
+  const site = given.some((one) => one.path === undefined) ? service.domains.join() : '';
   for (const one of services)
     if (one === service || (site !== '' && one.domains.join() === site)) one.domains = domains;
 
-  service.path ||= '/';
+  service.path = path;
+  if (port !== undefined) Object.assign(service.container!, { port });
+  if (extraAddresses !== undefined) service.extraAddresses = extraAddresses;
   return undefined;
 }
 

@@ -14,6 +14,7 @@ export { newService } from './defaults.ts';
 export { type RoutedPlan, withAddedDomain, withoutDomain } from './domainChanges.ts';
 export { dropDomains, environmentPattern, overlayNamesOf, variantsOf } from './environment.ts';
 export { adviceIn, commandsOf, type FoundPlan, planFrom, withBuild } from './folderPlan.ts';
+export { isSameAddress, sharedPortIn, sharesPort } from './givenAddresses.ts';
 export { baseDomainOf, type DomainOption, parseDomainOption, withDomains } from './givenDomains.ts';
 export { textLengthMax } from './limits.ts';
 export { hasRedisClient, type PlanFiles, packageProblemIn } from './packageJson.ts';

@@ -5,6 +5,7 @@ import { hostNameSchema, portSchema } from './containers/containerSchema.ts';
 import type { FieldTable, OpenService } from './fieldRow.ts';
 import { appFields, jobFields, nameSchema, serviceFields, variableSchema } from './fields.ts';
 import { localValuesMax, textLengthMax } from './limits.ts';
+import { urlPathSchema } from './readers/routeFields.ts';
 
 /** Returns the schemas of all fields that the settings of a table stand for, in the order of its rows. */
 function shapeOf<Target>(table: FieldTable<Target>): z.ZodRawShape {
@@ -20,9 +21,17 @@ const service = objectOf<StoredService>({ name: nameSchema, ...shapeOf<OpenServi
 const job = objectOf<Job>({ name: nameSchema, ...shapeOf(jobFields) });
 
 const flag = z.literal(true).optional();
+const givenDomain = z.object({
+  service: nameSchema,
+  domain: hostNameSchema,
+  path: urlPathSchema.optional(),
+  port: portSchema.optional(),
+  hasOwnPort: flag,
+  isInherited: flag,
+});
 const remembered = z.object({
   domains: z
-    .array(z.object({ service: nameSchema, domain: hostNameSchema, port: portSchema.optional(), isInherited: flag }))
+    .array(givenDomain)
     .max(partsMax * domainsMax)
     .optional(),
   baseDomain: hostNameSchema.optional(),
@@ -42,7 +51,11 @@ function isConsistent({
   mayBeDatabase,
   path,
   publicPorts = [],
+  extraAddresses,
 }: StoredService): boolean {
+  if (extraAddresses !== undefined && path === '') return false;
+  if (container === undefined && extraAddresses?.some(({ port }) => port !== undefined)) return false;
+
   const mayBeStore = replacement !== undefined || mayBeDatabase;
   if (mayBeStore && (container === undefined || path !== '' || publicPorts.length > 0)) return false;
   if (keepList !== undefined && !keepList.paths.includes(keep ?? '')) return false;

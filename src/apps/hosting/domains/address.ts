@@ -1,5 +1,5 @@
 import type { AppPlan } from '../app.ts';
-import { routeOf } from '../service/index.ts';
+import { routeOf, type StoredService } from '../service/index.ts';
 
 /** A domain, and the beginning of the paths on it. */
 export interface Address {
@@ -30,7 +30,13 @@ export function textOfAddress({ domain, path }: Address): string {
 
 /** Returns the addresses that the services of a plan name. */
 export function addressesIn(plan: Pick<AppPlan, 'services'> | undefined): readonly Address[] {
-  const routes = plan?.services.flatMap((service) => routeOf(service) ?? []) ?? [];
+  return plan?.services.flatMap(addressesOfService) ?? [];
+}
 
-  return routes.flatMap(({ domains, path }) => domains.map((domain) => ({ domain, path })));
+function addressesOfService(service: StoredService): readonly Address[] {
+  const route = routeOf(service);
+  if (route === undefined) return [];
+
+  const extras = service.extraAddresses?.map(({ domain, path }) => ({ domain, path })) ?? [];
+  return [...route.domains.map((domain) => ({ domain, path: route.path })), ...extras];
 }

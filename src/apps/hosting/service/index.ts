@@ -37,7 +37,15 @@ export type { Replacement, StoreLogin } from './replacement.ts';
 export { hasRequestLimits, type RateLimit, type RequestLimits } from './requestLimits.ts';
 export type { InstanceSpec, ServiceKind, ServiceSpec } from './serviceSpec.ts';
 export { kindOf, specOf, storeKindOf } from './specOf.ts';
-export { type Count, keeperOf, keptPathsOf, nameOfPort, publicPortsOf, type StoredService } from './storedService.ts';
+export {
+  type Count,
+  type ExtraAddress,
+  keeperOf,
+  keptPathsOf,
+  nameOfPort,
+  publicPortsOf,
+  type StoredService,
+} from './storedService.ts';
 export {
   dataKindOf,
   hasInstances,

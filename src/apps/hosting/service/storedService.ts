@@ -10,6 +10,14 @@ export interface Count {
   readonly max: number;
 }
 
+/** An address of a service whose path or port is not that of its `domains`. */
+export interface ExtraAddress {
+  readonly domain: string;
+  readonly path: string;
+  /** In the container; missing: the port of the service. */
+  readonly port?: number | undefined;
+}
+
 /**
  * A part of an application, as records and HTTP have it. All kinds share these fields, and `specOf` interprets them.
  * A newer version may have added fields, so a changed service is a copy of the stored one.
@@ -52,6 +60,8 @@ export interface StoredService extends RequestLimits {
   readonly path: string;
   /** Host names besides that of the application. */
   readonly domains: readonly string[];
+  /** Only beside `domains`. */
+  readonly extraAddresses?: readonly ExtraAddress[] | undefined;
   /** Clients must log in as one of these. */
   readonly basicAuth?: readonly AuthUser[] | undefined;
   /** The ingress does not compress its responses. */

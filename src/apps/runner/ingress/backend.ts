@@ -25,12 +25,14 @@ export interface Backend {
   readonly tracker: RequestTracker;
   /** Extra headers for upgrade requests. */
   readonly headers: IncomingHttpHeaders;
+  /** `port`: of a container; missing: that of its service. */
   serve(
     request: IncomingMessage,
     response: ServerResponse,
     headers: IncomingHttpHeaders,
     observer?: ResponseObserver,
+    port?: number,
   ): Promise<Outcome>;
   /** Opens a connection for an upgrade request; undefined if the instance supports none. */
-  connect(): Promise<Duplex | undefined>;
+  connect(port?: number): Promise<Duplex | undefined>;
 }

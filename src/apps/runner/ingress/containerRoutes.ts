@@ -64,7 +64,7 @@ export class ContainerRoutes {
   tlsServerFor(host: string): Endpoint | undefined {
     const route = this.#withOwnTls.length === 0 ? undefined : this.#table.find(host, '/');
     const endpoint = this.#withOwnTls.find(({ app, service }) => app === route?.app && service === route.service);
-    if (endpoint === undefined) return undefined;
+    if (endpoint === undefined || route?.extra !== undefined) return undefined;
 
     const isClosed = this.#closed.has(dataNameOf(endpoint.app, endpoint.service));
     return isClosed && this.#certificates.contextFor(host) !== undefined ? undefined : endpoint;

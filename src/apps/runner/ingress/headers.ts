@@ -17,6 +17,8 @@ export const sessionHeader = 'x-selfman-session';
 export const internalHeader = 'x-selfman-internal';
 /** Tells the ingress of another peer which instance got a request. */
 export const instanceHeader = 'x-selfman-instance';
+/** Tells the ingress of another peer that a request is for an extra address of its service. */
+export const addressHeader = 'x-selfman-address';
 export const requestIdHeader = 'x-request-id';
 
 /** A value that fits into a log line as it is. A client or a proxy may choose such an id for its request. */
@@ -27,7 +29,8 @@ const alwaysReplaced = /^(forwarded|x.real.ip|x.forwarded.(for|host|proto))$/;
 const onlyFromProxies =
   /^(x.forwarded.(port|prefix|protocol|scheme|server|ssl)|(x.|true.|x.cluster.)?client.ip|x.url.scheme|front.end.https)$/;
 
-const isRelayOnly = (name: string): boolean => name === releaseHeader || name === internalHeader;
+const isRelayOnly = (name: string): boolean =>
+  name === releaseHeader || name === internalHeader || name === addressHeader;
 const isReplacedForProxy = (name: string): boolean => isRelayOnly(name) || alwaysReplaced.test(name);
 const isReplacedForClient = (name: string): boolean => isReplacedForProxy(name) || onlyFromProxies.test(name);
 

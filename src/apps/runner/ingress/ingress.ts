@@ -19,7 +19,7 @@ import { Certificates } from './certificates.ts';
 import { Compressor } from './compression/compressor.ts';
 import { ContainerRoutes } from './containerRoutes.ts';
 import { isRepeatable } from './forward.ts';
-import { instanceHeader, internalHeader, passedHeaders, sessionHeader } from './headers.ts';
+import { addressHeader, instanceHeader, internalHeader, passedHeaders, sessionHeader } from './headers.ts';
 import { abandonedAfterMs } from './limits.ts';
 import { Listeners } from './listeners.ts';
 import { clientNameOf } from './overload/clientName.ts';
@@ -32,7 +32,7 @@ import type { RequestLog } from './requestLog.ts';
 import { type Ending, RequestOutcomes } from './requestOutcomes.ts';
 import { traceOf, withRequestId } from './requestTrace.ts';
 import { abortResponse, isOver } from './response.ts';
-import { hostNameOf, hostOf, RouteTable } from './routeTable.ts';
+import { type AddressRoute, hostNameOf, hostOf, RouteTable } from './routeTable.ts';
 import { Affinity, SessionTable } from './sessionAffinity.ts';
 import { type Choice, choose, chooseHere, isRemote, type Target } from './targetChoice.ts';
 import { TrustedProxies } from './trustedProxies.ts';
@@ -41,6 +41,7 @@ import { VideoProxy } from './videoProxy.ts';
 
 /** A request on its way to an instance. */
 interface ProxiedRequest extends GuardedRequest {
+  readonly route: AddressRoute;
   readonly affinity: Affinity;
   readonly headers: IncomingHttpHeaders;
   isLeft(): boolean;
@@ -95,7 +96,7 @@ export class Ingress {
   follow(routes: readonly Route[], recipients: readonly Owner[] = []): void {
     this.#hasRoutes = true;
     this.#table.follow(routes, recipients);
-    this.#passwords.follow(routes);
+    this.#passwords.follow(this.#table.all);
     this.#links.follow(routes);
     this.outcomes.follow(routes);
     this.releases.follow(routes);
@@ -149,7 +150,10 @@ export class Ingress {
 
   /** Serves the ingresses of other peers, which name the service in a header. Their requests are not relayed again. `extend` adds handlers for other purposes. */
   openRelay(extend = (handlers: Handlers) => handlers): Server {
-    const handlers = this.#handlers(({ headers }) => this.#routeNamed(headers[releaseHeader]), 'ingress');
+    const handlers = this.#handlers(
+      ({ headers }) => this.#routeNamed(headers[releaseHeader], headers[addressHeader]?.toString()),
+      'ingress',
+    );
     const onRequest: Handlers['request'] = (request, response) => {
       const name = request.headers[sessionHeader];
       if (name === undefined || request.headers[releaseHeader] !== undefined)
@@ -164,9 +168,9 @@ export class Ingress {
   }
 
   /** `header` begins with the application and the service. */
-  #routeNamed(header: IncomingHttpHeaders[string]): Route | undefined {
+  #routeNamed(header: IncomingHttpHeaders[string], address?: string): AddressRoute | undefined {
     const [app = '', service = ''] = String(header ?? '').split(' ');
-    return this.#table.of(app, service);
+    return this.#table.of(app, service, address);
   }
 
   /** Returns the redirect target for `www.` of a domain, or for a request without TLS. */
@@ -192,11 +196,11 @@ export class Ingress {
     return own === undefined ? this.certificates.contextFor(name) !== undefined : own.httpPort === own.tlsPort;
   }
 
-  #handlers(routeOf: (request: IncomingMessage) => Route | undefined, sender: Sender): Handlers {
+  #handlers(routeOf: (request: IncomingMessage) => AddressRoute | undefined, sender: Sender): Handlers {
     const isRelayed = sender === 'ingress';
     // Other senders use a route that has not reached this ingress yet.
     const isUnknown = (): boolean => this.#hasRoutes && sender === 'client';
-    const proxiedOf = (request: IncomingMessage, route: Route, isLeft: () => boolean): ProxiedRequest => {
+    const proxiedOf = (request: IncomingMessage, route: AddressRoute, isLeft: () => boolean): ProxiedRequest => {
       const affinity = new Affinity(request, route);
       const headers = passedHeaders(request, isRelayed ? undefined : this.#proxies.originOf(request));
       // The session ID is read from the response.
@@ -284,6 +288,7 @@ export class Ingress {
           response,
           headersFor(proxied, target, this.#passwords),
           affinity.observer(key, onSession, guard, compressor),
+          route.extra?.port,
         ),
       );
     });
@@ -317,7 +322,7 @@ export class Ingress {
         client,
         head,
         { ...headersFor(proxied, target, this.#passwords), ...target.headers },
-        target,
+        { connect: () => target.connect(proxied.route.extra?.port), tracker: target.tracker },
         onStatus,
       ),
     );
@@ -410,7 +415,8 @@ function headersFor(proxied: ProxiedRequest, target: Target, passwords: Password
     return mustMark ? { ...headers, [internalHeader]: '1' } : headers;
   }
 
-  if (isRemote(target) || !passwords.hasLogin(proxied)) return headers;
+  if (isRemote(target)) return route.extra ? { ...headers, [addressHeader]: route.extra.address } : headers;
+  if (!passwords.hasLogin(proxied)) return headers;
 
   // An instance could log the password, or take it for one of its own.
   const { authorization: _checked, ...others } = headers;

@@ -1,29 +1,39 @@
 import type { IncomingMessage } from 'node:http';
 import { isBelow, type Owner, type Route } from '../../hosting/index.ts';
 
+/** A route for one address. */
+export interface AddressRoute extends Route {
+  /** For one of `extraAddresses`: its domain with its path, and the port that gets its requests. */
+  readonly extra?: { readonly address: string; readonly port: number | undefined };
+}
+
 /** Finds the service for a request by its host, then by the longest prefix of its path. */
 export class RouteTable {
   /** The routes of each application, longest path first. */
-  #routesByApp = new Map<string, Route[]>();
+  #routesByApp = new Map<string, AddressRoute[]>();
   /** The applications that get the requests for each domain, longest path first. */
   #recipientsByDomain = new Map<string, Owner[]>();
 
   follow(routes: readonly Route[], recipients: readonly Owner[]): void {
-    this.#routesByApp = longestPathFirst(routes, ({ app }) => app);
+    this.#routesByApp = longestPathFirst(routes.flatMap(withExtraAddresses), ({ app }) => app);
     this.#recipientsByDomain = longestPathFirst(recipients, ({ domain }) => domain);
+  }
+
+  get all(): readonly AddressRoute[] {
+    return [...this.#routesByApp.values()].flat();
   }
 
   /**
    * `host` is taken from the request. It is a domain of a service, or its first label is the name of the application.
    */
-  find(host: string, path: string): Route | undefined {
+  find(host: string, path: string): AddressRoute | undefined {
     const name = hostNameOf(host);
     const recipients = this.#recipientsByDomain.get(name);
     const app = recipients === undefined ? firstLabelOf(name) : recipients.find((one) => isBelow(path, one.path))?.app;
     if (app === undefined) return undefined;
 
-    const isMeant = ({ domains }: Route): boolean =>
-      recipients === undefined || domains.length === 0 || domains.includes(name);
+    const isMeant = ({ domains, extra }: AddressRoute): boolean =>
+      (recipients === undefined && extra === undefined) || domains.length === 0 || domains.includes(name);
     const routes = this.#routesByApp.get(app) ?? [];
     const first = routes.find((route) => route.path !== '' && isMeant(route) && isBelow(path, route.path));
     if (first === undefined || first.domains.includes(name)) return first;
@@ -37,8 +47,9 @@ export class RouteTable {
     );
   }
 
-  of(app: string, service: string): Route | undefined {
-    return this.#routesByApp.get(app)?.find((route) => route.service === service);
+  /** `address`: that of an extra route. */
+  of(app: string, service: string, address?: string): AddressRoute | undefined {
+    return this.#routesByApp.get(app)?.find((route) => route.service === service && route.extra?.address === address);
   }
 
   /** Returns the domain of a service if `host` is that domain with `www.`, and is not a configured domain itself. */
@@ -48,6 +59,17 @@ export class RouteTable {
     const domain = name.slice('www.'.length);
     return this.#recipientsByDomain.has(domain) && !this.#recipientsByDomain.has(name) ? domain : undefined;
   }
+}
+
+function withExtraAddresses(route: Route): readonly AddressRoute[] {
+  const extras = route.extraAddresses?.map(({ domain, path, port }) => ({
+    ...route,
+    domains: [domain],
+    path,
+    extra: { address: domain + path, port },
+  }));
+
+  return [route, ...(extras ?? [])];
 }
 
 export function hostOf({ headers }: IncomingMessage): string {

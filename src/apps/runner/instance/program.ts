@@ -62,7 +62,8 @@ export class Program extends Instance<InstanceTask> implements Backend {
   #group: ProcessGroup | undefined;
   /** The programs of operators. They end with its own, because they use the same folders. */
   readonly #entered = new Set<ProcessGroup>();
-  #pool: Pool | undefined;
+  /** By the ports of extra addresses; undefined is the port of its service. */
+  #pools = new Map<number | undefined, Pool>();
   #workload: Workload | undefined;
   /** Processor time of earlier starts, and of the running processes. */
   #cpuMsBefore = 0;
@@ -136,11 +137,12 @@ export class Program extends Instance<InstanceTask> implements Backend {
     response: ServerResponse,
     headers: IncomingHttpHeaders,
     observer?: ResponseObserver,
+    port?: number,
   ): Promise<Outcome> {
     const pass = (): Promise<Outcome> =>
-      this.#pool === undefined
+      this.#workload === undefined
         ? Promise.resolve('again')
-        : forward(this.#pool, request, response, headers, this.tracker, observer);
+        : forward(this.#poolTo(port), request, response, headers, this.tracker, observer);
 
     const mayWrite = !safeMethods.includes(request.method ?? '');
     const delay = mayWrite ? this.#claim?.delayWrite(() => this.isReady) : undefined;
@@ -148,8 +150,23 @@ export class Program extends Instance<InstanceTask> implements Backend {
     return delay === undefined ? pass() : delay.then(() => (this.isReady ? pass() : 'again'));
   }
 
-  async connect(): Promise<Socket> {
-    const socket = await this.#workload?.connect();
+  #poolTo(port: number | undefined): Pool {
+    const known = this.#pools.get(port);
+    if (known !== undefined) return known;
+
+    const pool = newPool('127.0.0.1', {
+      connect: (_options, done) =>
+        void this.connect(port).then(
+          (socket) => done(null, socket),
+          (error) => done(error, null),
+        ),
+    });
+    this.#pools.set(port, pool);
+    return pool;
+  }
+
+  async connect(port?: number): Promise<Socket> {
+    const socket = await this.#workload?.connect(port);
     if (socket === undefined) throw Object.assign(new Error('the connection was refused'), { code: 'ECONNREFUSED' });
 
     return socket;
@@ -241,7 +258,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
     if (hasServed) await this.tracker.drain(this.#claim && 0);
     await withdrawal;
     // Open responses may continue until the program exits.
-    void this.#pool?.close().catch(() => undefined);
+    for (const pool of this.#pools.values()) void pool.close().catch(() => undefined);
 
     const group = this.#group;
     if (group === undefined) return;
@@ -318,13 +335,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
     this.#failedCheck = undefined;
     this.#workload = workload;
     this.#group = group;
-    this.#pool = newPool('127.0.0.1', {
-      connect: (_options, done) =>
-        void this.connect().then(
-          (socket) => done(null, socket),
-          (error) => done(error, null),
-        ),
-    });
+    this.#pools = new Map();
     this.#claim?.attach(group, () => this.#onEvict(), workload.container);
     this.#update('starting', '');
 
@@ -340,7 +351,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
     await group.end(this.task.stopMs);
     this.#cpuMsBefore += this.#cpuMs;
     this.#cpuMs = 0;
-    void this.#pool.destroy();
+    for (const pool of this.#pools.values()) void pool.destroy();
 
     if (isComplete) this.#onComplete(hasSucceeded ? '' : problem);
     return problem;

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type App, releaseOf } from '../../../apps/hosting/index.ts';
+import { type App, addressesIn, releaseOf } from '../../../apps/hosting/index.ts';
 import type { HostCertificate } from '../../../apps/runner/index.ts';
 import { failure, type Result, wildcardOf } from '../../../foundation/base/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
@@ -143,5 +143,5 @@ export class CertificateController {
 /** Returns the domains of the releases that serve, and of the newest ones. */
 function domainsOf(apps: readonly App[]): ReadonlySet<string> {
   const releases = apps.flatMap((app) => [releaseOf(app, app.live), app.releases.at(-1)]);
-  return new Set(releases.flatMap((release) => release?.services.flatMap(({ domains }) => domains) ?? []));
+  return new Set(releases.flatMap(addressesIn).map(({ domain }) => domain));
 }

@@ -226,6 +226,7 @@ function serviceReport(app: App, service: Service, figures: readonly ServiceFigu
     ...(kindOf(service) === 'redis' && { keyPrefix: storePrefixOf(`${app.name}.${name}`) }),
     path,
     domains,
+    ...(service.extraAddresses && { extraAddresses: service.extraAddresses }),
     variables: [...Object.keys(service.environment), ...service.secrets],
     ...(app.paused?.includes(name) && { isPaused: true }),
     // OPS-7: a service that waits for a restore point is down all the same.

@@ -1,3 +1,4 @@
+import { isSameAddress, sharedPortIn, sharesPort } from '../../../apps/hosting/document/index.ts';
 import {
   type App,
   type AppPlan,
@@ -22,7 +23,10 @@ export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSe
   const ownName = `${name}.${remembered.baseDomain}`;
   const services = releaseOf(app, live)?.services ?? [];
   const hasDefaultRoute = services.some(({ path, domains }) => path === '/' && domains.every((one) => one === ownName));
-  const liveDomains = services.flatMap((one) => one.domains.map((domain) => ({ service: one.name, domain })));
+  const liveDomains = services.flatMap(({ name: service, domains, extraAddresses = [] }) => [
+    ...domains.map((domain) => ({ service, domain })),
+    ...extraAddresses.map((address) => ({ service, ...address })),
+  ]);
 
   const format = formatOf(releaseOf(app, live) ?? releases.at(-1));
   const localVariables = localVariablesOf(releaseOf(app, live), seal)
@@ -52,7 +56,8 @@ export function withFormerDomains(setup: AppSetup, former: App, all: readonly Ap
 
 /** DOMAIN-4: whether the given domains have changed since a plan was made for the application `before`. */
 export function wouldUndoDomains(plan: AppPlan, before: App, now: App): boolean {
-  const namesIn = (remembered?: Remembered): string => remembered?.domains?.map(({ domain }) => domain).join() ?? '';
+  const namesIn = (remembered?: Remembered): string =>
+    remembered?.domains?.map(({ domain, path = '' }) => domain + path).join() ?? '';
   const releases = now.releases.filter(({ number }) => releaseOf(before, number) === undefined);
   const present = namesIn(lastRemembered(now));
 
@@ -74,12 +79,12 @@ function lastRemembered({ releases }: App): Remembered | undefined {
 function withLiveDomains(remembered: Remembered, app: App): Remembered {
   const { domains = [] } = remembered;
   const live = releaseOf(app, app.live)?.remembered?.domains ?? [];
-  const missing = live.filter((one) => domains.every(({ domain }) => domain !== one.domain));
+  const missing = live.filter((one) => !domains.some((other) => isSameAddress(one, other)));
   if (missing.length === 0 || isRollingOut(app)) return remembered;
 
-  // A service gets its requests at one port.
-  const portOf = (name: string): number | undefined => domains.find(({ service }) => service === name)?.port;
-  const kept = missing.map((one) => ({ ...one, port: portOf(one.service) ?? one.port }));
+  // The port of a service may have changed since.
+  const portOf = (name: string): number | undefined => sharedPortIn(domains.filter(({ service }) => service === name));
+  const kept = missing.map((one) => (sharesPort(one) ? { ...one, port: portOf(one.service) ?? one.port } : one));
   return { ...remembered, domains: [...domains, ...kept] };
 }
 

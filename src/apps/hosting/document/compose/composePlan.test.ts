@@ -269,7 +269,7 @@ test.each([
   const hidden = name === 'basic_auth' ? ', tcp: []' : '';
   const { first } = read(web(`ports: ["80:80"], x-selfman: { ${name}: ${text}${hidden} }`));
 
-  for (const field of Object.keys(serviceFields[name]!.stored)) expect(first).toMatchObject({ [field]: own[field] });
+  for (const field of Object.keys(serviceFields[name]!.stored)) expect([first[field]]).toMatchObject([own[field]]);
 });
 
 test('an invalid domain is named as it is written, without the value of its variable', () => {

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { domainPattern } from '../../../../management/autopilot/document/index.ts';
 import { domainsMax } from '../../index.ts';
 import { isWorker, type StoredService } from '../../service/index.ts';
@@ -6,6 +7,12 @@ import type { FieldValue } from '../fieldValue.ts';
 import { pathLengthMax } from '../limits.ts';
 
 const domainAdvice = 'Use host names such as shop.example.org, without http:// and ports.';
+
+/** A path as requests have it: in visible ASCII, without a query. */
+export const urlPathSchema = z
+  .string()
+  .max(pathLengthMax)
+  .regex(/^\/[!$-)+-;=@-[\]_a-z~]*$/);
 
 export function readDomains(value: FieldValue, service: OpenService): Advice {
   const domains = value.list?.map((domain) => domain.toLowerCase());
@@ -69,6 +76,8 @@ export function reasonToIgnoreCheck(service: StoredService, all: readonly Stored
 }
 
 /** Returns the addresses of a service: its domains, or that of the application, each with its path. */
-export function routesOf({ path, domains }: StoredService): readonly string[] {
-  return path === '' ? [] : (domains.length === 0 ? [''] : domains).map((domain) => domain + path);
+export function routesOf({ path, domains, extraAddresses = [] }: StoredService): readonly string[] {
+  const own = path === '' ? [] : (domains.length === 0 ? [''] : domains).map((domain) => domain + path);
+
+  return [...own, ...extraAddresses.map((one) => one.domain + one.path)];
 }

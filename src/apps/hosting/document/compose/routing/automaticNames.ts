@@ -1,4 +1,4 @@
-import { isToolImage } from '../../../service/index.ts';
+import { isToolImage, type StoredService } from '../../../service/index.ts';
 import { isUsualHttpPort } from '../../containers/knownPorts.ts';
 import { baseDomainOf, type DomainRequest, needsName } from '../../givenDomains.ts';
 import { routesOf } from '../../readers/routeFields.ts';
@@ -11,10 +11,7 @@ import { sitesOf } from './siteVariables.ts';
 /** The longest part of a host name. */
 const labelLengthMax = 63;
 
-interface Address {
-  readonly domains: readonly string[];
-  readonly path: string;
-}
+type Address = Pick<StoredService, 'domains' | 'path' | 'extraAddresses'>;
 
 /** Gives names to the services that have none, and that their file makes public. Returns the base domain if one has it. */
 export function giveAutomaticNames(
@@ -78,7 +75,8 @@ function addressOf(draft: Draft, drafts: readonly Draft[], automatic: string | u
     ({ length }) => length > 0,
   );
   const path = labels?.path ?? (draft.service.path || sitesOf(draft)[0]?.path || '/');
-  return domains && { domains, path };
+  const extraAddresses = ownDomains.length > 0 ? labels?.extraAddresses : undefined;
+  return domains && { domains, path, ...(extraAddresses && { extraAddresses }) };
 }
 
 function conflictOf({ service }: Draft, address: Address, drafts: readonly Draft[]): string | undefined {

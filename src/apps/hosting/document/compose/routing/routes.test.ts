@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { success } from '../../../../../foundation/base/index.ts';
 import { expand } from '../../../index.ts';
 import { publicPortsOf } from '../../../service/index.ts';
+import { withAddedDomain, withoutDomain } from '../../domainChanges.ts';
 import { parseDomainOption } from '../../givenDomains.ts';
+import { planSchema } from '../../planSchema.ts';
 import { readCompose } from '../composePlan.ts';
 
 const ofNewApp = { secrets: [], remembered: { followsHints: true } };
@@ -39,9 +41,10 @@ function read(services: string, options: string[] = [], setup = ofNewApp) {
 function routesOf(...input) {
   const served = planOf(...input).services.filter(({ path }) => path !== '');
 
-  return served.map(
-    ({ name, domains, path, container }) => `${domains}${path} ${name}:${container.tlsPort ?? container.port}`,
-  );
+  return served.flatMap(({ name, domains, path, container, extraAddresses = [] }) => [
+    `${domains}${path} ${name}:${container.tlsPort ?? container.port}`,
+    ...extraAddresses.map((one) => `${one.domain}${one.path} ${name}:${one.port ?? container.port}`),
+  ]);
 }
 
 test.each([
@@ -69,7 +72,10 @@ test.each([
   [`expose: [81], labels: { ${rule.replace('own.example.org', 'db.localhost')} }`, []],
   [`ports: [81], labels: { ${rule.replace('own.example.org', 'db.localhost')} }`, ['shop.example.org/ a:81']],
   [`expose: [81], labels: { ${rule}, traefik.enable: "False" }`, []],
-  [`expose: [81], labels: { ${rule}, ${ruleWithPath('hooks')} }`, []],
+  [
+    `expose: [81], labels: { ${rule}, ${ruleWithPath('hooks')} }`,
+    ['own.example.org/ a:81', 'hooks.example.org/hook a:81'],
+  ],
   [`expose: [81], labels: { ${rule}, ${ruleWithPath('own')} }`, ['own.example.org/ a:81']],
   [`labels: { ${rule}, ${portLabel('http', 'a', 9001)}, ${portLabel('http', 'b', 9000)} }`, []],
   [`labels: { ${rule}, ${portLabel('tcp', 'a', 22)}, ${portLabel('http', 'b', 81)} }`, ['own.example.org/ a:81']],
@@ -201,4 +207,108 @@ test('the login of a proxy gets a warning that names basic_auth, until the servi
 
   expect(notesWith('')).toEqual([expect.stringMatching(/open to everyone.*basic_auth/)]);
   expect(notesWith('x-selfman: { basic_auth: { b: { secret: B } } }')).toEqual([]);
+});
+
+const twoServices = 'a: { image: a, expose: [80] }, b: { image: b, expose: [90] }';
+const after = ({ remembered }) => ({ secrets: [], remembered });
+
+test.each([
+  ['a=s3.test:9000 a=ui.test:9001', 's3.test/ a:9000, ui.test/ a:9001'],
+  ['a=s3.test a=ui.test:9001', 's3.test/ a:80, ui.test/ a:9001'],
+  ['a=s3.test:9000 a=www.test', 's3.test,www.test/ a:9000'],
+  ['a=x.test:81 a=y.test a=z.test:83 a=x.test:82', 'x.test,y.test/ a:82, z.test/ a:83'],
+  ['a=x.test b=x.test:4000/Live/', 'x.test/ a:80, x.test/Live b:4000'],
+  ['a=x.test/ b=x.test/live:4000 b=x.test/feed', 'x.test/ a:80, x.test/live b:4000, x.test/feed b:4000'],
+  ['a=x.test:3012/ws a=x.test', 'x.test/ a:80, x.test/ws a:3012'],
+])('--domain %s serves %s, at once or one by one', (line, routes) => {
+  const options = line.split(' ');
+  const atOnce = planOf(twoServices, options);
+  const oneByOne = options.reduce((plan, one) => planOf(twoServices, [one], after(plan)), ofNewApp);
+
+  for (const plan of [atOnce, oneByOne].map((one) => planSchema.parse(JSON.parse(JSON.stringify(one))))) {
+    expect(routesOf(twoServices, [], after(plan)).join(', ')).toBe(routes);
+    expect(routesOf(twoServices, options, after(plan)).join(', ')).toBe(routes);
+    expect(plan.services).toMatchObject(JSON.parse(JSON.stringify(atOnce.services)));
+  }
+});
+
+test('the port that an earlier version has remembered for one name holds for all', () => {
+  const domains = [
+    { service: 'a', domain: 'x.test' },
+    { service: 'a', domain: 'y.test', port: 81 },
+  ];
+
+  for (const options of [[], ['a=x.test', 'a=y.test:81']])
+    expect(routesOf(twoServices, options, after({ remembered: { domains } }))).toEqual(['x.test,y.test/ a:81']);
+});
+
+test('domains add and remove keep the paths and ports, also for the next deployment', () => {
+  const plan = planOf(twoServices, ['a=x.test:81', 'a=ui.test:82', 'b=x.test:91/live']);
+  const routesAfter = ({ value }) => routesOf(twoServices, [], after(value)).join(', ');
+
+  expect(routesAfter(withAddedDomain(plan, 'y.test'))).toBe(
+    'x.test,y.test/ a:81, ui.test/ a:82, x.test,y.test/live b:91',
+  );
+  expect(routesAfter(withoutDomain(plan, 'ui.test'))).toBe('x.test/ a:81, x.test/live b:91');
+  expect(withoutDomain(plan, 'ui.test').value.services[0].extraAddresses).toBeUndefined();
+});
+
+test.each([
+  'x.test/a*',
+  'x.test/a?b',
+  'x.test/a b',
+  'x.test/../a',
+  'x.test//',
+  'x.test:1/a:2',
+  'x.test/a:0',
+  'https://x.test',
+])('--domain %s is refused', (text) => expect(parseDomainOption(text).ok).toBe(false));
+
+test('two services cannot have one path', () => {
+  expect(() => planOf(twoServices, ['a=x.test', 'a=x.test/b', 'b=x.test/b'])).toThrow('x.test/b');
+});
+
+const router = (name, text, port) =>
+  `traefik.http.routers.${name}.rule: "${text}", traefik.http.routers.${name}.service: ${name}, ${portLabel('http', name, port)}`;
+const twoRouters = `${router('s3', 'Host(`s3.test`)', 9000)}, ${router('ui', 'Host(`ui.test`)', 9001)}`;
+
+test.each([
+  [twoRouters, 's3.test/ a:9000, ui.test/ a:9001'],
+  [`${twoRouters}, traefik.http.routers.ui.middlewares: login@file`, ''],
+  [`${twoRouters}, ${router('c', 'Host(`ui.test`)', 9002)}`, ''],
+  [`${twoRouters}, ${router('c', 'PathPrefix(`/c`)', 9002)}`, ''],
+  [router('a', 'Host(`x.test`) && (PathPrefix(`/a`) || PathPrefix(`/b`))', 81), 'x.test/a a:81, x.test/b a:81'],
+  [
+    router('a', 'Host(`x.test`) && PathPrefix(`/a`) || Host(`y.test`) && PathPrefix(`/b`)', 81),
+    'x.test/a a:81, y.test/b a:81',
+  ],
+  [router('a', 'Host(`x.test`) && PathPrefix(`/a`) || PathPrefix(`/b`)', 81), ''],
+  [
+    'caddy_0: s3.test, caddy_0.reverse_proxy: "{{upstreams 9000}}", caddy_1: ui.test, caddy_1.reverse_proxy: "{{upstreams 9001}}"',
+    's3.test/ a:9000, ui.test/ a:9001',
+  ],
+  [
+    'caddy: x.test, caddy.reverse_proxy_0: "/ws* {{upstreams 82}}", caddy.reverse_proxy_1: "{{upstreams 81}}"',
+    'x.test/ a:81, x.test/ws a:82',
+  ],
+  ['caddy: x.test, caddy.reverse_proxy: "@lan {{upstreams 81}}"', ''],
+])('the labels %s serve "%s"', (labels, routes) => {
+  expect(routesOf(`a: { image: a, labels: { ${labels} } }`).join(', ')).toBe(routes);
+});
+
+test('a name gets its port from the labels, and the variable of a site its name from the port', () => {
+  expect(routesOf(`a: { image: a, labels: { ${twoRouters} } }`, ['ui.test'])).toEqual(['ui.test/ a:9001']);
+
+  const sites = 'a: { image: a, environment: [SERVICE_URL_S3_9000, SERVICE_URL_UI_9001, SEEN=$SERVICE_URL_UI] }';
+  const { file, values, notes } = read(sites, ['s3.test', 'ui.test:9001']);
+
+  expect(expand(file.services[0].environment.SEEN, (name) => values[name]).value).toBe('https://ui.test');
+  expect(notes.join()).not.toContain('gets no requests');
+});
+
+test('a proxy with its own TLS can have a name for a plain port, and a path below its name gets a warning', () => {
+  const services = 'a: { image: caddy, ports: ["80:80", "443:443"] }, b: { image: b, expose: [90] }';
+
+  expect(routesOf(services, ['x.test', 'ui.test:81'])).toEqual(['x.test/ a:443', 'ui.test/ a:81']);
+  expect(read(services, ['x.test', 'b=x.test/b']).notes.join()).toContain('HTTPS for x.test/b goes to a');
 });

@@ -1,13 +1,15 @@
 import type { GivenDomain, Remembered } from '../../../../../management/httpApi/index.ts';
+import { addressesIn } from '../../../index.ts';
 import { hasRequestLimits } from '../../../service/index.ts';
-import { type DomainRequest, giveDomains, mainServiceOf } from '../../givenDomains.ts';
+import { isSameAddress } from '../../givenAddresses.ts';
+import { type DomainOption, type DomainRequest, giveDomains, mainServiceOf } from '../../givenDomains.ts';
 import { basicAuthProblem } from '../../readers/basicAuthField.ts';
 import { requestLimitProblem } from '../../readers/requestLimitFields.ts';
 import { routesOf } from '../../readers/routeFields.ts';
 import { type Findings, refuse } from '../model/findings.ts';
 import type { Draft } from '../service/draft.ts';
 import { giveAutomaticNames } from './automaticNames.ts';
-import { httpPortOf, httpsPort, tlsPortOf } from './httpPort.ts';
+import { followedLabelsOf, httpPortOf, httpsPort, tlsPortOf } from './httpPort.ts';
 import { isMeantForVisitors, rankedServices } from './httpService.ts';
 import { proxyLabelsOf } from './proxyLabels.ts';
 import { sitesOf } from './siteVariables.ts';
@@ -23,7 +25,8 @@ export function routeRequests(
 
   const main =
     drafts.find(({ service }) => service === mainServiceOf(services)) ?? chooseService(drafts, request, findings);
-  const domains = giveDomains(services, main?.service, request);
+  const options = request.options.map((option) => withLabelledPort(option, drafts, main));
+  const domains = giveDomains(services, main?.service, { ...request, options });
   if (!domains.ok) refuse(drafts[0]!.model, `${domains.error}.`);
 
   const baseDomain = giveAutomaticNames(drafts, main, request);
@@ -31,14 +34,42 @@ export function routeRequests(
   for (const draft of drafts.filter(({ service }) => service.path !== '')) {
     const given = domains.value?.filter(({ service }) => service === draft.service.name) ?? [];
     if (given.length > 0) warnOfGuard(draft);
-    if (given.length > 0 || draft.remembered.followsHints) passTlsOn(draft, given);
+    if (given.length > 0 || draft.remembered.followsHints)
+      passTlsOn(
+        draft,
+        given.filter(({ domain, path }) => path === undefined && draft.service.domains.includes(domain)),
+      );
 
     draft.container.port ??= httpPortOf(draft) ?? draft.container.tlsPort;
     noteUnknownPort(draft);
     noteOtherPorts(draft);
   }
 
+  for (const draft of drafts) warnOfUnreadPaths(draft, drafts);
+
   return { domains: domains.value, baseDomain };
+}
+
+/** Labels with several ports say which one a name has. */
+function withLabelledPort(option: DomainOption, drafts: readonly Draft[], main: Draft | undefined): DomainOption {
+  const draft = option.service === undefined ? main : drafts.find(({ service }) => service.name === option.service);
+  const labels = draft && followedLabelsOf(draft);
+  if (option.port !== undefined || labels?.extraAddresses === undefined) return option;
+
+  const { domains, path, port, extraAddresses } = labels;
+  const addresses = [...domains.map((domain) => ({ domain, path, port })), ...extraAddresses];
+  return { ...option, port: addresses.find((one) => isSameAddress(one, option))?.port };
+}
+
+function warnOfUnreadPaths({ service, container, definition, findings }: Draft, drafts: readonly Draft[]): void {
+  if (container.tlsPort === undefined) return;
+
+  const addresses = addressesIn({ services: drafts.map((one) => one.service) });
+  for (const { domain, path } of addresses.filter((one) => one.path !== '/' && service.domains.includes(one.domain)))
+    findings.note(
+      definition,
+      `warning: HTTPS for ${domain}${path} goes to ${service.name} too, because the ingress cannot read its path`,
+    );
 }
 
 /** Reports limits and passwords that would have no effect. Called when the public ports are final. */
@@ -101,12 +132,13 @@ function noteUnknownPort({ service, container, definition, findings }: Draft): v
 
 function noteOtherPorts(draft: Draft): void {
   const { service, container, definition, findings, remembered } = draft;
-  const others = sitesOf(draft).filter(({ port }) => port !== undefined && Number(port) !== container.port);
+  const served = [container.port, ...(service.extraAddresses ?? []).map(({ port }) => port)];
+  const others = sitesOf(draft).filter(({ port }) => port !== undefined && !served.includes(Number(port)));
 
   for (const { site, port } of remembered.followsHints ? others : [])
     findings.note(
       definition,
-      `the site ${site} at port ${port} gets no requests, because ${service.name} can have them at only one port`,
+      `the site ${site} at port ${port} gets no requests. To give it a name: --domain ${service.name}=NAME:${port}`,
     );
 }
 

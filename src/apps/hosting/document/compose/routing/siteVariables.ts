@@ -34,7 +34,7 @@ export function siteAddressOf(variable: string, drafts: readonly Draft[]): strin
   const named = drafts.filter(({ service }) => service.name === site.toLowerCase().replaceAll('_', '-'));
 
   const owners = [declaring, named, drafts].find(({ length }) => length > 0) ?? [];
-  const [domain] = owners.flatMap(({ service }) => service.domains);
+  const [domain] = owners.flatMap((draft) => [...domainsAtPortOf(site, draft), ...draft.service.domains]);
   if (domain === undefined) return undefined;
 
   // Several services may share a site. Then it stands for the part that they have in common.
@@ -42,4 +42,12 @@ export function siteAddressOf(variable: string, drafts: readonly Draft[]): strin
   const [path = '/'] = paths.size === 1 ? paths : [];
 
   return `${form === 'URL' ? 'https://' : ''}${domain}${path === '/' ? '' : path}`;
+}
+
+/** Returns the domains that lead to the port of a site, if that is not the port of its service. */
+function domainsAtPortOf(site: string, draft: Draft): readonly string[] {
+  const ports = sitesOf(draft).flatMap((one) => (one.site === site ? Number(one.port) : []));
+  const { extraAddresses = [] } = draft.service;
+
+  return extraAddresses.flatMap(({ domain, path, port }) => (path === '/' && ports.includes(port!) ? domain : []));
 }
