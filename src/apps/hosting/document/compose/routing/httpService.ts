@@ -1,5 +1,6 @@
 import { isDatabaseImage, isToolImage } from '../../../service/index.ts';
 import type { Draft } from '../service/draft.ts';
+import { isBlindProxy } from './blindProxy.ts';
 import { followedLabelsOf, httpPortOf, openPortOf, tlsPortOf } from './httpPort.ts';
 import { sitesOf } from './siteVariables.ts';
 
@@ -7,7 +8,7 @@ const helperPattern = /worker|sidekiq|celery|cron|schedul|queue|stream|socket|mi
 
 /** Returns the services that could get the requests for an application, the most likely one first. */
 export function rankedServices(drafts: readonly Draft[]): readonly Draft[] {
-  const candidates = drafts.filter(({ container }) => !isDatabaseImage(container.source));
+  const candidates = drafts.filter((draft) => !isDatabaseImage(draft.container.source) && !isBlindProxy(draft, drafts));
 
   return candidates.sort((a, b) => rankOf(b, drafts) - rankOf(a, drafts));
 }

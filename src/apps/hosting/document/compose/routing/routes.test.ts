@@ -312,3 +312,26 @@ test('a proxy with its own TLS can have a name for a plain port, and a path belo
   expect(routesOf(services, ['x.test', 'ui.test:81'])).toEqual(['x.test/ a:443', 'ui.test/ a:81']);
   expect(read(services, ['x.test', 'b=x.test/b']).notes.join()).toContain('HTTPS for x.test/b goes to a');
 });
+
+test('a proxy without its Docker socket gets no requests, and leaves its ports to the ingress', () => {
+  const socket = 'volumes: ["/var/run/docker.sock:/var/run/docker.sock"]';
+  const proxy = 'proxy: { image: traefik, ports: ["80:80", "443:443"]';
+  const labelled = `web: { image: a, labels: { ${router('w', 'Host(`x.test`)', 81)} } }, api: { image: a, labels: { ${router('a', 'Host(`y.test`)', 82)} } }`;
+  const setup = { secrets: [], remembered: { followsHints: true, dropsPrivileges: true } };
+
+  for (const services of [
+    `${proxy}, ${socket} }, ${labelled}`,
+    `${proxy} }, relay: { image: a, ${socket} }, ${labelled}`,
+  ]) {
+    for (const options of [[], ['x.test'], ['y.test']])
+      expect(routesOf(services, options, setup)).toEqual(['x.test/ web:81', 'y.test/ api:82']);
+
+    expect(planOf(services, [], setup).services[0].publicPorts).toBeUndefined();
+    expect(read(services, ['proxy=z.test'], setup).notes.join()).toContain(
+      'warning: proxy gets the requests for z.test',
+    );
+  }
+
+  // Without labels, it has its routes from a file.
+  expect(routesOf(`${proxy}, ${socket} }, web: { image: a }`, ['x.test'], setup)).toEqual(['x.test/ proxy:443']);
+});

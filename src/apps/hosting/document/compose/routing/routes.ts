@@ -9,6 +9,7 @@ import { routesOf } from '../../readers/routeFields.ts';
 import { type Findings, refuse } from '../model/findings.ts';
 import type { Draft } from '../service/draft.ts';
 import { giveAutomaticNames } from './automaticNames.ts';
+import { closeBlindProxy, isBlindProxy } from './blindProxy.ts';
 import { followedLabelsOf, httpPortOf, httpsPort, tlsPortOf } from './httpPort.ts';
 import { isMeantForVisitors, rankedServices } from './httpService.ts';
 import { proxyLabelsOf } from './proxyLabels.ts';
@@ -46,6 +47,7 @@ export function routeRequests(
   }
 
   for (const draft of drafts) warnOfUnreadPaths(draft, drafts);
+  for (const draft of drafts) if (isBlindProxy(draft, drafts)) closeBlindProxy(draft);
 
   return { domains: domains.value, baseDomain };
 }
@@ -101,7 +103,7 @@ function chooseService(
 
   const ranked = rankedServices(drafts);
   const open = ranked.filter(isMeantForVisitors);
-  const chosen = isWanted && !setup.hasDefaultRoute ? ranked[0] : open[0];
+  const chosen = isWanted && !setup.hasDefaultRoute ? (labelledService(ranked, options) ?? ranked[0]) : open[0];
   if (chosen === undefined) {
     findings.notes.add(
       `No service gets HTTP requests. To choose one: --domain ${ranked[0]?.service.name ?? 'SERVICE'}=NAME`,
@@ -118,6 +120,17 @@ function chooseService(
 
   chosen.service.path = '/';
   return chosen;
+}
+
+/** Returns the service to which labels give the name of an option, unless the project has a proxy with its own TLS. */
+function labelledService(ranked: readonly Draft[], options: readonly DomainOption[]): Draft | undefined {
+  const option = options.find(({ service }) => service === undefined)!;
+  const hasName = (draft: Draft): boolean => {
+    const { domains = [], path } = followedLabelsOf(draft) ?? {};
+    return domains.some((domain) => isSameAddress({ domain, path }, option));
+  };
+
+  return ranked.some((one) => tlsPortOf(one) !== undefined) ? undefined : ranked.find(hasName);
 }
 
 function noteUnknownPort({ service, container, definition, findings }: Draft): void {

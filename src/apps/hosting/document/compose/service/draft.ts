@@ -29,6 +29,8 @@ export interface Draft extends Surroundings {
   readonly ports: PortMapping[];
   /** They become mounts when it is known which services write to them. */
   readonly binds: Bind[];
+  /** Its file mounts the Docker socket. */
+  hasLostSocket?: true;
 }
 
 export interface PortMapping {

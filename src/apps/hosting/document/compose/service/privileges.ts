@@ -26,10 +26,12 @@ export function dropOrRefuse(setting: Setting, { remembered, findings }: Draft, 
 }
 
 /** Unlike other rights, the socket is often what a program is for, so its loss gets a warning. */
-export function dropDockerSocket(setting: Setting, { remembered, findings, service }: Draft): void {
+export function dropDockerSocket(setting: Setting, draft: Draft): void {
+  const { remembered, findings, service } = draft;
   const problem = 'The Docker socket is not supported: it would give control of the host';
   if (!remembered.dropsPrivileges) refuse(setting, `${problem}. Remove it, or add --drop-privileges.`);
 
+  draft.hasLostSocket = true;
   findings.note(
     setting,
     `warning: ${service.name} runs without the Docker socket, so it cannot see or start containers`,
