@@ -38,6 +38,7 @@ import {
 import {
   type CheckHost,
   type InstanceTask,
+  InstanceTls,
   type StorageClaim,
   type Workload,
   type WorkloadEntry,
@@ -65,6 +66,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
   /** By the ports of extra addresses; undefined is the port of its service. */
   #pools = new Map<number | undefined, Pool>();
   #workload: Workload | undefined;
+  #tls = new InstanceTls();
   /** Processor time of earlier starts, and of the running processes. */
   #cpuMsBefore = 0;
   #isHurried = false;
@@ -166,7 +168,9 @@ export class Program extends Instance<InstanceTask> implements Backend {
   }
 
   async connect(port?: number): Promise<Socket> {
-    const socket = await this.#workload?.connect(port);
+    const plain = await this.#workload?.connect(port);
+    const isOwnPort = port === undefined || port === this.task.container?.port;
+    const socket = isOwnPort ? await this.#tls.secure(plain) : plain;
     if (socket === undefined) throw Object.assign(new Error('the connection was refused'), { code: 'ECONNREFUSED' });
 
     return socket;
@@ -336,6 +340,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
     this.#workload = workload;
     this.#group = group;
     this.#pools = new Map();
+    this.#tls = new InstanceTls(this.task.checkRules?.domains[0]);
     this.#claim?.attach(group, () => this.#onEvict(), workload.container);
     this.#update('starting', '');
 
@@ -419,6 +424,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
       startTimeoutMs: this.task.startMs,
       lateStarts: this.#lateStarts,
       traffic: this.tracker,
+      tls: this.#tls,
       standing: () => this.#standing ?? { isLive: false, hasHealthySibling: false },
       activity: () => ({ ...workOf(group), outputMs: this.#outputMs }),
       onImpliedCheck: (failure) => {

@@ -1,4 +1,5 @@
 import type { FailedCheck, InstanceStanding } from '../../hosting/index.ts';
+import type { InstanceTls } from './instanceTls.ts';
 
 /** Counters of the work of a program. */
 export interface Activity {
@@ -19,6 +20,7 @@ export interface CheckHost {
   readonly lateStarts: number;
   /** The numbers of client requests with any response, and of those without a good one so far. */
   readonly traffic: { readonly answered: number; readonly unserved: number };
+  readonly tls: InstanceTls;
   standing(): InstanceStanding;
   activity(): Activity;
   /** Called while a start continues after its deadline. */

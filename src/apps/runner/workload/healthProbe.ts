@@ -75,6 +75,12 @@ export class HealthProbe {
     return result;
   }
 
+  /** Discards an earlier pass, because the connections have another protocol now. */
+  reset(): void {
+    this.#hasPassed = false;
+    this.#name = undefined;
+  }
+
   /** Whether the last check got any response, or another path gets one now. */
   async isAnswering(): Promise<boolean> {
     return this.#lastStatus !== noResponse || (await this.#statusUnder(this.#name, cheapPath)) !== noResponse;

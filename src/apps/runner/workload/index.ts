@@ -15,7 +15,16 @@ export {
 export { type CheckRequest, type OnCheck, runHealthChecks } from './healthCheck.ts';
 export { HealthProbe, loopDetected, noResponse } from './healthProbe.ts';
 export { type ImpliedCheck, ImpliedWatch } from './impliedCheck.ts';
-export { calmCheckMs, failuresMax, healthCheckMs, startupCheckMs, workerMs } from './limits.ts';
+export { InstanceTls } from './instanceTls.ts';
+export {
+  calmCheckMs,
+  failuresMax,
+  healthCheckMs,
+  refusalMsMax,
+  startupCheckMs,
+  tlsAttemptsMax,
+  workerMs,
+} from './limits.ts';
 export { StartDeadline, type Symptom, symptomOf } from './startDeadline.ts';
 export type { ExecuteOptions, Storage, StorageClaim, VolumeUser } from './storage.ts';
 export {

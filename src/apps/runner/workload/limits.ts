@@ -47,3 +47,10 @@ export const settleMs = 300;
 /** The processor time, or the bytes read and written, that count as progress in one measurement. */
 export const progressCpuMsMin = 150;
 export const progressBytesMin = 16 * 1024;
+
+/** The time for the TLS handshake with a container that is known to speak HTTPS. */
+export const handshakeMsMax = 10_000;
+/** A server for HTTPS refuses plain HTTP within this time. A slow one for HTTP gets no handshake. */
+export const refusalMsMax = 1_000;
+/** The handshakes that are tried with a container that answers its check with status 400. */
+export const tlsAttemptsMax = 2;

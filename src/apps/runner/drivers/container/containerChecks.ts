@@ -12,10 +12,12 @@ import {
   loopDetected,
   noResponse,
   type OnCheck,
+  refusalMsMax,
   StartDeadline,
   type Symptom,
   startupCheckMs,
   symptomOf,
+  tlsAttemptsMax,
   workerMs,
 } from '../../workload/index.ts';
 import type { ImageConfig } from './images/manifest.ts';
@@ -68,6 +70,8 @@ const cannotRun =
 
 const timeoutAdvice = 'If it needs longer, set start_timeout';
 const imageCheckAdvice = `${timeoutAdvice}. If the check of its image is wrong, set check, or in a Compose file healthcheck: { disable: true }`;
+
+const badRequest = 400;
 
 /** RabbitMQ opens these long before its own. */
 const erlangPorts = [4369, 25_672];
@@ -272,11 +276,15 @@ function requestProbe({ settings, connect, onHttpResponse }: CheckedContainer, r
   // A service with a port for TLS rightly sends its visitors there.
   const { isStrict = false, domains = [] } = request.rules ?? {};
   const refusesLoop = isStrict && domains.length > 0 && settings.tlsPort === undefined;
-  const probe = new HealthProbe({ ...request, port: settings.port!, connect, allowsMaintenance, refusesLoop });
+  const { tls } = request.host;
+  const target = { ...request, port: settings.port!, allowsMaintenance, refusesLoop };
+  const probe = new HealthProbe({ ...target, connect: async () => tls.secure(await connect()) });
+  const check = withTlsDetection(probe, connect, request);
 
   const run = async (): Promise<string | undefined> => {
-    const { status, isReady } = await probe.check();
-    if (status !== noResponse) onHttpResponse();
+    const { status, isReady } = await check();
+    // A published port for HTTPS is passed on unread.
+    if (status !== noResponse && !tls.isOn) onHttpResponse();
 
     lastStatus = status;
     hasPassed ||= isReady;
@@ -295,6 +303,32 @@ function requestProbe({ settings, connect, onHttpResponse }: CheckedContainer, r
     run,
     isAnswering: () => probe.isAnswering(),
     symptom: async () => symptomOf(lastStatus),
+  };
+}
+
+/** A server that speaks only HTTPS closes a plain connection at once, or answers it with 400. */
+function withTlsDetection(
+  probe: HealthProbe,
+  connect: CheckedContainer['connect'],
+  { host: { tls } }: CheckRequest,
+): HealthProbe['check'] {
+  let attempts = tlsAttemptsMax;
+
+  return async () => {
+    const beganMs = performance.now();
+    const result = await probe.check();
+    const isClosed = result.status === noResponse && performance.now() - beganMs < refusalMsMax;
+    const isRefused = result.status === badRequest;
+
+    if (result.status !== noResponse && !isRefused) attempts = 0;
+    if (tls.isOn || attempts === 0 || !(isClosed || isRefused)) return result;
+
+    if (isRefused) attempts--;
+    await tls.detect(await connect());
+    if (!tls.isOn) return result;
+
+    probe.reset();
+    return probe.check();
   };
 }
 
