@@ -84,8 +84,8 @@ function addDeployCommand(program: Command, add: Add): void {
     .option('--profile <name>', 'also run the Compose services of this profile; can be repeated', repeated)
     .option('--env-file <path>', 'variables for the Compose file, instead of .env; can be repeated', repeated)
     .option(
-      '--domain <[service=]name[:port][/path]>',
-      'also serve it under this name; can be repeated, and is remembered',
+      '--domain <[service=]address>',
+      'also serve it at NAME[:PORT][/PATH], where PORT is that of the container; can be repeated, and is remembered',
       repeated,
     )
     .option('--forget-domains', 'forget the names of earlier deployments')
