@@ -54,10 +54,10 @@ export { withReplacements } from './containers/replacement.ts';
 export { chooseStore, renamedStoreProblem, type StoreSituation } from './containers/replacementChoice.ts';
 export {
   type ContainerSupport,
+  gatedSettingIn,
   needsContainerLevel,
   needsNetworkLevel,
   obstacleTo,
-  requestSettingIn,
 } from './containers/requirements.ts';
 export { isStepIn } from './containers/startOrder.ts';
 export { withUnchanged } from './containers/unchangedServices.ts';

@@ -1,9 +1,9 @@
 import {
   dataKindOf,
+  gatedSettingIn,
   hasRequestLimits,
   needsContainerLevel,
   needsNetworkLevel,
-  requestSettingIn,
 } from '../../apps/hosting/index.ts';
 import { levelFor } from '../../foundation/base/index.ts';
 import { previewSecondsMax } from '../../management/httpApi/index.ts';
@@ -69,8 +69,8 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (file.services.some(({ keepLimitBytes }) => keepLimitBytes))
     await checkLevel('keep_limit', levelFor.volumeLimits, 'the current version', flags);
 
-  const setting = requestSettingIn(file);
-  if (setting !== undefined) await checkLevel(setting, levelFor.requestSettings, 'the current version', flags);
+  const setting = gatedSettingIn(file);
+  if (setting !== undefined) await checkLevel(setting, levelFor.serviceSettings, 'the current version', flags);
 
   if (flags.expires !== undefined) await checkLevel('--expires', levelFor.previews, 'the current version', flags);
   if (flags.dataFrom !== undefined) await checkLevel('--data-from', levelFor.workflows, 'the current version', flags);

@@ -8,7 +8,15 @@ import {
   releaseValuePrefix,
   type Template,
 } from '../../apps/hosting/index.ts';
-import { type InstanceSpec, isPublic, kindOf, type StoredService, specOf } from '../../apps/hosting/service/index.ts';
+import {
+  type InstanceSpec,
+  isPublic,
+  kindOf,
+  rangesOf,
+  type StoredService,
+  specOf,
+  textOfRange,
+} from '../../apps/hosting/service/index.ts';
 import { shellWord } from '../../foundation/base/index.ts';
 import { sleepTime } from '../../management/autopilot/document/index.ts';
 import { counted } from '../core/format.ts';
@@ -42,7 +50,7 @@ function serviceLines(service: StoredService): readonly string[] {
 
   const { route, publicPorts } = spec.access;
   const addresses = route && (route.domains.map((domain) => domain + route.path).join(', ') || route.path);
-  const toPort = (port: number | undefined): string => (port === undefined ? '' : ` to port ${port}`);
+  const toPort = (port: number | string | undefined): string => (port === undefined ? '' : ` to port ${port}`);
   const isUnscaled = spec.scaling.kind === 'fixed' && instances.min < instances.max;
   const rows: readonly Row[] = [
     ...rowsOfKind(spec, service),
@@ -52,8 +60,11 @@ function serviceLines(service: StoredService): readonly string[] {
     ),
     ['password', service.basicAuth && `for ${service.basicAuth.map((user) => user.name).join(', ')}`],
     ['HTTPS', service.container?.tlsPort ? `unread${toPort(service.container.tlsPort)}` : undefined],
-    ...publicPorts.map(
-      ({ published, target, protocol = 'tcp' }): Row => [protocol.toUpperCase(), `${published}${toPort(target)}`],
+    ...rangesOf(publicPorts).map(
+      ({ published, target, count, protocol = 'tcp' }): Row => [
+        protocol.toUpperCase(),
+        textOfRange(published, count) + toPort(target && textOfRange(target, count)),
+      ],
     ),
     ['scaling', isUnscaled ? `none without goal or backlog, so it stays at ${instances.min}` : undefined],
     ['variables', [...Object.keys(service.environment), ...service.secrets].join(', ')],

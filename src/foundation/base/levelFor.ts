@@ -113,6 +113,6 @@ export const levelFor = {
   restorePoints: 15,
   /** Protected, weekly and monthly backups, and a recovery from the past state of a bucket. */
   lastingBackups: 15,
-  /** The setting `compress`, and domains with their own path or port. */
-  requestSettings: 15,
+  /** `compress`, `dns`, domains with their own path or port, and more than 100 public ports. */
+  serviceSettings: 15,
 } as const;

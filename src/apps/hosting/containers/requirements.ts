@@ -10,6 +10,9 @@ export interface ContainerSupport {
   readonly missing: readonly string[];
 }
 
+/** The TCP or UDP ports of a service below `levelFor.serviceSettings`. */
+const earlierPortsMax = 100;
+
 const packagesToRun = ['runc', 'umoci', 'slirp4netns', 'bubblewrap', 'iproute2', 'util-linux'];
 
 /** Returns why a machine cannot run a container, as a sentence without its subject; undefined if it can. */
@@ -50,13 +53,19 @@ export function needsNetworkLevel({ services }: AppPlan): boolean {
   return services.some(({ container }) => container?.udpPorts ?? container?.isInternal ?? container?.tlsPort);
 }
 
-/** Names a setting of a plan that peers below `levelFor.requestSettings` would ignore or refuse. */
-export function requestSettingIn({ services, remembered }: AppPlan): string | undefined {
+/** Names a setting of a plan that peers below `levelFor.serviceSettings` would ignore or refuse. */
+export function gatedSettingIn({ services, remembered }: AppPlan): string | undefined {
   if (services.some(({ isUncompressed }) => isUncompressed)) return 'compress';
 
   const hasOwnTarget = remembered?.domains?.some(({ path, hasOwnPort }) => path ?? hasOwnPort);
   if (hasOwnTarget || services.some(({ extraAddresses }) => extraAddresses))
     return 'a domain with its own path or port';
+
+  const hasDns = services.some(({ container: one }) => one?.nameServers ?? one?.searchDomains ?? one?.resolverOptions);
+  if (hasDns) return 'dns';
+
+  const counts = services.flatMap(({ publicPorts, container }) => [publicPorts?.length, container?.udpPorts?.length]);
+  if (counts.some((count = 0) => count > earlierPortsMax)) return `a service with more than ${earlierPortsMax} ports`;
 
   return undefined;
 }

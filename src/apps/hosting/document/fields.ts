@@ -216,7 +216,7 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     stored: { publicPorts: z.array(publicPort).max(publicPortsMax).optional() },
     example: '[1883]',
     default: 'none',
-    help: 'The TCP ports that every peer opens. For a container, `"2222:22"` leads from the public port 2222 to 22.',
+    help: 'The TCP ports that every peer opens, or ranges such as `10000-10999`. For a container, `"2222:22"` leads from the public port 2222 to 22.',
   },
   command: {
     kinds: codeKinds,

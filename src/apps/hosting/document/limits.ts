@@ -23,11 +23,15 @@ export const perInstanceMax = 1_000_000_000;
 export const textLengthMax = 128 * 1024;
 /** Maximum length of a path in a container or a release, and of the reference of an image. */
 export const longPathLengthMax = 1_024;
-/** Maximum number of words of a command, of mounts, of public ports, and of the entries of a container's other lists. */
+/** Maximum number of words of a command, of mounts, and of the entries of a container's other lists. */
 export const wordsMax = 1_000;
 export const mountsMax = 100;
-export const publicPortsMax = 100;
 export const entriesMax = 200;
+/** The public TCP ports of a service, and as many UDP ports. Its lists may name more, because merged files repeat some. */
+export const publicPortsMax = 1_024;
+export const listedPortsMax = 8 * publicPortsMax;
+/** The entries of each of `dns`, `dns_search` and `dns_opt`. */
+export const resolverEntriesMax = 16;
 /** The longest time in a health check. */
 export const checkMsMax = 86_400_000;
 export const cpusMax = 4_096;

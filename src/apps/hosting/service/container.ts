@@ -108,6 +108,11 @@ export interface Container {
   readonly hostname?: string | undefined;
   /** Addresses by host names. */
   readonly extraHosts?: Readonly<Record<string, string>> | undefined;
+  /** IP addresses. They replace the servers of the machine for names that are no services. */
+  readonly nameServers?: readonly string[] | undefined;
+  readonly searchDomains?: readonly string[] | undefined;
+  /** Words for `options` in `resolv.conf`, such as `ndots:2`. */
+  readonly resolverOptions?: readonly string[] | undefined;
   /** Such as `SIGQUIT`. */
   readonly stopSignal?: string | undefined;
   readonly cpus?: number | undefined;

@@ -3,6 +3,7 @@ import {
   type App,
   type AppPlan,
   type Container,
+  gatedSettingIn,
   hasRequestLimits,
   keeperOf,
   lostFolderProblem,
@@ -10,7 +11,6 @@ import {
   needsNetworkLevel,
   releaseOf,
   renamedVolumeProblem,
-  requestSettingIn,
   withImageVolumes,
   withKeepHistory,
   withVolumeFolders,
@@ -59,8 +59,8 @@ export async function completePlan(completion: Completion): Promise<Result<AppPl
   if (hasKeepLimit && !(await reachesLevel(completion.root, levelFor.volumeLimits)))
     return failure('keep_limit needs the current version on all peers. Upgrade them first');
 
-  const setting = requestSettingIn(plan);
-  if (setting !== undefined && !(await reachesLevel(completion.root, levelFor.requestSettings)))
+  const setting = gatedSettingIn(plan);
+  if (setting !== undefined && !(await reachesLevel(completion.root, levelFor.serviceSettings)))
     return failure(`${setting} needs the current version on all peers. Upgrade them first`);
 
   const hasResourceFields = plan.priority !== undefined || plan.sleepAfterMs !== undefined;

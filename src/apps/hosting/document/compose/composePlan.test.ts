@@ -323,3 +323,53 @@ test.each([
 ])('a misplaced key of x-selfman gets advice: %j', (text, advice) => {
   expect(JSON.stringify(outcomeOf(text).plan.error)).toContain(advice);
 });
+
+test('the settings of the resolver are merged, and empty entries are left out', () => {
+  const text = web('dns: 203.0.113.1, dns_search: ., dns_opt: ["ndots:2", use-vc, "$UNSET"]');
+  const override = { 'compose.override.yaml': web('dns: ["2001:db8::1", 203.0.113.1]') };
+  const { container } = read(text, override).first;
+
+  expect(container).toMatchObject({
+    nameServers: ['203.0.113.1', '2001:db8::1'],
+    resolverOptions: ['ndots:2', 'use-vc'],
+  });
+  expect(container.searchDomains).toBeUndefined();
+  expect(read(web('dns_search: example.org')).first.container.searchDomains).toEqual(['example.org']);
+});
+
+test.each([
+  ['dns: dns.example.org', 'IP addresses'],
+  ['dns: ["203.0.113.1:53"]', 'without ports'],
+  ['dns_search: "a\\nnameserver 203.0.113.1"', 'domains such as'],
+  ['dns_opt: ["ndots:2 rotate"]', 'one for each entry'],
+  [`dns: [${Array.from({ length: 17 }, (_, at) => `203.0.113.${at}`)}]`, 'at most 16'],
+  ['ports: ["10000-11024:10000-11024"]', 'at most 1024'],
+  ['ports: ["10000-10999/udp", "20000-20999/udp"]', 'at most 1024'],
+  [`ports: [${Array(9).fill('"10000-10999"')}]`, 'at most 1024'],
+  ['x-selfman: { tcp: ["1-65535"] }', 'at most 1024'],
+])('%s is refused', (keys, problem) => {
+  expect(() => read(web(keys))).toThrow(problem);
+});
+
+test('ranges of 1,000 ports are published, and a hidden one gets one note', () => {
+  const range = '30000-30999:40000-40999';
+  const { first } = read(web(`ports: ["80:80", "${range}", "${range}/udp"]`));
+  expect([first.publicPorts.length, first.container.udpPorts.length]).toEqual([1_001, 1_000]);
+
+  const hidden = `ports: ["127.0.0.1:${range}"]`;
+  expect(read(web(hidden)).notes.filter((note) => note.includes('not published'))).toEqual([
+    expect.stringContaining(`tcp: ["${range}"]`),
+  ]);
+  expect(read(web(`${hidden}, x-selfman: { tcp: ["${range}"] }`)).first.publicPorts).toEqual(
+    first.publicPorts.slice(1),
+  );
+});
+
+test('the options of a volume driver are accepted only if they are empty', () => {
+  const withOptions = (options: string) =>
+    read(`${web('volumes: ["data:/a"]')}volumes: { data: { driver_opts: ${options} } }`);
+
+  for (const options of ['{}', 'null', '{ type: "", o: null, device: "$UNSET" }'])
+    expect(withOptions(options).first.container.mounts).toHaveLength(1);
+  expect(() => withOptions('{ type: nfs, device: "" }')).toThrow('driver_opts is not supported');
+});

@@ -4,6 +4,7 @@ import type { PublicPort } from '../../service/index.ts';
 import { dropDomains } from '../environment.ts';
 import { listIn } from '../fieldValue.ts';
 import { baseDomainOf, type DomainRequest } from '../givenDomains.ts';
+import { parsePublicPorts } from '../readers/tcpFields.ts';
 import { isOfEnvironment } from './model/localFiles.ts';
 import { at, type Setting } from './model/setting.ts';
 import type { Draft } from './service/draft.ts';
@@ -32,10 +33,12 @@ export function dropInheritedPorts(drafts: readonly Draft[]): void {
     const mappings = draft.ports.filter(
       ({ setting, isRestricted }) => isOfEnvironment(setting, project) && !isRestricted,
     );
-    const listed = ownTextsIn(at(definition, 'x-selfman', 'tcp'), draft);
+    const listed = ownTextsIn(at(definition, 'x-selfman', 'tcp'), draft)
+      .flatMap((text) => listIn({ text, items: undefined }) ?? [])
+      .flatMap((text) => parsePublicPorts(text) ?? []);
     const isOwn = ({ published, target }: PublicPort): boolean =>
       mappings.some((one) => one.published === published && one.target === target) ||
-      listed.some((text) => Number.parseInt(text, 10) === published);
+      listed.some((one) => one.published === published);
 
     const ports = service.publicPorts?.filter(isOwn) ?? [];
     service.publicPorts = ports.length > 0 ? ports : undefined;

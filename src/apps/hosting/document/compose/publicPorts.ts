@@ -1,4 +1,11 @@
-import { isDatabaseImage, nameOfPort, type PublicPort, publicPortsOf } from '../../service/index.ts';
+import {
+  isDatabaseImage,
+  nameOfPort,
+  type PublicPort,
+  publicPortsOf,
+  rangesOf,
+  textOfRange,
+} from '../../service/index.ts';
 import { isDatabasePort, isDebuggerPort } from '../containers/knownPorts.ts';
 import { publicPortsMax } from '../limits.ts';
 import { at, type Setting } from './model/setting.ts';
@@ -15,7 +22,7 @@ export function publishPorts(drafts: readonly Draft[]): void {
     const setting = at(definition, 'x-selfman', 'tcp') ?? at(definition, 'ports') ?? definition;
     hideUdpPorts(draft, setting);
 
-    const all = service.publicPorts ?? draft.ports.flatMap((mapping) => publicPortOf(mapping, draft) ?? []);
+    const all = service.publicPorts ?? publishedPortsOf(draft);
     const ports = [...new Map(all.map((port) => [`${port.published}:${port.target}`, port])).values()];
 
     service.publicPorts = ports.length > 0 ? ports : undefined;
@@ -47,16 +54,24 @@ function hideUdpPorts({ service, container, findings }: Draft, setting: Setting)
   });
 }
 
-function publicPortOf(mapping: PortMapping, draft: Draft): PublicPort | undefined {
-  const { setting, target, published = target } = mapping;
-  const reason = reasonToHide(mapping, draft);
-  if (reason === undefined) return { published, target };
+/** Notes the others, with one line for a range. */
+function publishedPortsOf(draft: Draft): readonly PublicPort[] {
+  const portOf = ({ target, published = target }: PortMapping): PublicPort => ({ published, target });
 
-  draft.findings.note(
-    setting,
-    `port ${published} is not published, because ${reason}. To publish it: x-selfman: { tcp: ["${published}:${target}"] }`,
-  );
-  return undefined;
+  for (const setting of new Set(draft.ports.map((one) => one.setting))) {
+    const mappings = draft.ports.filter((one) => one.setting === setting);
+
+    for (const reason of new Set(mappings.flatMap((one) => reasonToHide(one, draft) ?? [])))
+      for (const { published, target, count } of rangesOf(
+        mappings.filter((one) => reasonToHide(one, draft) === reason).map(portOf),
+      )) {
+        const outer = textOfRange(published, count);
+        const advice = `x-selfman: { tcp: ["${outer}:${textOfRange(target!, count)}"] }`;
+        draft.findings.note(setting, `port ${outer} is not published, because ${reason}. To publish it: ${advice}`);
+      }
+  }
+
+  return draft.ports.filter((one) => reasonToHide(one, draft) === undefined).map(portOf);
 }
 
 function reasonToHide({ target, published, isRestricted }: PortMapping, { container }: Draft): string | undefined {

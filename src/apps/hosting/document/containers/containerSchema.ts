@@ -11,6 +11,7 @@ import {
   pathLengthMax,
   portMax,
   publicPortsMax,
+  resolverEntriesMax,
   textLengthMax,
   valueLengthMax,
   wordsMax,
@@ -48,6 +49,7 @@ const time = z.number().min(0).max(checkMsMax).optional();
 const ulimit = z.number().int().min(-1);
 const deployed = z.object({ path: releasePath, hash: z.string().regex(/^[0-9a-f]{1,64}$/) });
 const isShort = (record: object): boolean => Object.keys(record).length <= entriesMax;
+const resolverList = (entry: z.ZodType<string>) => z.array(entry).min(1).max(resolverEntriesMax).optional();
 
 /** The runtime mounts `/proc` and `/sys` itself. */
 export const mountTargetSchema = path.regex(/^(?!\/(proc|sys)(\/|$))(\/(?!\.\.?(\/|$))[^/]+)+$/);
@@ -134,6 +136,14 @@ export const containerSchema = z.strictObject({
     .record(hostNameSchema, z.union([z.ipv4(), z.ipv6()]))
     .refine(isShort)
     .optional(),
+  nameServers: resolverList(z.union([z.ipv4(), z.ipv6()])),
+  searchDomains: resolverList(
+    z
+      .string()
+      .max(253)
+      .regex(/^\w[\w-]{0,62}(\.\w[\w-]{0,62})*\.?$/),
+  ),
+  resolverOptions: resolverList(z.string().regex(/^[a-z][a-z\d_-]{0,31}(:\d{1,5})?$/)),
   stopSignal: z.string().regex(signalPattern).optional(),
   cpus: z.number().min(0.01).max(cpusMax).optional(),
   processesMax: z.number().int().min(1).optional(),

@@ -11,12 +11,22 @@ export function parsePort(text: string): number | undefined {
   return /^\d+$/.test(text) ? portSchema.safeParse(Number(text)).data : undefined;
 }
 
-/** Reads `1883`, or `2222:22` with the public port first. */
-function parsePublicPort(text: string): PublicPort | undefined {
-  const ports = text.split(':').map(parsePort);
-  const [published, target = published] = ports;
+/** Reads `80` or `10000-10999`. */
+export function parsePortRange(text: string): { readonly first: number; readonly count: number } | undefined {
+  const ends = text.split('-').map(parsePort);
+  const [first = 0, last = first] = ends;
 
-  return published === undefined || ports.length > 2 || ports.includes(undefined) ? undefined : { published, target };
+  return ends.length > 2 || ends.includes(undefined) || first > last ? undefined : { first, count: last - first + 1 };
+}
+
+/** Reads `1883`, or `2222:22` with the public port first. Each may be a range. */
+export function parsePublicPorts(text: string): readonly PublicPort[] | undefined {
+  const ranges = text.split(':').map(parsePortRange);
+  const [published, target = published] = ranges;
+  if (ranges.length > 2 || ranges.includes(undefined) || published!.count !== target!.count) return undefined;
+
+  const { first, count } = published!;
+  return Array.from({ length: count }, (_, at) => ({ published: first + at, target: target!.first + at }));
 }
 
 /** Returns why a service cannot have its protocol or its ports beside the other services; undefined if it can. */
@@ -38,13 +48,20 @@ export function readProtocol({ text = '' }: Value, service: OpenService): Advice
 
 export function readPublicPorts({ list, items }: FieldValue, service: OpenService): Advice {
   const isContainer = kindOf(service) === 'container';
-  const ports = list?.flatMap((text) => parsePublicPort(text) ?? []) ?? [];
+  const advice = 'Write ports such as [1883] or [10000-10999], or ["2222:22"] for an image.';
 
   // An empty list hides the `ports` of a Compose file.
   const mayBeEmpty = isContainer && items !== undefined;
-  if (list === undefined || ports.length < list.length || (ports.length === 0 && !mayBeEmpty))
-    return 'Write ports such as [1883], or ["2222:22"] for an image.';
-  if (ports.length > publicPortsMax) return `Use at most ${publicPortsMax} ports.`;
+  if (list === undefined || (list.length === 0 && !mayBeEmpty)) return advice;
+
+  const ports: PublicPort[] = [];
+  for (const text of list) {
+    const named = parsePublicPorts(text);
+    if (named === undefined) return advice;
+    if (ports.length + named.length > publicPortsMax) return `Use at most ${publicPortsMax} ports.`;
+
+    ports.push(...named);
+  }
 
   service.publicPorts = ports;
   if (isContainer) return undefined;

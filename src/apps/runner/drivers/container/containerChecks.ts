@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Container, ContainerCheck } from '../../../hosting/index.ts';
+import { rangesOf, textOfRange } from '../../../hosting/service/index.ts';
 import {
   type CheckRequest,
   calmCheckMs,
@@ -133,11 +134,14 @@ async function awaitPorts(
   const [option] = settings.command?.filter((word, index) => index > 0 || word !== config.Cmd?.[0]) ?? [];
   const isServer = awaitedPorts.length > 0 || (settings.image!.ports.length > 0 && (option?.startsWith('-') ?? true));
 
+  const ranges = rangesOf(awaitedPorts.map((published) => ({ published })));
+  const awaitedText = ranges.map(({ published, count }) => textOfRange(published, count)).join(' or ');
+
   // Only a new release waits for long, or a server without a port would delay each failover.
   const endMs =
     performance.now() + (isServer && rules?.isNew ? awaitedPortMsMax : Math.min(probe.intervalMs, listenMsMax));
   while (!(await readPorts()).some(isAwaited) && !group.hasEnded && performance.now() < endMs) {
-    onResult(false, `it does not listen${awaitedPorts.length > 0 ? ` on port ${awaitedPorts.join(' or ')}` : ''}`);
+    onResult(false, `it does not listen${awaitedPorts.length > 0 ? ` on port ${awaitedText}` : ''}`);
     await pause(portPollMs);
   }
 }

@@ -1,7 +1,7 @@
 import { quoted, similarTo } from '../../../../../management/autopilot/document/index.ts';
 import { entryOf } from '../../../index.ts';
 import type { Findings } from './findings.ts';
-import type { Setting } from './setting.ts';
+import { isNull, membersOf, type Setting } from './setting.ts';
 import { entriesOf } from './values.ts';
 
 /** The keys of a group. Each text lists some, with spaces between them. */
@@ -46,7 +46,11 @@ export function checkKeys(group: Setting | undefined, keys: Keys, findings: Find
   }
 }
 
-export function isDefault({ key, text, items, entries }: Setting): boolean {
+export function isDefault(setting: Setting): boolean {
+  const { key, text, items, entries } = setting;
+  // Templates fill these options from variables that most users leave empty.
+  if (key === 'driver_opts' && entries !== undefined)
+    return membersOf(setting).every((one) => one.text === '' || isNull(one));
   if (text === undefined) return !items?.length && !entries?.size;
   return text === '' || text === 'false' || (entryOf(defaults, key)?.test(text) ?? false);
 }

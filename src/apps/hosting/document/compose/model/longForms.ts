@@ -34,6 +34,9 @@ function longFormOf(setting: Setting): Setting {
       return asGroup(setting, /=(.*)/s);
     case 'extra_hosts':
       return asGroup(setting, /[=:](.*)/s);
+    case 'dns':
+    case 'dns_opt':
+    case 'dns_search':
     case 'env_file':
     case 'tmpfs':
       return text === undefined ? setting : { ...setting, text: undefined, items: [setting] };

@@ -1,5 +1,5 @@
-import { hostNameSchema } from '../../containers/containerSchema.ts';
-import { entriesMax } from '../../limits.ts';
+import { containerSchema, hostNameSchema } from '../../containers/containerSchema.ts';
+import { entriesMax, resolverEntriesMax } from '../../limits.ts';
 import { checkKeys, type Keys } from '../model/keys.ts';
 import { at, membersOf, type Setting } from '../model/setting.ts';
 import { checked, entriesOf, flagOf, invalid, itemsOf, textOf } from '../model/values.ts';
@@ -20,11 +20,28 @@ const declarationKeys: Keys = {
   },
 };
 
-/** The keys that give a service further host names. */
+/** The keys that give a service further host names, and that set how it finds those of others. */
 export const networkKeys: Readonly<Record<string, ReadKey>> = {
   container_name: (setting, draft) => addAlias(draft, setting, textOf(setting)),
   networks: readNetworks,
+  dns: resolverList('nameServers', 'Use IP addresses without ports, one for each entry.'),
+  dns_search: resolverList('searchDomains', 'Use domains such as example.org, one for each entry.'),
+  dns_opt: resolverList('resolverOptions', 'Use options such as ndots:2, one for each entry.'),
 };
+
+function resolverList(field: 'nameServers' | 'searchDomains' | 'resolverOptions', advice: string): ReadKey {
+  const { element } = containerSchema.shape[field].unwrap();
+  // An entry is empty if its variable is not set. A dot stands for no search domain.
+  const isEmpty = (text: string): boolean => text === '' || (text === '.' && field === 'searchDomains');
+
+  return (list, { container, findings }) => {
+    const items = itemsOf(list).filter((item) => !isEmpty(textOf(item).trim()));
+    const entries = new Set(findings.each(items, (item) => checked(item, element, textOf(item).trim(), advice)));
+    if (entries.size > resolverEntriesMax) invalid(list, `Use at most ${resolverEntriesMax} entries.`);
+
+    if (entries.size > 0) container[field] = [...entries];
+  };
+}
 
 export function addAlias({ service }: Draft, setting: Setting, alias: string): void {
   const { name, aliases = [] } = service;

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
-import { publicPortsMax } from '../../limits.ts';
-import { parsePort } from '../../readers/tcpFields.ts';
+import { textOfRange } from '../../../service/index.ts';
+import { listedPortsMax, publicPortsMax } from '../../limits.ts';
+import { parsePortRange } from '../../readers/tcpFields.ts';
 import { refuse } from '../model/findings.ts';
 import { checkKeys } from '../model/keys.ts';
 import { isOfEnvironment } from '../model/localFiles.ts';
@@ -12,21 +13,33 @@ const advice = 'Write PUBLIC:INNER, such as "8080:80".';
 const shortPattern = /^(?:(?:(.*):)?([\d-]*):)?([\d-]+)(?:\/(\w+))?$/;
 
 export const portKeys: Readonly<Record<string, ReadKey>> = {
-  ports: (list, draft) => draft.findings.each(itemsOf(list), (one) => readPort(one, draft)),
-  expose: (list, draft) => draft.findings.each(itemsOf(list), (one) => readExposed(one, draft)),
+  ports: (list, draft) => readPorts(itemsOf(list), draft),
+  expose: (list, draft) => readPorts(draft.findings.each(itemsOf(list), exposedUdp), draft),
 };
 
-function readPort(setting: Setting, draft: Draft): void {
+function readPorts(settings: readonly Setting[], draft: Draft): void {
+  let listed = 0;
+
+  for (const setting of settings) {
+    listed += draft.findings.attempt(() => readPort(setting, draft)) ?? 1;
+    if (listed > listedPortsMax) invalid(setting, `Use at most ${publicPortsMax} ports.`);
+  }
+}
+
+/** Returns the number of its ports. */
+function readPort(setting: Setting, draft: Draft): number {
   const parts = partsOf(setting, draft);
   const mappings = mappingsOf(setting, parts);
 
-  if (isUdp(setting, parts[3])) addUdpPorts(mappings, draft);
+  if (isUdp(setting, parts[3])) addUdpPorts(setting, mappings, draft);
   else draft.ports.push(...mappings);
+
+  return mappings.length;
 }
 
 /** Services reach all ports of each other anyway. Only a high UDP port must be named, because a client has such ports too. */
-function readExposed(setting: Setting, draft: Draft): void {
-  if (isUdp(setting, textOf(setting).split('/')[1])) readPort(setting, draft);
+function exposedUdp(setting: Setting): Setting | undefined {
+  return isUdp(setting, textOf(setting).split('/')[1]) ? setting : undefined;
 }
 
 function isUdp(setting: Setting, protocol = ''): boolean {
@@ -36,16 +49,27 @@ function isUdp(setting: Setting, protocol = ''): boolean {
   return protocol.toLowerCase() === 'udp';
 }
 
-function addUdpPorts(mappings: readonly PortMapping[], { container, findings, project }: Draft): void {
-  for (const { setting, target, published, isRestricted } of mappings) {
-    const isInherited = project.environment !== undefined && !isOfEnvironment(setting, project);
-    const port = { target, published: isRestricted || isInherited ? undefined : published };
-    const others = container.udpPorts?.filter((one) => one.target !== target || one.published !== port.published) ?? [];
-    if (others.length >= publicPortsMax) invalid(setting, `Use at most ${publicPortsMax} UDP ports.`);
-    if (isRestricted) findings.note(setting, `port ${target}/udp is not published, because it is bound to one address`);
+function addUdpPorts(
+  setting: Setting,
+  mappings: readonly PortMapping[],
+  { container, findings, project }: Draft,
+): void {
+  const { isRestricted } = mappings[0]!;
+  const isInherited = project.environment !== undefined && !isOfEnvironment(setting, project);
+  const added = mappings.map(({ target, published }) => ({
+    target,
+    published: isRestricted || isInherited ? undefined : published,
+  }));
 
-    container.udpPorts = [...others, port];
-  }
+  const all = new Map([...(container.udpPorts ?? []), ...added].map((one) => [`${one.published}:${one.target}`, one]));
+  if (all.size > publicPortsMax) invalid(setting, `Use at most ${publicPortsMax} UDP ports.`);
+  if (isRestricted)
+    findings.note(
+      setting,
+      `port ${textOfRange(added[0]!.target, added.length)}/udp is not published, because it is bound to one address`,
+    );
+
+  container.udpPorts = [...all.values()];
 }
 
 /** Returns the address, the public ports, the inner ports and the protocol. */
@@ -63,8 +87,8 @@ function mappingsOf(
   const address = host.replace(/^\[(.*)\]$/, '$1');
   if (address !== '' && isIP(address) === 0) invalid(setting, advice);
 
-  const targets = rangeOf(setting, inner);
-  const published = outer === '' || outer === '0' ? undefined : rangeOf(setting, outer);
+  const targets = parsePortRange(inner) ?? invalid(setting, advice);
+  const published = outer === '' || outer === '0' ? undefined : (parsePortRange(outer) ?? invalid(setting, advice));
   if (targets.count > publicPortsMax) invalid(setting, `Use at most ${publicPortsMax} ports.`);
   if (published && targets.count > 1 && published.count !== targets.count)
     invalid(setting, 'Use ranges of the same length.');
@@ -75,11 +99,4 @@ function mappingsOf(
     published: published && published.first + index,
     isRestricted: !['', '0.0.0.0', '::'].includes(address),
   }));
-}
-
-function rangeOf(setting: Setting, text: string): { readonly first: number; readonly count: number } {
-  const ends = text.split('-').map((one) => parsePort(one) ?? invalid(setting, advice));
-  const [first = 0, last = first] = ends;
-
-  return ends.length <= 2 && first <= last ? { first, count: last - first + 1 } : invalid(setting, advice);
 }

@@ -38,7 +38,7 @@ const serviceKeys: Keys = {
     'each container has its own namespaces': 'uts userns_mode cgroup cgroup_parent',
     'all containers have the same runtime and kernel settings':
       'runtime isolation storage_opt credential_spec volume_driver',
-    'the peers set up the network and its names': 'dns dns_opt dns_search mac_address external_links',
+    'the peers set up the network and its names': 'mac_address external_links',
     'only cpus limits the processor time': 'cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpuset',
     'a container runs only its command and its health check': 'pre_start post_start pre_stop',
     'it needs a plugin of Docker': 'provider models',
