@@ -21,6 +21,7 @@ export function copyOf(original: App, name: string, number: number, by: string):
   const services = release.services.map(({ publicPorts: _ports, unchangedSince: _since, ...service }) => ({
     ...service,
     domains: [],
+    extraAddresses: undefined,
   }));
   const content = { ...release, services, changedSecrets: undefined, isPrepared: true };
   const secrets = Object.fromEntries(
