@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { get } from 'node:http';
+import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -22,22 +22,24 @@ async function selfman(...words: string[]) {
 }
 
 /** Deploys a page with the name of the application. */
-function deploy(name: string, settings: string) {
+function deploy(name: string, settings: string, page = name) {
   const folder = join(processes.folder, name);
   mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'index.html'), name);
+  writeFileSync(join(folder, 'index.html'), page);
   writeFileSync(join(folder, 'selfman.yaml'), `services: { web: { static: ., instances: 1, ${settings} } }`);
 
   return selfman('deploy', folder);
 }
 
-async function visit(path: string): Promise<string> {
+async function open(path: string, headers: Record<string, string>): Promise<IncomingMessage> {
   const apps: AppReport[] = await (await fetch(`http://${processes.peers[0].http}/apps`)).json();
   const url = `http://${apps[0].ingresses[0].address}${path}`;
 
-  return new Promise((resolve, reject) =>
-    get(url, { headers: { host: 'example.org' } }, (response) => resolve(text(response))).on('error', reject),
-  );
+  return new Promise((resolve, reject) => get(url, { headers }, resolve).on('error', reject));
+}
+
+async function visit(path: string): Promise<string> {
+  return text(await open(path, { host: 'example.org' }));
 }
 
 test('a domain has one owner, which gives a path and then the whole domain away', async () => {
@@ -82,4 +84,15 @@ test.each([
 
   expect(output).toContain(reason);
   expect(code).not.toBe(0);
+});
+
+test('a site is compressed, unless its file turns that off', async () => {
+  const page = '<p>A line of the page.</p>'.repeat(200);
+  const headers = async () => (await open('/', { host: 'pages.localhost', 'accept-encoding': 'br' })).resume().headers;
+
+  await deploy('pages', '', page);
+  await expect.poll(headers, wait).toMatchObject({ 'content-encoding': 'br', 'x-request-id': expect.any(String) });
+
+  await deploy('pages', 'compress: false', page);
+  await expect.poll(headers, wait).toMatchObject({ 'content-length': `${page.length}` });
 });

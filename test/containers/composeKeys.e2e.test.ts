@@ -170,3 +170,25 @@ test('a new release keeps unchanged containers and written files (CONT-8), and h
   expect(await bed.first.selfman('logs keys web')).toContain('got WINCH');
   expect((await bed.first.selfman('logs keys extra')).match(/\w+ grace/g)).toEqual(['within grace']);
 });
+
+test(
+  'each domain leads to its own port and path, also in the next release',
+  async () => {
+    const servers = (...ports: number[]) =>
+      `{ image: busybox, command: [sh, -c, "for p in ${ports.join(' ')}; do mkdir -p /tmp/$$p/live; echo $$p | tee /tmp/$$p/index.html > /tmp/$$p/live/index.html; httpd -p $$p -h /tmp/$$p; done; exec sleep 3600"], stop_grace_period: 1s }`;
+    const project = { 'compose.yaml': `services: { web: ${servers(9000, 9001)}, live: ${servers(4000)} }` };
+    const options = ['web=s3.example.org:9000', 'web=ui.example.org:9001', 'live=s3.example.org:4000/live'];
+    const visit = async (name: string, path: string) =>
+      (await bed.clients.run(`curl --silent -H 'Host: ${name}.example.org' http://${bed.first.host}${path}`)).trim();
+
+    for (const words of [options.map((one) => `--domain ${one}`).join(' '), '']) {
+      await deployFiles(bed.first, 'routes', project, words);
+      expect([await visit('s3', '/'), await visit('ui', '/'), await visit('s3', '/live/')]).toEqual([
+        '9000',
+        '9001',
+        '4000',
+      ]);
+    }
+  },
+  testMsMax,
+);

@@ -3,10 +3,11 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test, vi } from 'vitest';
+import { newAuthority } from '../../src/foundation/security/index.ts';
 import { sqlByAdminer } from '../fixtures/containers/adminer.ts';
 import { recoverFromTotalLoss, setUpBackups, startWithImages } from '../fixtures/containers/containerBed.ts';
 import { certify, form, visit } from '../fixtures/containers/https.ts';
-import { runIn, writeFiles } from '../fixtures/containers/projects.ts';
+import { deployFiles, runIn, writeFiles } from '../fixtures/containers/projects.ts';
 import type { Registry } from '../fixtures/containers/registry.ts';
 import { pause } from '../fixtures/peers/processes.ts';
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
@@ -61,6 +62,29 @@ beforeAll(async () => {
   const named = Object.fromEntries(images.map((name) => [name, name]));
   registry = await startWithImages(bed, { ...named, 'pgvector/pgvector:pg17': 'pgvector' });
 }, 2 * testMsMax);
+
+test('nginx gets its requests although it speaks only HTTPS', async () => {
+  const { key, certificate } = newAuthority(Date.now());
+  const site =
+    'server { listen 9443 ssl; ssl_certificate /both; ssl_certificate_key /both; return 200 over-$$scheme; }';
+  const configs = [
+    { source: 'site', target: '/etc/nginx/conf.d/site.conf' },
+    { source: 'both', target: '/both' },
+  ];
+  const project = {
+    services: { web: { image: 'nginx', configs } },
+    configs: { site: { content: site }, both: { content: `${key}\n${certificate}` } },
+  };
+
+  await deployFiles(
+    bed.first,
+    'secure',
+    { 'compose.yaml': JSON.stringify(project) },
+    '--domain secure.example.org:9443',
+  );
+  for (const machine of bed.machines)
+    await eventually(async () => expect(await machine.request('secure', '/')).toBe('over-https'));
+});
 
 test('Radicale keeps calendars behind its own Caddy, which has its own certificate', async () => {
   await deploy('radicale');

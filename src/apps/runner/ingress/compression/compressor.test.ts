@@ -167,7 +167,7 @@ test('a client that does not read holds the instance back, and then gets all', a
 
   expect(written).toBeLessThan(pieces / 2);
   expect(gunzipSync(await buffer(response)).length).toBe(pieces * piece.length);
-}, 30_000);
+});
 
 test('HTTP/2 is compressed too', async () => {
   const large = randomBytes(300_000).toString('hex');
