@@ -2,6 +2,7 @@
 import {
   type App,
   appsMax,
+  type Container,
   newApp,
   operatorStop,
   releaseOf,
@@ -22,6 +23,7 @@ export function copyOf(original: App, name: string, number: number, by: string):
     ...service,
     domains: [],
     extraAddresses: undefined,
+    container: service.container && withoutPublishedPorts(service.container),
   }));
   const content = { ...release, services, changedSecrets: undefined, isPrepared: true };
   const secrets = Object.fromEntries(
@@ -31,6 +33,10 @@ export function copyOf(original: App, name: string, number: number, by: string):
   const empty: App = { ...newApp(name), secrets, dataFrom: original.name, awaitsData: true, areJobsHeld: true };
   const stop = { owner: operatorStop, by, atMs: Date.now(), reason: `it has the secrets of ${original.name}` };
   return withStop(withRelease(empty, content, Date.now(), { by }), stop);
+}
+
+function withoutPublishedPorts(container: Container): Container {
+  return { ...container, udpPorts: container.udpPorts?.map(({ target }) => ({ target })) };
 }
 
 export function addCopy(root: Root, copy: App): Promise<Result<undefined, string>> {
