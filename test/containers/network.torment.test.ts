@@ -5,6 +5,7 @@ import { deployFiles, reportOf } from '../fixtures/containers/projects.ts';
 import { pause } from '../fixtures/peers/processes.ts';
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
+import { admitPort } from '../fixtures/testBed/firewall.ts';
 import { processesIn } from '../fixtures/testBed/namespaceProcesses.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
@@ -117,6 +118,39 @@ test('a release refuses no connection, lets an open one finish, and takes a stre
 
   expect(await connections).toMatch(/^one .*\ntwo [^\n]*$/s);
   expect(await datagrams).toMatch(/^one .*\ntwo [^\n]*$/s);
+});
+
+test('a port of a published range of 1,000 is reached as soon as it opens, and dns names the servers', async () => {
+  const { first, clients, network } = bed;
+  const range = '10000-10999';
+  for (const protocol of ['tcp', 'udp']) admitPort(first.namespace, range, protocol);
+
+  // It answers each query with 203.0.113.99.
+  const answer = `Buffer.concat([query, Buffer.from("c00c00010001000000010004cb007163", "hex")]).fill(129, 2, 3).fill(1, 7, 8)`;
+  const nameServer = `const socket = dgram.createSocket("udp4").bind(53).on("message", (query, from) => socket.send(${answer}, from.port, from.address))`;
+  clients.spawn(`node -e '${nameServer}'`);
+
+  await deployFiles(first, 'range', {
+    'server.pl': server.replaceAll('70', '10567'),
+    'compose.yaml': `services:
+  media:
+    image: debian
+    command: [tail, -f, /dev/null]
+    init: true
+    volumes: ["./server.pl:/server.pl:ro"]
+    dns: ${network.hubAddress}
+    ports: ["${range}:${range}", "${range}:${range}/udp"]`,
+  });
+  const inMedia = (line) => first.selfman(`exec range.media -- sh -c '${line}' < /dev/null`);
+  expect(await inMedia('getent ahostsv4 example.org')).toContain('203.0.113.99');
+
+  const serving = inMedia('echo > /began; timeout 8 perl /server.pl || :');
+  await eventually(() => inMedia('cat /began'));
+  for (const protocol of ['udp', 'tcp'])
+    expect(await clients.run(`bash -ec '${askLine(first.address, protocol).replace('/70', '/10567')}'`)).toContain(
+      'media',
+    );
+  await serving;
 });
 
 test('without nft the runner carries the traffic, and the log says so', async () => {

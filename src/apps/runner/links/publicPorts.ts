@@ -91,6 +91,7 @@ export class PublicPorts {
       service: endpoint.service,
       port: port.target,
       protocol: port.protocol,
+      isDeclared: true,
     });
   }
 

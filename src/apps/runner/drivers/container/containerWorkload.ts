@@ -94,7 +94,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     this.#bundle = new Bundle(join(init.folder, 'container'), image.rootfs);
     this.#hostsFile = this.#bundle.addText('/etc/hosts', '');
     this.#bundle.addText('/etc/hostname', `${this.#hostname}\n`);
-    this.#bundle.addText('/etc/resolv.conf', resolverSettings(nameServerAddress));
+    this.#bundle.addText('/etc/resolv.conf', resolverSettings(nameServerAddress, task.container));
 
     this.network = new PrivateNetwork();
     this.network.onBroken = () => {
@@ -115,8 +115,8 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     return this.#ports.udp;
   }
 
-  get openPorts(): OpenPorts {
-    return this.#isWithdrawn ? { tcp: [], udp: [] } : this.#ports;
+  get openPorts(): OpenPorts | undefined {
+    return this.#isWithdrawn ? undefined : this.#ports;
   }
 
   get mayComplete(): boolean {

@@ -13,8 +13,8 @@ export const portPollMs = 50;
 /** The longest pause between two reads of them: while the number of its sockets changes, and while it does not. */
 export const portPauseMsMax = 10_000;
 export const portsKnownMs = 60_000;
-/** Other services reach this many ports of a container. */
-export const portsMax = 128;
+/** A container reports this many ports for each protocol. */
+export const portsMax = 2_048;
 /** On a peer that is cut off, a container is killed this long after it was told to stop. Its successor starts later. */
 export const cutOffStopMs = 4_000;
 /** Docker's size of `/dev/shm`. */

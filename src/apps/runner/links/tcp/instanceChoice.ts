@@ -14,6 +14,8 @@ export interface InstanceChoice extends PortOfService {
   readonly release?: number;
   /** The id of the only instance that may take it. */
   readonly instance?: string | undefined;
+  /** The port is in the file, so a ready instance may have opened it since its last report. */
+  readonly isDeclared?: boolean;
   /** The instances on this peer have got their share from the kernel. */
   readonly prefersOtherPeers?: boolean;
 }
@@ -40,15 +42,20 @@ export function bestInstancesOf(endpoint: Endpoint, choice: InstanceChoice): rea
   return accepting.filter((one) => rankOf(one, endpoint, choice) === best);
 }
 
-function accepts({ id, state, ports = [], udpPorts = [] }: EndpointInstance, choice: InstanceChoice): boolean {
-  const { port, protocol, instance = id } = choice;
-  if (instance !== id) return false;
-  if (port === undefined) return state === 'ready';
+function accepts(one: EndpointInstance, choice: InstanceChoice): boolean {
+  const { port, instance = one.id, isDeclared } = choice;
+  if (instance !== one.id || one.state === 'stopping') return false;
 
-  return state !== 'stopping' && (protocol === 'udp' ? udpPorts : ports).includes(port);
+  return hasReported(one, choice) || (one.state === 'ready' && (port === undefined || isDeclared === true));
+}
+
+function hasReported({ ports = [], udpPorts = [] }: EndpointInstance, { port, protocol }: InstanceChoice): boolean {
+  return port !== undefined && (protocol === 'udp' ? udpPorts : ports).includes(port);
 }
 
 /** As with Docker, an unhealthy container is reached too, if there is no other. */
-function rankOf(one: EndpointInstance, endpoint: Endpoint, { release = endpoint.release }: InstanceChoice): number {
-  return 2 * Number(one.state !== 'ready') + Number(one.release !== release);
+function rankOf(one: EndpointInstance, endpoint: Endpoint, choice: InstanceChoice): number {
+  const isOtherRelease = one.release !== (choice.release ?? endpoint.release);
+
+  return 4 * Number(!hasReported(one, choice)) + 2 * Number(one.state !== 'ready') + Number(isOtherRelease);
 }

@@ -7,6 +7,8 @@ import { createHash } from 'node:crypto';
 const prefix = '172.29';
 
 export const ownNetwork = `${prefix}.0.0/16`;
+/** Clouds hand out the credentials of a machine there. */
+export const linkLocalNetwork = '169.254.0.0/16';
 /** Between a namespace and `slirp4netns`, which passes DNS queries on at the third address. */
 export const outboundNetwork = `${prefix}.0.0/24`;
 export const outboundGateway = `${prefix}.0.2`;

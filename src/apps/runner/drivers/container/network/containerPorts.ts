@@ -29,7 +29,8 @@ export class ContainerPorts {
     if (group.hasEnded) return [];
 
     const { image, port, udpPorts = [] } = this.#settings;
-    const isDeclaredUdp = (one: number): boolean => udpPorts.some(({ target }) => target === one);
+    const declaredUdp = new Set(udpPorts.map(({ target }) => target));
+    const isDeclaredUdp = (one: number): boolean => declaredUdp.has(one);
     const before = `${this.tcp} ${this.udp}`;
 
     this.tcp = limited(tcp, (one) => one === port || image!.ports.includes(one));

@@ -18,7 +18,7 @@ export interface Caller {
 export interface DirectRoute {
   readonly address: string;
   readonly protocol: Protocol;
-  readonly ports: readonly number[];
+  readonly ports: readonly number[] | 'all';
   /** One address for each equal share. That of the service itself leaves a share to the runner, for another peer. */
   readonly targets: readonly string[];
 }
@@ -29,14 +29,14 @@ const protocols = ['tcp', 'udp'] as const;
 export function directRoutesOf(
   caller: Caller,
   book: AddressBook,
-  open: ReadonlyMap<string, OpenPorts>,
+  open: ReadonlyMap<string, OpenPorts | undefined>,
 ): readonly DirectRoute[] {
   const endpoints = book.endpointsOf(caller.app);
   const siblings = endpoints.find(({ service }) => service === caller.service)?.instances ?? [];
   const callerPeers = new Set(siblings.filter(({ state }) => state === 'ready').map(({ runner }) => runner?.peer));
+  const addressOf = ({ id }: EndpointInstance): string => book.addressOfInstance(caller.app, id);
 
   function targetsOf(endpoint: Endpoint, protocol: Protocol, port: number): readonly string[] {
-    const addressOf = ({ id }: EndpointInstance): string => book.addressOfInstance(caller.app, id);
     const isOpen = (one: EndpointInstance): boolean =>
       one.runner !== undefined || open.get(addressOf(one))?.[protocol].includes(port) === true;
 
@@ -50,25 +50,30 @@ export function directRoutesOf(
     return [...here.sort(), ...far.map(() => book.addressOfService(caller.app, endpoint.service)!)];
   }
 
-  return endpoints
-    .filter(({ kind }) => kind === 'container')
-    .flatMap((endpoint) =>
-      protocols.flatMap((protocol) => {
-        const address = book.addressOfService(caller.app, endpoint.service)!;
-        const routes = new Map<string, DirectRoute & { readonly ports: number[] }>();
+  function routesTo(endpoint: Endpoint, protocol: Protocol): readonly DirectRoute[] {
+    const address = book.addressOfService(caller.app, endpoint.service)!;
 
-        for (const port of localPortsOf(endpoint, protocol)) {
-          const targets = targetsOf(endpoint, protocol, port);
-          if (targets.length === 0) continue;
+    // Without a choice, a port need not be reported first.
+    const [only, other] = endpoint.instances;
+    const isOnlyHere = only?.state === 'ready' && other === undefined && only.runner === undefined;
+    if (isOnlyHere && open.get(addressOf(only)) !== undefined)
+      return [{ address, protocol, ports: 'all', targets: [addressOf(only)] }];
 
-          const route = routes.get(targets.join()) ?? { address, protocol, ports: [], targets };
-          route.ports.push(port);
-          routes.set(targets.join(), route);
-        }
+    const routes = new Map<string, DirectRoute & { readonly ports: number[] }>();
+    for (const port of localPortsOf(endpoint, protocol)) {
+      const targets = targetsOf(endpoint, protocol, port);
+      if (targets.length === 0) continue;
 
-        return [...routes.values()];
-      }),
-    );
+      const route = routes.get(targets.join()) ?? { address, protocol, ports: [] as number[], targets };
+      route.ports.push(port);
+      routes.set(targets.join(), route);
+    }
+
+    return [...routes.values()];
+  }
+
+  const containers = endpoints.filter(({ kind }) => kind === 'container');
+  return containers.flatMap((endpoint) => protocols.flatMap((protocol) => routesTo(endpoint, protocol)));
 }
 
 function localPortsOf({ instances }: Endpoint, protocol: Protocol): ReadonlySet<number> {

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { connect, isIP, isIPv6, type Socket } from 'node:net';
 import { attempt } from '../../../../../foundation/base/index.ts';
 import { joinStreams } from '../../../../../foundation/network/index.ts';
-import { connectDatagrams, DatagramStream } from '../../../links/index.ts';
+import { connectDatagrams, DatagramStream, familyOf, listOfNetworks } from '../../../links/index.ts';
 import { nameConnectionMsMax, openQueriesMax, upstreamQueryMsMax } from '../limits.ts';
-import { nameServerPort } from './addresses.ts';
+import { linkLocalNetwork, nameServerPort, ownNetwork } from './addresses.ts';
 import { localAnswerTo, queryIn, reply } from './nameAnswers.ts';
 
 /** The names that one container may look up. */
@@ -13,12 +13,23 @@ export interface NameScope {
   readonly names: ReadonlyMap<string, string>;
   /** Otherwise a query could carry data out. */
   readonly reachesOutside: boolean;
+  /** Its key `dns`. */
+  readonly servers: readonly string[];
 }
 
 type Protocol = 'tcp' | 'udp';
 
 /** The C library uses no more name servers either. */
 const upstreamsMax = 3;
+/** CONT-2: the runner asks from the machine, so a container cannot choose a server that it could not reach itself. */
+const closedNetworks = listOfNetworks([
+  '0.0.0.0/8',
+  '127.0.0.0/8',
+  linkLocalNetwork,
+  ownNetwork,
+  '::/127',
+  'fe80::/10',
+]);
 /** A failure and a refusal, after which another server is asked. */
 const unhelpfulCodes = [2, 5];
 
@@ -58,7 +69,7 @@ export class NameServer {
     if (local !== undefined) return send(local);
     if (!scope.reachesOutside) return send(reply(query, 'unknownName'));
 
-    const answer = this.#count(address, 1) > openQueriesMax ? undefined : await askUpstreams(message, protocol);
+    const answer = this.#count(address, 1) > openQueriesMax ? undefined : await askUpstreams(message, protocol, scope);
     this.#count(address, -1);
     send(answer ?? reply(query, 'failure'));
   }
@@ -73,11 +84,17 @@ export class NameServer {
 }
 
 /** The settings are read each time, because DHCP and VPNs change them. */
-async function askUpstreams(message: Buffer, protocol: Protocol): Promise<Buffer | undefined> {
+export function upstreamsFor(chosen: readonly string[]): readonly string[] {
+  const allowed = chosen.filter((server) => !closedNetworks.check(server, familyOf(server)));
+  if (allowed.length > 0) return allowed;
+
   const settings = attempt(() => readFileSync('/etc/resolv.conf', 'utf8')) ?? '';
   const servers = [...settings.matchAll(/^nameserver\s+(\S+)/gm)].map(([, server]) => server!).filter(isIP);
+  return servers.length > 0 ? servers : ['127.0.0.1'];
+}
 
-  for (const server of servers.length > 0 ? servers.slice(0, upstreamsMax) : ['127.0.0.1']) {
+async function askUpstreams(message: Buffer, protocol: Protocol, { servers }: NameScope): Promise<Buffer | undefined> {
+  for (const server of upstreamsFor(servers).slice(0, upstreamsMax)) {
     const answer = await ask(server, message, protocol);
     if (answer !== undefined && !unhelpfulCodes.includes((answer[3] ?? 0) & 0x0f)) return answer;
   }

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../../../foundation/base/index.ts';
+import type { Container } from '../../../../hosting/index.ts';
 import {
   containerIdCount,
   containerRoot,
@@ -12,11 +13,9 @@ import {
 } from '../../../machine/index.ts';
 import { hostAddressPollMs } from '../limits.ts';
 import { pathOf, runTool } from '../tools.ts';
-import { outboundGateway, outboundNetwork, ownNetwork, resolverAddress } from './addresses.ts';
+import { linkLocalNetwork, outboundGateway, outboundNetwork, ownNetwork, resolverAddress } from './addresses.ts';
 import { hostAddresses } from './hostAddresses.ts';
 
-/** Clouds hand out the credentials of a machine there. */
-const linkLocalNetwork = '169.254.0.0/16';
 const kernelSettings = {
   // For the address of the name server.
   'ipv4/conf/all/route_localnet': '1',
@@ -40,10 +39,16 @@ export async function configure(
   await runTool('nsenter', [`--net=${path}`, '/bin/sh', '-c', script, pathOf('ip')], commands.join('\n'));
 }
 
+type ResolverChoices = Pick<Container, 'searchDomains' | 'resolverOptions'>;
+
 /** Returns the text of `/etc/resolv.conf` for a private network. The default needs no switch. */
-export function resolverSettings(server = resolverAddress): string {
-  const search = attempt(() => readFileSync('/etc/resolv.conf', 'utf8').match(/^search .*\n/m)?.[0]) ?? '';
-  return `nameserver ${server}\n${search}`;
+export function resolverSettings(server = resolverAddress, own: ResolverChoices = {}): string {
+  const ofMachine = attempt(() => readFileSync('/etc/resolv.conf', 'utf8').match(/^search (.*)/m)?.[1]);
+
+  // As with Docker, a dot stands for no domain.
+  const search = own.searchDomains?.filter((domain) => domain !== '.').join(' ') ?? ofMachine;
+  const settings = Object.entries({ nameserver: server, search, options: own.resolverOptions?.join(' ') });
+  return settings.flatMap(([key, value]) => (value ? `${key} ${value}\n` : [])).join('');
 }
 
 /**

@@ -29,7 +29,8 @@ export const fixedPorts = { http: 80, tcp: 7000, redis: 6379, postgres: 5432 } a
 export interface Member {
   readonly task: ContainerTask;
   readonly network: PrivateNetwork;
-  readonly openPorts: OpenPorts;
+  /** Undefined once it takes no new connections. */
+  readonly openPorts: OpenPorts | undefined;
   /** Gets the addresses of the services of its application by their host names, now and after each change. */
   onNames(addresses: ReadonlyMap<string, string>, own: string): void;
   /** Takes a connection that it has made to one of them, unless the kernel carries that. */
@@ -158,7 +159,7 @@ export class ServiceSwitch {
 
     const { app, container } = member.task;
     const names = new Map([...this.#book.instanceNamesFor(app), ...this.#namesFor(member, address)]);
-    return { names, reachesOutside: !container.isInternal };
+    return { names, reachesOutside: !container.isInternal, servers: container.nameServers ?? [] };
   }
 
   #routedContainers(): readonly RoutedContainer[] {

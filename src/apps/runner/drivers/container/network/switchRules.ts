@@ -61,7 +61,9 @@ function hook(name: string, type: string, place: string, priority: string, rules
 }
 
 function matchOf({ address, protocol, ports }: DirectRoute): string {
-  return `ip daddr ${address} ${protocol} dport { ${ports.join(', ')} }`;
+  const ofPorts = ports === 'all' ? `meta l4proto ${protocol}` : `${protocol} dport { ${ports.join(', ')} }`;
+
+  return `ip daddr ${address} ${ofPorts}`;
 }
 
 function choiceRuleOf(route: DirectRoute): string {
