@@ -6,6 +6,7 @@ import {
   optional,
   record,
   type Schema,
+  sharedBytes,
   text,
   union,
   variant,
@@ -20,7 +21,9 @@ export type CopyRequest =
   | { readonly kind: 'stamp'; readonly regions: readonly number[]; readonly stamp: Stamp }
   | { readonly kind: 'compare'; readonly region: number }
   | { readonly kind: 'read'; readonly extent: number }
-  | { readonly kind: 'sync' | 'beginRepair' | 'endRepair' };
+  /** `mayWait` is not sent: no flush waits for this copy, so its link may collect several requests. */
+  | { readonly kind: 'sync'; readonly mayWait?: boolean }
+  | { readonly kind: 'beginRepair' | 'endRepair' };
 
 export type CopyReply =
   /** For `beginRepair`. */
@@ -41,7 +44,7 @@ export function labelOf(lineage: string, hasChecksums: boolean): string {
   return `${lineage} ${hasChecksums ? 'with' : 'without'} checksums`;
 }
 
-const change = record({ offset: varint, length: varint, bytes: optional(bytes) }) as Schema<Change>;
+const change = record({ offset: varint, length: varint, bytes: optional(sharedBytes) }) as Schema<Change>;
 
 export const copyRequest: Schema<CopyRequest> = union({
   write: variant(1, { changes: list(change) }),

@@ -230,7 +230,7 @@ export class Primary implements Device {
     this.#lastFlushTick = this.#ticks;
     this.#hasNewWrites = false;
 
-    for (const copy of this.#copies.values()) copy.flush(number);
+    for (const [peer, copy] of this.#copies) copy.flush(number, this.#mayFallBehind(peer));
 
     this.#image.sync();
     this.#host.disk.afterAll(() => {

@@ -70,10 +70,10 @@ export class RemoteCopy {
   }
 
   /** VOL-4: a copy counts only when it is whole. */
-  flush(number: number): void {
+  flush(number: number, mayWait: boolean): void {
     if (this.#phase.kind !== 'whole') return;
 
-    this.requests.send({ kind: 'sync' }, () => {
+    this.requests.send({ kind: 'sync', mayWait }, () => {
       this.#flushed = number;
     });
   }

@@ -64,7 +64,7 @@ export class Writer {
     return this.#takeLarge() ?? this.#copyTo(allocateOutbound(this.#length));
   }
 
-  /** @internal Like `take`, as consecutive pieces, among them the long values of `sharedBytes` themselves. */
+  /** Like `take`, as consecutive pieces, among them the long values of `sharedBytes` themselves. */
   takePieces(): readonly Bytes[] {
     if (this.#referencedLength === 0) return [this.take()];
     return this.#piecesOf(this.#copyTo(allocateOutbound(this.#length)));

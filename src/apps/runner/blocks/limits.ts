@@ -55,8 +55,10 @@ export const damageLinesMax = 4;
 export const greetingBytesMax = kibibyte;
 export const messageBytesMax = 64 * mebibyte;
 /** A link holds back writes and their replies up to this time and size, so that they travel with the next flush. */
-export const batchMsMax = 4;
+export const batchMsMax = 16;
 export const batchBytesMax = 256 * kibibyte;
+/** From this size on, the bytes of a write are sent without a copy. */
+export const unjoinedBytesMin = 128 * kibibyte;
 /** How long a new link may wait for the order of its term. */
 export const greetingMsMax = 2_000;
 /** The pause before the next attempt to reach a copy grows by the first time, up to the second. */

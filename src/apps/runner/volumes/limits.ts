@@ -7,6 +7,8 @@ export const dirtyBytesWanted = 32 * mebibyte;
 export const dirtyPercentMax = 10;
 /** The share that all volumes together are guaranteed. Other disks lose it. */
 export const guaranteedPercentMax = 50;
+/** The kernel reads this far ahead of a sequential reader, and around each page of a mapped file. */
+export const readAheadKibibytes = 1024;
 /** The smallest file system, and the size of its journal. */
 export const fileSystemBytesMin = 1024 * mebibyte;
 export const journalMebibytes = 32;

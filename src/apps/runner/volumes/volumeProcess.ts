@@ -40,8 +40,11 @@ const program = fileURLToPath(new URL('../blocks/main.js', import.meta.url));
 const launchScript = `mount --no-mtab --make-private "$(stat --format %m "$mounts")"
 exec flock --no-fork "$stores" perl -e ${shellWord(asIoFlusher)} "$@"`;
 
-/** Larger buffers go back to the kernel. By default glibc raises this size, and then keeps the memory of each burst. */
-const allocatorSettings = { MALLOC_MMAP_THRESHOLD_: String(128 * 1024) };
+/**
+ * glibc reuses the memory of buffers up to the first size, because new pages cost as much as their encryption. Free
+ * memory beyond the second size goes back to the kernel.
+ */
+const allocatorSettings = { MALLOC_MMAP_THRESHOLD_: String(2 * 2 ** 20), MALLOC_TRIM_THRESHOLD_: String(32 * 2 ** 20) };
 
 /** A device that the volume process shows as a file, in its own mount namespace. */
 export interface AttachedDevice {

@@ -1,4 +1,4 @@
-import { close, constants, fdatasync, fstatSync, ftruncateSync, open, read, statSync, write } from 'node:fs';
+import { close, constants, fdatasync, fstatSync, ftruncateSync, open, openSync, read, statSync, write } from 'node:fs';
 import { promisify } from 'node:util';
 import { attempt, type Bytes } from '../../../../foundation/base/index.ts';
 import type { Range } from '../../../volume/index.ts';
@@ -10,6 +10,7 @@ import { punchHole } from './holePuncher.ts';
 const readAt = promisify(read);
 const writeAt = promisify(write);
 const syncData = promisify(fdatasync);
+const directFlags = constants.O_RDWR | constants.O_DIRECT;
 export const statBlockBytes = 512;
 
 /**
@@ -18,6 +19,8 @@ export const statBlockBytes = 512;
  */
 export class DirectFile {
   readonly #descriptor: number;
+  /** The same file, opened so that each write is durable. */
+  #durable: number | undefined;
   /** A killed process may have left writes in the cache of the disk. */
   #hasUnsyncedWrites = true;
 
@@ -27,9 +30,7 @@ export class DirectFile {
 
   /** Creates a missing file. */
   static async open(path: string): Promise<DirectFile> {
-    const flags = constants.O_RDWR | constants.O_CREAT | constants.O_DIRECT;
-
-    return new DirectFile(await promisify(open)(path, flags, privateFileMode));
+    return new DirectFile(await promisify(open)(path, directFlags | constants.O_CREAT, privateFileMode));
   }
 
   get length(): number {
@@ -69,10 +70,25 @@ export class DirectFile {
     return result;
   }
 
+  get hasUnsyncedWrites(): boolean {
+    return this.#hasUnsyncedWrites;
+  }
+
   /** Writes pieces that follow each other, at most `transferBytesMax` together. */
   write(offset: number, pieces: readonly Bytes[]): Promise<void> {
     this.#hasUnsyncedWrites = true;
 
+    return this.#writeTo(this.#descriptor, offset, pieces);
+  }
+
+  /** Like `write`, but these bytes need no `sync`. That saves one trip through the pool of threads. */
+  writeDurably(offset: number, pieces: readonly Bytes[]): Promise<void> {
+    this.#durable ??= openSync(`/proc/self/fd/${this.#descriptor}`, directFlags | constants.O_DSYNC);
+
+    return this.#writeTo(this.#durable, offset, pieces);
+  }
+
+  #writeTo(descriptor: number, offset: number, pieces: readonly Bytes[]): Promise<void> {
     return withAlignedBuffer(async (buffer) => {
       let length = 0;
       for (const piece of pieces) {
@@ -81,7 +97,7 @@ export class DirectFile {
       }
 
       for (let at = 0; at < length; )
-        at += (await writeAt(this.#descriptor, buffer, at, length - at, offset + at)).bytesWritten;
+        at += (await writeAt(descriptor, buffer, at, length - at, offset + at)).bytesWritten;
     });
   }
 
@@ -102,5 +118,6 @@ export class DirectFile {
   /** No call may be in progress. */
   close(): void {
     close(this.#descriptor, () => undefined);
+    if (this.#durable !== undefined) close(this.#durable, () => undefined);
   }
 }

@@ -28,7 +28,7 @@ type Transfer =
   | Read
   | { readonly kind: 'callback'; readonly done: () => void };
 
-type Call = Transfer | { readonly kind: 'exclusive'; readonly run: () => Promise<void> };
+type Call = Transfer | { readonly kind: 'exclusive'; readonly run: () => Promise<void>; readonly isSync?: boolean };
 
 /** Writes that follow each other in the image. Without pieces they are discards. */
 interface Run {
@@ -69,7 +69,10 @@ export class FileDisk implements Disk {
 
   apply(operation: DiskOperation): void {
     if (operation.kind === 'write') this.#add({ kind: 'write', range: operation.change });
-    else this.#add({ kind: 'exclusive', run: () => this.#persist(() => this.#files.execute(operation)) });
+    else {
+      const run = (): Promise<void> => this.#persist(() => this.#files.execute(operation));
+      this.#add({ kind: 'exclusive', run, isSync: operation.kind === 'sync' });
+    }
   }
 
   read(range: Range, done: Read['done']): void {
@@ -138,7 +141,8 @@ export class FileDisk implements Disk {
 
   async #transfer(batch: readonly Transfer[]): Promise<void> {
     const runs = runsOf(batch.flatMap((call) => (call.kind === 'write' ? call.range : [])));
-    const writes = runs.filter(({ pieces }) => pieces.length > 0).map((run) => this.#write(run));
+    const isDurable = runs.length === 1 && this.#isSyncNext && !this.#files.image.hasUnsyncedWrites;
+    const writes = runs.filter(({ pieces }) => pieces.length > 0).map((run) => this.#write(run, isDurable));
     const reads = batch.filter((call) => call.kind === 'read').map((call) => this.#read(call));
     await Promise.all([...writes, ...reads]);
 
@@ -166,11 +170,19 @@ export class FileDisk implements Disk {
     }
   }
 
-  async #write(run: Run): Promise<void> {
-    const { image } = this.#files;
+  get #isSyncNext(): boolean {
+    const next = this.#calls[this.#taken];
 
-    await this.#snapshot?.preserve(run);
-    await this.#persist(() => (run.pieces.length === 0 ? image.punch(run) : image.write(run.offset, run.pieces)));
+    return next?.kind === 'exclusive' && next.isSync === true;
+  }
+
+  async #write(run: Run, isDurable = false): Promise<void> {
+    const { image } = this.#files;
+    const { offset, pieces } = run;
+    if (this.#snapshot !== undefined) await this.#snapshot.preserve(run);
+
+    if (pieces.length === 0) await this.#persist(() => image.punch(run));
+    else await this.#persist(() => (isDurable ? image.writeDurably(offset, pieces) : image.write(offset, pieces)));
   }
 
   #read(call: Read): Promise<void> {

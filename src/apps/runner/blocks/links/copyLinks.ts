@@ -56,7 +56,7 @@ export class CopyLinks {
 
     return {
       listen: (listener) => listenTo(frames, copyReply, listener),
-      send: (request) => frames.send(copyRequest, request, request.kind !== 'write'),
+      send: (request) => frames.send(copyRequest, request, isUrgent(request)),
       close: () => frames.close(),
     };
   }
@@ -110,21 +110,33 @@ function firstFrameOf(frames: FrameStream): Promise<Buffer> {
 }
 
 function followerLinkOf(frames: FrameStream): FollowerLink {
-  /** For each open request: whether the primary may wait for its reply. */
-  const urgency: boolean[] = [];
+  /** `isUrgent`: the primary may wait for the reply. */
+  const open: { readonly isSync: boolean; readonly isUrgent: boolean }[] = [];
+  let openSyncs = 0;
 
   return {
     listen: (listener) =>
       listenTo(frames, copyRequest, {
         onClose: () => listener.onClose(),
         onMessage: (request) => {
-          urgency.push(!isSmallWrite(request));
+          open.push({ isSync: request.kind === 'sync', isUrgent: !isSmallWrite(request) });
+          if (request.kind === 'sync') openSyncs++;
           listener.onMessage(request);
         },
       }),
-    send: (reply) => frames.send(copyReply, reply, urgency.shift()!),
+    send: (reply) => {
+      const request = open.shift()!;
+      if (request.isSync) openSyncs--;
+
+      // The kernel sends one flush at a time. So with several further ones, none waits for this copy.
+      frames.send(copyReply, reply, request.isUrgent && !(request.isSync && openSyncs > 1));
+    },
     close: () => frames.close(),
   };
+}
+
+function isUrgent(request: CopyRequest): boolean {
+  return request.kind === 'sync' ? !request.mayWait : request.kind !== 'write';
 }
 
 function isSmallWrite(request: CopyRequest): boolean {

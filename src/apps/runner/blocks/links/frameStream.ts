@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
-import { encodeTransient, type Schema } from '../../../../foundation/base/index.ts';
-import { batchBytesMax, batchMsMax } from '../limits.ts';
+import { type Bytes, type Schema, Writer } from '../../../../foundation/base/index.ts';
+import { batchBytesMax, batchMsMax, unjoinedBytesMin } from '../limits.ts';
 
 export interface FrameListener {
   readonly bytesMax: number;
@@ -9,12 +9,13 @@ export interface FrameListener {
 }
 
 const lengthBytes = 4;
+const writer = new Writer();
 
 /** Messages on a stream, each after its length. It takes messages before the stream is open. */
 export class FrameStream {
   #stream: Duplex | undefined;
   #listener: FrameListener | undefined;
-  #unsent: Buffer[] = [];
+  #unsent: Bytes[] = [];
   #unsentBytes = 0;
   #batchTimer: NodeJS.Timeout | undefined;
   #received: Buffer[] = [];
@@ -46,13 +47,13 @@ export class FrameStream {
   send<T>(schema: Schema<T>, message: T, isUrgent: boolean): void {
     if (this.isClosed) return;
 
-    const bytes = encodeTransient(schema, message);
-    const frame = Buffer.allocUnsafe(lengthBytes + bytes.length);
-    frame.writeUInt32LE(bytes.length);
-    frame.set(bytes, lengthBytes);
+    writer.reset();
+    schema.write(writer, message);
+    const length = Buffer.allocUnsafe(lengthBytes);
+    length.writeUInt32LE(writer.length);
 
-    this.#unsent.push(frame);
-    this.#unsentBytes += frame.length;
+    this.#unsentBytes += lengthBytes + writer.length;
+    this.#unsent.push(length, ...writer.takePieces());
 
     if (isUrgent || this.#unsentBytes >= batchBytesMax) this.#sendBatch();
     else this.#batchTimer ??= setTimeout(() => this.#sendBatch(), batchMsMax);
@@ -77,7 +78,8 @@ export class FrameStream {
     this.#batchTimer = undefined;
     if (this.#stream === undefined || this.#unsent.length === 0) return;
 
-    this.#stream.write(joined(this.#unsent));
+    // Each write of TLS is a record and a system call, so only long pieces are worth their own.
+    for (const piece of joinShort(this.#unsent)) this.#stream.write(piece);
     this.#unsent = [];
     this.#unsentBytes = 0;
   }
@@ -105,6 +107,17 @@ export class FrameStream {
   }
 }
 
-function joined(chunks: readonly Buffer[]): Buffer {
+function joined<Chunk extends Bytes>(chunks: readonly Chunk[]): Chunk | Buffer {
   return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+}
+
+function joinShort(pieces: readonly Bytes[]): readonly Bytes[] {
+  const groups: Bytes[][] = [[]];
+
+  for (const piece of pieces) {
+    if (piece.length >= unjoinedBytesMin) groups.push([piece], []);
+    else groups.at(-1)!.push(piece);
+  }
+
+  return groups.filter((group) => group.length > 0).map(joined);
 }

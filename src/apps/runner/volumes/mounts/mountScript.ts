@@ -1,6 +1,6 @@
 import { shellWord } from '../../../../foundation/base/index.ts';
 import { sectorBytes } from '../../blocks/index.ts';
-import { journalMebibytes, syncSeconds } from '../limits.ts';
+import { journalMebibytes, readAheadKibibytes, syncSeconds } from '../limits.ts';
 import { syncUntilEnd } from './systemCalls.ts';
 
 /** All are named, so that a peer with an older kernel or e2fsprogs can take over. */
@@ -70,7 +70,9 @@ export const mountScript = `${attachScript}
 # The limits that the runner sets would outlast this use of the device.
 cache=/sys/block/\${device##*/}/bdi
 limit() { [ ! -e "$cache/$1" ] || echo "$2" > "$cache/$1"; }
-trap 'unmount "$point"; limit strict_limit 0; limit min_ratio 0; limit max_ratio 100' EXIT
+ahead=$(cat "$cache/read_ahead_kb")
+limit read_ahead_kb ${readAheadKibibytes}
+trap 'unmount "$point"; limit read_ahead_kb "$ahead"; limit strict_limit 0; limit min_ratio 0; limit max_ratio 100' EXIT
 
 # The label comes last, so an interrupted format is repeated.
 if [ -n "$label" ] && [ "$(e2label "$device" 2> /dev/null)" != "$label" ]; then
