@@ -28,8 +28,8 @@ const server = `require('http').createServer((request, response) => {
 }).listen(process.env.PORT);`;
 
 /** Starts a system with the application `shop`, and returns its volume. */
-export async function startWithVolume(bed: TestBed): Promise<MountedFolder> {
-  await bed.startSystem();
+export async function startWithVolume(bed: TestBed, checkout?: string): Promise<MountedFolder> {
+  await bed.startSystem(checkout);
   await deployFiles(bed.first, 'shop', {
     'selfman.yaml': 'services: { web: { command: node server.cjs, keep: data } }',
     'server.cjs': server,
