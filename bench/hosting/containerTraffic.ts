@@ -29,13 +29,13 @@ const loads = [
   {
     name: 'requests/s',
     service: 'client',
-    line: `wrk -t1 -c8 -d${seconds}s http://server/`,
+    line: `wrk -t1 -c8 -d${seconds}s http://server:80/`,
     figure: /Requests\/sec: +(\S+)/,
   },
   {
     name: 'new connections/s',
     service: 'client',
-    line: `wrk -t1 -c8 -d${seconds}s -H 'Connection: close' http://server/`,
+    line: `wrk -t1 -c8 -d${seconds}s -H 'Connection: close' http://server:80/`,
     figure: /Requests\/sec: +(\S+)/,
     ratioMin: 0.8,
   },

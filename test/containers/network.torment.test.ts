@@ -120,6 +120,14 @@ test('a release refuses no connection, lets an open one finish, and takes a stre
   expect(await datagrams).toMatch(/^one .*\ntwo [^\n]*$/s);
 });
 
+test('a container pings the outside', async () => {
+  const ping = `socket(S, 2, 2, 1); send(S, pack("CCnnn", 8, 0, 0, 0, 1), 0, sockaddr_in(0, inet_aton(shift))); alarm 3; recv(S, $reply, 99, 0); print ord $reply`;
+
+  expect(
+    await bed.first.selfman(`exec net.client -- perl -MSocket -e '${ping}' ${bed.network.hubAddress} < /dev/null`),
+  ).toBe('0');
+});
+
 test('a port of a published range of 1,000 is reached as soon as it opens, and dns names the servers', async () => {
   const { first, clients, network } = bed;
   const range = '10000-10999';

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { attempt } from '../../../../../foundation/base/index.ts';
 import type { Container } from '../../../../hosting/index.ts';
 import {
@@ -77,6 +77,7 @@ export class PrivateNetwork {
     this.#guarded = hostAddresses();
 
     await configure(this, ['link set lo up', ...routes, ...prohibitions(this.#guarded)]);
+    allowPing();
     await this.#startSlirp();
 
     if (!this.#isClosed) this.#addressPoll = setInterval(() => this.#guardNewAddresses(), hostAddressPollMs).unref();
@@ -140,6 +141,15 @@ export class PrivateNetwork {
       });
     });
   }
+}
+
+/** `slirp4netns` needs the right to ping, which the kernel gives to no group by default. Root gains nothing by it. */
+function allowPing(): void {
+  const path = '/proc/sys/net/ipv4/ping_group_range';
+
+  attempt(() => {
+    if (/^1\s0$/m.test(readFileSync(path, 'utf8'))) writeFileSync(path, '0 0');
+  });
 }
 
 /** A connection from the machine to its own address would pass the firewall. The peer is the parent of the runner. */
