@@ -351,6 +351,12 @@ test.each([
   expect(() => read(web(keys))).toThrow(problem);
 });
 
+test('a range whose ports open on demand gets no HTTP requests', () => {
+  const { first } = read(web('ports: ["21:21", "21100-21110:21100-21110"]'));
+
+  expect([first.path, first.container.port, first.publicPorts.length]).toEqual(['', undefined, 12]);
+});
+
 test('ranges of 1,000 ports are published, and a hidden one gets one note', () => {
   const range = '30000-30999:40000-40999';
   const { first } = read(web(`ports: ["80:80", "${range}", "${range}/udp"]`));

@@ -16,7 +16,8 @@ export function followedLabelsOf(draft: Draft): ProxyLabels | undefined {
 /** Returns the port for HTTP among those that its file opens to everyone. */
 export function openPortOf({ ports, remembered }: Draft): number | undefined {
   const open = ports.filter(
-    ({ setting, isRestricted }) => !isRestricted && (at(setting, 'app_protocol')?.text ?? 'http') === 'http',
+    ({ setting, isRestricted, isOnDemand }) =>
+      !isRestricted && !isOnDemand && (at(setting, 'app_protocol')?.text ?? 'http') === 'http',
   );
   const atUsualPort = remembered.followsHints && open.find(({ published }) => published === 80);
 
@@ -52,7 +53,7 @@ export function httpPortOf(draft: Draft): number | undefined {
     among(routed.map(({ port }) => port)) ??
     followedLabelsOf(draft)?.port ??
     openPortOf(draft) ??
-    among([...ports.map(({ target }) => String(target)), ...exposed]) ??
+    among([...ports.flatMap(({ target, isOnDemand }) => (isOnDemand ? [] : String(target))), ...exposed]) ??
     among(probe ? [probe[1] ?? '80'] : [])
   );
 }

@@ -40,6 +40,8 @@ export interface PortMapping {
   readonly published: number | undefined;
   /** It is bound to one address, such as that of loopback. */
   readonly isRestricted: boolean;
+  /** It is one of a long range of high ports. Servers of FTP and media open those only for a session. */
+  readonly isOnDemand: boolean;
 }
 
 /** A path of the project in a container. */
