@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { splitAddress } from '../base/index.ts';
 import { readLine } from '../security/index.ts';
-import { dialMsMax, keepAliveMs, preambleBytesMax, stepMsMax, tokenBytes } from './limits.ts';
+import { dialMsMax, keepAliveMs, preambleBytesMax, stepMsMax, tokenBytes, turnBytesMax } from './limits.ts';
 import { formatPreamble, type Preamble, parsePreamble } from './protocol/index.ts';
 
 /** The reply to a preamble, from the process that now owns the connection. */
@@ -85,8 +85,27 @@ export function joinStreams(a: Duplex, b: Duplex): void {
   const pass = (from: Duplex, to: Duplex): void => {
     ignoreErrors(from).once('close', () => to.end(() => to.destroy()));
     if (from.destroyed) to.destroy();
-    else from.pipe(to);
+    else pipeInTurns(from, to);
   };
   pass(a, b);
   pass(b, a);
+}
+
+/** Node reads up to 2 MB from one socket before it looks at the next, so a bulk transfer would delay each request. */
+function pipeInTurns(from: Duplex, to: Duplex): void {
+  let turnBytes = 0;
+
+  const resume = (): void => {
+    if (!to.writableNeedDrain) from.resume();
+  };
+
+  from.pipe(to);
+  from.on('data', (chunk: Buffer) => {
+    turnBytes += chunk.length;
+    if (turnBytes < turnBytesMax) return;
+
+    turnBytes = 0;
+    from.pause();
+    setImmediate(resume);
+  });
 }

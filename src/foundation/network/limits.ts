@@ -80,3 +80,5 @@ export const heavyLoadKeptMs = 10 * 60_000;
 /** The heap of a busy process grows ahead of its needs only while this much is free. A small cgroup must have that too. */
 export const heapGrowthRoomBytes = 384 * 1024 * 1024;
 export const tightCgroupBytes = 4 * 1024 * 1024 * 1024;
+/** A stream that is passed on lets other sockets go first after this many bytes. */
+export const turnBytesMax = 64 * 1024;
