@@ -54,7 +54,7 @@ test('an image with a password is pinned, has canaries, scales, rolls back and i
   await first.selfman('apps remove shop --forget');
   const left = () =>
     bed.machines.flatMap(({ home }) =>
-      ['blobs/sha256', 'unpacked'].flatMap((name) => readdirSync(join(home, 'a/apps/images', name))),
+      ['blobs/sha256', 'layers', 'stacks'].flatMap((name) => readdirSync(join(home, 'a/apps/images', name))),
     );
   await eventually(async () => expect(left()).toEqual([]));
 });
@@ -87,4 +87,60 @@ volumes: { data: {} }`;
 
   await recoverFromTotalLoss(bed);
   await eventually(async () => expect(await shellOf(first, 'shop', look)).toBe(expected.replace('once', 'once\nonce')));
+});
+
+/** Adds layers to `layout:x`, with all that depends on the layers below. `layout:base` has the first, `layout:next` one more. */
+const layersScript = `set -e
+add() { umoci raw add-layer --image layout:x layer.tar; rm -r files; mkdir files; }
+pack() { tar -C files --xattrs --xattrs-include='*' -cf layer.tar "$@"; }
+mkdir -p files/data/old/sub files/owned
+touch files/data/gone files/data/old/sub/hidden; echo shared > files/data/first
+touch files/npm; chown 1516583083:4294967294 files/npm
+chown 999:8 files/owned; chmod 2750 files/owned
+pack data owned npm; add; umoci tag --image layout:x base
+
+mkdir -p files/data/old/sub files/owned files/etc files/caps
+touch files/data/.wh.gone files/data/old/.wh..wh..opq files/data/old/sub/new files/data/first files/owned/file
+ln files/data/first files/data/second
+echo late:x:1234:8::/:/bin/sh > files/etc/passwd
+cp /bin/busybox files/caps/grep; setcap cap_net_bind_service=ep files/caps/grep
+pack --sort=name data owned/file etc/passwd caps; tar --delete -f layer.tar data/first; add
+
+for i in $(seq 100); do echo $i > files/count; pack count; add; done
+echo next > files/count; pack count; umoci raw add-layer --image layout:x --tag next layer.tar`;
+
+test('the layers of an image are applied in order, and unpacked once (CONT-12)', { timeout: testMsMax }, async () => {
+  const bed = bedForTest({ machines: 1 });
+  const { first, clients } = bed;
+  const registry = await startWithImages(bed, {});
+  writeFiles(clients.home, { 'layers.sh': layersScript });
+  await clients.run(`skopeo copy ${await testImage('busybox')} oci:layout:x`);
+  await clients.run('sh layers.sh', commandMsMax);
+  for (const tag of ['base', 'x', 'next']) await registry.push(`oci:layout:${tag}`, `layered:${tag}`);
+
+  const inShop = (line: string) => shellOf(first, 'shop', line);
+  const layers = () => readdirSync(join(first.home, 'a/apps/images/layers'));
+  const deploy = (tag: string) =>
+    deployFiles(first, 'shop', {
+      'compose.yaml': `services:
+  web: { image: "layered:${tag}", user: late, command: serve 8000, ports: ["80:8000"], volumes: [data:/data] }
+volumes: { data: {} }`,
+    });
+
+  await deploy('x');
+  expect(await inShop('cd /data; find * -type f | sort; cat second /count')).toBe(
+    'first\nold/sub/new\nsecond\nshared\n100',
+  );
+  expect(await inShop('id -u; stat -c "%u %g %a" /owned')).toBe('1234\n999 8 2750');
+  expect(await inShop('stat -c %u /npm')).toMatch(/^\d{5,8}$/);
+  expect(await inShop('/caps/grep CapEff /proc/self/status')).toMatch(/0400$/);
+
+  const before = layers();
+  await deploy('next');
+  expect(await inShop('cat /count')).toBe('next');
+  expect(layers().filter((name) => !before.includes(name))).toHaveLength(1);
+
+  await eventually(async () => expect(readdirSync(join(first.home, 'a/apps/images/stacks'))).toHaveLength(1));
+  await deployFiles(first, 'built', { Dockerfile: 'FROM layered:base\nRUN ls /npm > /www/index.html\n' });
+  expect(await first.request('built', '/')).toBe('/npm\n');
 });

@@ -37,6 +37,8 @@ export interface StartRequest
   readonly isBuilding?: boolean;
   /** Without one, all but the processes for data get a cgroup with the largest share of the machine. */
   readonly memoryGroup?: MemoryGroup | undefined;
+  /** Root runs them first, in `release` and in a mount namespace that ends with the processes. */
+  readonly mountCommands?: readonly string[];
   readonly oomScore?: number;
   readonly isNobody?: boolean;
   readonly ignoresModes?: boolean;
@@ -194,7 +196,7 @@ export class Machine {
     });
 
     const options = { cwd: release, env: launchEnv, input, terminal, canReopenOutput: !request.isForData };
-    const group = this.spawn(launch, options, print, request.isForData);
+    const group = this.spawn(afterMounts(launch, request), options, print, request.isForData);
     void group.isGone.then(() => share?.remove());
     if (isBuilding) group.lowerPriority();
     if (packages !== undefined) void this.packageCaches.keepUntil(packages, group.isGone);
@@ -223,4 +225,12 @@ export class Machine {
   async endAll(): Promise<void> {
     await Promise.all([...this.#groups.keys()].map((group) => group.kill()));
   }
+}
+
+function afterMounts(launch: Launch, { mountCommands }: StartRequest): Launch {
+  if (mountCommands === undefined) return launch;
+
+  const script = [...mountCommands, 'exec "$@"'].join('\n');
+  const shell = ['unshare', '--mount', '--propagation', 'slave', '/bin/sh', '-ec', script, 'sh'];
+  return { ...launch, words: [...shell, ...launch.words] };
 }

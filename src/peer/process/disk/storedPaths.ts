@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type App, keptReleasesOf } from '../../../apps/hosting/index.ts';
+import { stacksIn } from '../../../apps/runner/index.ts';
 import { attempt } from '../../../foundation/base/index.ts';
 import type { DataReport, StoredKind } from '../../../management/httpApi/index.ts';
 
@@ -19,14 +20,17 @@ export interface Owners {
   readonly data: readonly Pick<DataReport, 'app' | 'service' | 'kind' | 'primary' | 'usage' | 'pointBytes'>[];
 }
 
+/** `stacks`: the unpacked layers of each image. */
+type Users = Owners & { readonly stacks: ReturnType<typeof stacksIn> };
+
 type Use = readonly [kind: StoredKind, app?: string | undefined];
 
 /** The folders whose entries are of different kinds or applications. */
 const splitFolders =
-  /^(apps(\/(run|releases|video|images(\/(complete|unpacked|builds))?))?|stores(\/replaced)?|repository)$/;
+  /^(apps(\/(run|releases|video|images(\/(complete|unpacked|layers|builds))?))?|stores(\/replaced)?|repository)$/;
 
 /** The first pattern that matches a path decides. Its group names the owner. */
-const rules: readonly (readonly [RegExp, (name: string, owners: Owners) => Use])[] = [
+const rules: readonly (readonly [RegExp, (name: string, owners: Users) => Use])[] = [
   [/^stores\/\.removed-scratch-of-([^.]+)/, (app) => ['databases', app]],
   [/(^|\/)\.removed-|^stores\/\./, () => ['temporary']],
   [/^(journal|state)$/, () => ['store']],
@@ -37,7 +41,8 @@ const rules: readonly (readonly [RegExp, (name: string, owners: Owners) => Use])
     (hash, { apps }) => ['releases', soleUserOf(apps, ({ files }) => files === hash)],
   ],
   [/^apps\/images\/(?:complete|unpacked)\/(.*)/, useOfImage],
-  [/^apps\/images\/blobs$/, () => ['images']],
+  [/^apps\/images\/layers\/(.*)/, useOfLayer],
+  [/^apps\/images\/(blobs|stacks)$/, () => ['images']],
   [/^apps\/images\/builds\/(.*)/, (app) => ['caches', app]],
   [/^apps\/npm(-\d+)?$|^repository\/cache$/, () => ['caches']],
   [/^apps\/video\/media$/, () => ['video']],
@@ -50,13 +55,14 @@ const rules: readonly (readonly [RegExp, (name: string, owners: Owners) => Use])
 /** Lists all that the folder of a peer has. Further peers of the process list their own folders. */
 export function storedPathsIn(folder: string, owners: Owners): readonly StoredPath[] {
   const paths = entriesBelow(folder, '').filter((path) => path !== 'seats');
+  const users = { ...owners, stacks: stacksIn(join(folder, 'apps/images')) };
 
   // Each image has links to its blobs, and gets their size if it comes first.
   const isBlobs = (path: string): number => Number(path === 'apps/images/blobs');
   return paths
     .sort((a, b) => isBlobs(a) - isBlobs(b))
     .map((path) => {
-      const [kind, app] = useOf(path, owners);
+      const [kind, app] = useOf(path, users);
       const volume = owners.data.find(
         (one) => kind === 'folders' && path.startsWith(`stores/${one.app}.${one.service}.`),
       );
@@ -71,7 +77,7 @@ function entriesBelow(folder: string, parent: string): string[] {
   return paths.flatMap((path) => (splitFolders.test(path) ? entriesBelow(folder, path) : path));
 }
 
-function useOf(path: string, owners: Owners): Use {
+function useOf(path: string, owners: Users): Use {
   for (const [pattern, use] of rules) {
     const match = pattern.exec(path);
     if (match !== null) return use(match[1] ?? '', owners);
@@ -88,11 +94,19 @@ function useOfCopy(name: string, { data }: Owners): Use {
 }
 
 function useOfImage(hex: string, { apps }: Owners): Use {
-  const digest = `sha256:${hex}`;
+  return useOfImages(apps, (digest) => digest === `sha256:${hex}`);
+}
 
+function useOfLayer(hex: string, { apps, stacks }: Users): Use {
+  return useOfImages(apps, (digest) => stacks.get(digest)?.includes(`sha256:${hex}`) ?? false);
+}
+
+function useOfImages(apps: readonly App[], isMeant: (digest: string) => boolean): Use {
   return [
     'images',
-    soleUserOf(apps, ({ services }) => services.some(({ container }) => container?.image?.digest === digest)),
+    soleUserOf(apps, ({ services }) =>
+      services.some(({ container }) => container?.image && isMeant(container.image.digest)),
+    ),
   ];
 }
 

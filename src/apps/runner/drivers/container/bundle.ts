@@ -1,11 +1,13 @@
-import { chmodSync, lchownSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { chmodSync, lchownSync, lstatSync, realpathSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { shellWord } from '../../../../foundation/base/index.ts';
 import type { DeployedPath, Mount } from '../../../hosting/index.ts';
 import type { Filling } from '../../copier/index.ts';
 import { installCopier } from '../../folders/index.ts';
 import { containerRoot, type Machine, makePrivate, type Places, privateFileMode } from '../../machine/index.ts';
 import { type ContainerUser, resolveIn } from './imageFiles.ts';
+import type { UnpackedImage } from './images/unpackedImage.ts';
+import { LayerMounts } from './layerMounts.ts';
 import { withInfiniteLimits } from './processLimits.ts';
 import type { RuntimeMount } from './runtimeSpec.ts';
 
@@ -15,6 +17,9 @@ import type { RuntimeMount } from './runtimeSpec.ts';
  */
 const stage = '/run/selfman-container';
 export const stagedRoot = `${stage}/rootfs`;
+/** The files of the image alone, from which volumes are filled. */
+const stagedImage = `${stage}/image`;
+const stageCommands = [`mkdir -p ${stage}`, `mount -n -t tmpfs -o mode=755 stage ${stage}`];
 
 /** The ID of the first user on most machines. Many images expect it to own mounted folders. */
 const usualUid = 1_000;
@@ -35,27 +40,22 @@ export class Bundle {
   readonly mounts: RuntimeMount[] = [];
   /** The work that must be done before the commands run. */
   readonly #fillings: Filling[] = [];
-  readonly #commands = [
-    `mkdir -p ${stage}`,
-    `mount -n -t tmpfs -o mode=755 stage ${stage}`,
-    `mkdir ${stagedRoot} ${stage}/sys`,
-    // Relative paths, because the options cannot hold a comma or a colon.
-    `mount -n -t overlay -o nodev,lowerdir=image,upperdir=upper,workdir=work overlay ${stagedRoot}`,
-    `mount -n -t sysfs -o nosuid,nodev,noexec sysfs ${stage}/sys`,
-  ];
-  readonly #image: string;
+  readonly #commands: string[];
+  readonly #image: UnpackedImage;
+  readonly #layers: LayerMounts;
 
   /** As with Docker, the writable layer outlasts a restart, but not its instance. */
-  constructor(folder: string, image: string) {
+  constructor(folder: string, image: UnpackedImage) {
     this.folder = folder;
     this.#image = image;
 
     makePrivate(folder);
-    for (const name of ['upper', 'work']) mkdirSync(join(folder, name), { recursive: true });
-    lchownSync(join(folder, 'upper'), containerRoot, containerRoot);
-    chmodSync(join(folder, 'upper'), 0o755);
-    rmSync(join(folder, 'image'), { force: true });
-    symlinkSync(image, join(folder, 'image'));
+    this.#layers = new LayerMounts(folder, image.layers);
+    this.#commands = [
+      `mkdir ${stagedRoot} ${stage}/sys`,
+      this.#layers.writableAt(stagedRoot),
+      `mount -n -t sysfs -o nosuid,nodev,noexec sysfs ${stage}/sys`,
+    ];
 
     const options = ['bind', 'ro', 'nosuid', 'nodev', 'noexec'];
     this.mounts.push({ destination: '/sys', type: 'bind', source: `${stage}/sys`, options });
@@ -63,7 +63,7 @@ export class Bundle {
 
   /** Returns the commands that fill and make its mounts. Containers that share a folder fill it one at a time. */
   commandsFor(machine: Machine, app: string, places: Pick<Places, 'release' | 'own' | 'kept'>): readonly string[] {
-    if (this.#fillings.length === 0) return this.#commands;
+    if (this.#fillings.length === 0) return [...stageCommands, ...this.#commands];
 
     const program = [
       process.execPath,
@@ -72,8 +72,10 @@ export class Bundle {
     ];
     const command = ['flock', places.kept?.target ?? places.own, ...program].map(shellWord).join(' ');
 
-    const line = machine.jailLine(app, command, { ...places, readOnly: [this.#image], hasOtherProcessIds: true });
-    return [`${line} < /dev/null`, ...this.#commands];
+    const line = machine.jailLine(app, command, { ...places, readOnly: [stagedImage], hasOtherProcessIds: true });
+    const filling = [`mkdir ${stagedImage}`, this.#layers.readOnlyAt(stagedImage), `${line} < /dev/null`];
+
+    return [...stageCommands, ...filling, ...this.#commands];
   }
 
   /** It holds secrets. */
@@ -143,11 +145,19 @@ export class Bundle {
     if (deployed !== undefined) {
       this.#fillings.push({ kind: 'follow', source: findDeployed(release, deployed), target, owner: ownerFor(user) });
     } else {
-      const source = skipsImage ? undefined : resolveIn(this.#image, mount.target);
+      const source = skipsImage ? undefined : this.#findInImage(mount.target);
       this.#fillings.push({ kind: 'begin', source, target, owner: skipsImage ? ownerFor(user) : [user.uid, user.gid] });
     }
 
     this.#addFolder(volumes, name, mount.target, mount.isReadOnly);
+  }
+
+  /** Returns the path at which a filling sees a file of the image. */
+  #findInImage(path: string): string | undefined {
+    const { rootfs } = this.#image;
+    const found = resolveIn(rootfs, path);
+
+    return found && join(stagedImage, relative(rootfs, found));
   }
 
   /** A link in the place of the folder could lead to the host. So the shell enters it, checks it, and mounts what it holds. */

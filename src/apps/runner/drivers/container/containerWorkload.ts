@@ -32,7 +32,7 @@ import { Bundle, stagedRoot } from './bundle.ts';
 import { runContainerChecks } from './containerChecks.ts';
 import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './containerProcess.ts';
 import { userIn } from './imageFiles.ts';
-import type { UnpackedImage } from './images/imageUnpacking.ts';
+import type { UnpackedImage } from './images/unpackedImage.ts';
 import { callerPollMs, startingCheckMs, trialProbeMs } from './limits.ts';
 import { hostnameOf } from './network/addressBook.ts';
 import { isContainerAddress, nameServerAddress } from './network/addresses.ts';
@@ -91,7 +91,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     this.#settings = task.container;
     this.#ports = new ContainerPorts(task.container, host.machine.changed);
 
-    this.#bundle = new Bundle(join(init.folder, 'container'), image.rootfs);
+    this.#bundle = new Bundle(join(init.folder, 'container'), image);
     this.#hostsFile = this.#bundle.addText('/etc/hosts', '');
     this.#bundle.addText('/etc/hostname', `${this.#hostname}\n`);
     this.#bundle.addText('/etc/resolv.conf', resolverSettings(nameServerAddress, task.container));

@@ -6,7 +6,7 @@ import { connectTo, type Machine } from '../../machine/index.ts';
 import { frontPostgres, frontRedis } from '../../postgres/index.ts';
 import { addressesOf, type ContainerTask, type Driver, type WorkloadInit } from '../../workload/index.ts';
 import { type ContainerHost, ContainerWorkload } from './containerWorkload.ts';
-import type { UnpackedImage } from './images/imageUnpacking.ts';
+import type { UnpackedImage } from './images/unpackedImage.ts';
 import { ServiceSwitch } from './network/serviceSwitch.ts';
 import { Runc } from './runc.ts';
 

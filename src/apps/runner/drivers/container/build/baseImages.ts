@@ -3,10 +3,10 @@ import { existsSync, linkSync, readdirSync, readFileSync, writeFileSync } from '
 import { join } from 'node:path';
 import { attempt, shellWord } from '../../../../../foundation/base/index.ts';
 import { shortDigest } from '../../../../hosting/index.ts';
+import { writeLayout } from '../images/imageLayout.ts';
 import { type Pulled, type PullRequest, pullImage } from '../images/imagePull.ts';
 import { parseReference } from '../images/imageReference.ts';
 import { blobFolderOf } from '../images/imageStore.ts';
-import { writeLayout } from '../images/imageUnpacking.ts';
 import type { ImageWork } from '../images/imageWork.ts';
 import { splitPair } from './instructions.ts';
 import { baseImagesMax } from './limits.ts';

@@ -80,7 +80,9 @@ export async function runBuildah(work: ImageWork, request: BuildahRequest): Prom
 
 function scriptOf({ scratch }: ImageWork, request: BuildahRequest, argumentNames: readonly string[]): string {
   const storage = `--root=${cache}/layers --runroot=/tmp/run --storage-driver="$1"`;
-  const buildah = `${shellWord(filesOf('buildah')[0])} --log-level=error ${storage}`;
+  // A file of a base image may have an ID beyond those of containers. It then belongs to root.
+  const owners = '--storage-opt="$1.ignore_chown_errors=true"';
+  const buildah = `${shellWord(filesOf('buildah')[0])} --log-level=error ${storage} ${owners}`;
   const options = [
     ...[
       '--layers',

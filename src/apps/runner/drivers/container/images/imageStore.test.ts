@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -49,6 +49,16 @@ test('a layer is removed with its last image', async () => {
   };
   await expect.poll(left).toEqual(['base', 'new']);
   expect(await store.describe(kept)).toMatchObject({ bytes: 7, ports: [80] });
+});
+
+test('a layer that is pulled again is stored once', async () => {
+  const store = newStore();
+  const path = store.pathOfBlob(digestOfText('base'));
+  await add(store, 'base', 'old');
+  rmSync(path);
+  await add(store, 'base', 'new');
+
+  expect(statSync(path).nlink).toBe(3);
 });
 
 test('the images with a damaged layer are dropped, so that they are fetched again', async () => {

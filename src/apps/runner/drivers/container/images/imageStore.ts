@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { createReadStream, createWriteStream, existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
-import { chmod, lchown, link, mkdir, readFile, rm } from 'node:fs/promises';
+import { chmod, lchown, link, mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -104,6 +104,13 @@ export class ImageStore {
     return describeImage(digest, await this.manifestOf(digest), await this.configOf(digest));
   }
 
+  async describeLayer(digest: string): Promise<Descriptor & { readonly isPacked: boolean }> {
+    const path = this.pathOfBlob(digest);
+    const magic = await buffer(createReadStream(path, { end: 1 }));
+
+    return { digest, size: statSync(path).size, isPacked: magic.toString('hex') === gzipMagic };
+  }
+
   /** Lends a new folder on the same disk. Meanwhile no blob is removed, so all work on images runs within it. */
   async withScratch<T>(use: (folder: string) => Promise<T>): Promise<T> {
     const folder = join(this.#scratch, randomBytes(8).toString('hex'));
@@ -164,11 +171,7 @@ export class ImageStore {
   async assemble(config: Buffer, layers: readonly Descriptor[]): Promise<string> {
     await parseConfig(config);
 
-    const described = layers.map(async ({ digest }) => {
-      const path = this.pathOfBlob(digest);
-      const magic = await buffer(createReadStream(path, { end: 1 }));
-      return { digest, size: statSync(path).size, isPacked: magic.toString('hex') === gzipMagic };
-    });
+    const described = layers.map(({ digest }) => this.describeLayer(digest));
     const manifest = manifestOf({ digest: digestOf(config), size: config.length }, await Promise.all(described));
 
     for (const bytes of [config, manifest]) await this.receiveBlob(digestOf(bytes), Readable.from([bytes]));
@@ -185,6 +188,7 @@ export class ImageStore {
       await chmod(draft, 0o755);
 
       for (const blob of await this.#blobsOf(digest)) {
+        await this.#dropSecondCopy(blob, join(folder, 'link'));
         await chmod(this.pathOfBlob(blob), blobMode);
         await link(this.pathOfBlob(blob), join(draft, hexOf(blob)));
       }
@@ -220,6 +224,15 @@ export class ImageStore {
     removeUnless(join(this.folder, 'complete'), isUsed);
     removeUnless(this.#scratch, () => false);
     removeUnless(join(this.sharedBlobs, 'sha256'), (blob) => blobs.has(hexOf(blob)));
+  }
+
+  /** `skopeo` writes a layer again if it has to compress it. The file that another image links to takes its place. */
+  async #dropSecondCopy(blob: string, draft: string): Promise<void> {
+    const first = this.digests.map((image) => join(blobFolderOf(this.folder, image), hexOf(blob))).find(existsSync);
+    if (first === undefined || statSync(first).ino === statSync(this.pathOfBlob(blob)).ino) return;
+
+    await link(first, draft);
+    await rename(draft, this.pathOfBlob(blob));
   }
 
   async #blobsOf(digest: string): Promise<ReadonlySet<string>> {

@@ -36,17 +36,19 @@ export function jailHomeOf({ scratch }: ImageWork): string {
   return home;
 }
 
-/** Runs a program on untrusted files, in a jail that sees `scratch` and has no network. */
+/** Runs a program on untrusted files, in a jail that sees `scratch` and has no network. `mountCommands` run in `scratch`. */
 export function runInJail(
   work: ImageWork,
   tool: Tool,
   words: readonly string[],
-  readOnly: StartRequest['readOnly'] = [],
+  mountCommands?: readonly string[],
 ): Promise<void> {
   const program = pathOf(tool);
   const command = `exec ${[program, ...words].map(shellWord).join(' ')}`;
 
-  return supervise(work, (print) => startInJail(work, command, { readOnly: [program, ...readOnly] }, print));
+  return supervise(work, (print) =>
+    startInJail(work, command, { readOnly: [program], ...(mountCommands && { mountCommands }) }, print),
+  );
 }
 
 /** Starts a line for a shell in such a jail. `more`: what else it gets. */

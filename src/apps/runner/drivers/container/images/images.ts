@@ -1,13 +1,13 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RepositoryOrder, shortDigest, type WantedImage } from '../../../../hosting/index.ts';
 import type { DataLinks, RemoteRunner } from '../../../links/index.ts';
 import type { Machine } from '../../../machine/index.ts';
 import { BuildCaches } from '../build/buildCaches.ts';
-import { digestsIn, hexOf, ImageStore, removeUnless } from './imageStore.ts';
+import { ImageStore } from './imageStore.ts';
 import { ImageTransfer } from './imageTransfer.ts';
-import { type UnpackedImage, unpackImage } from './imageUnpacking.ts';
+import { LayerStore } from './layerStore.ts';
 import { refetchMs, tidyMs, unclaimedMs } from './limits.ts';
+import { UnpackedImage } from './unpackedImage.ts';
 
 export interface ImagesInit {
   readonly machine: Machine;
@@ -25,7 +25,8 @@ export class Images {
   readonly transfer: ImageTransfer;
   readonly buildCaches: BuildCaches;
   readonly #init: ImagesInit;
-  readonly #unpacked: string;
+  readonly #layers: LayerStore;
+  readonly #opened = new Map<string, UnpackedImage>();
   /** By digest: work in progress, when a new image arrived, and when a fetch in advance failed. */
   readonly #opening = new Map<string, Promise<UnpackedImage>>();
   readonly #arrivedMs = new Map<string, number>();
@@ -36,8 +37,8 @@ export class Images {
 
   constructor(init: ImagesInit) {
     this.#init = init;
-    this.#unpacked = join(init.folder, 'unpacked');
     this.store = new ImageStore(init.folder);
+    this.#layers = new LayerStore(init.machine, this.store);
     this.buildCaches = new BuildCaches(join(init.folder, 'builds'));
     this.transfer = new ImageTransfer(this.store, init.links, (digest, from) => {
       this.onArrival(digest);
@@ -49,7 +50,7 @@ export class Images {
 
   /** The digests of the images that can start at once. */
   get unpacked(): readonly string[] {
-    return digestsIn(this.#unpacked);
+    return this.#layers.digests;
   }
 
   follow(wanted: readonly WantedImage[]): void {
@@ -75,13 +76,12 @@ export class Images {
 
   async #open(digest: string, sources: readonly RemoteRunner[]): Promise<UnpackedImage> {
     const { store } = this;
-    const rootfs = this.#rootfsOf(digest);
-    const work = { machine: this.#init.machine, store, signal: new AbortController().signal, say: () => undefined };
     await this.fetch(digest, sources);
 
     try {
-      if (!existsSync(rootfs)) await store.withScratch((scratch) => unpackImage({ ...work, scratch }, digest, rootfs));
-      return { rootfs, config: (await store.configOf(digest)).config };
+      const image = this.#opened.get(digest) ?? (await this.#unpack(digest));
+      this.#opened.set(digest, image);
+      return image;
     } catch (error) {
       await store.dropDamage(digest);
       throw new Error(`the image ${shortDigest(digest)} cannot be unpacked: ${(error as Error).message}`);
@@ -108,8 +108,22 @@ export class Images {
     throw new Error(`the image ${shortDigest(digest)} cannot be fetched: ${[...problems].join('; ')}`);
   }
 
-  #rootfsOf(digest: string): string {
-    return join(this.#unpacked, hexOf(digest));
+  async #unpack(digest: string): Promise<UnpackedImage> {
+    const layers = await this.#layers.unpack(digest);
+    const { config } = await this.store.configOf(digest);
+
+    return this.store.withScratch((scratch) => UnpackedImage.open(layers, config, scratch));
+  }
+
+  #retainUnpacked(isUsed: (digest: string) => boolean): void {
+    for (const [digest, image] of this.#opened) {
+      if (isUsed(digest)) continue;
+
+      image.close();
+      this.#opened.delete(digest);
+    }
+
+    this.#layers.retain(isUsed);
   }
 
   #tidy(): void {
@@ -121,7 +135,7 @@ export class Images {
 
     const active = new Set([...this.#init.inUse(), ...this.#opening.keys(), ...this.#arrivedMs.keys()]);
     const dutiesFor = (digest: string) => wanted.flatMap((one) => (one.digest === digest ? one.duty : []));
-    removeUnless(this.#unpacked, (digest) => active.has(digest) || dutiesFor(digest).includes('unpack'));
+    this.#retainUnpacked((digest) => active.has(digest) || dutiesFor(digest).includes('unpack'));
     this.store.retain((digest) => active.has(digest) || dutiesFor(digest).length > 0);
     this.buildCaches.retain(wanted.flatMap(({ name, isOfRemovedApp }) => (isOfRemovedApp ? [] : name.split('.')[0]!)));
 
@@ -136,7 +150,7 @@ export class Images {
       const isDue = performance.now() - (this.#failedMs.get(digest) ?? -refetchMs) >= refetchMs;
       if (duty === 'keep' || !isDue) continue;
 
-      const mustUnpack = duty === 'unpack' && !existsSync(this.#rootfsOf(digest));
+      const mustUnpack = duty === 'unpack' && !this.unpacked.includes(digest);
       await (mustUnpack ? this.open(digest) : this.fetch(digest)).catch((error: Error) => {
         if (!this.#failedMs.has(digest)) this.#init.onFault(error);
         this.#failedMs.set(digest, performance.now());

@@ -12,6 +12,7 @@ const names = z.record(z.string(), z.unknown()).optional();
 export const configSchema = z.object({
   architecture: z.string().max(32),
   os: z.literal('linux'),
+  rootfs: z.object({ diff_ids: words }).optional(),
   config: z
     .object({
       User: text,

@@ -10,7 +10,7 @@ import type { Variables } from '../../../workload/index.ts';
 import { Bundle, stagedRoot } from '../bundle.ts';
 import { imageVariables } from '../containerProcess.ts';
 import { type ContainerUser, userIn } from '../imageFiles.ts';
-import type { UnpackedImage } from '../images/imageUnpacking.ts';
+import type { UnpackedImage } from '../images/unpackedImage.ts';
 import { PrivateNetwork, resolverSettings } from '../network/privateNetwork.ts';
 import { newContainerId, type Runc } from '../runc.ts';
 import { runtimeSpecOf } from '../runtimeSpec.ts';
@@ -77,7 +77,7 @@ export class ServerContainer implements ServerImage {
   async #runIn(folder: string, run: ImageRun, print: Print, onStart: (group: ProcessGroup) => void): Promise<void> {
     const { machine, runc, running } = this.#host;
     const id = newContainerId();
-    const bundle = new Bundle(join(folder, 'container'), this.#image.rootfs);
+    const bundle = new Bundle(join(folder, 'container'), this.#image);
     const network = new PrivateNetwork();
     const ended = new AbortController();
     running.set(id, this.#definition.settings.image!.digest);

@@ -6,7 +6,7 @@ import { dataRetryMsMax, serverPollMs } from '../../../data/index.ts';
 import { type ImageTrial, type ServerImage, type ServerImages, tryImage, unfitImage } from '../../../postgres/index.ts';
 import { type ContainerTask, type InstanceTask, isContainerTask, type PlacedTask } from '../../../workload/index.ts';
 import { containerVariables } from '../containerProcess.ts';
-import type { UnpackedImage } from '../images/imageUnpacking.ts';
+import type { UnpackedImage } from '../images/unpackedImage.ts';
 import { serverTaskMsMax } from '../limits.ts';
 import { ServerContainer, type ServerHost } from './serverContainer.ts';
 
