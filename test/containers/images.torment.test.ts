@@ -143,4 +143,8 @@ volumes: { data: {} }`,
   await eventually(async () => expect(readdirSync(join(first.home, 'a/apps/images/stacks'))).toHaveLength(1));
   await deployFiles(first, 'built', { Dockerfile: 'FROM layered:base\nRUN ls /npm > /www/index.html\n' });
   expect(await first.request('built', '/')).toBe('/npm\n');
+
+  registry.stop();
+  const second = { 'selfman.yaml': 'services: { web: { image: "layered:next", command: serve 80 } }' };
+  expect(await deployFiles(first, 'second', second)).toContain('stays as it was last pulled');
 });

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { isDeepStrictEqual } from 'node:util';
 import {
+  type App,
   type Container,
   copiesWanted,
   entryOf,
@@ -12,6 +12,7 @@ import {
   obstacleTo,
   type PinnedImage,
   registrySecret,
+  releaseOf,
 } from '../../../apps/hosting/index.ts';
 import type { StoredService } from '../../../apps/hosting/service/index.ts';
 import { containerSupport, type ImageJob } from '../../../apps/runner/index.ts';
@@ -19,14 +20,20 @@ import { failure, type Result, success } from '../../../foundation/base/index.ts
 import { size } from '../../../management/autopilot/index.ts';
 import { unreachable } from '../core/recordStore.ts';
 import { printLine } from '../runtime/index.ts';
+import { architecturesInOrder, knownImageOf } from './imageChoice.ts';
 import type { Completion } from './planCompletion.ts';
 
 export interface Pinning extends Completion {
   readonly peers: ImageJob['peers'];
-  /** The containers of the kept releases, the newest last. */
-  readonly earlier: readonly Container[];
+  /** The services of the live release. */
+  readonly live: readonly StoredService[];
+  /** The applications whose images this one may use, itself last. One with logins may have private images. */
+  readonly lenders: readonly App[];
   readonly secretOf: (name: string) => string | undefined;
 }
+
+/** The error of `skopeo` for an image that exists only for other architectures. */
+const otherArchitecturePattern = /no image found in (manifest list|image index)/;
 
 /** Pulls or builds each image once, and returns the services with their digests. */
 export async function withImages(
@@ -51,14 +58,16 @@ export async function preparePinning(
   const apps = await store.apps();
   if (apps === undefined) return failure(unreachable);
 
-  const { secrets = {}, releases = [] } = apps.find(({ name }) => name === app) ?? {};
+  const own = apps.find(({ name }) => name === app);
   const secretOf = (name: string): string | undefined => {
-    const sealed = entryOf(secrets, name);
+    const sealed = entryOf(own?.secrets ?? {}, name);
     return sealed && runtime.seal.canOpen(sealed) ? runtime.seal.open(sealed) : entryOf(deployment.values ?? {}, name);
   };
 
-  const earlier = releases.flatMap(({ services }) => services.flatMap(({ container }) => container ?? []));
-  return success({ ...completion, peers: peers.value, earlier, secretOf });
+  const live = (own && releaseOf(own, own.live)?.services) ?? [];
+  const others = apps.filter((one) => one !== own && entryOf(one.secrets, registrySecret) === undefined);
+
+  return success({ ...completion, peers: peers.value, live, lenders: [...others, ...(own ? [own] : [])], secretOf });
 }
 
 async function pinAll(
@@ -75,7 +84,11 @@ async function pinAll(
       continue;
     }
 
-    const key = JSON.stringify([sourceOf(service, pinning.secretOf), container.platform]);
+    const key = JSON.stringify([
+      sourceOf(service, pinning.secretOf),
+      container.platform,
+      architecturesFor(service, pinning),
+    ]);
     const image = images.has(key) ? success(images.get(key)!) : await pin(service, pinning);
     if (!image.ok) return image;
 
@@ -87,7 +100,7 @@ async function pinAll(
 }
 
 export async function pin(service: StoredService, pinning: Pinning): Promise<Result<PinnedImage, string>> {
-  const { app, peers, runtime, client, secretOf } = pinning;
+  const { app, peers, client, secretOf } = pinning;
   const lacking = (reason: string) => failure(`${service.name} has no image: ${reason.replace(/\.$/, '')}`);
 
   const source = sourceOf(service, secretOf);
@@ -97,22 +110,46 @@ export async function pin(service: StoredService, pinning: Pinning): Promise<Res
   const file = await fileFor(source.value, id, pinning);
   if (!file.ok) return lacking(file.error);
 
-  const request = { source: source.value, platform: service.container!.platform, file: file.value };
-  const known = knownImageOf(service.container!, pinning);
-  const job = { kind: 'image', id, app, peers, known, logins: secretOf(registrySecret) ?? '', ...request } as const;
+  const request = { source: source.value, file: file.value, logins: secretOf(registrySecret) ?? '' };
+  const job = { kind: 'image', id, app, peers, ...request } as const;
   const say = (line: string): Promise<void> => printLine(client, `${service.name}: ${line}`);
 
-  const image = await runtime.runner!.runJob(job, say, client.left);
+  const image = await runForBestArchitecture(job, service, pinning, say);
   if (!image.ok) return lacking(image.error);
 
   await say(`${image.value.origin ?? image.value.digest}, ${size(image.value.bytes)}`);
   return image;
 }
 
-function knownImageOf({ source, platform }: Container, { earlier }: Pinning): ImageJob['known'] {
-  const { image } = earlier.findLast((one) => isDeepStrictEqual(one.source, source) && one.platform === platform) ?? {};
+/** Tries the next architecture if the registry lacks one. */
+async function runForBestArchitecture(
+  job: Omit<ImageJob, 'platform'>,
+  service: StoredService,
+  pinning: Pinning,
+  say: (line: string) => void,
+): Promise<Result<PinnedImage, string>> {
+  const { runtime, client, lenders } = pinning;
+  const container = service.container!;
+  const run = (architecture: string | undefined) => {
+    const platform = architecture === undefined ? container.platform : `linux/${architecture}`;
+    const known = knownImageOf(container, architecture, lenders);
+    return runtime.runner!.runJob({ ...job, platform, known }, say, client.left);
+  };
 
-  return image?.origin === undefined ? undefined : { digest: image.digest, origin: image.origin };
+  const [best, ...others] = architecturesFor(service, pinning);
+  let image = await run(best);
+  for (const next of others) if (!image.ok && otherArchitecturePattern.test(image.error)) image = await run(next);
+
+  return image;
+}
+
+/** Empty if there is no choice. */
+function architecturesFor({ name, container }: StoredService, { peers, live }: Pinning): readonly string[] {
+  if (container!.source.kind !== 'registry' || container!.platform !== undefined) return [];
+
+  const current = live.find((one) => one.name === name)?.container?.image?.architecture;
+  const ofPeers = peers.map(({ architecture }) => architecture);
+  return architecturesInOrder(ofPeers, current, containerSupport().architecture);
 }
 
 async function fileFor(

@@ -17,7 +17,7 @@ export interface ImageJob extends PullRequest {
   readonly source: ImageSource;
   /** The path of the uploaded archive, or for a build that of the packed release. The job may take the file. */
   readonly file: string | undefined;
-  /** The image that the last release has for the same reference. */
+  /** The image that an earlier release has for the same reference. */
   readonly known?: Pulled | undefined;
   /** The peers that can run containers, the preferred ones first. */
   readonly peers: readonly (RemoteRunner & { readonly architecture: string })[];

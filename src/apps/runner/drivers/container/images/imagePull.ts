@@ -8,6 +8,7 @@ import { type ImageReference, isOnLoopback, loginFor, parseReference } from './i
 import { digestOf } from './imageStore.ts';
 import { type ImageWork, jailHomeOf, runInJail, startInJail, supervise } from './imageWork.ts';
 import { documentBytesMax, progressMs, stalledMsMax } from './limits.ts';
+import { digestOfTag, reachesRegistriesDirectly } from './tagDigest.ts';
 
 export interface PullRequest {
   readonly app: string;
@@ -33,7 +34,7 @@ const outagePattern =
 export async function pullImage(work: ImageWork, text: string, request: PullRequest, known?: Pulled): Promise<Pulled> {
   const { store, scratch } = work;
   const reference = parseReference(text);
-  if (known !== undefined && reference.version === `@${known.origin}`) return known;
+  if (known !== undefined && (await isUnchanged(reference, known))) return known;
 
   const access = accessOptions(work, reference, request);
   const skopeo = (...words: string[]): Promise<Buffer> =>
@@ -69,6 +70,13 @@ export async function pullImage(work: ImageWork, text: string, request: PullRequ
 
   const { layers } = await store.manifestOf(readFileSync(copied, 'utf8'));
   return { digest: await store.assemble(config, layers), origin };
+}
+
+/** False also if only `skopeo` can tell. */
+async function isUnchanged(reference: ImageReference, { origin }: Pulled): Promise<boolean> {
+  if (reference.version.startsWith('@')) return reference.version === `@${origin}`;
+
+  return reachesRegistriesDirectly() && (await digestOfTag(reference)) === origin;
 }
 
 /** Reads the file `archive` in the scratch folder. Returns the digest of its image. */

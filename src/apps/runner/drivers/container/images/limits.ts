@@ -5,6 +5,9 @@ export const layersMax = 500;
 export const declarationsMax = 128;
 /** A pull or a transfer fails after this time without progress. */
 export const stalledMsMax = 120_000;
+/** The time limit for asking a registry whether a tag has moved, and the size of its answer with a token. */
+export const headMsMax = 5_000;
+export const tokenBytesMax = 64 * 1024;
 /** The time limit for unpacking, converting or building an image. */
 export const workMsMax = 7_200_000;
 /** How often the progress of a pull is shown, and the free space is checked. */

@@ -1,0 +1,82 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { attempt } from '../../../../../foundation/base/index.ts';
+import { type ImageReference, isOnLoopback } from './imageReference.ts';
+import { headMsMax, tokenBytesMax } from './limits.ts';
+import { manifestType } from './manifest.ts';
+
+const accepted = [
+  manifestType,
+  'application/vnd.oci.image.index.v1+json',
+  'application/vnd.docker.distribution.manifest.v2+json',
+  'application/vnd.docker.distribution.manifest.list.v2+json',
+].join(', ');
+
+/** Whether `skopeo` would ask a registry itself: the machine has no proxy, no mirror and no blocked registry. */
+export function reachesRegistriesDirectly(
+  env = process.env,
+  folders = ['/etc/containers', join(homedir(), '.config/containers')],
+): boolean {
+  if (Object.keys(env).some((name) => /^(https?_proxy|containers_registries_conf)$/i.test(name))) return false;
+
+  const files = folders.flatMap((folder) => {
+    const parts = join(folder, 'registries.conf.d');
+    const names = attempt(() => readdirSync(parts)) ?? [];
+    return [join(folder, 'registries.conf'), ...names.map((name) => join(parts, name))];
+  });
+
+  return files.every((file) => !/^\s*\[+\s*registr/m.test(attempt(() => readFileSync(file, 'utf8')) ?? ''));
+}
+
+/**
+ * Asks for the digest of a tag with HEAD, which Docker Hub does not count as a pull, and which `skopeo` cannot send. It
+ * uses no login. Undefined after any failure.
+ */
+export async function digestOfTag(reference: ImageReference): Promise<string | undefined> {
+  const { registry, name, version } = reference;
+  const protocol = isOnLoopback(reference) ? 'http:' : 'https:';
+  const host = registry === 'docker.io' ? 'registry-1.docker.io' : registry;
+  const repository = name.slice(registry.length + 1);
+  const url = `${protocol}//${host}/v2/${repository}/manifests/${version.slice(1)}`;
+
+  const limits = { redirect: 'error', signal: AbortSignal.timeout(headMsMax) } as const;
+  const head = (headers = {}) => fetch(url, { ...limits, method: 'HEAD', headers: { accept: accepted, ...headers } });
+
+  try {
+    let response = await head();
+    if (response.status === 401) {
+      const token = await tokenIn(await fetch(tokenUrlOf(response, protocol, repository), limits));
+      response = await head({ authorization: `Bearer ${token}` });
+    }
+
+    return (response.ok && response.headers.get('docker-content-digest')) || undefined;
+  } catch {
+    // `skopeo` asks next, and reports the reason.
+    return undefined;
+  }
+}
+
+/** Throws unless the response names a token service with the protocol of the registry. */
+function tokenUrlOf({ headers }: Response, protocol: string, repository: string): URL {
+  const challenge = /^Bearer (.*)/i.exec(headers.get('www-authenticate') ?? '')?.[1] ?? '';
+  const fieldOf = (name: string): string => new RegExp(`\\b${name}="([^"]*)"`).exec(challenge)?.[1] ?? '';
+
+  const url = new URL(fieldOf('realm'));
+  if (url.protocol !== protocol) throw new Error('the token service has another protocol');
+
+  url.searchParams.set('service', fieldOf('service'));
+  url.searchParams.set('scope', `repository:${repository}:pull`);
+  return url;
+}
+
+async function tokenIn({ body }: Response): Promise<string> {
+  let json = '';
+  for await (const chunk of body ?? []) {
+    json += Buffer.from(chunk).toString();
+    if (json.length > tokenBytesMax) throw new Error('the token is too long');
+  }
+
+  const { token, access_token: accessToken } = JSON.parse(json);
+  return token ?? accessToken;
+}
