@@ -106,6 +106,7 @@ beforeAll(async () => {
 
 test.each([
   ['image', 'echo $FROM_IMAGE; ls /deleted', /^yes\n.*No such file/],
+  ['the files that Docker adds', inBack('ls /.dockerenv; grep -c " /proc proc " /etc/mtab'), /^\/.dockerenv\n1$/],
   ['environment', 'echo "$PLAIN|$FILLED|$DOLLAR|$PORT|$APP_NAME"', /^a b\|word-default\|\$5\|\|$/],
   ['names with dots', inBack('strings /proc/1/environ | grep -c dotted.name=1'), /^1$/],
   ['env_file and the override file', 'echo $FROM_FILE $OVERRIDDEN', /^x\$y yes$/],

@@ -1,6 +1,6 @@
 import { chmodSync, lchownSync, lstatSync, realpathSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { shellWord } from '../../../../foundation/base/index.ts';
+import { attempt, shellWord } from '../../../../foundation/base/index.ts';
 import type { DeployedPath, Mount } from '../../../hosting/index.ts';
 import type { Filling } from '../../copier/index.ts';
 import { installCopier } from '../../folders/index.ts';
@@ -20,6 +20,10 @@ export const stagedRoot = `${stage}/rootfs`;
 /** The files of the image alone, from which volumes are filled. */
 const stagedImage = `${stage}/image`;
 const stageCommands = [`mkdir -p ${stage}`, `mount -n -t tmpfs -o mode=755 stage ${stage}`];
+/** Docker adds this link too. One that exists stays. A link in the place of `/etc` could lead to the host. */
+const linkMountTable = `[ -L ${stagedRoot}/etc ] || {
+  ln -sT /proc/mounts ${stagedRoot}/etc/mtab && chown -h ${containerRoot}:${containerRoot} ${stagedRoot}/etc/mtab
+} 2> /dev/null || true`;
 
 /** The ID of the first user on most machines. Many images expect it to own mounted folders. */
 const usualUid = 1_000;
@@ -54,8 +58,17 @@ export class Bundle {
     this.#commands = [
       `mkdir ${stagedRoot} ${stage}/sys`,
       this.#layers.writableAt(stagedRoot),
+      linkMountTable,
       `mount -n -t sysfs -o nosuid,nodev,noexec sysfs ${stage}/sys`,
     ];
+
+    // Programs such as `fastify start` listen on all addresses only if they find this file.
+    const mark = join(this.#layers.upper, '.dockerenv');
+    attempt(() => {
+      writeFileSync(mark, '', { flag: 'wx' });
+      lchownSync(mark, containerRoot, containerRoot);
+      chmodSync(mark, 0o755);
+    });
 
     const options = ['bind', 'ro', 'nosuid', 'nodev', 'noexec'];
     this.mounts.push({ destination: '/sys', type: 'bind', source: `${stage}/sys`, options });
