@@ -54,6 +54,7 @@ services:
   twins:
     image: busybox
     deploy: { replicas: 2, resources: { limits: { cpus: "0.5", memory: 48m } } }
+  bare: { image: busybox, command: serve 9000, expose: [9000], cap_drop: [ALL], volumes: [./new:/new] }
   debug: { image: missing, profiles: [debug] }
 volumes: { shared: {}, seeded: {} }
 secrets: { token: { file: token.txt } }
@@ -136,6 +137,7 @@ test.each([
   ['working_dir', inBack('readlink /proc/1/cwd'), /^\/seeded$/],
   ['read_only', inBack('touch /tmp/x'), /Read-only/],
   ['init', inBack('cat /proc/1/comm'), /^init$/],
+  ['a new folder for root without capabilities', at('bare:9000', 'touch /new/x; ls /new'), /^x$/],
   ['cap_drop and security_opt', inBack('cat /proc/self/status'), /CapBnd:\s0+\n.*NoNewPrivs:\s1/s],
 ])('honours %s', async (_key, line, expected) => {
   expect(await inWeb(line)).toMatch(expected);
@@ -145,7 +147,7 @@ test('honours ports and profiles', async () => {
   expect(await bed.clients.run(`curl --silent http://${bed.first.host}:2280/`)).toBe('hello\n');
 
   const { services, conditions } = await reportOf(bed.first, 'keys');
-  expect(services.map(({ name }) => name).sort()).toEqual(['extra', 'migrate', 'the-back', 'twins', 'web']);
+  expect(services.map(({ name }) => name).sort()).toEqual(['bare', 'extra', 'migrate', 'the-back', 'twins', 'web']);
   expect(conditions!.filter(({ severity }) => severity === 'critical')).toEqual([]);
 });
 

@@ -1,7 +1,7 @@
 import { chmodSync, lchownSync, lstatSync, realpathSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { attempt, shellWord } from '../../../../foundation/base/index.ts';
-import type { DeployedPath, Mount } from '../../../hosting/index.ts';
+import type { Container, DeployedPath, Mount } from '../../../hosting/index.ts';
 import type { Filling } from '../../copier/index.ts';
 import { installCopier } from '../../folders/index.ts';
 import { containerRoot, type Machine, makePrivate, type Places, privateFileMode } from '../../machine/index.ts';
@@ -35,6 +35,7 @@ export interface MountSources {
   /** The kept folder. Without it, volumes are left out. */
   readonly volumes: string | undefined;
   readonly user: ContainerUser;
+  readonly capabilities: Container['capabilities'];
   expand(template: string): string;
 }
 
@@ -144,22 +145,33 @@ export class Bundle {
     const source = findDeployed(sources.release, deployed);
     const name = `mount${this.mounts.length}`;
     const copy = join(sources.home, name);
-    this.#fillings.push({ kind: 'copy', source, target: copy, owner: ownerFor(sources.user) });
+    this.#fillings.push({ kind: 'copy', source, target: copy, owner: ownerFor(sources) });
 
     if (lstatSync(source).isDirectory()) this.#addFolder(sources.home, name, target, isReadOnly);
     else this.addFile(copy, target, isReadOnly);
   }
 
-  #addVolume(mount: Mount & { kind: 'volume' }, { volumes, release, user }: MountSources): void {
+  #addVolume(mount: Mount & { kind: 'volume' }, sources: MountSources): void {
+    const { volumes, release, user } = sources;
     if (volumes === undefined) return;
 
     const { name, deployed, skipsImage } = mount;
     const target = join(volumes, name);
     if (deployed !== undefined) {
-      this.#fillings.push({ kind: 'follow', source: findDeployed(release, deployed), target, owner: ownerFor(user) });
+      this.#fillings.push({
+        kind: 'follow',
+        source: findDeployed(release, deployed),
+        target,
+        owner: ownerFor(sources),
+      });
     } else {
       const source = skipsImage ? undefined : this.#findInImage(mount.target);
-      this.#fillings.push({ kind: 'begin', source, target, owner: skipsImage ? ownerFor(user) : [user.uid, user.gid] });
+      this.#fillings.push({
+        kind: 'begin',
+        source,
+        target,
+        owner: skipsImage ? ownerFor(sources) : [user.uid, user.gid],
+      });
     }
 
     this.#addFolder(volumes, name, mount.target, mount.isReadOnly);
@@ -202,7 +214,9 @@ function findDeployed(release: string, { path }: DeployedPath): string {
   return found;
 }
 
-/** An image that starts as root can read the files of any user, and often drops to the usual one. */
-function ownerFor({ uid, gid }: ContainerUser): Filling['owner'] {
-  return uid === 0 ? [usualUid, usualUid] : [uid, gid];
+/** An image that starts as root often drops to the usual user. Root writes that user's files only with a capability. */
+function ownerFor({ user: { uid, gid }, capabilities }: MountSources): Filling['owner'] {
+  const ignoresModes = uid === 0 && (capabilities?.includes('DAC_OVERRIDE') ?? true);
+
+  return ignoresModes ? [usualUid, usualUid] : [uid, gid];
 }

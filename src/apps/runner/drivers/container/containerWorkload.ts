@@ -349,7 +349,14 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     const user = userIn(rootfs, settings.user ?? config.User ?? '', settings.extraGroups);
 
     for (const mount of settings.mounts)
-      this.#bundle.add(mount, { release: this.release, home, volumes, user, expand });
+      this.#bundle.add(mount, {
+        release: this.release,
+        home,
+        volumes,
+        user,
+        capabilities: settings.capabilities,
+        expand,
+      });
     if (settings.hasInit) this.#bundle.addFile(pathOf('catatonit'), initPath, true);
 
     this.#bundle.writeSpec(

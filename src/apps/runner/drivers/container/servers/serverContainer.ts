@@ -122,7 +122,8 @@ export class ServerContainer implements ServerImage {
     const home = machine.makeHome({ app, isolation: 'container' }, folder);
     const release = mounts.some((mount) => mount.kind === 'deployed') ? await openRelease!() : home;
 
-    const sources = { release, home, volumes: undefined, user: this.#owner, expand: variables.expand };
+    const { capabilities } = settings;
+    const sources = { release, home, volumes: undefined, user: this.#owner, capabilities, expand: variables.expand };
     for (const mount of mounts) bundle.add(mount, sources);
 
     return bundle.commandsFor(machine, app, { release, own: home });
