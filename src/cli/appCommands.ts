@@ -116,6 +116,7 @@ function addAccessCommands(program: Command, add: Add): void {
     .argument('<name>', 'the application; APP.SERVICE uses the variables, image and folder of that service')
     .argument('[command...]', 'the command and its arguments; without one, APP.JOB runs that job now')
     .option('--service <name>', 'the service, if the name has none (default: the first one)')
+    .option('--args', 'pass the words to the entry point of the container, without a shell, like docker compose run')
     .addOption(noTerminal)
     .passThroughOptions()
     .action(async (name, words, options) => (await import('./apps/exec.ts')).run(name, words, options));

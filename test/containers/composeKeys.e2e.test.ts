@@ -156,6 +156,13 @@ test('runs a command with the image, the volumes and the neighbours of a service
   await expect(runIn(bed.first, 'keys', 'twins', 'exit 7')).rejects.toThrow('ended with 7');
 });
 
+test('passes words to the entry point, as docker compose run does', async () => {
+  const run = (words: string) => bed.first.selfman(`run --args ${words} < /dev/null`);
+
+  expect(await run(`keys.migrate 'echo "$0|$1"' '$A b' --c`)).toBe('$A b|--c\n');
+  await expect(run('keys.twins missing')).rejects.toThrow(/entrypoint: .*missing: not found/);
+});
+
 test('a new release keeps unchanged containers and written files (CONT-8), and honours stop_signal and stop_grace_period', async () => {
   const before = await instanceOf(bed.first, 'keys', 'the-back');
   await inWeb('echo -n own > /site/edited; echo -n upload > /site/upload');

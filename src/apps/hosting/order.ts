@@ -80,6 +80,8 @@ export interface Assignment {
   readonly uses: readonly UsedService[];
   readonly protocol?: StoredService['protocol'];
   readonly container?: Container | undefined;
+  /** For a run in a container: its entry point gets these words, and no shell runs. Empty: those of its service. */
+  readonly entryWords?: readonly string[] | undefined;
   /** The memory at which the kernel kills its container. */
   readonly memoryLimitBytes?: number | undefined;
   /** Its volumes began as the backup of another application. */

@@ -24,10 +24,11 @@ const defaultShell = ['sh', '-c', 'command -v bash > /dev/null && exec bash; exe
 export async function run(
   name: string,
   given: readonly string[],
-  flags: CommandFlags & { readonly service?: string },
+  flags: CommandFlags & { readonly service?: string; readonly args?: boolean },
 ): Promise<void> {
   const { app, part: service } = parseAppName(name, flags.service);
   const words = withoutDashes(given);
+  if (flags.args) return runRemotely({ app, command: words, service, ...ownStreams(flags) }, flags);
   if (words.length === 0) return runJob(name, flags);
 
   const command = words.length === 1 ? words[0]! : words.map(shellWord).join(' ');

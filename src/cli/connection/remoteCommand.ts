@@ -19,7 +19,8 @@ export interface CommandStreams {
 
 export interface RemoteCommand extends CommandStreams {
   readonly app: string;
-  readonly command: string;
+  /** A line for a shell, or words for the entry point of a container. */
+  readonly command: string | readonly string[];
   /** The service whose kept folder it needs. Missing: it gets the first one, if that is available. */
   readonly service?: string | undefined;
   /** It serves `selfman files`. */
@@ -39,7 +40,9 @@ export async function runRemotely(
   { app, command, service, isForFiles, ...streams }: RemoteCommand,
   flags: PeerFlags,
 ): Promise<void> {
-  const parameters = { command, ...(service !== undefined && { service }), ...(isForFiles && { files: '' }) };
+  // An older peer refuses a request without `command`. With both it would skip the entry point.
+  const what = typeof command === 'string' ? { command } : { args: JSON.stringify(command) };
+  const parameters = { ...what, ...(service !== undefined && { service }), ...(isForFiles && { files: '' }) };
 
   try {
     await attach({ app, operation: 'run', parameters, peer: await holderOf(app, service, flags) }, streams, flags);

@@ -44,7 +44,7 @@ export interface SiteTask extends ReleaseTask, Pick<Assignment, 'service' | 'pat
 }
 
 /** A job, the preparation of a release, or a command of an operator. It runs once. */
-export interface CommandTask extends RunnableTask {
+export interface CommandTask extends RunnableTask, Pick<Assignment, 'entryWords'> {
   readonly kind: 'command';
 }
 

@@ -70,6 +70,8 @@ export interface CommandRequest {
   readonly service?: string | undefined;
   /** It serves `selfman files`, so it runs beside the volumes of a container, with the programs of the machine. */
   readonly files?: boolean;
+  /** They take the place of `command`. */
+  readonly entryWords?: Assignment['entryWords'];
 }
 
 /** The plan and the archive of a new release. */
@@ -485,7 +487,17 @@ export class AppAdmin {
   }
 
   /** A command with the files and settings of the release that serves, or of a first one that fails. */
-  async commandFor(name: string, { command, service, files }: CommandRequest): Promise<Result<Assignment, string>> {
+  async commandFor(name: string, request: CommandRequest): Promise<Result<Assignment, string>> {
+    const { entryWords } = request;
+    const run = await this.#runFor(name, request);
+    if (!run.ok || entryWords === undefined) return run;
+
+    if (run.value.container === undefined)
+      return failure(`${request.service ?? name} runs no container, so it has no entry point`);
+    return success({ ...run.value, entryWords });
+  }
+
+  async #runFor(name: string, { command, service, files }: CommandRequest): Promise<Result<Assignment, string>> {
     const state = await this.#store.stateOf(name);
     if (!state.ok) return failure(unreachable);
 

@@ -33,15 +33,17 @@ interface ClientInput {
 }
 
 const portMax = 65_535;
-const wordsSchema = z.array(z.string().refine((word) => !word.includes('\0'))).min(1);
+const wordsSchema = z.array(z.string().refine((word) => !word.includes('\0')));
+
+function wordsIn(json: string): readonly string[] | undefined {
+  return wordsSchema.safeParse(attempt(() => JSON.parse(json))).data;
+}
 
 const wordList: Parameter<readonly string[]> = {
   placeholder: 'JSON',
   parse(text, name) {
-    const words = wordsSchema.safeParse(attempt(() => JSON.parse(text ?? '')));
-    return words.success
-      ? success(words.data)
-      : failure(`Invalid ${name}. Use a JSON list of a program and its arguments.`);
+    const words = wordsIn(text ?? '');
+    return words?.length ? success(words) : failure(`Invalid ${name}. Use a JSON list of a program and its arguments.`);
   },
 };
 
@@ -65,13 +67,21 @@ export const instanceOperations: readonly Operation[] = [
     ...codeChange,
     route: 'POST /apps/:name/run',
     isForwardable: true,
-    input: { command: required('COMMAND'), service: optional('NAME'), files: flag, ...ofClient },
+    input: {
+      command: textOrEmpty('COMMAND'),
+      args: checked('JSON', wordsIn),
+      service: optional('NAME'),
+      files: flag,
+      ...ofClient,
+    },
     auditedInput: ['service'],
     summary:
-      'Runs a command, with the kept folder of a service if this peer holds it. With `files` it runs beside the volumes of a container instead of in it. With `size` it gets a terminal. The response has lines of JSON (type `DeployLine`)',
-    async run({ apps }, { command, service, files, ...client }, context) {
+      'Runs a command, with the kept folder of a service if this peer holds it. `args`, a list of words for the entry point of a container, takes the place of `command`. With `files` it runs beside the volumes of a container instead of in it. With `size` it gets a terminal. The response has lines of JSON (type `DeployLine`)',
+    async run({ apps }, { command, args, service, files, ...client }, context) {
+      if ((command === '') === (args === undefined)) return reply('Give either command or args.', 400);
+
       const name = nameOf(context);
-      const request = { command, service, files };
+      const request = { command, service, files, entryWords: args };
       const found = await apps.admin.commandFor(name, request);
       if (found.ok && found.value.isolation === 'none' && !isAdmin(context)) return refuseOpen(name);
 

@@ -30,14 +30,16 @@ export function imageVariables({ Env = [] }: ImageConfig): Readonly<Record<strin
   return { PATH: defaultPath, ...Object.fromEntries(pairs) };
 }
 
-/** As with Docker, another entry point also drops the command of the image. A run uses neither. */
+/** As with Docker, another entry point also drops the command of the image. A plain run uses neither. */
 export function wordsOf(task: ContainerTask, config: ImageConfig, expand: Variables['expand']): readonly string[] {
-  if (task.kind === 'command') return [task.shell ?? '/bin/sh', '-c', task.command];
+  const given = task.kind === 'command' ? task.entryWords : [];
+  if (given === undefined) return [task.shell ?? '/bin/sh', '-c', task.command];
 
   const { entrypoint, command = [] } = task.container;
   const ofImage = entrypoint?.length ? [] : (config.Cmd ?? []);
   const program = entrypoint?.join('') === '' ? [] : (entrypoint?.map(expand) ?? config.Entrypoint ?? []);
-  const words = [...program, ...(command.length > 0 ? command.map(expand) : ofImage)];
+  const usual = command.length > 0 ? command.map(expand) : ofImage;
+  const words = [...program, ...(given.length > 0 ? given : usual)];
   if (words.length === 0) throw new Error('neither its image nor its service has a command');
 
   return words;
