@@ -40,9 +40,8 @@ import { ContainerPorts } from './network/containerPorts.ts';
 import type { OpenPorts } from './network/directRoutes.ts';
 import { PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';
 import type { Member, ServiceSwitch } from './network/serviceSwitch.ts';
-import { processLimitsOf } from './processLimits.ts';
 import { newContainerId, type Runc } from './runc.ts';
-import { runtimeSpecOf } from './runtimeSpec.ts';
+import { notesOnLimits, runtimeSpecOf } from './runtimeSpec.ts';
 import { pathOf } from './tools.ts';
 
 export interface ContainerHost {
@@ -154,7 +153,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     const openInput = this.#settings.hasOpenInput && this.task.kind === 'instance' ? new PassThrough() : undefined;
     const options = { cwd: this.#bundle.folder, env: runc.environment, input: input ?? openInput, terminal };
 
-    for (const note of processLimitsOf(this.#settings).notes) void print(Buffer.from(note), true);
+    for (const note of notesOnLimits(this.#settings, this.task.memoryLimitBytes)) void print(Buffer.from(note), true);
     this.#group = machine.spawn(launch, options, print);
     void this.#group.ended.then(({ code }) => {
       if (code === killedCode) this.fault ??= `exit code ${code}: it was killed, probably for using too much memory`;

@@ -4,6 +4,7 @@ import {
   canLimit,
   containerIdCount,
   containerRoot,
+  lacksMemoryController,
   memoryShare,
   oomScoreOf,
   taskShare,
@@ -75,6 +76,15 @@ export function runtimeSpecOf(input: SpecInput): object {
   };
 }
 
+/** Returns lines for the log of a container about the limits that this machine cannot set. */
+export function notesOnLimits(settings: Container, memoryLimitBytes: number | undefined): readonly string[] {
+  const { notes } = processLimitsOf(settings);
+  if (memoryLimitBytes === undefined || !lacksMemoryController()) return notes;
+
+  const advice = 'Add cgroup_enable=memory to its command line, on a Raspberry Pi in /boot/firmware/cmdline.txt';
+  return [...notes, `The memory limit has no effect, because the kernel has no memory controller. ${advice}.\n`];
+}
+
 function processOf({
   settings,
   words,
@@ -104,7 +114,7 @@ function processOf({
 function resourcesOf({ settings: { cpus, processesMax = tasksMaxDefault }, memoryLimitBytes }: SpecInput): object {
   const share = memoryShare();
   const limit = Math.min(memoryLimitBytes ?? share, share);
-  const isLimited = limit < share || canLimit('memory');
+  const isLimited = limit < share ? !lacksMemoryController() : canLimit('memory');
 
   return {
     devices: [{ allow: false, access: 'rwm' }],

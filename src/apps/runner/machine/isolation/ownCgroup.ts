@@ -24,10 +24,25 @@ export function limitIn(file: string): number {
   return Number(attempt(() => readFileSync(file, 'utf8'))) || Number.POSITIVE_INFINITY;
 }
 
+/**
+ * Whether the kernel runs without the memory controller, as that of a Raspberry Pi does by default. Unlike `canLimit`,
+ * it does not hold where the cgroups are merely out of sight.
+ */
+export function lacksMemoryController({ controllers, table = '' } = controllerLists()): boolean {
+  return controllers === undefined ? /^memory\s.*\s0$/m.test(table) : !/\bmemory\b/.test(controllers);
+}
+
 /** Whether cgroups of this machine can limit memory, or swap. Otherwise `runc` fails at such a limit. */
 export function canLimit(resource: keyof typeof limitFiles): boolean {
   const own = ownCgroup();
   const { version1, version2 } = limitFiles[resource];
 
   return existsSync(join('/sys/fs/cgroup/memory', version1)) || (own !== undefined && existsSync(join(own, version2)));
+}
+
+/** `controllers`: those of version 2, if that is mounted. `table`: those of version 1, with 0 last for a disabled one. */
+function controllerLists(): Readonly<Record<'controllers' | 'table', string | undefined>> {
+  const read = (path: string) => attempt(() => readFileSync(path, 'utf8'));
+
+  return { controllers: read('/sys/fs/cgroup/cgroup.controllers'), table: read('/proc/cgroups') };
 }
