@@ -60,6 +60,25 @@ test('PG-16: the application has its settings, except those that would weaken it
   await sql('alter role clerk reset all');
 });
 
+test('the status names a wal_level of an init script, and the log a replaced max_wal_size and no own query', async () => {
+  const lines = "include_if_exists = 'absent.conf'\\nmax_wal_size = 5GB\\n";
+  const init = {
+    'init/3.sql': 'alter system set wal_level = logical',
+    'init/4.sh': `printf "${lines}" >> "$PGDATA/postgresql.conf"`,
+  };
+  await deploy({ ...init, 'compose.yaml': compose.replaceAll(`${port}`, `${port + 1}`) }, 'tuned');
+  const status = () => selfman('status || true');
+
+  await eventually(async () => expect(await status()).toContain('ALTER SYSTEM has set wal_level=logical'));
+  await sql('alter system set wal_level = replica', `${owner} port=${port + 1}`);
+  await eventually(async () => expect(await status()).not.toContain('wal_level'));
+
+  const log = await selfman('logs tuned.db');
+  expect(log).toContain('To keep 5GB');
+  expect(log).not.toContain('pg_file_settings');
+  await selfman('apps remove tuned --forget');
+});
+
 test('the pool of a superuser leaves connections for the system', async () => {
   const before = await startTime();
   const sessions = Array.from({ length: 60 }, () => bed.clients.spawn(psqlLine(bed.first)));

@@ -264,7 +264,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: a role or a database commits without its standby, there is a tablespace, or an index cannot be rebuilt."
+          summary: "{{ $labels.subject }}: a role or a database commits without its standby, there is a tablespace, wal_level=logical is ignored, or an index cannot be rebuilt."
           description: selfman status has the cause. Remove the cause with SQL. For an index, then run selfman apps restart {{ $labels.app }}.
       - alert: SelfmanDataCopiesMissing
         expr: max by (job, subject, app) (selfman_condition{kind="data-copies"} or (ALERTS{alertname="SelfmanDataCopiesMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))

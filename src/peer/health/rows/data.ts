@@ -94,7 +94,7 @@ export const dataRows: readonly Row[] = [
     id: 'database-risk/APP.NAME',
     severity: 'warning',
     alert: { name: 'DatabaseAtRisk', afterMs: 20 * secondMs },
-    when: 'a role or a database commits without its standby, there is a tablespace, or an index cannot be rebuilt',
+    when: 'a role or a database commits without its standby, there is a tablespace, `wal_level=logical` is ignored, or an index cannot be rebuilt',
     nextStep: 'Remove the cause with SQL. For an index, then run `selfman apps restart APP`.',
     source: 'apps',
     *find(apps) {

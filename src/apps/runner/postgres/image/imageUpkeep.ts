@@ -3,6 +3,7 @@ import type { PostgresHome } from '../postgresHome.ts';
 import type { PostgresServer } from '../postgresServer.ts';
 import type { Settings } from '../settings.ts';
 import { ImageHome } from './imageHome.ts';
+import { logReplacedLogSize } from './risks.ts';
 import {
   keepStartSettings,
   publishSystemSettings,
@@ -92,6 +93,7 @@ export class ImageUpkeep {
 
     this.#hasEarlierSettings = false;
     this.#started = server;
+    await logReplacedLogSize(server);
     return true;
   }
 

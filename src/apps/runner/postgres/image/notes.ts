@@ -1,7 +1,10 @@
 /** A table in the maintenance database. Standbys and backups get it with the log, so it always fits their data. */
 
-/** `collations`: the libraries that have sorted the indexes. `settings`: the text of `postgresql.auto.conf`. */
-type Note = 'collations' | 'settings';
+/**
+ * `collations`: the libraries that have sorted the indexes. `settings`: the text of `postgresql.auto.conf`. `walLevel`:
+ * the last value of `wal_level` that was removed from that file.
+ */
+type Note = 'collations' | 'settings' | 'walLevel';
 
 export const createNotes = 'create table public.notes (name text primary key, value text not null)';
 

@@ -62,6 +62,10 @@ async function readTexts(server: PostgresServer): Promise<Texts | undefined> {
   const reserved = texts?.file.toLowerCase().match(/^\w+/gm)?.filter(isReserved) ?? [];
   if (reserved.length === 0) return texts;
 
+  // The application may depend on it, so the status goes on to show it.
+  const walLevel = /^wal_level\W+(\w+)/m.exec(texts!.file.toLowerCase())?.[1];
+  if (walLevel !== undefined) await server.query(writeNoteQuery('walLevel'), [walLevel]);
+
   for (const name of reserved) await server.query(`alter system reset ${name}`);
   await server.query(reload);
   server.home.log(`ALTER SYSTEM is undone for the settings that Selfman manages: ${reserved.join(', ')}.\n`);
