@@ -2,7 +2,7 @@
 
 export { Containers } from './container/containers.ts';
 export { type ImageJob, ImageJobs } from './container/images/imageJobs.ts';
-export { blobFolderOf, checkBlobFolder } from './container/images/imageStore.ts';
+export { blobFolderOf, checkBlobs } from './container/images/imageStore.ts';
 export { Images } from './container/images/images.ts';
 export { stacksIn } from './container/images/layerStore.ts';
 export { cutOffStopMs } from './container/limits.ts';

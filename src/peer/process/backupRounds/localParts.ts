@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
-import { checkBlobFolder } from '../../../apps/runner/index.ts';
+import { dirname, join } from 'node:path';
+import { checkBlobs } from '../../../apps/runner/index.ts';
+import { attempt } from '../../../foundation/base/index.ts';
 import { storePart, systemPart } from '../../../management/backup/index.ts';
 import type { SystemEntry } from '../../../management/backup/writer/index.ts';
 import { checkVideoFolder } from '../../../video/server/index.ts';
@@ -18,7 +19,7 @@ import type { Scratch } from '../repository/index.ts';
 import { unchangedCheckMs } from '../repository/index.ts';
 import type { SavedImage } from '../runtime/index.ts';
 import type { StoredVideo } from '../video/index.ts';
-import type { LocalPart } from './partBackups.ts';
+import type { LocalPart, Trial } from './partBackups.ts';
 
 interface Writer {
   readonly entry: SystemEntry;
@@ -64,8 +65,8 @@ export function localVideo({ id, name, index, folder, bytes }: StoredVideo): Loc
   };
 }
 
-export function localImage({ digest, name, folder }: SavedImage): LocalPart {
-  const bytes = (): number => readdirSync(folder).reduce((sum, blob) => sum + statSync(join(folder, blob)).size, 0);
+export function localImage(image: SavedImage): LocalPart {
+  const { digest, name, folder } = image;
 
   return {
     kind: 'image',
@@ -73,9 +74,31 @@ export function localImage({ digest, name, folder }: SavedImage): LocalPart {
     data: digest,
     version: digest,
     checkMs: unchangedCheckMs,
-    provide: (save) => save(folder, bytes()),
-    check: (directory) => checkBlobFolder(directory, digest),
+    provide: (save) => save(folder, bytesOf(folder, readdirSync(folder))),
+    check: (directory) => checkBlobs((blob) => join(directory, blob), digest),
+    firstTrial: (isVerified) => trialOfNewBlobs(image, isVerified),
   };
+}
+
+/**
+ * The repository stores equal files once. So a blob that a verified image has too is not downloaded. Its file on this
+ * peer, from which the backup was made, is checked instead.
+ */
+function trialOfNewBlobs({ digest, folder }: SavedImage, isVerified: (data: string) => boolean): Trial {
+  const images = dirname(folder);
+  const verified = readdirSync(images).filter((hex) => isVerified(`sha256:${hex}`));
+  const shared = new Set(verified.flatMap((hex) => attempt(() => readdirSync(join(images, hex))) ?? []));
+  const names = readdirSync(folder).filter((name) => !shared.has(name));
+
+  return {
+    names,
+    bytes: bytesOf(folder, names),
+    check: (directory) => checkBlobs((name) => join(shared.has(name) ? folder : directory, name), digest),
+  };
+}
+
+function bytesOf(folder: string, names: readonly string[]): number {
+  return names.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
 }
 
 /** The files go to the local disk first, so a slow repository does not keep cells pinned. */

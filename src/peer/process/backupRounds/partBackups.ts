@@ -19,6 +19,15 @@ export interface LocalPart extends BackupPart {
   provide<T>(save: (directory: string, bytes: number) => Promise<T>): Promise<T>;
   /** Throws unless restored files are usable. */
   check(directory: string): Promise<unknown>;
+  /** Returns a first test restore without the files that the verified backups of other parts have too. */
+  readonly firstTrial?: (isVerified: (data: string) => boolean) => Trial;
+}
+
+/** A test restore. */
+export interface Trial extends Pick<LocalPart, 'check'> {
+  /** The files that it restores; empty: all. */
+  readonly names: readonly string[];
+  readonly bytes: number;
 }
 
 interface PartBackupsInit {
@@ -93,9 +102,14 @@ export class PartBackups {
   }
 
   #check(part: LocalPart, order: RepositoryOrder, { snapshot }: PartState): Promise<void> {
-    return this.#init.scratch.use(snapshot!.bytes, async (directory) => {
-      await this.#open(order).restore(snapshot!.id, directory);
-      await part.check(directory);
+    const states = this.#init.repository.record?.parts ?? {};
+    const isFirst = states[part.data]?.check === undefined;
+    const partial = isFirst ? part.firstTrial?.((data) => hasPassed(states[data] ?? {})) : undefined;
+    const { names, bytes, check } = partial ?? { names: [], bytes: snapshot!.bytes, check: part.check };
+
+    return this.#init.scratch.use(bytes, async (directory) => {
+      await this.#open(order).restore(snapshot!.id, directory, names);
+      await check(directory);
     });
   }
 
@@ -120,6 +134,11 @@ export class PartBackups {
   }
 }
 
+/** Whether the last backup of a part has passed its last test restore. */
+function hasPassed({ check, fullMs }: PartState): boolean {
+  return check?.series === String(fullMs) && check.problem === undefined;
+}
+
 /** Returns the step with which the next attempt begins; undefined if none is due. */
 function dueStepOf(part: LocalPart, state: PartState, order: RepositoryOrder): 'save' | 'verify' | undefined {
   const { check, version, snapshot, fullMs } = state;
@@ -133,6 +152,6 @@ function dueStepOf(part: LocalPart, state: PartState, order: RepositoryOrder): '
   const isOutdated = version !== part.version || (hasFailed && !isOfRound(snapshot, { dueMs: order.dueMs! }));
   if (isOutdated && !isUnchecked) return 'save';
 
-  const isVerified = check?.series === series && !hasFailed && runMs - (check.runMs ?? 0) < (part.checkMs ?? Infinity);
+  const isVerified = hasPassed(state) && runMs - (check?.runMs ?? 0) < (part.checkMs ?? Infinity);
   return isVerified || isDeferred ? undefined : 'verify';
 }

@@ -39,12 +39,12 @@ export function blobFolderOf(images: string, digest: string): string {
   return join(images, 'complete', hexOf(digest));
 }
 
-/** Throws unless such a folder has the whole image. */
-export async function checkBlobFolder(folder: string, digest: string): Promise<void> {
-  await checkBlob(join(folder, hexOf(digest)), digest);
+/** Throws unless the whole image is there. `pathOf`: the file of the blob with a hash. */
+export async function checkBlobs(pathOf: (hex: string) => string, digest: string): Promise<void> {
+  await checkBlob(pathOf(hexOf(digest)), digest);
 
-  const { config, layers } = await parseManifest(await readDocument(join(folder, hexOf(digest))));
-  for (const blob of [config, ...layers]) await checkBlob(join(folder, hexOf(blob.digest)), blob.digest);
+  const { config, layers } = await parseManifest(await readDocument(pathOf(hexOf(digest))));
+  for (const blob of [config, ...layers]) await checkBlob(pathOf(hexOf(blob.digest)), blob.digest);
 }
 
 /** Reads a small file, and follows no link. */
@@ -160,7 +160,7 @@ export class ImageStore {
 
     const take = (blob: string) =>
       existsSync(this.pathOfBlob(blob)) || link(join(folder, hexOf(blob)), this.pathOfBlob(blob));
-    await checkBlobFolder(folder, digest);
+    await checkBlobs((hex) => join(folder, hex), digest);
     await take(digest);
 
     for (const blob of await this.#blobsOf(digest)) await take(blob);
