@@ -18,6 +18,8 @@ interface Read {
   readonly kind: 'read';
   readonly range: Range;
   readonly done: (bytes: Bytes, damaged: readonly DamagedSector[]) => void;
+  /** It has begun before its turn. */
+  reading?: Promise<void>;
   bytes?: Bytes;
   damaged?: readonly DamagedSector[];
 }
@@ -76,7 +78,14 @@ export class FileDisk implements Disk {
   }
 
   read(range: Range, done: Read['done']): void {
-    this.#add({ kind: 'read', range, done });
+    const call: Read = { kind: 'read', range, done };
+    const last = this.#calls.at(-1);
+
+    // Behind other reads, the disk works while those are checked and returned.
+    const isBehindReads = this.#work === undefined || (last?.kind === 'read' && last.reading !== undefined);
+    if (isBehindReads && !this.#isClosed) call.reading = this.#read(call);
+
+    this.#add(call);
   }
 
   afterAll(done: () => void): void {
@@ -101,6 +110,7 @@ export class FileDisk implements Disk {
     this.#isClosed = true;
 
     await this.#work;
+    await Promise.all(this.#calls.map((call) => call.kind === 'read' && call.reading));
     await this.#snapshot?.close();
     this.#files.close();
   }
@@ -133,6 +143,9 @@ export class FileDisk implements Disk {
     for (const call of this.#calls.slice(this.#taken, this.#taken + batchLengthMax)) {
       if (call.kind === 'exclusive' || batch.some((earlier) => isConflict(earlier, call))) break;
       batch.push(call);
+
+      // Its reply need not wait for the reads behind it.
+      if (call.kind === 'read' && call.reading !== undefined) break;
     }
 
     this.#taken += batch.length;
@@ -143,7 +156,7 @@ export class FileDisk implements Disk {
     const runs = runsOf(batch.flatMap((call) => (call.kind === 'write' ? call.range : [])));
     const isDurable = runs.length === 1 && this.#isSyncNext && !this.#files.image.hasUnsyncedWrites;
     const writes = runs.filter(({ pieces }) => pieces.length > 0).map((run) => this.#write(run, isDurable));
-    const reads = batch.filter((call) => call.kind === 'read').map((call) => this.#read(call));
+    const reads = batch.filter((call) => call.kind === 'read').map((call) => call.reading ?? this.#read(call));
     await Promise.all([...writes, ...reads]);
 
     // All volumes share the program that makes holes, so they take turns.
