@@ -123,6 +123,12 @@ test('the ETag of a compressed response serves for conditional requests and uplo
   expect([cached.headers.vary, rest.text]).toEqual(['Cookie, accept-encoding', page.slice(9)]);
 });
 
+test('a 304 without Vary leaves the one in a cache alone', async () => {
+  const { port } = await serve((_request, response) => response.writeHead(304).end());
+
+  expect((await ask(port, { headers: gzip })).headers.vary).toBeUndefined();
+});
+
 test.each([
   ['gzip', createGunzip],
   ['br', createBrotliDecompress],

@@ -28,8 +28,9 @@ export class Compressor {
 
   /** Returns the coding for a response; undefined if it is sent as it is. Adds `Vary` to `headers` where that is due. */
   negotiate(request: IncomingMessage, status: number, headers: IncomingHttpHeaders): Coding | undefined {
-    // A 304 does not show its type, and its headers replace those in a cache.
-    if (status !== 304 && !isCompressible(status, headers)) return undefined;
+    // A 304 does not show its type. If it has `Vary`, that replaces the one in a cache.
+    const varies = status === 304 ? headers.vary !== undefined : isCompressible(status, headers);
+    if (!varies) return undefined;
     addVary(headers);
 
     const hasWholeBody = status !== 304 && status !== 206;
