@@ -87,12 +87,16 @@ export function localImage(image: SavedImage): LocalPart {
 function trialOfNewBlobs({ digest, folder }: SavedImage, isVerified: (data: string) => boolean): Trial {
   const images = dirname(folder);
   const verified = readdirSync(images).filter((hex) => isVerified(`sha256:${hex}`));
-  const shared = new Set(verified.flatMap((hex) => attempt(() => readdirSync(join(images, hex))) ?? []));
-  const names = readdirSync(folder).filter((name) => !shared.has(name));
+  const blobsOf = (hex: string): readonly string[] => attempt(() => readdirSync(join(images, hex))) ?? [];
+  const own = readdirSync(folder);
+  const related = verified.filter((hex) => blobsOf(hex).some((name) => own.includes(name)));
+  const shared = new Set(related.flatMap(blobsOf));
+  const names = own.filter((name) => !shared.has(name));
 
   return {
     names,
     bytes: bytesOf(folder, names),
+    reliesOn: related.map((hex) => `sha256:${hex}`),
     check: (directory) => checkBlobs((name) => join(shared.has(name) ? folder : directory, name), digest),
   };
 }

@@ -28,6 +28,8 @@ export interface Trial extends Pick<LocalPart, 'check'> {
   /** The files that it restores; empty: all. */
   readonly names: readonly string[];
   readonly bytes: number;
+  /** The data whose test restores stand for the other files. */
+  readonly reliesOn: readonly string[];
 }
 
 interface PartBackupsInit {
@@ -67,12 +69,15 @@ export class PartBackups {
   /** `current`: the backup that lacks only its test restore. */
   #stepsOf(part: LocalPart, order: RepositoryOrder, current: PartState | undefined): BackupSteps<PartState> {
     const { peer, repository } = this.#init;
-    const trialOf = ({ fullMs }: PartState) => ({ atMs: Date.now(), runMs: order.runMs ?? 0, series: String(fullMs) });
+    let runMs = order.runMs ?? 0;
+    const trialOf = ({ fullMs }: PartState) => ({ atMs: Date.now(), runMs, series: String(fullMs) });
 
     return {
       save: async () => current ?? this.#save(part, order),
       isDeferred: () => repository.order?.deferred?.includes(part.data) ?? false,
-      verify: (backup) => this.#check(part, order, backup),
+      verify: async (backup) => {
+        runMs = await this.#check(part, order, backup);
+      },
       accept: (backup) => this.#update(part, order, { check: trialOf(backup) }),
       onFailure: (reason, unverified) => {
         const problem = `on peer ${peer}, ${asClause(reason)}`;
@@ -101,16 +106,19 @@ export class PartBackups {
     });
   }
 
-  #check(part: LocalPart, order: RepositoryOrder, { snapshot }: PartState): Promise<void> {
+  /** Returns the running time from which the result counts: that of the oldest test restore on which it relies. */
+  async #check(part: LocalPart, order: RepositoryOrder, { snapshot }: PartState): Promise<number> {
     const states = this.#init.repository.record?.parts ?? {};
     const isFirst = states[part.data]?.check === undefined;
     const partial = isFirst ? part.firstTrial?.((data) => hasPassed(states[data] ?? {})) : undefined;
     const { names, bytes, check } = partial ?? { names: [], bytes: snapshot!.bytes, check: part.check };
 
-    return this.#init.scratch.use(bytes, async (directory) => {
+    await this.#init.scratch.use(bytes, async (directory) => {
       await this.#open(order).restore(snapshot!.id, directory, names);
       await check(directory);
     });
+
+    return Math.min(order.runMs ?? 0, ...(partial?.reliesOn ?? []).map((data) => states[data]!.check!.runMs ?? 0));
   }
 
   #open(order: RepositoryOrder): SnapshotStore {
