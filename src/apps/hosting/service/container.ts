@@ -27,6 +27,8 @@ export interface PinnedImage {
   /** The TCP ports of `EXPOSE`, and the paths of `VOLUME`. */
   readonly ports: readonly number[];
   readonly volumes: readonly string[];
+  /** Its application had a login for registries, and has none now. */
+  readonly isPrivate?: true;
   /** Only if a trial has shown that it can run a managed database. */
   readonly postgres?: PostgresBuild | undefined;
 }

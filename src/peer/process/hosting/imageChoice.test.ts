@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { architecturesInOrder, knownImageOf } from './imageChoice.ts';
+import { architecturesInOrder, knownImageOf, mayHavePrivateImages } from './imageChoice.ts';
 
 test.each([
   ['the most common', ['amd64', 'arm64', 'arm64'], undefined, ['arm64', 'amd64']],
@@ -20,4 +20,13 @@ test('a stored image is known only for its reference and its architecture', () =
   expect(knownImageOf({ source }, 'amd64', apps)).toEqual({ digest: 'amd64', origin: 'o' });
   expect(knownImageOf({ source }, '386', apps)).toBeUndefined();
   expect(knownImageOf({ source: { ...source, reference: 'shop:2' } }, 'amd64', apps)).toBeUndefined();
+});
+
+test('an application lends no image while a release remembers a login', () => {
+  const isPrivate = (release) =>
+    mayHavePrivateImages({ secrets: {}, releases: [{ secrets: {}, services: [], ...release }] });
+
+  expect(isPrivate({})).toBe(false);
+  expect(isPrivate({ secrets: { SELFMAN_REGISTRIES: 'sealed' } })).toBe(true);
+  expect(isPrivate({ services: [{ container: { image: { isPrivate: true } } }] })).toBe(true);
 });

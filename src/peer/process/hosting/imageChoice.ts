@@ -1,6 +1,6 @@
 /** The architecture for which a deployment pulls an image, and the stored image that may save it the pull. */
 import { isDeepStrictEqual } from 'node:util';
-import type { App, Container } from '../../../apps/hosting/index.ts';
+import { type App, type Container, entryOf, registrySecret } from '../../../apps/hosting/index.ts';
 import type { ImageJob } from '../../../apps/runner/index.ts';
 
 /**
@@ -16,6 +16,13 @@ export function architecturesInOrder(
   const rankOf = (name: string): number => (name === current ? ofPeers.length + 1 : countOf(name));
 
   return [...new Set(ofPeers)].sort((a, b) => rankOf(b) - rankOf(a) || Number(b === own) - Number(a === own));
+}
+
+/** Whether an application may have images that were pulled with a login. Others must not use those. */
+export function mayHavePrivateImages({ secrets, releases }: Pick<App, 'secrets' | 'releases'>): boolean {
+  const hasLogins = [{ secrets }, ...releases].some((one) => entryOf(one.secrets, registrySecret) !== undefined);
+
+  return hasLogins || releases.some(({ services }) => services.some(({ container }) => container?.image?.isPrivate));
 }
 
 /** Returns the last image that one of `apps` has for the same reference. `architecture`: missing if any will do. */

@@ -20,7 +20,7 @@ import { failure, type Result, success } from '../../../foundation/base/index.ts
 import { size } from '../../../management/autopilot/index.ts';
 import { unreachable } from '../core/recordStore.ts';
 import { printLine } from '../runtime/index.ts';
-import { architecturesInOrder, knownImageOf } from './imageChoice.ts';
+import { architecturesInOrder, knownImageOf, mayHavePrivateImages } from './imageChoice.ts';
 import type { Completion } from './planCompletion.ts';
 
 export interface Pinning extends Completion {
@@ -65,7 +65,7 @@ export async function preparePinning(
   };
 
   const live = (own && releaseOf(own, own.live)?.services) ?? [];
-  const others = apps.filter((one) => one !== own && entryOf(one.secrets, registrySecret) === undefined);
+  const others = apps.filter((one) => one !== own && !mayHavePrivateImages(one));
 
   return success({ ...completion, peers: peers.value, live, lenders: [...others, ...(own ? [own] : [])], secretOf });
 }
@@ -118,7 +118,10 @@ export async function pin(service: StoredService, pinning: Pinning): Promise<Res
   if (!image.ok) return lacking(image.error);
 
   await say(`${image.value.origin ?? image.value.digest}, ${size(image.value.bytes)}`);
-  return image;
+
+  // A stored image outlasts the last release with the login.
+  const outlivesLogin = request.logins === '' && pinning.lenders.some(mayHavePrivateImages);
+  return outlivesLogin ? success({ ...image.value, isPrivate: true }) : image;
 }
 
 /** Tries the next architecture if the registry lacks one. */
