@@ -45,8 +45,9 @@ export const nameConnectionMsMax = 10_000;
 export const httpAttemptsMax = 3;
 /** How long the checks of a server on which others rely wait for its port. Its first start may load a database. */
 export const awaitedPortMsMax = 120_000;
-/** How long the kernel remembers a connection between two containers after its end, and while it is idle. */
+/** How long the kernel remembers a connection between two containers after its end, after that of one side, and while it is idle. */
 export const closedFlowSeconds = 2;
+export const halfClosedFlowSeconds = 3_600;
 export const idleFlowSeconds = 20 * 86_400;
 /** The ended connections of a switch that keep their ports. */
 export const closedSocketsMax = 8_192;

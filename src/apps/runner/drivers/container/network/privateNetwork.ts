@@ -87,6 +87,8 @@ export class PrivateNetwork {
   useOnly(address: string, commands: readonly string[]): Promise<void> {
     const wayOut = [
       'address flush dev tap0',
+      // With a filter for reverse paths, its errors would be dropped without this route.
+      `route replace ${outboundGateway} dev tap0`,
       `route replace default via ${outboundGateway} dev tap0 onlink src ${address}`,
     ];
 

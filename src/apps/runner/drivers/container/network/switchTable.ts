@@ -1,5 +1,5 @@
 import { findProgram, type Namespace } from '../../../machine/index.ts';
-import { closedFlowSeconds, idleFlowSeconds, tableRetryMs } from '../limits.ts';
+import { closedFlowSeconds, halfClosedFlowSeconds, idleFlowSeconds, tableRetryMs } from '../limits.ts';
 import { rootFolders, runTool } from '../tools.ts';
 
 /** Those of connection tracking exist only after the first rules. */
@@ -7,6 +7,9 @@ const forwardingSettings = {
   'netfilter/nf_conntrack_tcp_timeout_time_wait': closedFlowSeconds,
   'netfilter/nf_conntrack_tcp_timeout_close': closedFlowSeconds,
   'netfilter/nf_conntrack_tcp_timeout_established': idleFlowSeconds,
+  // A client may end its output, and wait long for the answer.
+  'netfilter/nf_conntrack_tcp_timeout_close_wait': halfClosedFlowSeconds,
+  'netfilter/nf_conntrack_tcp_timeout_fin_wait': halfClosedFlowSeconds,
   // Otherwise a late packet would reach the switch itself, which resets the connection.
   'netfilter/nf_conntrack_tcp_be_liberal': 1,
   'ipv4/conf/all/send_redirects': 0,
