@@ -72,6 +72,18 @@ test('all instances get connections, which come from the address of the calling 
   }
 });
 
+test('the connections of inner replicas come from their own addresses', async () => {
+  const [service] = (await inClient('getent hosts server')).split(' ');
+
+  for (const { id } of await servers()) {
+    const script = `hostname -I; for i in {1..8}; do ${askLine(service)} | cut -d " " -f 3; done`;
+    const output = await bed.first.selfman(`exec net.${id} -- bash -ec '${script}' < /dev/null`);
+
+    // A container that reaches itself through its service sees that.
+    expect(new Set(output.split(/\s+/).filter((one) => one && one !== service)).size).toBe(1);
+  }
+});
+
 test('no byte between containers on one machine passes through the runner', async () => {
   const { instances } = await reportOf(bed.first, 'net');
   const machine = bed.machine(instances.find(({ service }) => service === 'client').peer);

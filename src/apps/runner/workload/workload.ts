@@ -36,7 +36,7 @@ export interface Workload {
   start(start: WorkloadStart): ProcessGroup;
   /** Starts a further program with the files, variables and network of the started one. */
   enter(entry: WorkloadEntry): ProcessGroup;
-  /** Connects to a port of a container, or else to the one port. Undefined if it refuses. `caller`: the service of the client. */
+  /** Connects to a port of a container, or else to the one port. Undefined if it refuses. `caller`: as in `PortOfService`. */
   connect(port?: number, caller?: string): Promise<Socket | undefined>;
   /** Returns the datagrams to and from a port of a container. They end with the container. */
   connectUdp?(port: number, caller?: string): Promise<Duplex | undefined>;

@@ -5,7 +5,7 @@ export interface PortOfService {
   readonly port?: number | undefined;
   /** With it the client is a `DatagramStream`. */
   readonly protocol?: 'udp' | undefined;
-  /** The service of a client in a container. The server sees its address. */
+  /** The service or the instance whose address the server sees. */
   readonly caller?: string | undefined;
 }
 

@@ -1,4 +1,5 @@
 import type { Endpoint, EndpointInstance } from '../../../../hosting/index.ts';
+import type { ContainerTask } from '../../../workload/index.ts';
 import { AddressPool, instanceRange, serviceRange } from './addresses.ts';
 
 /** The owner of an address: a service, or one of its instances. */
@@ -16,6 +17,16 @@ interface LocalContainer {
 /** Returns the host name of a container that has no other. */
 export function hostnameOf(id: string): string {
   return id.replaceAll(/\W/g, '-');
+}
+
+/**
+ * Returns the service or the instance whose address is the source of a container's connections. Servers trust a proxy by
+ * the name of its service, but must tell inner replicas apart, because they call those back.
+ */
+export function callerOf(task: ContainerTask): string | undefined {
+  if (task.kind === 'command') return undefined;
+
+  return task.isOnce || task.path !== '' ? task.service : task.id;
 }
 
 /** The addresses of the services and containers of a system. */
@@ -51,6 +62,13 @@ export class AddressBook {
     const isKnown = this.endpointsOf(app).some((one) => one.service === service);
 
     return isKnown ? this.#services.of(`${app} ${service}`) : undefined;
+  }
+
+  /** The same for `callerOf` a container on any peer. */
+  addressOfCaller(app: string, caller: string | undefined): string | undefined {
+    const isInstance = this.endpointsOf(app).some((one) => containersOf(one).some(({ id }) => id === caller));
+
+    return isInstance ? this.addressOfInstance(app, caller!) : this.addressOfService(app, caller);
   }
 
   addressOfInstance(app: string, id: string): string {

@@ -5,7 +5,7 @@ import { connectDatagrams, serveFlows, type TcpTarget } from '../../../links/ind
 import { Namespace } from '../../../machine/index.ts';
 import { type ContainerTask, serviceOf } from '../../../workload/index.ts';
 import { closedSocketsMax } from '../limits.ts';
-import { AddressBook, type Destination } from './addressBook.ts';
+import { AddressBook, callerOf, type Destination } from './addressBook.ts';
 import {
   instanceRange,
   nameServerAddress,
@@ -120,7 +120,7 @@ export class ServiceSwitch {
     this.follow(this.#endpoints);
   }
 
-  /** Returns undefined if the container refuses the connection. `caller`: the service that it comes from. */
+  /** Returns undefined if the container refuses the connection. `caller`: see `callerOf`. */
   connect(address: string, port: number, caller?: string): Promise<Socket | undefined> {
     return this.#sockets.connect(address, port, this.#sourceFor(address, caller));
   }
@@ -146,7 +146,10 @@ export class ServiceSwitch {
   #sourceFor(address: string, caller: string | undefined): string | undefined {
     const member = this.#members.get(address);
 
-    return member && this.#book.addressOfService(member.task.app, caller);
+    const source = member && this.#book.addressOfCaller(member.task.app, caller);
+
+    // The switch cannot send from the address of a container that it has a link to.
+    return source === undefined || this.#members.has(source) ? undefined : source;
   }
 
   #namesFor({ task }: Member, own: string): ReadonlyMap<string, string> {
@@ -172,7 +175,7 @@ export class ServiceSwitch {
 
     return [...this.#members].map(([address, { task }]) => ({
       address,
-      serviceAddress: this.#book.addressOfService(task.app, serviceOf(task)),
+      source: this.#book.addressOfCaller(task.app, callerOf(task)) ?? address,
       reachable: [...addressesOf(task.app)],
       routes: directRoutesOf({ ...task, service: serviceOf(task) }, this.#book, open),
     }));
@@ -224,7 +227,7 @@ export class ServiceSwitch {
     const { app, service, kind } = endpoint;
     const { task } = member;
     const choice = { release: task.release, instance: instance?.id, prefersOtherPeers: this.#table.isForwarding };
-    return { member, kind, target: { app, service, caller: serviceOf(task), ...choice } };
+    return { member, kind, target: { app, service, caller: callerOf(task), ...choice } };
   }
 }
 

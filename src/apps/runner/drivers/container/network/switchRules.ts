@@ -5,8 +5,8 @@ import type { DirectRoute } from './directRoutes.ts';
 /** A container on the switch. */
 export interface RoutedContainer {
   readonly address: string;
-  /** The source of its connections to services; missing: its own address. */
-  readonly serviceAddress: string | undefined;
+  /** The source of its connections to services. */
+  readonly source: string;
   /** All addresses of its application. */
   readonly reachable: readonly string[];
   readonly routes: readonly DirectRoute[];
@@ -81,11 +81,14 @@ function zoneRuleOf(route: DirectRoute): string {
   return `${matchOf(route)} ct original zone set ${1 + (hash % zonesMax)}`;
 }
 
-/** Servers trust a client by its name, or pass its address on. */
+/** A container that is led back to itself would drop a packet from its own address. */
 function sourceRulesOf(containers: readonly RoutedContainer[]): readonly string[] {
-  const pairs = containers.flatMap(({ address, serviceAddress }) =>
-    serviceAddress === undefined ? [] : `${address} : ${serviceAddress}`,
-  );
+  if (containers.length === 0) return [];
 
-  return pairs.length === 0 ? [] : [`ct status dnat snat to ip saddr map { ${pairs.join(', ')} }`];
+  const loops = containers.map(({ address }) => `${address} . ${address}`);
+  const sources = containers.map(({ address, source }) => `${address} : ${source}`);
+  return [
+    `ct status dnat ip saddr . ip daddr { ${loops.join(', ')} } snat to ct original ip daddr`,
+    `ct status dnat snat to ip saddr map { ${sources.join(', ')} }`,
+  ];
 }
