@@ -4,7 +4,7 @@ import type { Services, Stack } from './wholeApps/stack.ts';
 import { System, versions, withPlainHost } from './wholeApps/system.ts';
 
 const app = 'traffic';
-const seconds = 3;
+const seconds = 2;
 const idle = ['tail', '-f', '/dev/null'];
 
 const services: Services = {
@@ -14,8 +14,19 @@ const services: Services = {
   sql: { image: 'postgres:15', entrypoint: idle, depends_on: ['db'] },
 };
 
-const selectOne = (clients: number): string =>
-  `echo 'select 1' | pgbench --no-vacuum --file=- --client=${clients} --time=${seconds} postgres://postgres:secret@db`;
+/** By default pgbench uses TLS if the server offers it. The gate does, and the image does not. */
+function selectOne(tls: 'prefer' | 'disable') {
+  const options = `--no-vacuum --file=- --client=8 --time=${seconds}`;
+  const line = `echo 'select 1' | pgbench ${options} 'postgres://postgres:secret@db?sslmode=${tls}'`;
+
+  return {
+    name: `\`select 1\` a second, \`sslmode=${tls}\``,
+    service: 'sql',
+    line,
+    figure: /^tps = (\S+)/m,
+    ratioMin: 0.6,
+  };
+}
 
 /** `figure` finds the result in the output. */
 const loads = [
@@ -39,14 +50,8 @@ const loads = [
     figure: /Requests\/sec: +(\S+)/,
     ratioMin: 0.8,
   },
-  {
-    name: '`select 1` a second, 8 clients',
-    service: 'sql',
-    line: selectOne(8),
-    figure: /^tps = (\S+)/m,
-    ratioMin: 0.6,
-  },
-  { name: '`select 1` a second, 1 client', service: 'sql', line: selectOne(1), figure: /^tps = (\S+)/m },
+  selectOne('disable'),
+  selectOne('prefer'),
 ];
 
 async function measure(stack: Stack, { service, line, figure }: (typeof loads)[number]): Promise<number> {
@@ -61,7 +66,7 @@ export const experiment = {
   parts: [],
 
   async run({ isSmall }: { readonly isSmall: boolean }) {
-    const rounds = isSmall ? 3 : 7;
+    const rounds = isSmall ? 3 : 5;
     const rows: (string | number)[][] = [];
     const goals: unknown[] = [];
 
@@ -85,7 +90,7 @@ export const experiment = {
     });
 
     return {
-      method: `The same containers run on one peer, and under plain \`runc\` on a bridge without a firewall. iperf3 has one stream, wrk has 8 connections to nginx, and pgbench asks PostgreSQL 15, which the peer manages behind its gate. Medians of ${rounds} pairs of ${seconds} s in alternating order.`,
+      method: `The same containers run on one peer, and under plain \`runc\` on a bridge without a firewall. iperf3 has one stream, wrk has 8 connections to nginx, and pgbench has 8 to PostgreSQL 15, which the peer manages behind its gate. With \`prefer\`, the default, the gate uses TLS and the image does not. Medians of ${rounds} pairs of ${seconds} s in alternating order.`,
       columns: ['', '', 'bridge', 'Selfman', 'ratio'],
       rows,
       goals,

@@ -13,8 +13,6 @@ type Layout = (typeof layouts)[keyof typeof layouts];
 
 const roundTripMs = 2;
 const excessMsMax = 5;
-/** Lets new copies and placements come to rest. */
-const settleMs = 45_000;
 
 /** Sums the processor time of the loads on one stack. */
 class Load {
@@ -65,7 +63,6 @@ class Report {
     const addGoal = (...parts: Parameters<typeof goal>) => version === versions[0] && this.goals.push(goal(...parts));
 
     for (const program of programs) await install(system, program);
-    if (peers > 1) await pause(settleMs);
 
     for (const program of programs) {
       const loads = [new Load(this.#baseline, program), new Load(system, program)] as const;
@@ -104,7 +101,7 @@ export const experiment = {
 
   async run({ part, isSmall }: { readonly part?: keyof typeof layouts; readonly isSmall: boolean }) {
     requirePackages(['wrk', 'caddy']);
-    const rounds = isSmall ? 3 : 6;
+    const rounds = isSmall ? 3 : 5;
     const reports: Report[] = [];
 
     // Writes make a program slower, so each system has a new baseline.

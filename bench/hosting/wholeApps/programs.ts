@@ -87,8 +87,8 @@ export const programs: readonly Program[] = [
 ];
 
 const setUpMsMax = 120_000;
-const loadSeconds = 6;
-const latencySeconds = 2;
+const loadSeconds = 4;
+const latencySeconds = 1;
 const clients = 8;
 
 export async function install(stack: Stack, { app, services, setUp, page, pageText }: Program): Promise<void> {
