@@ -36,6 +36,7 @@ test('DOMAIN-4: domains add up, each loss is named, and a rollback skips a rejec
   await selfman('domains add d.example.org shop');
   expect(await selfman('rollback shop')).toMatch(/no longer serves d.example.org.*v4 is live/s);
 
+  await expect(selfman('domains remove a.example.org/admin shop')).rejects.toThrow('only the host name');
   expect(await selfman('domains remove a.example.org shop')).toContain('no longer serves a.example.org');
   await expect(visit(bed.first, 'http://a.example.org/')).rejects.toThrow('404');
   expect(await selfman('rollback shop')).toContain('v4 is live');

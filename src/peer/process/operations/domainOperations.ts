@@ -104,8 +104,8 @@ function domainIn(text: string): Result<string, string> {
   const option = parseDomainOption(text);
   if (!option.ok) return failure(`Invalid domain. ${option.error}`);
 
-  const { service, domain, port } = option.value;
-  return (service ?? port) === undefined
+  const { service, domain, port, path } = option.value;
+  return (service ?? port ?? path) === undefined
     ? success(domain)
-    : failure('Invalid domain. Write only the host name. To choose a port, use selfman deploy --domain.');
+    : failure('Invalid domain. Write only the host name. To choose a port or a path, use selfman deploy --domain.');
 }
