@@ -1,7 +1,14 @@
 /** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
 export { archivedAttributes, attributesWithin, FileTree, writeAttributes } from './copier/index.ts';
-export { blobFolderOf, checkBlobs, containerSupport, type ImageJob, stacksIn } from './drivers/index.ts';
+export {
+  blobFolderOf,
+  checkBlobs,
+  containerSupport,
+  type ImageJob,
+  parseReference,
+  stacksIn,
+} from './drivers/index.ts';
 export type { CommandClient, HostCertificate } from './ingress/index.ts';
 export type { Job, JobOutcome } from './jobs.ts';
 export {

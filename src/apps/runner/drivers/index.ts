@@ -2,6 +2,7 @@
 
 export { Containers } from './container/containers.ts';
 export { type ImageJob, ImageJobs } from './container/images/imageJobs.ts';
+export { parseReference } from './container/images/imageReference.ts';
 export { blobFolderOf, checkBlobs } from './container/images/imageStore.ts';
 export { Images } from './container/images/images.ts';
 export { stacksIn } from './container/images/layerStore.ts';

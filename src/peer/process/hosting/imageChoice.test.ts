@@ -18,6 +18,7 @@ test('a stored image is known only for its reference and its architecture', () =
   const apps = ['amd64', 'arm64'].map(appWith);
 
   expect(knownImageOf({ source }, 'amd64', apps)).toEqual({ digest: 'amd64', origin: 'o' });
+  expect(knownImageOf({ source: { ...source, reference: 'docker.io/library/shop:1' } }, 'amd64', apps)).toBeDefined();
   expect(knownImageOf({ source }, '386', apps)).toBeUndefined();
   expect(knownImageOf({ source: { ...source, reference: 'shop:2' } }, 'amd64', apps)).toBeUndefined();
 });

@@ -1,7 +1,7 @@
 /** The architecture for which a deployment pulls an image, and the stored image that may save it the pull. */
 import { isDeepStrictEqual } from 'node:util';
 import { type App, type Container, entryOf, registrySecret } from '../../../apps/hosting/index.ts';
-import type { ImageJob } from '../../../apps/runner/index.ts';
+import { type ImageJob, parseReference } from '../../../apps/runner/index.ts';
 
 /**
  * Returns the architectures of the peers, the best first: `current`, which the service has now and its data may need,
@@ -33,10 +33,14 @@ export function knownImageOf(
 ): ImageJob['known'] {
   const services = apps.flatMap(({ releases }) => releases).flatMap((release) => release.services);
   const fits = ({ image, ...other }: Container): boolean =>
-    isDeepStrictEqual(other.source, source) &&
+    isDeepStrictEqual(completed(other.source), completed(source)) &&
     other.platform === platform &&
     (architecture === undefined || image?.architecture === architecture);
   const image = services.findLast(({ container }) => container && fits(container))?.container?.image;
 
   return image?.origin === undefined ? undefined : { digest: image.digest, origin: image.origin };
+}
+
+function completed(source: Container['source']): object {
+  return source.kind === 'registry' ? parseReference(source.reference) : source;
 }
