@@ -1,7 +1,7 @@
 import { type App, isActiveIn, isRollingOut, isSameIn, type Release } from '../app.ts';
 import { type AppPlacements, type Host, type InstanceReport, isHealthy } from '../instance.ts';
 import { releaseOfService } from '../points/guard.ts';
-import type { StartCondition, StoredService } from '../service/index.ts';
+import { opensOnDemand, rangesOf, type StartCondition, type StoredService } from '../service/index.ts';
 
 interface Situation {
   readonly app: App;
@@ -41,7 +41,9 @@ export function awaitedPortsIn(
   { name, publicPorts = [] }: StoredService,
 ): readonly number[] | undefined {
   const conditions = services.flatMap(({ container }) => container?.waitsFor ?? []);
-  const ports = publicPorts.flatMap(({ target }) => target ?? []);
+  const ports = rangesOf(publicPorts).flatMap(({ target, count }) =>
+    target === undefined || opensOnDemand(target, count) ? [] : Array.from({ length: count }, (_, i) => target + i),
+  );
 
   return ports.length > 0 || conditions.some(({ service, until }) => service === name && until === 'healthy')
     ? ports

@@ -24,7 +24,7 @@ export {
   isToolImage,
   keepsPasswordsInFiles,
 } from './knownImages.ts';
-export { rangesOf, textOfRange } from './portRanges.ts';
+export { opensOnDemand, rangesOf, textOfRange } from './portRanges.ts';
 export { isInitMount, settingsInCommand } from './postgresCommand.ts';
 export {
   allowedExtensions,

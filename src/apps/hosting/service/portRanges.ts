@@ -28,3 +28,10 @@ function follows({ published, target, protocol }: PublicPort, range: PortRange):
 export function textOfRange(first: number, count: number): string {
   return count === 1 ? String(first) : `${first}-${first + count - 1}`;
 }
+
+const onDemandRange = { countMin: 10, firstMin: 10_000 };
+
+/** Whether a range is long and high. Servers of FTP and media open such ports only for a session. */
+export function opensOnDemand(first: number, count: number): boolean {
+  return count >= onDemandRange.countMin && first >= onDemandRange.firstMin;
+}

@@ -40,7 +40,7 @@ export interface PortMapping {
   readonly published: number | undefined;
   /** It is bound to one address, such as that of loopback. */
   readonly isRestricted: boolean;
-  /** It is one of a long range of high ports. Servers of FTP and media open those only for a session. */
+  /** See `opensOnDemand`. */
   readonly isOnDemand: boolean;
 }
 

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { textOfRange } from '../../../service/index.ts';
+import { opensOnDemand, textOfRange } from '../../../service/index.ts';
 import { listedPortsMax, publicPortsMax } from '../../limits.ts';
 import { parsePortRange } from '../../readers/tcpFields.ts';
 import { refuse } from '../model/findings.ts';
@@ -10,7 +10,6 @@ import { invalid, itemsOf, textOf } from '../model/values.ts';
 import type { Draft, PortMapping, ReadKey } from './draft.ts';
 
 const advice = 'Write PUBLIC:INNER, such as "8080:80".';
-const onDemandRange = { countMin: 10, firstMin: 10_000 };
 const shortPattern = /^(?:(?:(.*):)?([\d-]*):)?([\d-]+)(?:\/(\w+))?$/;
 
 export const portKeys: Readonly<Record<string, ReadKey>> = {
@@ -99,6 +98,6 @@ function mappingsOf(
     target: targets.first + index,
     published: published && published.first + index,
     isRestricted: !['', '0.0.0.0', '::'].includes(address),
-    isOnDemand: targets.count >= onDemandRange.countMin && targets.first >= onDemandRange.firstMin,
+    isOnDemand: opensOnDemand(targets.first, targets.count),
   }));
 }
