@@ -497,7 +497,10 @@ export class AppAdmin {
     return success({ ...run.value, entryWords });
   }
 
-  async #runFor(name: string, { command, service, files }: CommandRequest): Promise<Result<Assignment, string>> {
+  async #runFor(
+    name: string,
+    { command, service, files, entryWords }: CommandRequest,
+  ): Promise<Result<Assignment, string>> {
     const state = await this.#store.stateOf(name);
     if (!state.ok) return failure(unreachable);
 
@@ -512,6 +515,8 @@ export class AppAdmin {
     const keeper = keeperFor(release, [], service);
     const chosen = release.services.find((one) => one.name === service);
     const id = `run-${randomBytes(idBytes).toString('hex')}`;
+    if (chosen?.engine === 'postgres' && entryWords !== undefined)
+      return failure(`${service} is a managed database, whose entry point runs only for its server. Leave out --args`);
     if (chosen?.engine === 'postgres' && !files) return success(databaseRunOf(app, release, chosen, { id, command }));
 
     const isUsable = chosen !== undefined && (files ? chosen.keep !== undefined : runsCode(chosen));
