@@ -448,7 +448,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: a running instance answers its explicit check with a 4xx that would fail a new release, or fails its implied check while no other instance passes. It keeps its requests."
+          summary: "{{ $labels.subject }}: a running instance answers its explicit check with a 4xx that would fail a new release, or fails its implied check while no other instance passes. It keeps its requests. Or a domain leads to a port at which it does not listen."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}, or correct the path of its check.
       - alert: SelfmanPortBlocked
         expr: max by (job, subject, app) (selfman_condition{kind="port"} or (ALERTS{alertname="SelfmanPortBlocked", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { returnText, untilServing } from './servingState.ts';
+import { liveWarnings, returnText, untilServing } from './servingState.ts';
 
 const appWith = (instance) => ({
   name: 'shop',
@@ -25,4 +25,11 @@ test.each([
   const reports = [appWith({ state: 'starting' }), appWith(last)];
 
   expect(returnText(await untilServing(async () => reports.shift()))).toMatch(text);
+});
+
+test('deploy warns of an address whose port is closed', () => {
+  const extraAddresses = [9000, 9001].map((port) => ({ domain: 'example.org', path: `/${port}`, port }));
+  const app = { ...appWith({ ports: [9000] }), services: [{ name: 'db', extraAddresses }] };
+
+  expect(liveWarnings(app)).toEqual(['Warning: example.org/9001 leads to port 9001 of db, at which nothing listens.']);
 });

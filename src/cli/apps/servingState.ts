@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { AppReport } from '../../management/httpApi/index.ts';
+import { type AppReport, deafAddressesOf } from '../../management/httpApi/index.ts';
 import { deployPollMs, returnMsMax, returnRestartsMax } from '../core/limits.ts';
 
 /** Waits until the live release serves again, or clearly does not. */
@@ -73,7 +73,8 @@ export function outagesOf(app: AppReport): readonly string[] {
 }
 
 /** Returns what does not work in a release that is live. */
-export function liveWarnings({ name: app, services, instances }: AppReport): readonly string[] {
+export function liveWarnings(report: AppReport): readonly string[] {
+  const { name: app, services, instances } = report;
   const failed = services.filter(({ failure }) => failure !== undefined);
   const unhealthy = instances.filter(({ failedCheck }) => failedCheck !== undefined);
 
@@ -85,5 +86,6 @@ export function liveWarnings({ name: app, services, instances }: AppReport): rea
     ...unhealthy.map(
       ({ id, service, problem }) => `Warning: ${id} runs, but ${problem}. See selfman logs ${app}.${service}.`,
     ),
+    ...deafAddressesOf(report).map(({ text }) => `Warning: ${text}.`),
   ];
 }

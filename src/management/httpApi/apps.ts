@@ -162,6 +162,8 @@ export interface AppReport {
     readonly lastRunMs?: number | undefined;
     /** It is ready, although it refuses its explicit health check or fails its implied one. */
     readonly checkWarning?: string;
+    /** The TCP ports on which its container listens. */
+    readonly ports?: readonly number[] | undefined;
     /** It fails its implied check, and gets requests for lack of a better instance. `silent`: it answers none. */
     readonly failedCheck?: 'answering' | 'silent';
     /** Its start has missed a deadline, and continues because it may be working on its data. */
@@ -369,3 +371,21 @@ export const previewSecondsMax: number = 366 * 86_400;
 
 /** Both ends of a command with a terminal give up after this time without a word from the other. */
 export const terminalSilenceMsMax = 30_000;
+
+/** Names each address that leads to a port at which no ready container of the live release listens. */
+export function deafAddressesOf({
+  release,
+  services,
+  instances,
+}: AppReport): readonly { service: string; text: string }[] {
+  return services.flatMap(({ name, extraAddresses = [] }) => {
+    const ready = instances.filter((one) => one.service === name && one.release === release && one.state === 'ready');
+    const isDeaf = (port: number): boolean => ready.length > 0 && ready.every(({ ports }) => !ports?.includes(port));
+
+    return extraAddresses.flatMap(({ domain, path, port }) =>
+      port !== undefined && isDeaf(port)
+        ? { service: name, text: `${domain}${path} leads to port ${port} of ${name}, at which nothing listens` }
+        : [],
+    );
+  });
+}

@@ -30,6 +30,7 @@ export type {
   TunnelReport,
 } from './apps.ts';
 export {
+  deafAddressesOf,
   isRollingOut,
   previewSecondsMax,
   stateOfApp,

@@ -1,5 +1,5 @@
 import type { RequestCounts } from '../../../apps/hosting/index.ts';
-import { type AppReport, isRollingOut, size } from '../../../management/httpApi/index.ts';
+import { type AppReport, deafAddressesOf, isRollingOut, size } from '../../../management/httpApi/index.ts';
 import { lastingFailure, sumOf } from '../intervals.ts';
 import {
   abandonedShareMax,
@@ -185,7 +185,7 @@ export const appRows: readonly Row[] = [
     id: 'check/APP.NAME',
     severity: 'warning',
     alert: { name: 'CheckRefused', afterMs: 20 * secondMs },
-    when: 'a running instance answers its explicit `check` with a 4xx that would fail a new release, or fails its [implied check](apps.md#implied-checks) while no other instance passes. It keeps its requests',
+    when: 'a running instance answers its explicit `check` with a 4xx that would fail a new release, or fails its [implied check](apps.md#implied-checks) while no other instance passes. It keeps its requests. Or a domain leads to a port at which it does not listen',
     nextStep: 'See `selfman logs APP.NAME`, or correct the path of its `check`.',
     source: 'apps',
     *find(apps) {
@@ -194,6 +194,9 @@ export const appRows: readonly Row[] = [
         if (refusing !== undefined)
           yield { app, name, cause: `Instance ${refusing.id} of ${app} runs, but ${refusing.checkWarning}` };
       }
+
+      for (const report of apps)
+        for (const { service, text } of deafAddressesOf(report)) yield { app: report.name, name: service, cause: text };
     },
   }),
   row({
