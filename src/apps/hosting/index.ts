@@ -259,6 +259,7 @@ export {
   pointSweepsMax,
   pointsMax,
 } from './points/limits.ts';
+export { RestoreFence } from './points/restoreFence.ts';
 export {
   type AppPoints,
   isOnlyCopyPoint,

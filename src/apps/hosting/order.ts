@@ -29,7 +29,7 @@ import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts'
 import { homeOf } from './locality/home.ts';
 import type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 import { runsOnce } from './placement.ts';
-import { isClosed, releaseOfService } from './points/guard.ts';
+import { isClosed, releaseOfService, restoreStop } from './points/guard.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
 import { touchesData } from './rollout/regression.ts';
 import { restartsOf } from './rollout/restarts.ts';
@@ -51,6 +51,7 @@ import {
   type WantedIsolation,
 } from './service/index.ts';
 import { isAtRest, type Sleeper, withoutSleepingInstances } from './sleep/sleepers.ts';
+import { stopsOf } from './stops.ts';
 import { asUsed, type UsedService } from './variables.ts';
 
 /** An instance or a run that the runner of a peer is to run. */
@@ -260,7 +261,7 @@ export function orderFor(
     ...apps.flatMap((one) => rollbackStandbyOf(one, peer)),
     ...apps.flatMap((one) => standbyOf(one, peer, roomy, hosts)),
   ];
-  const data = apps.flatMap(({ app }) => dataSpecsOf(app).map((spec) => withIdleness(spec, app, hosts)));
+  const data = apps.flatMap(({ app }) => dataSpecsOf(app).map((spec) => withAppState(spec, app, hosts)));
   const serving = withoutSleepingInstances(hosts, apps);
   const others = hostsByApp(serving.filter((host) => host.peer !== peer && host.relay !== ''));
   const routes = apps.flatMap(({ app }) =>
@@ -282,8 +283,11 @@ function withHome(routes: readonly Route[], home: string | undefined, self: stri
   return home === undefined ? routes : routes.map((one) => ({ ...one, home: { peer: home, isHere: home === self } }));
 }
 
-function withIdleness(spec: DataSpec, app: App, hosts: readonly Host[]): DataSpec {
-  return spec.kind === 'database' && isAtRest(app, hosts) ? { ...spec, isIdle: true } : spec;
+function withAppState(spec: DataSpec, app: App, hosts: readonly Host[]): DataSpec {
+  if (spec.kind !== 'database') return spec;
+  if (stopsOf(app).some(({ owner }) => owner === restoreStop)) return { ...spec, isRestoring: true };
+
+  return isAtRest(app, hosts) ? { ...spec, isIdle: true } : spec;
 }
 
 /** Returns the containers of its databases. A requested restart changes their ids, which restarts them too. */

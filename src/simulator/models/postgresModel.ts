@@ -1,4 +1,11 @@
-import { type Database, type DatabaseOrder, type DatabaseState, isClosing, namesOf } from '../../apps/hosting/index.ts';
+import {
+  type Database,
+  type DatabaseOrder,
+  type DatabaseState,
+  isClosing,
+  namesOf,
+  RestoreFence,
+} from '../../apps/hosting/index.ts';
 import type { Random } from '../../foundation/base/index.ts';
 
 /** The files of a copy. They outlive a crash. */
@@ -32,6 +39,7 @@ const trapMs = 8_000;
 
 /** Models one run of PostgreSQL with its runner: positions, timelines, and the names of synchronous standbys. */
 export class PostgresModel {
+  readonly #fence = new RestoreFence();
   readonly #host: PostgresHost;
   #order: DatabaseOrder | undefined;
   #role: DatabaseState['role'] = 'stopped';
@@ -65,6 +73,11 @@ export class PostgresModel {
     return this.#isOpen && !isClosing(this.#order!.record);
   }
 
+  /** Only the system's own sessions commit. */
+  get isFenced(): boolean {
+    return this.#fence.isClosed;
+  }
+
   /** The length of its log. */
   get position(): number {
     return this.#host.disk?.log.length ?? 0;
@@ -93,6 +106,7 @@ export class PostgresModel {
   follow(order: DatabaseOrder): void {
     const isNewTerm = order.record.term !== this.#order?.record.term;
     this.#order = order;
+    this.#fence.follow(order);
     if (isClosing(order.record)) this.#waiting = [];
     if (isNewTerm && (this.#role !== 'standby' || this.#host.disk?.lineage !== order.record.lineage)) this.stop();
   }

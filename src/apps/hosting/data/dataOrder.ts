@@ -13,6 +13,8 @@ export interface DataSpec extends Pick<StoredService, 'memoryBytes' | 'postgres'
   readonly isTemporary?: true;
   /** Its application sleeps, and has no process left. */
   readonly isIdle?: true;
+  /** Its application is stopped for a restore. Only for a database. */
+  readonly isRestoring?: true;
 }
 
 export interface DatabaseOrder {

@@ -15,6 +15,7 @@ import {
   isClosing,
   isResting,
   namesOf,
+  RestoreFence,
 } from '../../hosting/index.ts';
 import {
   Alarm,
@@ -81,6 +82,7 @@ export class DatabaseCopy {
   readonly #lostPages: LostPages;
   /** Only for a database with an image. */
   readonly #upkeep: ImageUpkeep | undefined;
+  readonly #fence = new RestoreFence();
   readonly #alarm = new Alarm();
   /** The connections to this server. */
   readonly #links = new Map<Duplex, LinkRequest['purpose']>();
@@ -154,6 +156,8 @@ export class DatabaseCopy {
 
     this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined);
     this.#followClosing(record);
+    this.#fence.follow(order);
+    if (this.#fence.isClosed) this.#closeClients();
     this.#hold.follow(this.#ledRecord, this.#clients);
     if (record.hold?.id !== before.record.hold?.id) this.#parts.context.changed();
   }
@@ -197,7 +201,8 @@ export class DatabaseCopy {
 
     // PG-6: standbys connect before clients, because their confirmation opens the database.
     const acceptsClients = phase.control.state.isOpen && !record.isMoving && !this.#isCutOff(phase.control);
-    if (purpose === 'client' && (!acceptsClients || this.#isFallingAsleep || isClosing(record))) return undefined;
+    const isClosed = this.#isFallingAsleep || isClosing(record) || this.#fence.isClosed;
+    if (purpose === 'client' && (!acceptsClients || isClosed)) return undefined;
 
     // The pool of a superuser would also take the reserved connections, without which this copy cannot lead.
     if (purpose === 'client' && record.hasImage && this.#clientCount >= phase.control.sessionsMax)

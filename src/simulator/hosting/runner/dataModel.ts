@@ -70,7 +70,9 @@ export class DataModel {
     const record = records.find(({ name }) => partsOfDataName(name).app === app);
     const copy = record && (this.#machine.reach(record.primary, record.id) as DatabaseModel | undefined);
 
-    return copy?.server.acceptsClients && copy.record!.term === record!.term ? copy : undefined;
+    return copy?.server.acceptsClients && !copy.server.isFenced && copy.record!.term === record!.term
+      ? copy
+      : undefined;
   }
 
   follow({ databases, volumes, folders, deleted }: DataOrder): void {
