@@ -5,7 +5,7 @@ test.each([
   ['the most common', ['amd64', 'arm64', 'arm64'], undefined, ['arm64', 'amd64']],
   ['that of the live release', ['amd64', 'arm64', 'arm64'], 'amd64', ['amd64', 'arm64']],
   ['its own between equals', ['arm64', 'amd64'], undefined, ['amd64', 'arm64']],
-  ['none that no peer has any more', ['arm64'], 'amd64', ['arm64']],
+  ['only one that a peer still has', ['arm64'], 'amd64', ['arm64']],
 ])('a peer with amd64 prefers %s', (_title, ofPeers, current, expected) => {
   expect(architecturesInOrder(ofPeers, current, 'amd64')).toEqual(expected);
 });

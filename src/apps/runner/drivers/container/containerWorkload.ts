@@ -34,8 +34,8 @@ import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './con
 import { userIn } from './imageFiles.ts';
 import type { UnpackedImage } from './images/unpackedImage.ts';
 import { callerPollMs, startingCheckMs, trialProbeMs } from './limits.ts';
-import { hostnameOf } from './network/addressBook.ts';
 import { isContainerAddress, nameServerAddress } from './network/addresses.ts';
+import { hostnameOf } from './network/addressTable.ts';
 import { ContainerPorts } from './network/containerPorts.ts';
 import type { OpenPorts } from './network/directRoutes.ts';
 import { PrivateNetwork, resolverSettings } from './network/privateNetwork.ts';

@@ -53,5 +53,5 @@ export const idleFlowSeconds = 20 * 86_400;
 export const closedSocketsMax = 8_192;
 /** The pause after the rules of a switch could not be loaded. */
 export const tableRetryMs = 2_000;
-/** How often a stopping container is asked whether others are still connected to it. */
+/** The pause between two reads of the open connections to a stopping container. */
 export const callerPollMs = 250;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { AddressBook } from './addressBook.ts';
 import { AddressPool } from './addresses.ts';
+import { AddressTable } from './addressTable.ts';
 import { directRoutesOf } from './directRoutes.ts';
 
 /** `peer`: missing for this one. */
@@ -23,14 +23,14 @@ function routes(webs, { proxies = [instance('proxy.1')], withdrawn = [], release
     release: 1,
     instances,
   });
-  const book = new AddressBook();
-  book.follow([endpoint('proxy', proxies), endpoint('web', webs)], [{ app: 'shop', id: 'proxy.1' }]);
+  const addresses = new AddressTable();
+  addresses.follow([endpoint('proxy', proxies), endpoint('web', webs)], [{ app: 'shop', id: 'proxy.1' }]);
 
   const local = webs.filter(({ id, runner }) => runner === undefined && !withdrawn.includes(id));
-  const open = new Map(local.map(({ id }) => [book.addressOfInstance('shop', id), { tcp: [80], udp: [] }]));
-  const idOf = (address) => book.destinations.get(address).instance?.id ?? 'runner';
+  const open = new Map(local.map(({ id }) => [addresses.addressOfInstance('shop', id), { tcp: [80], udp: [] }]));
+  const idOf = (address) => addresses.destinations.get(address).instance?.id ?? 'runner';
 
-  return directRoutesOf({ app: 'shop', service: 'proxy', release }, book, open)
+  return directRoutesOf({ app: 'shop', service: 'proxy', release }, addresses, open)
     .filter(({ protocol }) => protocol === 'tcp')
     .map(({ ports, targets }) => `${ports}: ${targets.map(idOf).sort().join(' ')}`);
 }

@@ -1,6 +1,6 @@
 import type { Endpoint, EndpointInstance } from '../../../../hosting/index.ts';
 import { bestInstancesOf } from '../../../links/index.ts';
-import type { AddressBook } from './addressBook.ts';
+import type { AddressTable } from './addressTable.ts';
 
 export type Protocol = 'tcp' | 'udp';
 
@@ -28,13 +28,13 @@ const protocols = ['tcp', 'udp'] as const;
 /** Returns the routes from a container to those on its peer. `open`: their ports, by their addresses. */
 export function directRoutesOf(
   caller: Caller,
-  book: AddressBook,
+  addresses: AddressTable,
   open: ReadonlyMap<string, OpenPorts | undefined>,
 ): readonly DirectRoute[] {
-  const endpoints = book.endpointsOf(caller.app);
+  const endpoints = addresses.endpointsOf(caller.app);
   const siblings = endpoints.find(({ service }) => service === caller.service)?.instances ?? [];
   const callerPeers = new Set(siblings.filter(({ state }) => state === 'ready').map(({ runner }) => runner?.peer));
-  const addressOf = ({ id }: EndpointInstance): string => book.addressOfInstance(caller.app, id);
+  const addressOf = ({ id }: EndpointInstance): string => addresses.addressOfInstance(caller.app, id);
 
   function targetsOf(endpoint: Endpoint, protocol: Protocol, port: number): readonly string[] {
     const isOpen = (one: EndpointInstance): boolean =>
@@ -47,11 +47,11 @@ export function directRoutesOf(
 
     // An instance beside another caller gets its load from that one.
     const far = best.filter(({ runner }) => runner !== undefined && !callerPeers.has(runner.peer));
-    return [...here.sort(), ...far.map(() => book.addressOfService(caller.app, endpoint.service)!)];
+    return [...here.sort(), ...far.map(() => addresses.addressOfService(caller.app, endpoint.service)!)];
   }
 
   function routesTo(endpoint: Endpoint, protocol: Protocol): readonly DirectRoute[] {
-    const address = book.addressOfService(caller.app, endpoint.service)!;
+    const address = addresses.addressOfService(caller.app, endpoint.service)!;
 
     // Without a choice, a port need not be reported first.
     const [only, other] = endpoint.instances;

@@ -5,7 +5,6 @@ import { connectDatagrams, serveFlows, type TcpTarget } from '../../../links/ind
 import { Namespace } from '../../../machine/index.ts';
 import { type ContainerTask, serviceOf } from '../../../workload/index.ts';
 import { closedSocketsMax } from '../limits.ts';
-import { AddressBook, callerOf, type Destination } from './addressBook.ts';
 import {
   instanceRange,
   nameServerAddress,
@@ -14,6 +13,7 @@ import {
   serviceRange,
   switchAddress,
 } from './addresses.ts';
+import { AddressTable, callerOf, type Destination } from './addressTable.ts';
 import { directRoutesOf, type OpenPorts } from './directRoutes.ts';
 import { type NameScope, NameServer } from './nameServer.ts';
 import { configure, type PrivateNetwork, withoutForwarding } from './privateNetwork.ts';
@@ -53,7 +53,7 @@ export class ServiceSwitch {
   readonly #namespace = new Namespace('net');
   readonly #sockets = new SocketProcess(this.#namespace);
   readonly #members = new Map<string, Member>();
-  readonly #book = new AddressBook();
+  readonly #addresses = new AddressTable();
   readonly #listeners = new SwitchListeners(this.#sockets);
   readonly #names = new NameServer((address) => this.#scopeOf(address));
   readonly #table: SwitchTable;
@@ -69,7 +69,7 @@ export class ServiceSwitch {
 
   follow(endpoints: readonly Endpoint[]): void {
     this.#endpoints = endpoints;
-    this.#book.follow(
+    this.#addresses.follow(
       endpoints,
       [...this.#members.values()].map(({ task }) => task),
     );
@@ -89,7 +89,7 @@ export class ServiceSwitch {
 
   /** Resolves when the container can reach the services that listen. The link ends with its network. */
   async add(member: Member): Promise<void> {
-    const address = this.#book.addressOfInstance(member.task.app, member.task.id);
+    const address = this.#addresses.addressOfInstance(member.task.app, member.task.id);
     const link = `c${++this.#links}`;
     this.#members.set(address, member);
 
@@ -146,14 +146,14 @@ export class ServiceSwitch {
   #sourceFor(address: string, caller: string | undefined): string | undefined {
     const member = this.#members.get(address);
 
-    const source = member && this.#book.addressOfCaller(member.task.app, caller);
+    const source = member && this.#addresses.addressOfCaller(member.task.app, caller);
 
     // The switch cannot send from the address of a container that it has a link to.
     return source === undefined || this.#members.has(source) ? undefined : source;
   }
 
   #namesFor({ task }: Member, own: string): ReadonlyMap<string, string> {
-    return this.#book.serviceNamesFor(task.app, serviceOf(task), own);
+    return this.#addresses.serviceNamesFor(task.app, serviceOf(task), own);
   }
 
   #scopeOf(address: string): NameScope | undefined {
@@ -161,7 +161,7 @@ export class ServiceSwitch {
     if (member === undefined) return undefined;
 
     const { app, container } = member.task;
-    const names = new Map([...this.#book.instanceNamesFor(app), ...this.#namesFor(member, address)]);
+    const names = new Map([...this.#addresses.instanceNamesFor(app), ...this.#namesFor(member, address)]);
     return { names, reachesOutside: !container.isInternal, servers: container.nameServers ?? [] };
   }
 
@@ -170,14 +170,14 @@ export class ServiceSwitch {
     const apps = new Map<string, Set<string>>();
     const addressesOf = (app: string): Set<string> => apps.get(app) ?? apps.set(app, new Set()).get(app)!;
 
-    for (const [address, { endpoint }] of this.#book.destinations) addressesOf(endpoint.app).add(address);
+    for (const [address, { endpoint }] of this.#addresses.destinations) addressesOf(endpoint.app).add(address);
     for (const [address, { task }] of this.#members) addressesOf(task.app).add(address);
 
     return [...this.#members].map(([address, { task }]) => ({
       address,
-      source: this.#book.addressOfCaller(task.app, callerOf(task)) ?? address,
+      source: this.#addresses.addressOfCaller(task.app, callerOf(task)) ?? address,
       reachable: [...addressesOf(task.app)],
-      routes: directRoutesOf({ ...task, service: serviceOf(task) }, this.#book, open),
+      routes: directRoutesOf({ ...task, service: serviceOf(task) }, this.#addresses, open),
     }));
   }
 
@@ -188,7 +188,7 @@ export class ServiceSwitch {
     listeners.keepTcp(nameServerAddress, nameServerPort, (client) => this.#names.acceptTcp(client));
     listeners.keepUdp(nameServerAddress, nameServerPort, (socket) => this.#names.serveUdp(socket));
 
-    for (const [address, destination] of this.#book.destinations) {
+    for (const [address, destination] of this.#addresses.destinations) {
       const { kind } = destination.endpoint;
       const instances = instancesBehind(destination);
 
@@ -221,7 +221,7 @@ export class ServiceSwitch {
   /** CONT-3: the source address names the container, which cannot forge one. */
   #wayBetween(source: string, address: string): Way | undefined {
     const member = this.#members.get(source);
-    const { endpoint, instance } = this.#book.destinations.get(address) ?? {};
+    const { endpoint, instance } = this.#addresses.destinations.get(address) ?? {};
     if (endpoint === undefined || member?.task.app !== endpoint.app) return undefined;
 
     const { app, service, kind } = endpoint;

@@ -30,7 +30,7 @@ export function callerOf(task: ContainerTask): string | undefined {
 }
 
 /** The addresses of the services and containers of a system. */
-export class AddressBook {
+export class AddressTable {
   readonly #services = new AddressPool(serviceRange);
   readonly #instances = new AddressPool(instanceRange);
   #endpoints = new Map<string, Endpoint[]>();
