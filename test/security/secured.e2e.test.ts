@@ -23,7 +23,11 @@ test('machines join with a copied line, which works once', async () => {
   await expect(peers.selfman('e', 'join', line, '--name', 'e', '--data', 'e', ...peers.at(5))).rejects.toThrow(
     /This invitation was used/,
   );
-  await peers.end('d');
+
+  // A stopped peer may be a member of a cell, which would then not survive the silence of another.
+  await peers.selfman('a', 'expel', 'd');
+  await peers.exitOf('d');
+  await peers.selfman('a', 'status', '--wait');
 });
 
 test('a client logs in with what user add printed, and does no more than its role', async () => {
@@ -82,6 +86,28 @@ test('the console and the commands of a laptop go on with another peer when thei
     expect(contacts[0]).not.toContain('127.0.0.1:');
   } finally {
     process.kill(peers.processOf('a'), 'SIGCONT');
+  }
+});
+
+test('without a majority, a password that a peer does not know is not called wrong', async () => {
+  const ca = join(folder, 'ca.pem');
+  const words = [
+    '-s',
+    '--cacert',
+    ca,
+    '-u',
+    'new:secret',
+    '-w',
+    '%{http_code}',
+    `https://127.0.0.1:${port + 2}/status`,
+  ];
+  expect(await run('curl', words)).toMatch(/^Log in.*401$/s);
+
+  for (const name of ['b', 'c']) process.kill(peers.processOf(name), 'SIGSTOP');
+  try {
+    await expect.poll(() => run('curl', words), { timeout: 60_000 }).toMatch(/whether it is new.*503$/s);
+  } finally {
+    for (const name of ['b', 'c']) process.kill(peers.processOf(name), 'SIGCONT');
   }
 });
 

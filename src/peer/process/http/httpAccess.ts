@@ -51,6 +51,9 @@ export function usableKeys(context: Context): (key: Key) => boolean {
   return (key) => rights?.mayUseKey(key) ?? true;
 }
 
+const undecidedLogin =
+  'This peer does not know the password, and cannot check whether it is new: the store is unreachable.\n';
+
 /** Authenticates each request, checks the permission of its operation, and writes changes and backups to the audit trail. */
 export function accessControl(
   security: PeerSecurity,
@@ -72,13 +75,12 @@ export function accessControl(
     const login = loginIn(context.req.header('authorization'));
     if (login === undefined) return refuseLogin(context);
 
-    const rights = (await services.users.accepts(login.name, login.password))
-      ? directory.rightsOf(login.name)
-      : undefined;
+    const verdict = await services.users.check(login.name, login.password);
+    const rights = verdict === 'accepted' ? directory.rightsOf(login.name) : undefined;
     if (rights === undefined) {
       directory.report({ user: login.name, host: hostOf(context), what: 'wrong password', kind: 'failedLogin' });
       await pause(directory.loginDelays.wrong(hostOf(context), performance.now()));
-      return refuseLogin(context);
+      return verdict === 'undecided' ? context.text(undecidedLogin, 503) : refuseLogin(context);
     }
 
     const permission = permissionOf(role, keys, context);

@@ -28,12 +28,15 @@ export class UserRecords {
     void this.#read();
   }
 
-  /** Whether the record of a user accepts a password that the directory does not. */
-  async accepts(name: string, password: string): Promise<boolean> {
-    if (this.#users.accepts(name, password)) return true;
+  /** A password that the directory does not accept may be new. It is `undecided` if the record cannot be read. */
+  async check(name: string, password: string): Promise<'accepted' | 'wrong' | 'undecided'> {
+    if (this.#users.accepts(name, password)) return 'accepted';
+
     const found = await this.#records.get(systemRecords.users.at(name));
     if (found.ok) this.#users.learn(name, found.value);
-    return this.#users.accepts(name, password);
+    if (this.#users.accepts(name, password)) return 'accepted';
+
+    return found.ok ? 'wrong' : 'undecided';
   }
 
   close(): void {
