@@ -4,7 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { requirePackages } from '../shared/packages.mjs';
+import { importTestModule } from '../shared/testModule.mjs';
 import { DeployedApps, goal, pause, program } from './deployedApps.mjs';
+
+const { builtCommit } = await importTestModule('fixtures/builtCommit.ts');
+const released = '36fe1ad8';
 
 const connections = 32;
 const seconds = 3;
@@ -95,45 +99,60 @@ async function compare(folder, proxies) {
   }));
 }
 
-async function deploy(apps, folder) {
+function writeFiles(folder) {
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
-  await apps.start(1);
-  await apps.deployFolder(folder);
+
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', 'key.pem'];
   const subject = ['-subj', `/CN=${host}`, '-addext', `subjectAltName=DNS:${host}`];
-  const run = (command, ...words) => execFileSync(command, words, { cwd: folder, stdio: 'ignore' });
-  run('openssl', 'req', '-x509', '-days', '2', ...key, ...subject, '-out', 'cert.pem');
-  const own = ['--cert', 'cert.pem', '--key', 'key.pem', '--data', apps.system.peers[0].data];
-  run(process.execPath, program, 'certificate', 'set', host, ...own);
+  const words = ['req', '-x509', '-days', '2', ...key, ...subject, '-out', 'cert.pem'];
+  execFileSync('openssl', words, { cwd: folder, stdio: 'ignore' });
+}
+
+/** Returns the port and the process of the ingress. */
+async function deploy(apps, folder) {
+  await apps.start(1);
+  await apps.deployFolder(folder);
+
+  const [peer] = apps.system.peers;
+  const own = ['--cert', 'cert.pem', '--key', 'key.pem', '--data', peer.data];
+  execFileSync(process.execPath, [program, 'certificate', 'set', host, ...own], { cwd: folder, stdio: 'ignore' });
+
+  return { port: Number((await apps.ingress()).split(':')[1]), pid: runnerOf(peer) };
 }
 
 export const experiment = {
   title: 'The ingress beside Caddy and nginx',
   async run() {
     requirePackages(['caddy', 'nginx']);
-    const apps = new DeployedApps();
     const folder = mkdtempSync(join(tmpdir(), 'selfman-bench-'));
-    await deploy(apps, folder);
+    writeFiles(folder);
+
+    const systems = [new DeployedApps(), new DeployedApps()];
+    systems[1].system.checkout = builtCommit(released);
+    const ours = [];
+    for (const apps of systems) ours.push(await deploy(apps, folder));
+
     const rivals = startRivals(folder);
     await pause(3_000);
-    const ours = { port: Number((await apps.ingress()).split(':')[1]), pid: runnerOf(apps.system.peers[0]) };
+
     const [rows, goals] = [[], []];
     for (const [scheme, suffix, least] of [
       ['http', '', 1.2],
       ['https', 'Tls', 1],
     ]) {
       const others = ['caddy', 'nginx'].map((name) => ({ port: ports[name + suffix], pid: rivals[name].pid }));
-      const proxies = [ours, ...others].map(({ port, pid }) => ({ url: `${scheme}://${host}:${port}/`, pid }));
+      const proxies = [...ours, ...others].map(({ port, pid }) => ({ url: `${scheme}://${host}:${port}/`, pid }));
       const results = await compare(folder, proxies);
-      const names = ['selfman', 'Caddy', 'nginx'];
+      const names = ['selfman', released, 'Caddy', 'nginx'];
       rows.push(...results.map(({ rate, cpuUs, ratio }, at) => [scheme, names[at], rate, cpuUs, ratio]));
-      goals.push(goal(`${scheme}: of Caddy`, results[1].ratio, `≥ ${least}`, results[1].ratio >= least));
+      goals.push(goal(`${scheme}: of ${released}`, results[1].ratio, '≥ 1', results[1].ratio >= 1));
+      goals.push(goal(`${scheme}: of Caddy`, results[2].ratio, `≥ ${least}`, results[2].ratio >= least));
     }
     for (const child of Object.values(rivals)) child.kill();
-    await apps.stop();
+    for (const apps of systems) await apps.stop();
     rmSync(folder, { recursive: true });
     return {
-      method: `wrk keeps one request for ${text.length} bytes in flight on each of ${connections} HTTP/1.1 connections. Behind each proxy is one Node server on the same machine. The proxies take turns of ${seconds} s; medians of ${rounds} rounds. Only ours writes an access log. CPU time is that of the proxy alone.`,
+      method: `wrk keeps one request for ${text.length} bytes in flight on each of ${connections} HTTP/1.1 connections. Behind each proxy is one Node server on the same machine. The proxies take turns of ${seconds} s; medians of ${rounds} rounds. Only Selfman writes an access log. CPU time is that of the proxy alone.`,
       columns: ['scheme', 'proxy', 'requests/s', 'CPU µs a request', 'ours / this'],
       rows,
       goals,

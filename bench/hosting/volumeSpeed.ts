@@ -8,7 +8,9 @@ import { type MountedFolder, startWithVolume } from './volumes/volumeApp.ts';
 import { checkoutOf, versions } from './wholeApps/system.ts';
 
 const gigabytes = 1;
-const seconds = 3;
+const seconds = 1;
+/** Syncs are short and vary most, so they have more rounds. */
+const syncRoundsFactor = 3;
 const tickSeconds = 0.01;
 /** Copies that have fallen behind catch up, and their work counts. */
 const catchUpMs = 3_000;
@@ -25,7 +27,11 @@ const figures = {
   appendCpu: { name: 'a sync after an append, ms of CPU', goal: 0.6 },
 } as const;
 
-type Round = Record<keyof typeof figures, number>;
+type Figure = keyof typeof figures;
+type Sample = Partial<Record<Figure, number>>;
+
+const largeFile = (round: number): string => `--name=large${round} --size=${gigabytes * 1e9} --bs=1000k`;
+const timed = `--time_based --runtime=${seconds} --bs=4k`;
 
 /** Counts the whole computer, with the threads and the interrupts of its kernel. */
 function busySeconds(): number {
@@ -43,29 +49,51 @@ async function fio({ holder, path, enter }: MountedFolder, options: string, afte
   return { read, writes: write.total_ios, ms, cpuSeconds: busySeconds() - before };
 }
 
-async function measure(folder: MountedFolder): Promise<Round> {
-  const large = `--name=large --size=${gigabytes * 1e9} --bs=1000k`;
-  const timed = `--time_based --runtime=${seconds} --bs=4k`;
+/** Each round writes new blocks, as a new file does. */
+async function writeFile(folder: MountedFolder, round: number): Promise<Sample> {
+  const { ms, cpuSeconds } = await fio(folder, `${largeFile(round)} --rw=write --end_fsync=1`, catchUpMs);
 
-  const written = await fio(folder, `${large} --rw=write --end_fsync=1`, catchUpMs);
-  const { read } = await fio(folder, `${large} --rw=read --invalidate=1`);
-  const small = await fio(folder, `${large} ${timed} --rw=randread --direct=1`);
-  const overwritten = await fio(folder, `${large} ${timed} --size=4m --rw=write --fdatasync=1`);
-  const appended = await fio(
-    folder,
-    `--name=log --size=1g --create_on_open=1 ${timed} --rw=write --fsync=1 --unlink=1`,
-  );
+  return { writeSeconds: ms / 1_000 / gigabytes, writeCpu: cpuSeconds / gigabytes };
+}
 
-  return {
-    read: read.bw_bytes / 1e6,
-    smallReads: small.read.iops,
-    writeSeconds: written.ms / 1_000 / gigabytes,
-    writeCpu: written.cpuSeconds / gigabytes,
-    overwriteMs: overwritten.ms / overwritten.writes,
-    overwriteCpu: (1_000 * overwritten.cpuSeconds) / overwritten.writes,
-    appendMs: appended.ms / appended.writes,
-    appendCpu: (1_000 * appended.cpuSeconds) / appended.writes,
-  };
+async function readFile(folder: MountedFolder, round: number): Promise<Sample> {
+  const { read } = await fio(folder, `${largeFile(round)} --rw=read --invalidate=1`);
+
+  return { read: read.bw_bytes / 1e6 };
+}
+
+async function readSectors(folder: MountedFolder, round: number): Promise<Sample> {
+  const { read } = await fio(folder, `${largeFile(round)} ${timed} --rw=randread --direct=1`);
+
+  return { smallReads: read.iops };
+}
+
+async function overwrite(folder: MountedFolder): Promise<Sample> {
+  const { ms, writes, cpuSeconds } = await fio(folder, `${largeFile(0)} ${timed} --size=4m --rw=write --fdatasync=1`);
+
+  return { overwriteMs: ms / writes, overwriteCpu: (1_000 * cpuSeconds) / writes };
+}
+
+async function append(folder: MountedFolder): Promise<Sample> {
+  const options = `--name=log --size=1g --create_on_open=1 ${timed} --rw=write --fsync=1 --unlink=1`;
+  const { ms, writes, cpuSeconds } = await fio(folder, options);
+
+  return { appendMs: ms / writes, appendCpu: (1_000 * cpuSeconds) / writes };
+}
+
+/** Returns the samples of each folder. The speed of a shared computer drifts, so the folders take turns in each step. */
+async function sample(folders: readonly MountedFolder[], rounds: number): Promise<readonly Sample[][]> {
+  const samples = new Map(folders.map((folder) => [folder, [] as Sample[]]));
+
+  for (const step of [writeFile, readFile, readSectors, overwrite, append]) {
+    const count = step === overwrite || step === append ? syncRoundsFactor * rounds : rounds;
+
+    for (let round = 0; round < count; round++)
+      for (const folder of round % 2 === 0 ? folders : folders.toReversed())
+        samples.get(folder)!.push(await step(folder, round));
+  }
+
+  return [...samples.values()];
 }
 
 async function compare(beds: readonly TestBed[], rounds: number) {
@@ -73,22 +101,14 @@ async function compare(beds: readonly TestBed[], rounds: number) {
   for (const [i, bed] of beds.entries()) folders.push(await startWithVolume(bed, checkoutOf(versions[i]!)));
   folders.push({ holder: beds[0]!.first, path: beds[0]!.first.home, enter: '' });
 
-  const results = new Map(folders.map((folder) => [folder, [] as Round[]]));
-  for (let round = 0; round < rounds; round++)
-    for (const folder of round % 2 === 0 ? folders : folders.toReversed()) {
-      // Each round writes new blocks, as a new file does.
-      await folder.holder.run(
-        `${folder.enter} find ${folder.path} -maxdepth 1 -name 'large.*' -exec mv {} {}.${round} ';'`,
-      );
-      results.get(folder)!.push(await measure(folder));
-    }
-
-  const [own = [], released = []] = results.values();
+  const samples = await sample(folders, rounds);
   const rows = [];
   const goals = [];
-  for (const [key, figure] of Object.entries(figures) as [keyof Round, (typeof figures)[keyof Round]][]) {
-    const ratio = median(own.map((round, i) => round[key] / released[i]![key]));
-    rows.push([figure.name, ...[...results.values()].map((all) => median(all.map((round) => round[key]))), ratio]);
+  for (const [key, figure] of Object.entries(figures) as [Figure, (typeof figures)[Figure]][]) {
+    const values = samples.map((all) => all.flatMap((one) => one[key] ?? []));
+    const [own = [], released = []] = values;
+    const ratio = median(own.map((value, i) => value / released[i]!));
+    rows.push([figure.name, ...values.map(median), ratio]);
 
     if (!('goal' in figure)) continue;
     const isMet = 'isHigherBetter' in figure ? ratio >= figure.goal : ratio <= figure.goal;
@@ -103,7 +123,7 @@ async function compare(beds: readonly TestBed[], rounds: number) {
   }
 
   return {
-    method: `Two systems of three peers with TLS share the cores and the disk of one computer, and each has a volume with three copies. fio writes and syncs a new file of ${gigabytes} GB, reads it, and then writes and syncs 4 KiB at a time for ${seconds} s. CPU is that of the whole computer, with all copies and the idle system. Medians of ${rounds} rounds in alternating order.`,
+    method: `Two systems of three peers with TLS share the cores and the disk of one computer, and each has a volume with three copies. fio writes and syncs a new file of ${gigabytes} GB, reads it, and then writes and syncs 4 KiB at a time for ${seconds} s. CPU is that of the whole computer, with all copies and the idle system. Medians of ${rounds} rounds in alternating order, and of ${syncRoundsFactor * rounds} for syncs.`,
     columns: ['', ...versions, 'plain folder', `of ${versions[1]}`],
     rows,
     goals,
