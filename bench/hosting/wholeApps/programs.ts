@@ -10,6 +10,8 @@ export interface Program {
   readonly services: Services;
   /** The form that ends its installation. */
   readonly setUp?: readonly [path: string, body: string];
+  /** A line for the shell of `web`, before the first request. */
+  readonly preparation?: string;
   readonly page: string;
   /** A text of that page. */
   readonly pageText: string;
@@ -75,6 +77,8 @@ export const programs: readonly Program[] = [
         depends_on: ['db'],
       },
     },
+    // If two uploads create this folder at once, one of them fails.
+    preparation: 'mkdir -p /var/lib/mediawiki/images/lockdir',
     page: '/index.php?title=Main_Page',
     pageText: 'MediaWiki has been installed',
     write: {
@@ -91,9 +95,12 @@ const loadSeconds = 4;
 const latencySeconds = 1;
 const clients = 8;
 
-export async function install(stack: Stack, { app, services, setUp, page, pageText }: Program): Promise<void> {
+export async function install(stack: Stack, program: Program): Promise<void> {
+  const { app, services, setUp, preparation, page, pageText } = program;
   const machine = stack.machines[0]!;
+
   await stack.deploy(app, services);
+  if (preparation !== undefined) await stack.exec(app, 'web', preparation);
   if (setUp !== undefined) await machine.request(app, ...setUp, setUpMsMax);
 
   await until(`the page of ${app}`, async () => (await machine.request(app, page)).includes(pageText) || undefined);
