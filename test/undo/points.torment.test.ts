@@ -69,7 +69,7 @@ test('POINT-2: a command of an operator keeps a failed release from taking the d
   expect(await ask('/stop')).toMatchObject({ file: 0, rows: 0, isMigrated: true });
 
   shell.kill('SIGINT');
-  await selfman('rollback shop --with-data');
+  expect(await selfman('rollback shop --with-data')).not.toContain('keeps its present data');
   expect(await ask('/stop')).toEqual(before);
 });
 
@@ -79,7 +79,9 @@ test('rollback --with-data brings back the secrets and the data, and its undo th
   const after = await afterSomeTurns();
   expect(after).toMatchObject({ level: 'two' });
 
-  const [, undo] = /To undo this restore: selfman (.*)/.exec(await selfman('rollback shop --with-data'));
+  const output = await selfman('rollback shop --with-data');
+  const [, undo] = /To undo this restore: selfman (.*)/.exec(output);
+  expect(output).not.toContain('keeps its present data');
   expect(await ask('/stop')).toEqual(before);
 
   await selfman(undo);

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { hangMs } from '../../../../test/fixtures/hangLimit.ts';
 import { callableRig, namesUpTo } from '../../../../test/fixtures/rigs/callableRig.ts';
 import { component, event, upgrade } from '../../../foundation/component/index.ts';
@@ -131,12 +131,15 @@ test('a cycle ends with an error that names it, also between two callers (CALL-6
 });
 
 test('values, mailboxes and handlers beyond their limits give clear errors', async () => {
+  // A handler runs again if its commit fails, so all its runs wait for one promise.
   let release: () => void;
+  const released = new Promise((resolve) => (release = resolve));
+  const block = vi.fn(() => released);
   const calls = {
     grow: ({ state }, bytes) => (state.data = new Uint8Array(bytes)).length,
     hold: ({ state }) => void (state.held = [new URL('http://example.org')]),
     mail: ({ send }) => send(Limited, 'other').add('x'.repeat(3e6)),
-    block: () => new Promise((resolve) => (release = resolve)),
+    block,
   };
   const Limited = counter('limited', { calls, timeoutMs: hangMs });
   const one = (await serving(Limited)).all.get('one');
@@ -149,7 +152,7 @@ test('values, mailboxes and handlers beyond their limits give clear errors', asy
   await one.grow(0);
 
   const blocked = one.block();
-  await expect.poll(() => release).toBeDefined();
+  await expect.poll(() => block).toHaveBeenCalled();
   const waiting = namesUpTo(10_000).map(() => one.add());
   await expect(one.add()).rejects.toThrow('The mailbox of limited "one" is full');
   release();
