@@ -18,6 +18,12 @@ export class DeployedApps {
   #folder = mkdtempSync(join(tmpdir(), 'selfman-bench-apps-'));
   system = new RealSystem(['--ingress', '127.0.0.1:0']);
 
+  /** The command line of the version that the peers run. */
+  get program() {
+    const { checkout } = this.system;
+    return checkout === undefined ? program : join(checkout, 'dist/cli/main.js');
+  }
+
   async start(peers = 3) {
     for (let i = 0; i < peers; i++) await this.system.add();
     const isComplete = ({ members }) => members.length === Math.min(peers, 3);
@@ -36,7 +42,7 @@ export class DeployedApps {
   async deployFolder(folder) {
     const beganMs = performance.now();
     const data = join(this.system.peers[0].data, '..');
-    const said = await promisify(execFile)(process.execPath, [program, 'deploy', folder, '--data', data]).then(
+    const said = await promisify(execFile)(process.execPath, [this.program, 'deploy', folder, '--data', data]).then(
       ({ stdout }) => stdout,
       ({ stderr }) => stderr,
     );

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { requirePackages } from '../shared/packages.mjs';
 import { importTestModule } from '../shared/testModule.mjs';
-import { DeployedApps, goal, pause, program } from './deployedApps.mjs';
+import { DeployedApps, goal, pause } from './deployedApps.mjs';
 
 const { builtCommit } = await importTestModule('fixtures/builtCommit.ts');
 const released = '36fe1ad8';
@@ -115,7 +115,7 @@ async function deploy(apps, folder) {
 
   const [peer] = apps.system.peers;
   const own = ['--cert', 'cert.pem', '--key', 'key.pem', '--data', peer.data];
-  execFileSync(process.execPath, [program, 'certificate', 'set', host, ...own], { cwd: folder, stdio: 'ignore' });
+  execFileSync(process.execPath, [apps.program, 'certificate', 'set', host, ...own], { cwd: folder });
 
   return { port: Number((await apps.ingress()).split(':')[1]), pid: runnerOf(peer) };
 }

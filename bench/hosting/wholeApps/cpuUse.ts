@@ -8,7 +8,6 @@ const patterns = {
   'runner or Caddy': /^\S*node\0.*runner\/main\.js|^caddy\0/,
   volumes: /^\S*node\0.*blocks\/main\.js/,
   peer: /^(selfman |\S*node\0.*\0)(start|join)\b/,
-  'kernel threads': /^$/,
 };
 
 export type Kind = keyof typeof patterns;
