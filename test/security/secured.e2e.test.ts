@@ -18,16 +18,19 @@ test('machines join with a copied line, which works once', async () => {
   for (const [i, name] of ['b', 'c'].entries())
     await peers.begin(name, 'join', await peers.invite('a'), '--name', name, '--data', name, ...peers.at(i + 2));
   expect(peers.said('b')).toContain('The system has proved its identity.');
+
+  // Peer d stops again. As a member of a cell it would take the majority with it when another peer falls silent.
+  await until('three members in each cell', async () => {
+    const { cells, reservedCell } = JSON.parse(await peers.selfman('a', 'status', '--json'));
+    return [...cells, reservedCell].every((cell) => cell?.members.length === 3) || undefined;
+  });
+
   const line = await peers.invite('b');
   await peers.begin('d', 'join', line, '--name', 'd', '--data', 'd', ...peers.at(4));
   await expect(peers.selfman('e', 'join', line, '--name', 'e', '--data', 'e', ...peers.at(5))).rejects.toThrow(
     /This invitation was used/,
   );
-
-  // A stopped peer may be a member of a cell, which would then not survive the silence of another.
-  await peers.selfman('a', 'expel', 'd');
-  await peers.exitOf('d');
-  await peers.selfman('a', 'status', '--wait');
+  await peers.end('d');
 });
 
 test('a client logs in with what user add printed, and does no more than its role', async () => {
