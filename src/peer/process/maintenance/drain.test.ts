@@ -1,7 +1,9 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { hangMs } from '../../../../test/fixtures/hangLimit.ts';
 import { snapshot } from '../../../../test/fixtures/rigs/observedSystem.ts';
-import { success } from '../../../foundation/base/index.ts';
+import { failure, success } from '../../../foundation/base/index.ts';
 import { Drain } from './drain.ts';
+import { obstacleMsMax } from './limits.ts';
 
 test('a drain moves nothing while a command of an operator runs on its peer', async () => {
   const commands = [{ app: 'shop' }];
@@ -19,5 +21,25 @@ test('a drain moves nothing while a command of an operator runs on its peer', as
 
   commands.pop();
   expect(await outcome).toEqual({ kind: 'drained' });
+  await drain.undo();
+});
+
+test('a refusal that a client has got is not repeated after its reason has gone', async () => {
+  const acquire = vi.fn(async () => failure('peer b is drained'));
+  const drain = new Drain({
+    name: 'd',
+    lock: { acquire, release: async () => undefined },
+    observe: async () => success(snapshot()),
+    commands: () => [],
+    setDrained: () => undefined,
+  });
+
+  // The first look outlasts the patience.
+  const now = vi.spyOn(performance, 'now').mockReturnValueOnce(-obstacleMsMax - 1);
+  onTestFinished(() => now.mockRestore());
+  expect(await drain.poll(hangMs)).toEqual({ kind: 'refused', reason: 'peer b is drained' });
+
+  acquire.mockResolvedValue(success(true));
+  expect(await drain.poll(hangMs)).toEqual({ kind: 'drained' });
   await drain.undo();
 });

@@ -7,6 +7,7 @@ import {
   remainingOn,
   type SystemSnapshot,
 } from '../../maintenance/index.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
 import type { DrainLock } from './drainLock.ts';
 import { busyPollMs, drainedSteadyMs, drainMsMax, obstacleMsMax } from './limits.ts';
 
@@ -64,6 +65,15 @@ export class Drain {
     attempt.outcome.then(() => setTimeout(forget, busyPollMs).unref(), forget);
 
     return attempt.outcome;
+  }
+
+  /** Like `run`, but undefined after `limitMs`. Once a client has got the outcome, the next call checks again. */
+  async poll(limitMs: number): Promise<DrainOutcome | undefined> {
+    const running = this.run();
+    const outcome = await withTimeLimit(running, limitMs);
+    if (outcome !== undefined && this.#attempt?.outcome === running) this.#attempt = undefined;
+
+    return outcome;
   }
 
   async undo(): Promise<void> {

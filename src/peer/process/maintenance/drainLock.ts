@@ -8,6 +8,7 @@ export class DrainLock {
   readonly #records: RecordStore;
   readonly #name: string;
   #renewal: NodeJS.Timeout | undefined;
+  #lastRenewal: Promise<unknown> | undefined;
 
   constructor(records: RecordStore, name: string) {
     this.#records = records;
@@ -17,7 +18,7 @@ export class DrainLock {
   /** Takes the lock, or checks that this peer still has it. */
   async acquire(): Promise<Result<undefined, string>> {
     const taken = await this.#write();
-    if (taken.ok) this.#renewal ??= setInterval(() => void this.#write(), drainLockMs / 3).unref();
+    if (taken.ok) this.#renewal ??= setInterval(() => this.#renew(), drainLockMs / 3).unref();
 
     return taken;
   }
@@ -25,6 +26,9 @@ export class DrainLock {
   /** If the store is unreachable, the record expires. */
   async release(): Promise<void> {
     this.letExpire();
+
+    // It would write the record again after the deletion.
+    await this.#lastRenewal;
 
     await this.#records.transact(async (tx) => {
       if ((await tx.get(systemRecords.drainedPeer)) === this.#name) tx.delete(systemRecords.drainedPeer);
@@ -34,6 +38,10 @@ export class DrainLock {
   letExpire(): void {
     clearInterval(this.#renewal);
     this.#renewal = undefined;
+  }
+
+  #renew(): void {
+    this.#lastRenewal = this.#write();
   }
 
   async #write(): Promise<Result<undefined, string>> {

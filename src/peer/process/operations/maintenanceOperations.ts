@@ -8,7 +8,6 @@ import {
 import { hashOf, inspectPackage } from '../../installer/index.ts';
 import { withFailure } from '../../maintenance/index.ts';
 import { unreachable } from '../core/recordStore.ts';
-import { withTimeLimit } from '../core/timeLimit.ts';
 import { flag, jsonOr, type Operation, operation, type PeerServices, reply, requesterOf } from '../http/index.ts';
 import { drainRequestMs, underWayText } from '../maintenance/index.ts';
 
@@ -117,7 +116,7 @@ async function refusalOfDrain({ maintenance, status, isStarted }: PeerServices):
 
 async function drain({ maintenance, status }: PeerServices): Promise<Response> {
   const { name } = (await status.get()).self;
-  const outcome = await withTimeLimit(maintenance.drain.run(), drainRequestMs);
+  const outcome = await maintenance.drain.poll(drainRequestMs);
 
   if (outcome === undefined) return reply(`Peer ${name} still hands over its work.`, 503);
   if (outcome.kind === 'drained')
