@@ -52,7 +52,7 @@ export function usableKeys(context: Context): (key: Key) => boolean {
 }
 
 const undecidedLogin =
-  'This peer does not know the password, and cannot check whether it is new: the store is unreachable.\n';
+  'This peer does not know the password, and cannot check whether it is new: the store is unreachable. Try again, or run selfman status on a server.\n';
 
 /** Authenticates each request, checks the permission of its operation, and writes changes and backups to the audit trail. */
 export function accessControl(
