@@ -12,6 +12,7 @@ const runnerLayers = below('apps/runner', [
   ['workload', 'data'],
   ['ingress', 'release', 'postgres', 'folders', 'blocks'],
   ['drivers', 'volumes'],
+  ['selfTest'],
 ]);
 
 const processLayers = below('peer/process', [

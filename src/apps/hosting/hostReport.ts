@@ -17,6 +17,7 @@ export function hostReportOf(peer: Pick<HostReport, 'peer' | 'life' | 'isLeaving
     ...(runner.unpacked && { unpacked: runner.unpacked }),
     ...(folders && { folders }),
     ...(cannotMount && { cannotMount }),
+    ...(runner.cannotJail && { cannotJail: true }),
     ...(containers && { containers }),
     ...(runner.appUse && { appUse: runner.appUse }),
     freeBytes,

@@ -188,6 +188,8 @@ export interface HostReport {
   /** The names of its folders that do not follow an instance. */
   readonly pinned?: readonly string[] | undefined;
   readonly cannotMount?: boolean | undefined;
+  /** Its self-test could not start an isolated process. */
+  readonly cannotJail?: boolean | undefined;
   /** The names of the volumes whose primary it is. */
   readonly volumes?: readonly string[] | undefined;
   /** The same for databases. Missing in older versions. */

@@ -181,6 +181,7 @@ export interface RunnerReport
     | 'volumes'
     | 'databases'
     | 'cannotMount'
+    | 'cannotJail'
     | 'containers'
     | 'images'
     | 'unpacked'

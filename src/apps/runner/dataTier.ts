@@ -5,7 +5,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { dataNameOf, type FolderOrder, isReadyWith, type MachineData, partsOfDataName } from '../hosting/index.ts';
 import { preserveOtherLineage } from './blocks/index.ts';
 import { BackupQueue, type DataContext, removeCopies, StoreFolder } from './data/index.ts';
-import { containerSupport } from './drivers/index.ts';
 import { FolderClaims, KeptFolder, preserveSurplus, ReplacedExpiry, replacedPollMs } from './folders/index.ts';
 import { lastUpdateMsMax, newDatabaseMsMax } from './limits.ts';
 import { type ChildSockets, DataLinks, type Handlers, type PeerDialer, readyPollMs } from './links/index.ts';
@@ -20,6 +19,7 @@ import {
   retireCopy,
   type ServerImages,
 } from './postgres/index.ts';
+import type { SelfTest } from './selfTest/index.ts';
 import {
   hasStrictPageLimit,
   ReplicatedVolume,
@@ -38,6 +38,7 @@ export interface DataTierInit {
   readonly folder: string;
   readonly logs: string;
   readonly images: () => ServerImages;
+  readonly selfTest: () => SelfTest;
   readonly onReport: (report: Omit<MachineData, 'relay'>) => void;
 }
 
@@ -49,6 +50,7 @@ export class DataTier {
   readonly #context: DataContext;
   readonly #onReport: DataTierInit['onReport'];
   readonly #images: DataTierInit['images'];
+  readonly #selfTest: DataTierInit['selfTest'];
   readonly #installations = new Installations();
   readonly #databaseBackups = new DatabaseBackups((name) => this.partsOf(name));
   readonly #claims: FolderClaims;
@@ -63,7 +65,8 @@ export class DataTier {
   #order: DataMessage | undefined;
   #isReportPending = false;
 
-  constructor({ machine, streams, keys, folder, logs, images, onReport }: DataTierInit) {
+  constructor({ machine, streams, keys, folder, logs, images, selfTest, onReport }: DataTierInit) {
+    this.#selfTest = selfTest;
     this.#images = images;
     this.#onReport = onReport;
     this.#context = {
@@ -90,6 +93,17 @@ export class DataTier {
 
   get links(): DataLinks {
     return this.#context.links;
+  }
+
+  /** Mounts a volume. Returns why that fails. */
+  async probeVolumes(): Promise<string | undefined> {
+    await this.#volumeSupport.update();
+
+    return this.#volumeSupport.obstacle;
+  }
+
+  onSelfTest(): void {
+    this.#scheduleReport();
   }
 
   follow(order: DataMessage): void {
@@ -281,11 +295,11 @@ export class DataTier {
       this.#databaseBackups.addTo(databases);
       this.#onReport({
         freeBytes: spaceOf(existsSync(stores) ? stores : dirname(stores)).free,
-        majors: this.#installations.majors,
+        majors: this.#selfTest().hasFailed('database') ? [] : this.#installations.majors,
         extensions: this.#installations.extensions,
         architecture: `${process.platform} ${process.arch}`,
         ...this.#databaseBackups.report,
-        containers: containerSupport(),
+        containers: this.#selfTest().containers,
         databases,
         claims: this.#claims.tokens,
         folders: Object.fromEntries([...this.#folders].map(([id, { state }]) => [id, state])),

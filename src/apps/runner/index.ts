@@ -37,6 +37,7 @@ export {
   makePrivate,
   measureBytes,
   narrowUnitTasks,
+  ownUnit,
   privateFileMode,
   remove,
   removedName,

@@ -1,18 +1,27 @@
 import { failure, type Result, success } from '../../foundation/base/index.ts';
+import type { SelfTestResult } from '../../management/httpApi/index.ts';
 import type { PinnedImage } from '../hosting/index.ts';
 import { type ConversionHost, type ConversionJob, runConversion } from './conversionJob.ts';
 import type { ImageJob, ImageJobs, TrialJob } from './drivers/index.ts';
 import type { ImageTrial } from './postgres/index.ts';
+import type { SelfTest, SelfTestJob } from './selfTest/index.ts';
 import type { TunnelEntry, TunnelJob, Tunnels } from './tunnels.ts';
 
 /** Work for a client that waits at this peer. It ends when that client leaves. */
-export type Job = ImageJob | TrialJob | ConversionJob | TunnelJob;
+export type Job = ImageJob | TrialJob | ConversionJob | TunnelJob | SelfTestJob;
+
+const jobKinds: readonly Job['kind'][] = ['image', 'trial', 'conversion', 'tunnel', 'selfTest'];
+
+export function isJob(message: { readonly kind: string }): message is Job {
+  return jobKinds.some((kind) => kind === message.kind);
+}
 
 export interface JobResults {
   readonly image: PinnedImage;
   readonly trial: ImageTrial;
   readonly conversion: undefined;
   readonly tunnel: TunnelEntry;
+  readonly selfTest: readonly SelfTestResult[];
 }
 
 export type JobOutcome<Kind extends Job['kind'] = Job['kind']> = Result<JobResults[Kind], string>;
@@ -20,6 +29,7 @@ export type JobOutcome<Kind extends Job['kind'] = Job['kind']> = Result<JobResul
 export interface JobsHost extends ConversionHost {
   readonly images: ImageJobs;
   readonly tunnels: Tunnels;
+  readonly selfTest: SelfTest;
   /** Returns the name of this peer. */
   self(): string;
 }
@@ -65,6 +75,8 @@ export class Jobs {
         return runConversion(host, job, say, signal);
       case 'tunnel':
         return host.tunnels.entryTo(job.target);
+      case 'selfTest':
+        return host.selfTest.run();
     }
   }
 }

@@ -4,10 +4,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { authenticator, growYoungHeapUnderLoad, keepTickShape } from '../../foundation/network/index.ts';
 import { shortDigest, type Throttling, type UsedService } from '../hosting/index.ts';
 import { DataTier } from './dataTier.ts';
-import { Containers, containerSupport, ImageJobs, Images, ServerContainers } from './drivers/index.ts';
+import { Containers, ImageJobs, Images, ServerContainers } from './drivers/index.ts';
 import { drainMsMax, Ingress, PeerLinks, RequestLog, TrustedProxies } from './ingress/index.ts';
 import { Workloads } from './instance/workloads.ts';
-import { type Job, Jobs } from './jobs.ts';
+import { isJob, type Job, Jobs } from './jobs.ts';
 import { cacheReserveBytes, cleanUpMs, faultLogMs, heartbeatMs, patientDrainMsMax } from './limits.ts';
 import {
   AppClients,
@@ -21,6 +21,7 @@ import {
 import { closeInheritedFiles, imagesName, Machine, orphanMsMax, spaceOf, storesName } from './machine/index.ts';
 import type { JobReport, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
 import { watchPeer } from './peerWatch.ts';
+import { SelfTest } from './selfTest/index.ts';
 import { ServicePorts } from './servicePorts.ts';
 import { TaskList } from './taskList.ts';
 import { Tunnels } from './tunnels.ts';
@@ -77,7 +78,9 @@ function scheduleReport(): void {
       confinementGap: machine.confinement.gap,
       ...(tunnel && { tunnel: tunnel.address }),
       ...report,
-      containers: containerSupport(),
+      containers: selfTest.containers,
+      cannotJail: selfTest.hasFailed('jail'),
+      selfTestFailures: selfTest.failures,
       images: images.store.digests.map(shortDigest),
       unpacked: images.unpacked.map(shortDigest),
       blockedPorts: publicPorts.blocked,
@@ -121,6 +124,7 @@ const data: DataTier = new DataTier({
   logs: folder,
   folder: stores,
   images: () => servers,
+  selfTest: () => selfTest,
   onReport: (report) => send({ kind: 'data', data: { ...report, relay: olderPeerPort.address } }),
 });
 const tcpRouter: TcpRouter = new TcpRouter(data.links, (app, id, port) => tasks.connect(app, id, port), clients);
@@ -154,7 +158,19 @@ const servers: ServerContainers = new ServerContainers({
   openImage: (digest) => images.open(digest),
   openRelease: (task) => workloads.releases.folderOf(task),
 });
+const selfTest: SelfTest = new SelfTest({
+  machine,
+  stores,
+  runc: containers.runc,
+  path: join(settings.folder, 'self-test.json'),
+  probeVolumes: () => data.probeVolumes(),
+  onChange() {
+    scheduleReport();
+    data.onSelfTest();
+  },
+});
 const jobs = new Jobs({
+  selfTest,
   folder,
   workloads,
   servers,
@@ -273,8 +289,7 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
   }
 
   if (order.kind === 'resize') return tasks.resize(order);
-  if (order.kind === 'image' || order.kind === 'trial' || order.kind === 'conversion' || order.kind === 'tunnel')
-    return runJob(order);
+  if (isJob(order)) return runJob(order);
   if (order.kind === 'left') jobs.cancel(order.id);
   if (order.kind !== 'command') return tasks.onClientEvent(order);
 

@@ -1,4 +1,5 @@
 import type { HandoverMessage } from '../../foundation/network/index.ts';
+import type { SelfTestProblem } from '../../management/httpApi/index.ts';
 import type {
   DataOrder,
   Endpoint,
@@ -132,6 +133,7 @@ export interface StateReport extends RunnerReport {
   readonly tunnel?: string;
   /** The part of the confinement of processes that is missing, as a predicate about the peer. */
   readonly confinementGap?: string | undefined;
+  readonly selfTestFailures?: readonly SelfTestProblem[];
 }
 
 export type RunnerMessage =

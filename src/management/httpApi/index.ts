@@ -110,6 +110,7 @@ export {
 export type { CellGroup, Finding, OverviewApp, OverviewPeer, OverviewReport, Severity } from './overview.ts';
 export type { PartReport, PointCause, PointReport, RestorePlanReport, UncoveredReport } from './points.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
+export { problemsIn, type SelfTestKind, type SelfTestProblem, type SelfTestResult, selfTestKinds } from './selfTest.ts';
 export { size } from './size.ts';
 export type {
   BackupReport,

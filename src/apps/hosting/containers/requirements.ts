@@ -8,6 +8,8 @@ export interface ContainerSupport {
   readonly architecture: string;
   /** The Debian packages that it lacks, among all that a container can need. */
   readonly missing: readonly string[];
+  /** Its self-test could not unpack an image, or run a container. */
+  readonly hasFailed?: true;
 }
 
 /** The TCP or UDP ports of a service below `levelFor.serviceSettings`. */
@@ -28,15 +30,19 @@ export function obstacleTo(
   const missing = needed.filter((name) => support.missing.includes(name));
   if (missing.length > 0) return `needs: apt install ${missing.join(' ')}`;
 
+  if (support.hasFailed) return 'has failed its self-test: see selfman machine check';
+
   const isForeign = image !== undefined && image.architecture !== support.architecture;
   return isForeign ? `has the architecture ${support.architecture}, and the image ${image.architecture}` : undefined;
 }
 
 export function canRunOn(
   service: StoredService | undefined,
-  host: { readonly containers?: ContainerSupport },
+  host: { readonly containers?: ContainerSupport; readonly cannotJail?: boolean | undefined },
 ): boolean {
-  return service?.container === undefined || obstacleTo(service.container, host.containers) === undefined;
+  if (service?.container !== undefined) return obstacleTo(service.container, host.containers) === undefined;
+
+  return !host.cannotJail || service?.kind !== 'program' || service.isolation === 'none';
 }
 
 /** Whether a plan has a field that peers below `levelFor.containers` would ignore. */

@@ -170,7 +170,8 @@ function capacityFault(snapshot: AppSnapshot, { services, number }: Release): st
   );
   if (without === undefined) return undefined;
 
-  if (!hosts.some((host) => canRunOn(without, host))) return `no peer can run the container of ${without.name}`;
+  if (!hosts.some((host) => canRunOn(without, host)))
+    return `no peer can run the ${without.container === undefined ? 'process' : 'container'} of ${without.name}`;
 
   const need = needOf(snapshot, without);
   const bytes = hosts.some(({ machineMemory }) => machineMemory) ? claimedBytes(need) : need.limitBytes;

@@ -7,6 +7,8 @@ export { blobFolderOf, checkBlobs } from './container/images/imageStore.ts';
 export { Images } from './container/images/images.ts';
 export { stacksIn } from './container/images/layerStore.ts';
 export { cutOffStopMs } from './container/limits.ts';
+export { makeProbeImage, runProbeContainer } from './container/probeContainer.ts';
+export type { Runc } from './container/runc.ts';
 export { ServerContainers, type TrialJob } from './container/servers/serverContainers.ts';
 export { containerSupport } from './container/tools.ts';
 export { processDriver } from './process/processWorkload.ts';

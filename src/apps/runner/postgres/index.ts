@@ -9,6 +9,6 @@ export { convertDirectory } from './image/conversion.ts';
 export { type ImageTrial, tryImage, unfitImage } from './image/imageTrial.ts';
 export type { ImageRun, ServerImage, ServerImages } from './image/serverImage.ts';
 export { Installations } from './installations.ts';
-export type { DatabaseParts } from './postgresHome.ts';
+export { type DatabaseParts, outcomeOf } from './postgresHome.ts';
 export { writeLocalCopy } from './restore/localCopy.ts';
 export { withScratchFolder } from './scratchFolder.ts';

@@ -23,6 +23,11 @@ export class Installations {
     return [...new Set(all)].filter((major) => major >= postgresMajorMin).sort((a, b) => a - b);
   }
 
+  /** The folders of programs, also of those that do not start. Versions that are too old are left out. */
+  get folders(): readonly string[] {
+    return this.#folders.filter((folder) => (this.#majors.get(folder) || postgresMajorMin) >= postgresMajorMin);
+  }
+
   get extensions(): InstalledExtensions {
     return Object.fromEntries(this.majors.map((major) => [major, this.#extensions.get(this.#find(major)!)!]));
   }

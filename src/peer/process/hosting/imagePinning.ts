@@ -204,7 +204,7 @@ async function ablePeers(
   }
 
   const makers = ['skopeo', ...(containers.some(({ source }) => source.kind === 'build') ? ['buildah'] : [])];
-  const own = obstacleTo(containers[0]!, containerSupport(), makers);
+  const own = obstacleTo(containers[0]!, runner.report.containers ?? containerSupport(), makers);
   if (own !== undefined) return failure(`the peer that gets the deployment ${own}`);
 
   return able.length > 0 ? success(able) : failure('no peer can run its containers');

@@ -17,6 +17,7 @@ const packages = {
   unshare: 'util-linux',
   nsenter: 'util-linux',
   catatonit: 'catatonit',
+  tar: 'tar',
 } as const;
 
 export type Tool = keyof typeof packages;
@@ -42,8 +43,8 @@ export function filesOf(tool: Tool): readonly [program: string, libraries: strin
   return [path, join(path, '../../lib')];
 }
 
-export function containerSupport(): ContainerSupport {
-  if (known !== undefined && performance.now() - known.atMs < supportMs) return known.support;
+export function containerSupport(ageMsMax = supportMs): ContainerSupport {
+  if (known !== undefined && performance.now() - known.atMs < ageMsMax) return known.support;
 
   const support = {
     isRoot: process.getuid?.() === 0,

@@ -1,4 +1,4 @@
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import {
   kernelTaskShareMax,
   peerMemoryBytes,
@@ -7,7 +7,7 @@ import {
   unitTaskShareMax,
 } from '../limits.ts';
 import { machineMemory } from '../machineMemory.ts';
-import { limitIn, ownCgroup } from './ownCgroup.ts';
+import { limitIn, ownCgroup, ownUnit } from './ownCgroup.ts';
 
 /** The numbers of processes and threads that the kernel and the peer's cgroup allow. */
 export interface TaskLimits {
@@ -27,7 +27,7 @@ export function memoryShare(totalBytes = machineMemory().total): number {
 
 /** Returns the task limit of a unit of `selfman service`, if it lowers the share of an instance. */
 export function narrowUnitTasks(own = ownCgroup()): number | undefined {
-  if (own === undefined || !/^selfman-.*\.service$/.test(basename(own))) return undefined;
+  if (own === undefined || ownUnit(own) === undefined) return undefined;
 
   const limits = taskLimits(own);
   const usual = Math.min(tasksMaxDefault, taskShare({ ...limits, cgroup: Number.POSITIVE_INFINITY }));

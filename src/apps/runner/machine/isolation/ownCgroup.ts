@@ -19,6 +19,11 @@ export function ownCgroup(): string | undefined {
   return join('/sys/fs/cgroup', basename(path) === peerLeafName ? dirname(path) : path);
 }
 
+/** Returns the name of the unit of `selfman service` in which the peer was started. */
+export function ownUnit(own = ownCgroup()): string | undefined {
+  return own !== undefined && /^selfman-.*\.service$/.test(basename(own)) ? basename(own) : undefined;
+}
+
 /** Returns the number in a file of the kernel; infinity if it says `max` or is missing. */
 export function limitIn(file: string): number {
   return Number(attempt(() => readFileSync(file, 'utf8'))) || Number.POSITIVE_INFINITY;

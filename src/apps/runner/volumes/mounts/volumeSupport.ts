@@ -43,6 +43,7 @@ echo 'cannot write to /sys'
 export class VolumeSupport {
   readonly #folder: string;
   #first: Promise<void> | undefined;
+  #timer: NodeJS.Timeout | undefined;
   /** Why it cannot, as a predicate; undefined if it can. */
   obstacle: string | undefined;
   refusesPoints = false;
@@ -54,15 +55,16 @@ export class VolumeSupport {
 
   /** Resolves when `obstacle` is known. A machine with one is probed again from time to time. */
   probe(): Promise<void> {
-    this.#first ??= this.#update();
+    this.#first ??= this.update();
     return this.#first;
   }
 
-  async #update(): Promise<void> {
+  async update(): Promise<void> {
     this.obstacle = await findObstacle(this.#folder);
     this.refusesPoints = this.obstacle === undefined && refusesPointArea(this.#folder);
 
-    if (this.obstacle !== undefined) setTimeout(() => void this.#update(), probePauseMs).unref();
+    clearTimeout(this.#timer);
+    if (this.obstacle !== undefined) this.#timer = setTimeout(() => void this.update(), probePauseMs).unref();
   }
 }
 
