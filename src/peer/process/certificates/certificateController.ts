@@ -7,7 +7,7 @@ import { acmeOrdersMax, certificateRefreshMs, certificateRetryMs, challengeSprea
 import type { ManagedNames } from '../dns/index.ts';
 import { type OrderFailure, orderCertificate } from './acmeOrder.ts';
 import type { AcmeAccount, CertificateRecords } from './certificateRecords.ts';
-import { type FailedOrders, isOrderDue, withFailure } from './renewal.ts';
+import { type FailedOrders, isNearExpiry, isOrderDue, type Lifetime, withFailure } from './renewal.ts';
 
 /** The interface by which the controller reaches its peer. */
 export interface CertificateHost {
@@ -78,7 +78,7 @@ export class CertificateController {
     if (apps === undefined || lifetimes === undefined || failed === undefined) return;
 
     const wildcards = this.#host.dns?.()?.wildcards ?? [];
-    const usable = wildcards.filter((wildcard) => !failed.has(wildcard));
+    const usable = wildcards.filter((wildcard) => !failed.has(wildcard) || isLasting(lifetimes.get(wildcard)));
 
     // A certificate for the exact name takes precedence, so one that exists is renewed.
     const needsOwn = (domain: string): boolean => lifetimes.has(domain) || !usable.includes(wildcardOf(domain));
@@ -138,6 +138,11 @@ export class CertificateController {
   #warn(text: string): void {
     this.#host.log.note('warn', 'certificates', () => text);
   }
+}
+
+/** A wildcard that lasts keeps serving after a failed renewal: single certificates publish names, and have a quota. */
+function isLasting(held: Lifetime | 'given' | undefined): boolean {
+  return held === 'given' || (held !== undefined && !isNearExpiry(held, Date.now()));
 }
 
 /** Returns the domains of the releases that serve, and of the newest ones. */

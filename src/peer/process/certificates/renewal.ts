@@ -33,6 +33,11 @@ export function isOrderDue(held: Lifetime | undefined, failed: FailedOrders | un
   return wallMs >= expiresMs - (expiresMs - beginMs) / 3;
 }
 
+/** Whether a tenth of the lifetime is left, or less. Its renewal has then failed for long. */
+export function isNearExpiry({ validFromMs, expiresMs }: Lifetime, wallMs: number): boolean {
+  return wallMs >= expiresMs - (expiresMs - validFromMs) / 10;
+}
+
 /** Adds a failure. The pause doubles with each one. */
 export function withFailure(before: FailedOrders | undefined, failure: OrderFailure, nowMs: number): FailedOrders {
   const count = (before?.count ?? 0) + 1;
