@@ -14,7 +14,8 @@ const isolated = [
   'src/management/backup/cycle/backupCycle.test.ts',
   'src/cli/switches.test.ts',
   'src/sdk/client/transactions/transactionScope.test.ts',
-  'src/peer/process/dns/managedNames.test.ts',
+  'src/peer/process/dns/*.test.ts',
+  'src/peer/process/runtime/ownAddresses.test.ts',
   'src/apps/runner/folders/folderSync.test.ts',
   // Its handler turns on the promise hooks of Node for good, which changes stacks.
   'src/sdk/appSdk/app.test.ts',

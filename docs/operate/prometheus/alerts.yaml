@@ -641,7 +641,15 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.subject }}: other peers reach a peer at a host name or a private address, so its public one is unknown."
-          description: selfman status has the cause. Add PEER=ADDRESS to dns.addresses in the policy.
+          description: selfman status has the cause. Add PEER=ADDRESS to dns.addresses in the policy, or start the peer with --public-address.
+      - alert: SelfmanDnsRecordsUnknown
+        expr: max by (job, subject, app) (selfman_condition{kind="dns-records"} or (ALERTS{alertname="SelfmanDnsRecordsUnknown", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 900s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: a name has A or AAAA records, and none of that type has a known address of a peer."
+          description: selfman status has the cause. Add the addresses of your servers to dns.addresses in the policy, or delete those records.
       - alert: SelfmanStreamFailing
         expr: max by (job, subject, app) (selfman_condition{kind="stream"} or (ALERTS{alertname="SelfmanStreamFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s

@@ -10,6 +10,7 @@ export function hostReportOf(peer: Pick<HostReport, 'peer' | 'life' | 'isLeaving
   return {
     ...peer,
     ingress,
+    ...(runner.publicAddresses && { publicAddresses: runner.publicAddresses }),
     relay,
     hasRoom,
     instances,

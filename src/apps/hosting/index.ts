@@ -147,13 +147,12 @@ export { emptyVolume, wantsVolume } from './data/volumeRules.ts';
 export {
   type AddressPlan,
   AddressRules,
-  type AddressType,
   canLeave,
   changeOf,
   type DnsPeer,
   type PeerAddress,
-  typeOf,
 } from './dns/addressRules.ts';
+export { type AddressType, configuredAddresses, typeOf } from './dns/peerAddresses.ts';
 export { type Address, addressesIn, isBelow, rootPath, textOfAddress } from './domains/address.ts';
 export { addressProblem, isOnlyReceiverOf, withRestoredClaims, withTransfer } from './domains/claims.ts';
 export { droppedAddresses, droppedByDeployment, exposureWarnings } from './domains/exposure.ts';
@@ -172,6 +171,7 @@ export {
   noPlacements,
   noRelease,
   type Placement,
+  type ReportedAddresses,
   type RequestCounts,
   type Run,
   type Traffic,

@@ -163,6 +163,14 @@ export interface MachineMemory {
   readonly availableBytes: number;
 }
 
+/** The public IP addresses of a peer, in their canonical form. */
+export interface ReportedAddresses {
+  /** From `--public-address`. */
+  readonly given: readonly string[];
+  /** The public addresses of its interfaces at which its ingress listens. */
+  readonly onInterfaces: readonly string[];
+}
+
 /** A peer's report about its instances. */
 export interface HostReport {
   readonly peer: string;
@@ -170,6 +178,7 @@ export interface HostReport {
   readonly life: string;
   /** Where it serves applications: `host:port`. */
   readonly ingress: string;
+  readonly publicAddresses?: ReportedAddresses | undefined;
   /** Where it takes requests from other peers. */
   readonly relay: string;
   /** It is about to stop, and its instances are to run elsewhere first. */

@@ -177,6 +177,7 @@ export interface RunnerOrder {
 export interface RunnerReport
   extends Pick<
     HostReport,
+    | 'publicAddresses'
     | 'pinned'
     | 'volumes'
     | 'databases'

@@ -48,7 +48,11 @@ export function peerOptions(): readonly Option[] {
     option(
       '--trusted-proxies <network,...>',
       'proxies in front of the ingress whose X-Forwarded headers are believed',
-    ).argParser((text) => text.split(/[\s,]+/).filter((one) => one !== '')),
+    ).argParser(entriesIn),
+    option(
+      '--public-address <addresses>',
+      'IP addresses at which visitors reach this machine behind 1:1 NAT, separated by commas',
+    ).argParser(entriesIn),
     option('--public-url <url>', 'URL at which viewers of video reach the ingress of this peer (default: --ingress)'),
     count('--video-mbps <number>', 'megabits per second that this peer may send to viewers of video (default: 500)'),
     option(
@@ -77,6 +81,10 @@ export function systemOptions(): readonly Option[] {
     new Option('--ca <file>', 'the key of a system with TLS that this peer creates, from selfman ca --new'),
     new Option('--secure', 'create a system with TLS and passwords although other machines cannot reach this peer'),
   ];
+}
+
+function entriesIn(text: string): string[] {
+  return text.split(/[\s,]+/).filter((one) => one !== '');
 }
 
 function someHours(text: string): number {

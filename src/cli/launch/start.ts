@@ -25,6 +25,7 @@ export interface StartFlags extends RememberedOptions {
   readonly http: string;
   readonly ingress?: string;
   readonly trustedProxies?: string[];
+  readonly publicAddress?: string[];
   readonly publicUrl?: string;
   readonly videoMbps?: number;
   readonly join?: string;
@@ -208,14 +209,17 @@ async function startPeer(options: PeerOptions, parent: ParentProcess): Promise<P
 
 /** A message of `Peer.start` with the flags of this command instead of the names of options: `--begin-with`. */
 function withFlags(message: string): string {
-  return message.replace(/`([a-z]+)`/gi, (_, name: string) => flagOf(name));
+  return message.replace(/`([a-z]+)`/gi, (_, name: string) =>
+    flagOf(name === 'publicAddresses' ? 'publicAddress' : name),
+  );
 }
 
 function flagOf(option: string): string {
   return `--${option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
-function optionsFrom({ name = '', join = '', withoutData = false, ca, ingress, ...flags }: StartFlags): PeerOptions {
+function optionsFrom(all: StartFlags): PeerOptions {
+  const { name = '', join = '', withoutData = false, ca, ingress, publicAddress: publicAddresses, ...flags } = all;
   const contacts = join.split(',').map((text) => text.trim());
   // Without addresses the peer would create a system of its own.
   if (join !== '' && contacts.every((text) => text === ''))
@@ -226,7 +230,7 @@ function optionsFrom({ name = '', join = '', withoutData = false, ca, ingress, .
   const authority = ca === undefined ? undefined : readAuthorityFile(ca);
   const apps = ingress === undefined ? {} : { hosts: true, ingress: ingress.split(',').map((text) => text.trim()) };
   const others = contacts.filter((text) => text !== '');
-  return { ...flags, ...apps, name, authority, http, holds: !withoutData, join: others };
+  return { ...flags, ...apps, name, authority, http, publicAddresses, holds: !withoutData, join: others };
 }
 
 function say(text: string): void {

@@ -61,6 +61,19 @@ export function canonicalAddress(text: string): string | undefined {
   return (longest === undefined ? full : full.replace(longest, '::')).replace(/^:(?!:)|(?<!:):$/g, '');
 }
 
+/** Private, shared, link-local and unique local networks. */
+const privatePattern =
+  /^(10\.|172\.(1[6-9]|2\d|3[01])\.|192\.168\.|169\.254\.|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|f[cd][\da-f]{2}:|fe[89ab][\da-f]:)/;
+
+/** Returns an IP address in its canonical form; undefined if the text is none that visitors can reach. */
+export function publicAddressOf(text: string): string | undefined {
+  const address = canonicalAddress(text);
+  const isPublic =
+    address !== undefined && !isLoopback(address) && !isWildcard(address) && !privatePattern.test(address);
+
+  return isPublic ? address : undefined;
+}
+
 /** Returns the wildcard whose certificate covers a host name. */
 export function wildcardOf(name: string): string {
   return name.replace(/^[^.]*/, '*');

@@ -6,6 +6,7 @@ export {
   isLoopback,
   isWildcard,
   parseAddress,
+  publicAddressOf,
   splitAddress,
   wildcardOf,
 } from './address.ts';

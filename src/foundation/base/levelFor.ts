@@ -115,4 +115,6 @@ export const levelFor = {
   lastingBackups: 15,
   /** `compress`, `dns`, domains with their own path or port, and more than 100 public ports. */
   serviceSettings: 15,
+  /** DNS follows the addresses that peers report. An older manager would remove them. */
+  publicAddresses: 15,
 } as const;

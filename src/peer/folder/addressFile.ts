@@ -38,6 +38,7 @@ export interface RememberedOptions {
   readonly host?: string;
   readonly seats?: number;
   readonly trustedProxies?: readonly string[];
+  readonly publicAddress?: readonly string[];
   readonly publicUrl?: string;
   readonly videoMbps?: number;
 }

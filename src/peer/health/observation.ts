@@ -85,6 +85,8 @@ export interface DnsState {
   readonly problem?: string | undefined;
   /** The peers that serve, and whose public address is unknown. */
   readonly unknownPeers?: readonly string[];
+  /** The names and types whose records have no address of a peer, such as `example.org (AAAA)`. */
+  readonly foreignSets?: readonly string[];
 }
 
 /** The sources that are read from the store, and so need a majority. */

@@ -1,16 +1,20 @@
-import { canonicalAddress, isLoopback, splitAddress } from '../../../foundation/base/index.ts';
+import { isLoopback, splitAddress } from '../../../foundation/base/index.ts';
 import { Durations } from '../durations.ts';
 import type { Host } from '../instance.ts';
 import { goneMs, notServingMs, rememberedAddressesMax, servingMs } from './limits.ts';
+import {
+  type AddressedPeer,
+  type AddressSources,
+  type AddressType,
+  managedAddresses,
+  typeOf,
+} from './peerAddresses.ts';
 
 /** A member of the system, as DNS sees it. */
-export interface DnsPeer {
-  readonly name: string;
-  /** The address at which other peers reach it, as `host:port`. */
-  readonly address: string;
+export interface DnsPeer extends AddressedPeer {
   readonly isAlive: boolean;
   /** Missing unless it has reported. */
-  readonly host: Pick<Host, 'ingress' | 'isLeaving'> | undefined;
+  readonly host: Pick<Host, 'ingress' | 'isLeaving' | 'publicAddresses'> | undefined;
   readonly isHanging: boolean;
 }
 
@@ -27,33 +31,28 @@ export interface AddressPlan {
   readonly withdrawn: readonly PeerAddress[];
   /** By address: the peer that has or had it. Of several, one that serves. */
   readonly owners: Readonly<Record<string, string>>;
+  /** The withdrawn addresses that no peer has any more. */
+  readonly abandoned: readonly string[];
   /** The peers that serve, and whose public address is unknown. */
   readonly unknown: readonly string[];
 }
 
-export interface AddressInput {
+export interface AddressInput extends AddressSources {
   readonly nowMs: number;
   readonly peers: readonly DnsPeer[];
-  /** The entries of `dns.addresses`. */
-  readonly given: readonly string[];
-  /** The `owners` of the last plan, whichever manager made it. */
-  readonly owners: AddressPlan['owners'];
 }
-
-/** Networks that visitors cannot reach: private, shared, link-local and unique local ones. */
-const privatePattern =
-  /^(10\.|172\.(1[6-9]|2\d|3[01])\.|192\.168\.|169\.254\.|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|f[cd][\da-f]{2}:|fe[89ab][\da-f]:)/;
 
 /** Decides which addresses belong in DNS. A short absence or return changes nothing. */
 export class AddressRules {
   readonly #durations = new Durations();
 
-  plan({ nowMs, peers, given, owners: former }: AddressInput): AddressPlan {
+  plan({ nowMs, peers, ...sources }: AddressInput): AddressPlan {
     this.#durations.beginPass(nowMs, true);
 
+    const managed = managedAddresses(peers, sources);
     const judged = peers.map((peer) => ({
       peer: peer.name,
-      addresses: addressesOf(peer, given),
+      addresses: managed.get(peer.name)!,
       ...this.#judge(peer),
     }));
     const current = judged.flatMap(({ addresses, ...one }) => addresses.map((address) => ({ ...one, address })));
@@ -61,7 +60,9 @@ export class AddressRules {
     // Several peers may run on one machine.
     const isKept = (address: string): boolean =>
       current.some((one) => one.address === address && one.verdict !== 'withdrawn');
-    const remembered = Object.entries(former).filter(([address]) => current.every((one) => one.address !== address));
+    const remembered = Object.entries(sources.owners).filter(([address]) =>
+      current.every((one) => one.address !== address),
+    );
     const abandoned = remembered.slice(-rememberedAddressesMax).map(([address, peer]) => ({
       peer,
       address,
@@ -74,6 +75,7 @@ export class AddressRules {
       serving,
       withdrawn: distinct([...withdrawn, ...abandoned]),
       owners: Object.fromEntries([...abandoned, ...current, ...serving].map(({ address, peer }) => [address, peer])),
+      abandoned: abandoned.map(({ address }) => address),
       unknown: judged.flatMap(({ peer, verdict, addresses }) =>
         verdict === 'serving' && addresses.length === 0 ? peer : [],
       ),
@@ -95,19 +97,9 @@ export class AddressRules {
   }
 }
 
-function addressesOf({ name, address }: DnsPeer, given: readonly string[]): readonly string[] {
-  const own = given.flatMap((entry) => (entry.startsWith(`${name}=`) ? entry.slice(name.length + 1) : []));
-  if (own.length > 0) return own;
-
-  const advertised = canonicalAddress(splitAddress(address).host);
-  return advertised === undefined || isLoopback(advertised) || privatePattern.test(advertised) ? [] : [advertised];
-}
-
 function distinct(all: readonly PeerAddress[]): readonly PeerAddress[] {
   return [...new Map(all.map(({ peer, address, reason }) => [address, { peer, address, reason }])).values()];
 }
-
-export type AddressType = 'A' | 'AAAA';
 
 /** The change of the addresses of one type. */
 export interface AddressChange {
@@ -141,8 +133,4 @@ export function changeOf(
 /** Whether an address would leave DNS if its peer stopped serving. */
 export function canLeave({ serving }: AddressPlan, address: string): boolean {
   return serving.some((other) => other.address !== address && ['A', typeOf(address)].includes(typeOf(other.address)));
-}
-
-export function typeOf(address: string): AddressType {
-  return address.includes(':') ? 'AAAA' : 'A';
 }

@@ -1,5 +1,6 @@
 import { minuteMs, secondMs } from '../limits.ts';
 import { type Row, row } from '../row.ts';
+import { listed } from '../words.ts';
 
 export const dnsRows: readonly Row[] = [
   row({
@@ -18,11 +19,25 @@ export const dnsRows: readonly Row[] = [
     severity: 'warning',
     alert: { name: 'DnsAddressUnknown', afterMs: 5 * minuteMs },
     when: 'other peers reach a peer at a host name or a private address, so its public one is unknown',
-    nextStep: 'Add `PEER=ADDRESS` to `dns.addresses` in the policy.',
+    nextStep: 'Add `PEER=ADDRESS` to `dns.addresses` in the policy, or start the peer with `--public-address`.',
     source: 'dns',
     *find({ unknownPeers = [] }) {
       for (const name of unknownPeers)
         yield { name, cause: `Peer ${name} is not in DNS, because its public address is unknown` };
+    },
+  }),
+  row({
+    id: 'dns-records',
+    severity: 'warning',
+    alert: { name: 'DnsRecordsUnknown', afterMs: 15 * minuteMs },
+    when: 'a name has A or AAAA records, and none of that type has a known address of a peer',
+    nextStep: 'Add the addresses of your servers to `dns.addresses` in the policy, or delete those records.',
+    source: 'dns',
+    *find({ foreignSets = [] }) {
+      if (foreignSets.length === 0) return;
+      yield {
+        cause: `The records of ${listed(foreignSets)} have no known address of a peer, so a dead one would stay`,
+      };
     },
   }),
 ];

@@ -15,6 +15,10 @@ export const shownStateLengthMax = 256 * 1024;
 export const recordCellMsMax = 10_000;
 /** Maximum number of addresses in an invitation. */
 export const contactsMax = 3;
+/** The public addresses of a peer: those of its option, and those of its interfaces. */
+export const ownAddressesMax = 16;
+/** The interfaces of the machine are listed again after this time. */
+export const interfacesAgeMsMax = 10_000;
 /** How long an invitation works. */
 export const invitationMs = 86_400_000;
 /** Maximum length of the names of peers, zones and hosts. */

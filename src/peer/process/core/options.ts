@@ -7,17 +7,27 @@ import {
   type HostAndPort,
   isWildcard,
   parseAddress,
+  publicAddressOf,
   type Result,
   success,
 } from '../../../foundation/base/index.ts';
 import { memberDeadMsMin } from '../../../store/cell/index.ts';
-import { namesLengthMax, scrubHoursMin, seatsMax, splitBytesMin } from './limits.ts';
+import { namesLengthMax, ownAddressesMax, scrubHoursMin, seatsMax, splitBytesMin } from './limits.ts';
 import { sentence } from './startupStatus.ts';
 
 const address = z.string().transform((text, context): HostAndPort => {
   const parsed = parseAddress(text);
   if (parsed.ok) return parsed.value;
   const message = 'write it as host:port with a port up to 65535, such as 203.0.113.7:7401';
+  context.addIssue({ code: 'custom', message, input: text });
+  return z.NEVER;
+});
+
+const publicAddress = z.string().transform((text, context): string => {
+  const parsed = publicAddressOf(text);
+  if (parsed !== undefined) return parsed;
+
+  const message = 'use public IP addresses without a port, such as 203.0.113.7';
   context.addIssue({ code: 'custom', message, input: text });
   return z.NEVER;
 });
@@ -71,6 +81,8 @@ export interface PeerOptions {
   ingress?: string[] | undefined;
   /** Addresses or networks of proxies in front of the ingress, whose `X-Forwarded-*` headers are believed. */
   trustedProxies?: string[] | undefined;
+  /** IP addresses at which visitors reach the ingress, if no interface of this machine has them, as behind 1:1 NAT. */
+  publicAddresses?: string[] | undefined;
   /** The URL at which viewers of video reach the ingress of this peer. Default: the first address in `ingress`. */
   publicUrl?: string | undefined;
   /** The rate at which this peer may send video to viewers, in megabits per second. Default: 500. */
@@ -129,6 +141,7 @@ const schema = z.strictObject({
   trustedProxies: z
     .array(z.string().refine(isNetwork, 'use IP addresses or networks, such as 203.0.113.0/24'))
     .default([]),
+  publicAddresses: z.array(publicAddress).max(ownAddressesMax, `use at most ${ownAddressesMax}`).default([]),
   publicUrl: z.string().refine(isOrigin, 'use a URL without a path, such as https://a.example.org').optional(),
   videoMbps: z.number().min(1, 'use at least 1').optional(),
   insecure: z.boolean().default(false),

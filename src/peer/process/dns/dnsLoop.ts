@@ -16,8 +16,9 @@ import { type RecordStore, recordClientOf } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import type { MaintenanceTerm } from '../records/index.ts';
 import { dnsCheckMs, dnsPassMs, dnsRetryAfterMsMax, dnsRetryMs, dnsRetryMsMax, idleDnsPassMs } from './limits.ts';
-import { type Comparison, ManagedNames } from './managedNames.ts';
+import { type ComparedSet, type Comparison, ManagedNames } from './managedNames.ts';
 import { RateLimitError } from './provider.ts';
+import { foreignSetsIn } from './recordWarnings.ts';
 
 /** The last findings and changes of the manager. */
 export interface DnsRecord extends DnsState {
@@ -39,6 +40,8 @@ interface Term {
   retryAtMs: number;
   failures: number;
   error?: string | undefined;
+  /** The records of the last comparison. */
+  sets: readonly ComparedSet[];
   /** By address: until when resolvers may have it. Infinity while it is in DNS. */
   readonly cachedUntilMs: Map<string, number>;
 }
@@ -117,8 +120,11 @@ export class DnsLoop {
     if (names === undefined || state === undefined || fenced === undefined || this.#term === undefined) return;
 
     const term = this.#term;
-    const input = { nowMs: performance.now(), peers: await this.#peersIn(state), given, owners: term.record.owners };
-    const plan = term.rules.plan(input);
+    const peers = await this.#peersIn(state);
+    const seen = new Set(term.sets.flatMap(({ found }) => found));
+    const plan = term.rules.plan({ nowMs: performance.now(), peers, given, owners: term.record.owners, seen });
+    // Only the next plan can own the addresses that the comparison below finds.
+    const warnings = { foreignSets: foreignSetsIn(term.sets, plan) };
     this.#passes++;
 
     const isDue = this.#isDue(term, plan);
@@ -126,7 +132,7 @@ export class DnsLoop {
     if (isOutdated || this.names !== names) return;
 
     const comparison = isDue ? await this.#compare(names, plan, term, fenced) : undefined;
-    const record = this.#recordOf(term, plan, comparison, names.ttlMs);
+    const record = { ...this.#recordOf(term, plan, comparison, names.ttlMs), ...warnings };
     const isNews = JSON.stringify(record) !== JSON.stringify(term.record);
     if (isNews && (await fenced.put(systemRecords.dns, record)).ok) term.record = record;
   }
@@ -142,11 +148,14 @@ export class DnsLoop {
     const cached = Object.keys(record.owners).filter((address) => record.resolved.includes(record.owners[address]!));
     const cachedUntilMs = new Map(cached.map((address) => [address, Number.POSITIVE_INFINITY]));
     const rules = this.#term?.rules ?? new AddressRules();
-    return { settings, rules, record, cachedUntilMs, checkAtMs: 0, retryAtMs: 0, failures: 0, error: record.problem };
+    const schedule = { checkAtMs: 0, retryAtMs: 0, failures: 0 };
+    return { settings, rules, record, cachedUntilMs, sets: [], ...schedule, error: record.problem };
   }
 
-  async #peersIn({ view, withoutData, health }: PeerState): Promise<readonly DnsPeer[]> {
-    const hosts = await this.#root.request(this.#root.apps.hosts, {});
+  async #peersIn({ view, withoutData, health, versions }: PeerState): Promise<readonly DnsPeer[]> {
+    const reports = await this.#root.request(this.#root.apps.hosts, {});
+    const hasLevel = versions.level >= levelFor.publicAddresses;
+    const hosts = hasLevel ? reports : reports.map((host) => ({ ...host, publicAddresses: undefined }));
     const peers = view === undefined ? [] : withoutData.leaveOut(view).peers.filter(({ status }) => status !== 'left');
 
     // After the loss of its disk a peer returns under the same name.
@@ -168,7 +177,7 @@ export class DnsLoop {
 
     return (
       isWanted &&
-      plan.serving.length > 0 &&
+      plan.serving.length + plan.unknown.length > 0 &&
       nowMs >= term.retryAtMs &&
       (textOf(plan) !== term.compared || nowMs >= term.checkAtMs)
     );
@@ -188,6 +197,7 @@ export class DnsLoop {
 
     this.#note('add', comparison.added, mayAct);
     this.#note('remove', comparison.removed, mayAct);
+    term.sets = comparison.sets;
     scheduleAfter(comparison.error, plan, term);
     return comparison;
   }
@@ -215,12 +225,12 @@ export class DnsLoop {
     }
     for (const [address, untilMs] of cachedUntilMs) if (nowMs >= untilMs) cachedUntilMs.delete(address);
 
-    // A withdrawn address is forgotten when it has left DNS, because another machine may get it.
+    // An address that no peer has is forgotten when it has left DNS, because another machine may get it.
     const isForgotten = (address: string): boolean =>
       term.compared === textOf(plan) &&
       term.error === undefined &&
       !cachedUntilMs.has(address) &&
-      plan.withdrawn.some((one) => one.address === address);
+      plan.abandoned.includes(address);
     const owners = Object.fromEntries(Object.entries(plan.owners).filter(([address]) => !isForgotten(address)));
 
     const awaited = [...cachedUntilMs.keys()].filter((one) => canLeave(plan, one));

@@ -20,3 +20,5 @@ export const dnsSpreadMsMax = 60_000;
 export const cloudflareTtlMsMin = 60_000;
 /** The aliases in a row through which a challenge may be delegated. */
 export const challengeAliasesMax = 4;
+/** The names that the record of the loop lists for one warning. */
+export const dnsWarnedNamesMax = 20;

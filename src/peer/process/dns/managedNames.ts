@@ -1,10 +1,17 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type AddressPlan, type AddressType, changeOf, type PeerAddress, typeOf } from '../../../apps/hosting/index.ts';
+import { type AddressPlan, type AddressType, changeOf, type PeerAddress } from '../../../apps/hosting/index.ts';
 import { dnsAccessOf, dnsTtlMsDefault, entriesOfList, type Settings } from '../../../management/autopilot/index.ts';
 import { challengeAliasesMax, cloudflareTtlMsMin, dnsNamesAtOnce, dnsSpreadMsMax } from './limits.ts';
 import { AliasError, type DnsProvider, RateLimitError, type RecordSet } from './provider.ts';
 
 export type DnsSettings = Pick<Settings, 'dnsProvider' | 'dnsNames' | 'dnsTtlMs'>;
+
+/** The addresses of one name and type. */
+export interface ComparedSet extends RecordSet {
+  /** Before and after the change. */
+  readonly found: readonly string[];
+  readonly present: readonly string[];
+}
 
 /** The outcome of one comparison of all names. */
 export interface Comparison {
@@ -13,11 +20,12 @@ export interface Comparison {
   readonly removed: readonly PeerAddress[];
   /** The addresses that some name has now. */
   readonly present: ReadonlySet<string>;
+  readonly sets: readonly ComparedSet[];
   /** The first failure. The other names were compared all the same, unless the provider limits the rate. */
   readonly error: Error | undefined;
 }
 
-type Outcome = Pick<Comparison, 'added' | 'removed'> & { readonly present: readonly string[] };
+type Outcome = Pick<Comparison, 'added' | 'removed'> & ComparedSet;
 
 /** The names of `dns.names` at their provider. DNS-1: no other record is touched, apart from their ACME challenges. */
 export class ManagedNames {
@@ -62,6 +70,7 @@ export class ManagedNames {
       added: [...new Set(outcomes.flatMap(({ added }) => added))],
       removed: [...new Set(outcomes.flatMap(({ removed }) => removed))],
       present: new Set(outcomes.flatMap(({ present }) => present)),
+      sets: outcomes,
       error: summaryOf(errors),
     };
   }
@@ -88,20 +97,18 @@ export class ManagedNames {
     mayUpdate: () => Promise<boolean>,
     hasIpv4 = false,
   ): Promise<Outcome> {
-    const unchanged = { added: [], removed: [] };
-    if (!Object.keys(plan.owners).some((address) => typeOf(address) === type)) return { ...unchanged, present: [] };
-
     const provider = await this.#provider;
     const { values, isKeptLongerThan } = await provider.read({ name, type });
     const { kept = [], added = [], removed = [] } = changeOf(plan, type, values, hasIpv4) ?? {};
+    const outcome = { name, type, found: values, added, removed };
     const isDue = added.length + removed.length > 0 || (kept.length > 0 && isKeptLongerThan(this.#ttlSeconds));
-    if (!isDue || !(await mayUpdate())) return { added, removed, present: values };
+    if (!isDue || !(await mayUpdate())) return { ...outcome, present: values };
 
     const keptValues = kept.map(({ address }) => address);
     const removedValues = removed.map(({ address }) => address);
     await provider.update({ name, type }, { kept: keptValues, ttlSeconds: this.#ttlSeconds, removed: removedValues });
 
-    return { added, removed, present: [...keptValues, ...values.filter((value) => !removedValues.includes(value))] };
+    return { ...outcome, present: [...keptValues, ...values.filter((value) => !removedValues.includes(value))] };
   }
 }
 

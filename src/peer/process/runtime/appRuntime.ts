@@ -7,8 +7,12 @@ import type { CheckedOptions } from '../core/options.ts';
 import { SecretSeal } from '../core/secretSeal.ts';
 import { HostRunner } from './hostRunner.ts';
 import { ImageUploads } from './imageUploads.ts';
+import { OwnAddresses } from './ownAddresses.ts';
 
-type RuntimeOptions = Pick<CheckedOptions, 'data' | 'hosts' | 'ingress' | 'trustedProxies' | 'listen' | 'advertise'>;
+type RuntimeOptions = Pick<
+  CheckedOptions,
+  'data' | 'hosts' | 'ingress' | 'trustedProxies' | 'listen' | 'advertise' | 'publicAddresses'
+>;
 
 /** The parts of hosting that the components of a peer need at their start: the runner and the users of stores. */
 export class AppRuntime {
@@ -16,6 +20,7 @@ export class AppRuntime {
   readonly runner: HostRunner | undefined;
   readonly folder: string;
   readonly ingress: CheckedOptions['ingress'];
+  readonly addresses: OwnAddresses;
   readonly uploads: ImageUploads;
   readonly seal: SecretSeal;
   readonly isSecured: boolean;
@@ -26,12 +31,13 @@ export class AppRuntime {
 
   /** `credential`: undefined in a system without TLS. */
   constructor(
-    { data, hosts, ingress, trustedProxies, listen, advertise }: RuntimeOptions,
+    { data, hosts, ingress, trustedProxies, listen, advertise, publicAddresses }: RuntimeOptions,
     credential: PeerCredential | undefined,
   ) {
     this.folder = resolve(data, 'apps');
     this.uploads = new ImageUploads(this.folder);
     this.ingress = ingress;
+    this.addresses = new OwnAddresses({ hosts, ingress, publicAddresses });
     this.isSecured = credential !== undefined;
     this.seal = new SecretSeal(credential);
     if (!hosts) return;
@@ -45,7 +51,8 @@ export class AppRuntime {
     };
 
     const storeUrl = (app: string, service: string): string | undefined => this.storeUrl(app, service);
-    const runner = new HostRunner({ settings, seal: this.seal, advertisedHost: advertise?.host, storeUrl });
+    const { seal, addresses } = this;
+    const runner = new HostRunner({ settings, seal, addresses, advertisedHost: advertise?.host, storeUrl });
     if (credential !== undefined)
       credential.onChange = (admission) =>
         runner.secure({ admission, authority: idOfAuthority(credential.keys.authority) });

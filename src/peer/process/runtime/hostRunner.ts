@@ -39,6 +39,7 @@ import { buildName } from './buildFolders.ts';
 import type { ClientCommand } from './clientCommand.ts';
 import { InstanceLogs } from './instanceLogs.ts';
 import { withOpenedLogins } from './openedLogins.ts';
+import type { OwnAddresses } from './ownAddresses.ts';
 import { ReleaseArchives } from './releaseArchives.ts';
 import { RunnerData } from './runnerData.ts';
 import type { RunnerHeartbeats } from './runnerHeartbeats.ts';
@@ -68,6 +69,7 @@ type Secured = Pick<TaskOrder, 'certificates' | 'challenges' | 'admission' | 'au
 export interface HostRunnerInit {
   readonly settings: RunnerSettings;
   readonly seal: SecretSeal;
+  readonly addresses?: OwnAddresses;
   /** The host at which others reach this peer, if that is not the one at which it listens. */
   readonly advertisedHost?: string | undefined;
   /** The address of a store for an application, with its password; undefined until this peer knows that. */
@@ -155,6 +157,7 @@ export class HostRunner implements Runner {
     return {
       ...report,
       relay: this.#advertised(relay),
+      publicAddresses: this.#init.addresses?.report,
       instances: [...instances, ...this.#withheld],
       folders,
       pinned,

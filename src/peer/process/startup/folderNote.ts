@@ -21,6 +21,7 @@ export function folderNote(
     ...(host !== hostname() && { host }),
     ...(seats > 1 && { seats }),
     ...(trustedProxies.length > 0 && { trustedProxies }),
+    ...(options.publicAddresses.length > 0 && { publicAddress: options.publicAddresses }),
     ...(publicUrl && { publicUrl }),
     ...(videoMbps && { videoMbps }),
   };

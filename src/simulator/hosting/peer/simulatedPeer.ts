@@ -54,6 +54,7 @@ const withoutRunner: ConstructorParameters<typeof AppRuntime>[0] = {
   hosts: false,
   ingress: [],
   trustedProxies: [],
+  publicAddresses: [],
   listen: { host: '', port: 0 },
   advertise: undefined,
 };
