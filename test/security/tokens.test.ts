@@ -50,7 +50,7 @@ async function newToken(words: string) {
 
 beforeAll(async () => {
   const ports = { redis: '127.0.0.1:0', http: '127.0.0.1:0', ingress: ['127.0.0.1:0'] };
-  peer = await Peer.start({ name: 'a', data, secure: true, hosts: true, ...ports });
+  peer = await Peer.start({ name: 'a', data, secure: true, hosts: true, publicAddresses: ['203.0.113.7'], ...ports });
   admin = localLogin(JSON.parse(readFileSync(join(data, 'keys.json'), 'utf8')));
 
   await vi.waitFor(async () => expect((await send(admin, 'GET', '/tokens')).status).toBe(200), wait);
@@ -175,6 +175,13 @@ test('contexts name systems, and a project can name its own', async () => {
   expect((await selfman('apps --context live', { SELFMAN_DATA: data })).out).not.toContain(other);
 });
 
+test('a token that hosted runners cannot use says so, with its addresses', async () => {
+  const { errors } = await asAdmin('token create local --app shop');
+
+  expect(errors).toContain(`It needs ${peer.http}.`);
+  expect(errors).toMatch(/Warning: hosted CI runners .* set commands: public .* --address HOST/);
+});
+
 test('TOKEN-3: the ingress serves only tokens, while the policy says so, and limits failed logins', async () => {
   const [{ ingresses }] = await jsonAt(admin, '/apps');
   const statusOf = (login) =>
@@ -189,6 +196,10 @@ test('TOKEN-3: the ingress serves only tokens, while the policy says so, and lim
   await setPolicy('commands: public');
   await vi.waitFor(async () => expect(await statusOf(token)).toBe(200), wait);
   expect(await statusOf(admin)).toBe(401);
+
+  const open = await asAdmin('token create open --app shop');
+  expect(parseLogin(open.out.trim()).value.contacts).toEqual(['203.0.113.7:443']);
+  expect(open.errors).toMatch(/It needs 203\.0\.113\.7:443\.\nIt is shown once/);
 
   await send(admin, 'POST', '/hold?loop=login');
   await vi.waitFor(async () => expect(await statusOf({ ...token, password: 'wrong' })).toBe(429), {

@@ -1,4 +1,4 @@
-import { formatAddress, splitAddress } from '../../foundation/base/index.ts';
+import { formatAddress, isReachedByIpv4, splitAddress } from '../../foundation/base/index.ts';
 import { textOfLogin } from '../../foundation/security/index.ts';
 import type { NewToken, StatusReport, TokenReport } from '../../management/httpApi/index.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
@@ -26,14 +26,16 @@ export async function createToken(name: string, flags: CreateFlags): Promise<voi
 
   const query = new URLSearchParams({ apps: flags.app, seconds: String(seconds) });
   const response = await fetchText(`${pathOf(name)}?${query}`, flags, 'POST');
-  const { apps, expiresMs, secret, isPublic } = (await response.json()) as NewToken;
+  const { apps, expiresMs, secret, isPublic, hosts } = (await response.json()) as NewToken;
 
   const own = contactsIn(status);
-  const contacts = given ?? (isPublic ? own.map((one) => formatAddress({ ...splitAddress(one), port: tlsPort })) : own);
+  const atIngress = (hosts ?? own.map(hostOf)).map((host) => formatAddress({ host, port: tlsPort }));
+  const contacts = given ?? (isPublic ? atIngress : own);
 
   console.error(`The token ${name} can deploy, change and enter ${apps.join(', ')} until ${timeText(expiresMs)}.`);
-  if (!isPublic && given === undefined)
-    console.error(`It needs ${own.join(' or ')}. To use port 443 instead, first set commands: public in the policy.`);
+  const hint = isPublic || given ? '' : ' To use port 443 instead, first set commands: public in the policy.';
+  console.error(`It needs ${contacts.join(' or ')}.${hint}`);
+  if (!contacts.map(hostOf).some(isReachedByIpv4)) console.error(unreachableWarning(name, isPublic));
   console.error(`It is shown once. Give it to CI as the secret variable ${tokenVariable}:`);
   console.log(textOfLogin({ authorityHash: authorityHash(), user: name, password: secret, isToken: true, contacts }));
 }
@@ -54,6 +56,17 @@ export async function listTokens({ json, ...flags }: PeerFlags & { readonly json
 export async function revokeToken(name: string, flags: PeerFlags): Promise<void> {
   const response = await fetchText(pathOf(name), flags, 'DELETE');
   console.log((await response.text()).trim());
+}
+
+function unreachableWarning(name: string, isPublic: boolean): string {
+  const policy = isPublic ? '' : 'set commands: public in the policy, ';
+  const remedy = `${policy}run selfman token revoke ${name}, and create it again with --address HOST, the name or public IPv4 address of a server`;
+
+  return `Warning: hosted CI runners reach only public IPv4 addresses, and the token has none. For such a runner, ${remedy}.`;
+}
+
+function hostOf(address: string): string {
+  return splitAddress(address).host;
 }
 
 function pathOf(name: string): string {

@@ -74,6 +74,12 @@ export function publicAddressOf(text: string): string | undefined {
   return isPublic ? address : undefined;
 }
 
+/** Whether a host is a public IPv4 address, or a name that may have one. */
+export function isReachedByIpv4(host: string): boolean {
+  if (host.includes(':') || isLoopback(host)) return false;
+  return canonicalAddress(host) === undefined || publicAddressOf(host) !== undefined;
+}
+
 /** Returns the wildcard whose certificate covers a host name. */
 export function wildcardOf(name: string): string {
   return name.replace(/^[^.]*/, '*');

@@ -4,6 +4,7 @@ export {
   formatAddress,
   type HostAndPort,
   isLoopback,
+  isReachedByIpv4,
   isWildcard,
   parseAddress,
   publicAddressOf,

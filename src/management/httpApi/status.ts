@@ -53,6 +53,8 @@ export interface SelfReport {
   readonly isInsecure: boolean;
   /** A member that is dead for longer than this is replaced. */
   readonly memberDeadMs: number;
+  /** Those of `--public-address`, and those of the interfaces at which its ingress listens. Missing in older versions. */
+  readonly publicAddresses?: { readonly given: readonly string[]; readonly onInterfaces: readonly string[] };
 }
 
 export interface PeerReport {

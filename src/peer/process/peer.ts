@@ -275,6 +275,7 @@ export class Peer {
         uptimeMs: Math.round(performance.now() - this.#startedMs),
         isInsecure: isOpen(options) && security === undefined,
         memberDeadMs: policy?.memberDeadMs.get() ?? options.memberDeadMs ?? usualDeadMs,
+        publicAddresses: this.#parts.runtime.addresses.report,
       },
       figures,
       eventual,

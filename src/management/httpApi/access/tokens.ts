@@ -12,4 +12,6 @@ export interface NewToken extends TokenReport {
   readonly secret: string;
   /** The policy serves commands at the ingress. */
   readonly isPublic: boolean;
+  /** With `isPublic`: the names or IP addresses at which clients reach the ingress of some peers, the best first. */
+  readonly hosts?: readonly string[] | undefined;
 }

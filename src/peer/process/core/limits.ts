@@ -17,6 +17,8 @@ export const recordCellMsMax = 10_000;
 export const contactsMax = 3;
 /** The public addresses of a peer: those of its option, and those of its interfaces. */
 export const ownAddressesMax = 16;
+/** The time in which another peer tells its public addresses for a token. */
+export const addressQueryMsMax = 2_000;
 /** The interfaces of the machine are listed again after this time. */
 export const interfacesAgeMsMax = 10_000;
 /** How long an invitation works. */

@@ -2,6 +2,7 @@ import { failure, type Result, success } from '../../../foundation/base/index.ts
 import type { NewToken } from '../../../management/httpApi/index.ts';
 import { policyMsMax, tokenAppsMax, tokenSecondsMax } from '../core/limits.ts';
 import { jsonOr, limitParameter, type Operation, type Parameter, reply } from '../http/index.ts';
+import { publicHostsOf } from '../network/index.ts';
 import { isAppPattern, tokenNamePattern } from '../security/index.ts';
 import { secured } from './securityOperations.ts';
 
@@ -20,21 +21,24 @@ export const tokenOperations: readonly Operation[] = [
     input: { apps: appPatterns, seconds: limitParameter(secondsDefault, tokenSecondsMax) },
     auditedInput: ['apps'],
     summary: 'Creates a token for these applications, which expires after `seconds` or 90 days. JSON: type `NewToken`',
-    async run({ services }, { apps, seconds }, { req }, { policy }) {
+    async run({ services }, { apps, seconds }, { req }, peer) {
       const name = req.param('name')!;
       if (!tokenNamePattern.test(name))
         return reply('Invalid name. Use up to 64 letters, digits, dots and dashes.', 400);
 
-      const stored = await policy.read(policyMsMax);
+      const stored = await peer.policy.read(policyMsMax);
       if (!stored.ok) return jsonOr('No token was made', stored);
+
+      const { commands, dnsAddresses } = stored.value?.values ?? {};
+      const isPublic = commands === 'public';
+      const hosts = isPublic ? await publicHostsOf(await peer.status.get(), peer.fetch, dnsAddresses) : undefined;
 
       const createdMs = Date.now();
       const token = { name, apps, createdMs, expiresMs: createdMs + seconds * 1_000 };
       const secret = await services.tokens.create(token);
       if (!secret.ok) return jsonOr('No token was made', secret, 409);
 
-      const isPublic = stored.value?.values.commands === 'public';
-      return Response.json({ ...token, secret: secret.value, isPublic } satisfies NewToken);
+      return Response.json({ ...token, secret: secret.value, isPublic, hosts } satisfies NewToken);
     },
   }),
   secured({
