@@ -93,7 +93,7 @@ addCellCommands(program, [anyHttp, dataOfPeers]);
 addContextCommands(program);
 addMaintenanceCommands(program, [anyHttp, dataOfPeers]);
 addTvCommands(program, [anyHttp, dataOfPeers]);
-addSetupCommands(program, dataOfPeers);
+addSetupCommands(program, [anyHttp, dataOfPeers]);
 
 program
   .command('leave')

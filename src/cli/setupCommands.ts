@@ -2,8 +2,11 @@ import { Argument, type Command, Option } from 'commander';
 import { addMachineCommands } from './machines/machineCommands.ts';
 
 /** Adds the commands that set up a machine. */
-export function addSetupCommands(program: Command, dataOfPeers: Option): void {
-  addMachineCommands(program);
+export function addSetupCommands(
+  program: Command,
+  [anyHttp, dataOfPeers]: readonly [http: Option, data: Option],
+): void {
+  addMachineCommands(program, [anyHttp, dataOfPeers]);
 
   program
     .command('service')

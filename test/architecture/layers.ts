@@ -27,6 +27,7 @@ const processLayers = below('peer/process', [
   ['longOperations'],
   ['health'],
   ['maintenance'],
+  ['machines'],
   ['http'],
   ['console'],
   ['operations'],
@@ -92,6 +93,7 @@ export const layers: Layers = [
 
   ['peer/folder'],
   ['peer', 'peer/health', 'peer/maintenance', 'peer/installer', 'peer/backupFiles'],
+  ['peer/server'],
   ...processLayers,
   ['peer/process'],
 
@@ -140,6 +142,7 @@ export const environments: Readonly<Record<string, Environment>> = {
   'management/backup/writer': 'node',
   'peer/folder': 'node',
   'peer/installer': 'node',
+  'peer/server': 'node',
   'peer/process': 'node',
   'simulator/guard': 'node',
   'simulator/hosting': 'node',

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { formatAddress, type HostAndPort } from '../../foundation/base/index.ts';
+import { formatAddress, type HostAndPort, splitAddress } from '../../foundation/base/index.ts';
 import { sshAliveSeconds, sshConnectSecondsMax, sshErrorLengthMax } from '../core/limits.ts';
 
 /** The way in which `ssh` reaches a machine. */
@@ -12,6 +12,8 @@ export interface SshRoute {
   readonly port?: number | undefined;
   /** The absolute path of a private key. */
   readonly identity?: string | undefined;
+  /** The host at which the machine reaches its own peer, if NAT keeps it from the announced one. */
+  readonly innerHost?: string | undefined;
 }
 
 /** `ssh` has ended before it forwarded the port. The message is a sentence. */
@@ -57,9 +59,11 @@ export async function localAddressOf(address: HostAndPort): Promise<HostAndPort>
 
 async function openForward(route: SshRoute, target: string): Promise<HostAndPort> {
   const local = { host: loopback, port: await freePort() };
+  const inner =
+    route.innerHost === undefined ? target : formatAddress({ ...splitAddress(target), host: route.innerHost });
 
   // A shared connection would keep the port open after this process.
-  const options = ['-T', '-o', 'ControlPath=none', '-L', `${formatAddress(local)}:${target}`];
+  const options = ['-T', '-o', 'ControlPath=none', '-L', `${formatAddress(local)}:${inner}`];
   const ssh = spawn('ssh', [...options, ...sshOptions(route), waitingCommand]);
 
   let errors = '';

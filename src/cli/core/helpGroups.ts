@@ -20,7 +20,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     console: 'serve the web console on this machine',
   },
   'Run peers:': {
-    machine: 'add or remove servers, through SSH',
+    machine: 'add, check, update, replace or remove servers',
     cluster: 'start several peers on this machine',
     start: 'start one peer',
     invite: 'print the line that adds a machine',

@@ -1,15 +1,18 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { isMirror } from '../../peer/server/index.ts';
 import type { SshRoute } from '../connection/sshForwarding.ts';
 import { Exit } from '../core/exit.ts';
-import { checksumsBytesMax, machinesMax, mirrorLengthMax } from './limits.ts';
-import { type NodeSource, pinnedChecksums } from './nodeRelease.ts';
+import type { NodeFlags } from '../maintenance/nodeOptions.ts';
+import { machinesMax } from './limits.ts';
 import { parseTarget } from './target.ts';
 
-export interface AddFlags {
+export interface AddFlags extends NodeFlags {
   readonly identity?: string;
-  readonly nodeMirror: string;
-  readonly nodeChecksums?: string;
+  readonly postgres?: number;
+  readonly pgdg?: boolean;
+  readonly pgdgMirror?: string;
+  readonly public?: boolean;
   readonly check?: boolean;
 }
 
@@ -29,15 +32,13 @@ export function routesOf(targets: readonly string[], { identity }: AddFlags): re
   });
 }
 
-export function nodeSourceOf({ nodeMirror: mirror, nodeChecksums: file }: AddFlags): NodeSource {
-  if (mirror.length > mirrorLengthMax || !/^https?:\/\/\S+$/.test(mirror) || !URL.canParse(mirror))
-    throw new Exit(2, `Invalid --node-mirror: ${mirror.slice(0, mirrorLengthMax)}. Use an http or https URL.`);
+/** Its packages are signed, and a new machine may lack the certificates for HTTPS. */
+const pgdgUrl = 'http://apt.postgresql.org/pub/repos/apt';
 
-  if (file === undefined) return { mirror, checksums: pinnedChecksums };
+/** Returns the URL of PostgreSQL's own repository, if the operator allows it. */
+export function pgdgUrlOf({ pgdg, pgdgMirror }: AddFlags): string | undefined {
+  if (pgdgMirror !== undefined && !isMirror(pgdgMirror))
+    throw new Exit(2, 'Invalid --pgdg-mirror. Use an http or https URL.');
 
-  const stats = statSync(file, { throwIfNoEntry: false });
-  if (!stats?.isFile() || stats.size > checksumsBytesMax)
-    throw new Exit(2, `Invalid --node-checksums: ${file}. Give the SHASUMS256.txt of a release of Node.`);
-
-  return { mirror, checksums: readFileSync(file, 'utf8') };
+  return pgdgMirror ?? (pgdg ? pgdgUrl : undefined);
 }

@@ -1,8 +1,15 @@
 import { version } from '../../management/httpApi/index.ts';
+import {
+  dataFolder,
+  nodeFolder,
+  nodeScript,
+  peerPort,
+  programFolder,
+  settingsScript,
+} from '../../peer/server/index.ts';
 import { Exit } from '../core/exit.ts';
 import { contactsMax } from '../core/limits.ts';
-import { nodeScript, packagesScript, programScript } from './installScripts.ts';
-import { dataFolder, nodeFolder, peerPort, programFolder } from './layout.ts';
+import { packagesScript, pgdgScript, programScript } from './installScripts.ts';
 import type { ManagedSystem } from './managedSystem.ts';
 import type { PackedProgram } from './ownPackage.ts';
 import { createScript, joinScript, probeScript, startScript } from './peerScripts.ts';
@@ -12,13 +19,22 @@ import type { Step } from './step.ts';
 
 /** The steps that need no other machine. */
 export function* installSteps(shell: RemoteShell, plan: MachinePlan, program: PackedProgram): Iterable<Step> {
-  const { packages, node, needsProgram } = plan;
+  const { packages, pgdg, needsSettings, node, needsProgram } = plan;
 
   if (packages.length > 0)
     yield {
       text: `install the packages ${packages.join(', ')}`,
       run: () => shell.change(packagesScript(packages)),
     };
+
+  if (pgdg !== undefined)
+    yield {
+      text: `add the apt source ${new URL(pgdg.suite.split(' ')[0]!).host}, and install ${pgdg.packages.join(', ')} for the databases`,
+      run: () => shell.change(pgdgScript(pgdg.suite, pgdg.packages)),
+    };
+
+  if (needsSettings)
+    yield { text: 'set up needrestart, apt and systemd for a peer', run: () => shell.change(settingsScript) };
 
   if (node !== undefined)
     yield {
@@ -59,7 +75,7 @@ async function join(shell: RemoteShell, plan: MachinePlan, system: ManagedSystem
   if (!isOpen)
     throw new Exit(
       1,
-      `${shell.label}: It cannot connect to the system at ${addresses.join(' or ')}. Open TCP port ${peerPort} between the machines, in their firewalls and in that of your provider. If that address is private, the machines need a common network.`,
+      `${shell.label}: It cannot connect to the system at ${addresses.join(' or ')}. Open TCP port ${peerPort} between the machines, in their firewalls and in that of your provider. If that address is private, the machines need a common network, or a system that was created with --public.`,
     );
 
   await shell.change(joinScript(plan), `${await system.invitation()}\n`);

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { splitAddress } from '../../foundation/base/index.ts';
 import { parseLogin } from '../../foundation/security/index.ts';
-import type { StatusReport } from '../../management/httpApi/index.ts';
+import type { DataReport, StatusReport } from '../../management/httpApi/index.ts';
 import { chooseContext, chosenContextName } from '../connection/chosenContext.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
 import { dataDefault } from '../connection/localPeers.ts';
@@ -21,7 +21,7 @@ export class ManagedSystem {
 
   constructor() {
     if (process.env[tokenVariable])
-      throw new Exit(2, `A token cannot add or remove machines. Unset ${tokenVariable}, and use a login.`);
+      throw new Exit(2, `A token cannot add, replace or remove machines. Unset ${tokenVariable}, and use a login.`);
 
     // Peers on this machine belong to another system.
     chooseContext({ name: this.context, source: 'The command' });
@@ -35,6 +35,10 @@ export class ManagedSystem {
     return fetchJson('/status?all', this.flags);
   }
 
+  data(): Promise<readonly DataReport[]> {
+    return fetchJson('/app-data', this.flags);
+  }
+
   async invitation(): Promise<string> {
     const response = await fetchText('/invitations', this.flags, 'POST');
 
@@ -42,14 +46,18 @@ export class ManagedSystem {
   }
 
   /** Adds an admin on the machine of a peer, and stores its login. SSH has authenticated that machine. */
-  async logIn(shell: RemoteShell, http: string): Promise<{ readonly user: string; readonly file: string }> {
+  async logIn(
+    shell: RemoteShell,
+    http: string,
+    route: SshRoute,
+  ): Promise<{ readonly user: string; readonly file: string }> {
     const output = await shell.read(loginScript(newUserName()));
     const authority = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n/.exec(output)?.[0];
     const line = parseLogin(/selfman login (\S+)/.exec(output)?.[1] ?? '');
     if (authority === undefined || !line.ok) throw new Exit(1, `${shell.label}: Its peer has printed no login.`);
 
     const { user, password } = line.value;
-    const login = withMachine({ user, password, authority, contacts: [] }, http, shell.route);
+    const login = withMachine({ user, password, authority, contacts: [] }, http, route);
     return { user, file: storeLogin(login, this.context) };
   }
 

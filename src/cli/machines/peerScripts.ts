@@ -1,20 +1,23 @@
 /** The scripts that start and stop the peer of a machine. */
 import { formatAddress, shellWord, splitAddress } from '../../foundation/base/index.ts';
+import { connectSecondsMax, dataFolder, ingressPorts, logFile, peerPort } from '../../peer/server/index.ts';
 import { unitFolder, unitNameOf } from '../setup/unitFile.ts';
-import { dataFolder, ingressPorts, logFile, peerPort } from './layout.ts';
-import { connectSecondsMax, startSecondsMax } from './limits.ts';
+import { startSecondsMax } from './limits.ts';
 
 /** A peer, and an address of its machine. */
 export interface PeerPlace {
   readonly name: string;
   readonly address: string;
   readonly hasIpv6: boolean;
+  /** Its public address behind NAT, and whether other peers reach it there. */
+  readonly outerAddress: string | undefined;
+  readonly announcesOuter: boolean;
 }
 
 export function createScript(peer: PeerPlace): string {
   const listen = formatAddress({ host: peer.address, port: peerPort });
 
-  return firstStart(peer, `start --new --listen ${shellWord(listen)}`);
+  return firstStart(peer, peer.announcesOuter ? 'start --new' : `start --new --listen ${shellWord(listen)}`);
 }
 
 /** Reads the invitation from standard input, because all users can list the arguments of a process. */
@@ -63,7 +66,7 @@ export function probeScript(addresses: readonly string[]): string {
 function firstStart(peer: PeerPlace, command: string): string {
   return `
 exec 3<&0
-selfman ${command} --name ${shellWord(peer.name)} --data ${dataFolder} ${ingressOption(peer)} <&3 &
+selfman ${command} --name ${shellWord(peer.name)} --data ${dataFolder} ${ingressOption(peer)} ${natOptions(peer)} <&3 &
 end=$(($(date +%s) + ${startSecondsMax}))
 until grep -q ' is ready: ' ${logFile}; do
   kill -0 $! 2> /dev/null
@@ -88,6 +91,14 @@ until selfman user list --data ${dataFolder} > /dev/null 2>&1; do
   [ "$(date +%s)" -lt $end ] || { journalctl --unit ${shellWord(unitNameOf(name))} --lines 50 --output cat; exit 1; }
   sleep 1
 done`;
+}
+
+/** The folder remembers them. */
+function natOptions({ outerAddress, announcesOuter }: PeerPlace): string {
+  if (outerAddress === undefined) return '';
+
+  const announcement = announcesOuter ? ` --listen 0.0.0.0:${peerPort} --advertise ${outerAddress}:${peerPort}` : '';
+  return `--public-address ${outerAddress}${announcement}`;
 }
 
 /** A listener for IPv6 accepts IPv4 too, but fails on a machine without IPv6. */

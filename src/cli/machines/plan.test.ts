@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { FolderNote } from '../../peer/folder/index.ts';
-import { officialMirror } from './nodeRelease.ts';
+import { officialMirror } from '../../peer/server/index.ts';
 import { type KnownSystem, planOf } from './plan.ts';
 import type { Survey } from './survey.ts';
 
@@ -16,6 +16,7 @@ const newMachine: Survey = {
   name: 'a',
   architecture: 'x86_64',
   address: '203.0.113.7',
+  distribution: { id: 'debian', version: '13', codename: 'trixie' },
   hasApt: true,
   hasSystemd: true,
   missingPackages: ['runc'],
@@ -74,6 +75,7 @@ test('a running member keeps its ports and its software', () => {
 test.each<[Partial<Survey>, string]>([
   [{ hasApt: false }, 'no apt'],
   [{ hasSystemd: false }, 'systemd'],
+  [{ distribution: { id: 'ubuntu', version: '22.04', codename: 'jammy' } }, 'Ubuntu 22.04, whose programs are too old'],
   [{ architecture: 'armv7l' }, 'armv7l'],
   [{ address: undefined }, 'no address'],
   [{ busyPorts: [443] }, 'Port 443 is in use'],
@@ -89,4 +91,13 @@ test.each<[Partial<Survey>, string]>([
 test('members of two systems, and a new machine of another version, are refused', () => {
   expect(outcomeOf([withNote({}), withNote({ systemId: 'two' })])).toEqual([expect.stringContaining('another system')]);
   expect(outcomeOf([{}], { ...system, version: '2.0.0' })).toEqual([expect.stringContaining('the system runs 2.0.0')]);
+});
+
+test('Ubuntu is accepted, and called untested', () => {
+  const ubuntu = { distribution: { id: 'ubuntu', version: '24.04', codename: 'noble' } };
+
+  expect(outcomeOf([{}, ubuntu])).toMatchObject([
+    { notes: [] },
+    { notes: [expect.stringContaining('24.04 is untested')] },
+  ]);
 });

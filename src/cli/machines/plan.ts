@@ -1,14 +1,22 @@
-import { failure, type Result, success } from '../../foundation/base/index.ts';
-import type { PeerReport } from '../../management/httpApi/index.ts';
-import { commandFile, dataFolder, usedPorts } from './layout.ts';
-import { type NodeArchive, type NodeSource, nodeArchive } from './nodeRelease.ts';
+import { failure, publicAddressOf, type Result, success } from '../../foundation/base/index.ts';
+import type { NodeArchive, NodeSource, PeerReport } from '../../management/httpApi/index.ts';
+import { nameOfDistribution } from '../../peer/health/index.ts';
+import { commandFile, dataFolder, nodeArchive, usedPorts } from '../../peer/server/index.ts';
+import type { DatabaseNeeds } from './databaseNeeds.ts';
+import { oldestReleases } from './limits.ts';
 import type { PeerPlace } from './peerScripts.ts';
 import type { Survey } from './survey.ts';
 
 export interface SurveyedMachine {
   readonly label: string;
   readonly survey: Survey;
+  /** Its public address, if it is behind NAT. */
+  readonly outerAddress?: string | undefined;
+  readonly databases?: DatabaseNeeds & { readonly source: PackageSource };
 }
+
+/** Where apt finds packages. `suite`: in PostgreSQL's own repository. */
+export type PackageSource = 'own' | 'none' | { readonly suite: string };
 
 /** The system of the context. */
 export interface KnownSystem {
@@ -22,14 +30,20 @@ export interface Software {
   readonly node: NodeSource;
   readonly version: string;
   readonly programHash: string;
+  /** Peers behind NAT announce their public addresses to each other. */
+  readonly isPublic?: boolean | undefined;
 }
 
 /** The steps that a machine still needs. */
 export interface MachinePlan extends PeerPlace {
   readonly packages: readonly string[];
+  readonly pgdg: { readonly suite: string; readonly packages: readonly string[] } | undefined;
+  readonly needsSettings: boolean;
   readonly node: NodeArchive | undefined;
   readonly needsProgram: boolean;
   readonly peer: 'create' | 'join' | 'start' | 'keep';
+  /** Sentences for the operator. */
+  readonly notes: readonly string[];
 }
 
 /** Returns a plan for each machine, or all reasons against the change, each as a line that names its machine. */
@@ -42,11 +56,13 @@ export function planOf(
   const plans: MachinePlan[] = [];
   const problems: string[] = [];
 
-  for (const [index, { label, survey }] of machines.entries()) {
+  for (const [index, machine] of machines.entries()) {
+    const { label, survey } = machine;
     const archive = nodeArchive(software.node, survey.architecture);
     const found = [
       ...(archive.ok ? [] : [archive.error]),
       ...machineProblems(survey),
+      ...(systemOf(survey) === undefined ? newMachineProblems(machine, software) : []),
       ...duplicateProblems(survey, machines.slice(0, index)),
       ...folderProblems(survey, systemId),
       ...(system === undefined || systemOf(survey) !== undefined ? [] : joinProblems(survey, system, software)),
@@ -54,19 +70,26 @@ export function planOf(
     problems.push(...found.map((problem) => `${label}: ${problem}`));
 
     const role = systemId === undefined && index === 0 ? 'create' : 'join';
-    if (archive.ok && found.length === 0) plans.push(machinePlan(survey, role, archive.value, software.programHash));
+    if (archive.ok && found.length === 0) plans.push(machinePlan(machine, role, archive.value, software));
   }
 
   return problems.length === 0 ? success(plans) : failure(problems);
 }
 
 /** The id of the system of which the machine's peer is a member. */
-function systemOf({ note }: Survey): string | undefined {
+export function systemOf({ note }: Survey): string | undefined {
   return (note?.hasLeft === false && note.systemId) || undefined;
 }
 
-/** A member keeps its software: only `selfman upgrade` replaces that safely. */
-function machinePlan(survey: Survey, role: 'create' | 'join', node: NodeArchive, programHash: string): MachinePlan {
+/** A member keeps its software: only `selfman upgrade` and `machine update` replace that safely. */
+function machinePlan(
+  machine: SurveyedMachine,
+  role: 'create' | 'join',
+  node: NodeArchive,
+  software: Software,
+): MachinePlan {
+  const { survey, outerAddress, databases } = machine;
+  const { programHash, isPublic } = software;
   const { name, address, hasIpv6, command, missingPackages, isRunning } = survey;
   const isMember = systemOf(survey) !== undefined;
   const keepsSoftware = isMember && command !== 'missing';
@@ -76,11 +99,50 @@ function machinePlan(survey: Survey, role: 'create' | 'join', node: NodeArchive,
     name,
     address: address!,
     hasIpv6,
-    packages: missingPackages,
+    outerAddress,
+    announcesOuter: isPublic === true && outerAddress !== undefined,
+    packages: [...missingPackages, ...(databases?.source === 'own' ? databases.packages : [])],
+    pgdg: typeof databases?.source === 'object' ? { ...databases.source, packages: databases.packages } : undefined,
+    needsSettings: !survey.hasSettings,
+    notes: [...notesOn(machine)],
     node: keepsSoftware || survey.nodeHash === node.sha256 ? undefined : node,
     needsProgram: !keepsSoftware && (survey.programHash !== programHash || command === 'missing'),
     peer: isMember ? ofMember : role,
   };
+}
+
+function* notesOn({ survey, outerAddress, databases }: SurveyedMachine): Iterable<string> {
+  const { distribution } = survey;
+  const isTested = distribution.id === 'debian' && ['12', '13'].includes(distribution.version);
+
+  if (!isTested) yield `${nameOfDistribution(distribution)} is untested. Debian 13 and 12 are tested.`;
+  if (outerAddress !== undefined && systemOf(survey) === undefined)
+    yield `It is behind NAT, with the public address ${outerAddress}.`;
+  if (databases?.foreign.length) yield foreignText(databases);
+  if (databases?.source === 'none') yield unavailableText(databases, survey);
+}
+
+export function foreignText({ foreign }: DatabaseNeeds): string {
+  return `It can hold no copy of ${foreign.join(', ')}, whose files are for another architecture.`;
+}
+
+function unavailableText({ packages, users }: DatabaseNeeds, { distribution }: Survey): string {
+  return `${users.length === 0 ? 'It' : `To hold ${users.join(', ')} it`} needs ${packages.join(' and ')}, which the apt sources of its ${nameOfDistribution(distribution)} lack. Allow PostgreSQL's own repository with --pgdg, or add a source there that has it.`;
+}
+
+function* newMachineProblems(
+  { survey, outerAddress, databases }: SurveyedMachine,
+  { isPublic }: Software,
+): Iterable<string> {
+  const { distribution, address } = survey;
+
+  if (Number(distribution.version || Number.NaN) < (oldestReleases[distribution.id] ?? 0))
+    yield `It has ${nameOfDistribution(distribution)}, whose programs are too old. Use Debian 13.`;
+
+  if (databases?.source === 'none') yield unavailableText(databases, survey);
+
+  if (isPublic && outerAddress === undefined && address !== undefined && publicAddressOf(address) === undefined)
+    yield 'Its public address is unknown, which --public needs. Reach it there at port 22, without a jump host.';
 }
 
 function* machineProblems(survey: Survey): Iterable<string> {

@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { shellWord } from '../../foundation/base/index.ts';
+import { lockFile, logFile, peerPort, scriptPrelude, stepSecondsMax } from '../../peer/server/index.ts';
 import { type SshRoute, sshOptions } from '../connection/sshForwarding.ts';
 import { Exit } from '../core/exit.ts';
-import { lockFile, logFile, peerPort } from './layout.ts';
-import { logLinesMax, outputLengthMax, stepSecondsMax } from './limits.ts';
+import { logLinesMax, outputLengthMax } from './limits.ts';
 import { loginCodes, loginFailure } from './loginFailure.ts';
 import { textOfTarget } from './target.ts';
 
@@ -22,11 +22,6 @@ timeout --verbose ${stepSecondsMax} "$@" > ${logFile} 2>&1 && exit
 tail -n ${logLinesMax} ${logFile} >&2
 echo 'All output of this step is in ${logFile}.' >&2
 exit 1`;
-
-const prelude = `
-export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
-umask 022
-cd /`;
 
 /** A step may have to wait for the lock as long as it may run. */
 const commandMsMax = (2 * stepSecondsMax + 60) * 1000;
@@ -90,7 +85,7 @@ export class RemoteShell {
 }
 
 function wordsOf(script: string): readonly string[] {
-  return ['sh', '-ec', `${prelude}\n${script}`];
+  return ['sh', '-ec', `${scriptPrelude}\n${script}`];
 }
 
 /** Returns a function that returns the end of a stream's text so far. */

@@ -1,9 +1,9 @@
 import { allCells, type PeerReport, type StatusReport } from '../../management/httpApi/index.ts';
+import { dataFolder, installFolder } from '../../peer/server/index.ts';
 import { Exit } from '../core/exit.ts';
 import { drain } from '../maintenance/drain.ts';
 import { leave } from '../maintenance/leave.ts';
 import { removePackagesScript } from './installScripts.ts';
-import { dataFolder, installFolder } from './layout.ts';
 import { ManagedSystem } from './managedSystem.ts';
 import { deleteDataScript, uninstallScript } from './peerScripts.ts';
 import { RemoteShell } from './remoteShell.ts';
@@ -68,7 +68,7 @@ function hasLeft(peer: PeerReport, { note }: Survey, { systemId }: StatusReport)
   return isGone || note?.hasLeft === true;
 }
 
-async function takeOut(peer: PeerReport, status: StatusReport, { flags }: ManagedSystem): Promise<void> {
+export async function takeOut(peer: PeerReport, status: StatusReport, { flags }: ManagedSystem): Promise<void> {
   const { name, http } = peer;
   if (peer.status === 'dead' || peer.status === 'suspected')
     throw refusal(

@@ -31,3 +31,14 @@ test.each([
 ])('the address among %s is %s', (addresses, address) => {
   expect(parseSurvey(`addresses ${addresses}`).address).toBe(address);
 });
+
+test('a public IPv4 address is preferred to the IPv6 address at which SSH has arrived, and a private one is not', () => {
+  expect(parseSurvey('addresses 2001:db8::7 172.17.0.1 203.0.113.7').address).toBe('203.0.113.7');
+  expect(parseSurvey('addresses 2001:db8::7 172.17.0.1').address).toBe('2001:db8::7');
+});
+
+test('a program of another package counts, but not one that dpkg has only unpacked', () => {
+  const { missingPackages } = parseSurvey('tool runc\ntool restic\nunpacked restic\ninstalled postgresql-15');
+
+  expect(['runc', 'restic', 'postgresql'].filter((name) => missingPackages.includes(name))).toEqual(['restic']);
+});

@@ -7,6 +7,7 @@ import { attempt } from '../../foundation/base/index.ts';
 import { publishFileSync, syncPathSync } from '../../foundation/disk/index.ts';
 import { readKeys } from '../../foundation/security/index.ts';
 import { readNote } from '../../peer/folder/index.ts';
+import { runScript, settingsScript } from '../../peer/server/index.ts';
 import { candidates, fetchFirst, presentPeers } from '../connection/httpClient.ts';
 import { type LocalPeer, localPeers } from '../connection/localPeers.ts';
 import { Exit } from '../core/exit.ts';
@@ -44,6 +45,11 @@ export async function service(words: readonly string[], { data, install, uninsta
 
   const unit = unitNameOf(peer.name);
   publishFileSync(`${unitFolder}/${unit}`, text, 0o644);
+
+  const settings = await runScript(settingsScript);
+  if (!settings.ok)
+    console.error(`Warning: needrestart, apt and AppArmor are not set up for a peer: ${settings.error}.`);
+
   systemctl('daemon-reload');
   systemctl('enable', unit);
   syncPathSync(wantsFolder);

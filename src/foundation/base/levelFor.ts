@@ -117,4 +117,6 @@ export const levelFor = {
   serviceSettings: 15,
   /** DNS follows the addresses that peers report. An older manager would remove them. */
   publicAddresses: 15,
+  /** Machines are patched and rebooted in turn. */
+  maintenance: 15,
 } as const;

@@ -62,6 +62,8 @@ export type Action =
       readonly address: string;
       readonly reason: string;
     }
+  /** A machine is drained, and gets new packages or another Node. */
+  | { readonly kind: 'maintenance'; readonly peer: string; readonly reason: string }
   /** Another release serves an application. */
   | {
       readonly kind: 'release';

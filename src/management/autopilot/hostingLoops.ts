@@ -23,6 +23,7 @@ export const hostingLoops = {
     goal: 'each database and folder has a primary and three copies',
   },
   dns: { axis: 'heal', senses: 'which peers serve applications', goal: 'the names lead only to peers that serve' },
+  maintenance: { axis: 'protect', senses: 'the updates of each machine', goal: 'no machine stays unpatched' },
   streams: {
     axis: 'heal',
     senses: 'which peers ingest, coordinate and store streams',

@@ -23,6 +23,7 @@ export const loopJobs = {
   overload: 'giving clients fair shares of a saturated service',
   data: 'failover and new copies of databases and kept folders',
   dns: 'keeping the addresses in DNS',
+  maintenance: 'patching and rebooting machines',
   streams: 'failover of video streams',
   seeding: 'choosing how many viewers the peers feed',
   admission: 'limiting video to the egress budget',

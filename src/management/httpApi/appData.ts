@@ -19,6 +19,12 @@ export interface DataReport {
   readonly bytes: number;
   /** The version of PostgreSQL. */
   readonly major?: number;
+  /** What a machine needs to hold a copy of a database. With `hasImage` it needs no PostgreSQL of its own. */
+  readonly needs?: {
+    readonly architecture: string;
+    readonly extensions: readonly string[];
+    readonly hasImage: boolean;
+  };
   /** The names that a Compose file has given to a database and its user. */
   readonly owner?: { readonly role: string; readonly database: string };
   /** The other copies. `lag` is in bytes of log for a database, and in milliseconds for a copied folder. */

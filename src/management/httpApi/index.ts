@@ -86,6 +86,19 @@ export {
   type SurgeReport,
 } from './history.ts';
 export {
+  activityOf,
+  type Distribution,
+  isOpenRequest,
+  type MachineStatus,
+  type MaintenanceReport,
+  type MaintenanceRequest,
+  type MaintenanceTurn,
+  type NodeArchive,
+  type NodeSource,
+  type ServerReport,
+  type TurnPhase,
+} from './maintenance.ts';
+export {
   atParameter,
   hasStreams,
   type NetworkProblem,

@@ -1,5 +1,6 @@
 import { type Condition, textOfCondition } from '../../management/httpApi/index.ts';
 import { alertsMax, flappingHoldMs, newerKindAfterMs, resolveAfterMs } from './limits.ts';
+import { isAboutPlannedWork, isExpectedDuring } from './plannedWork.ts';
 import { rowOf } from './table.ts';
 
 /** A condition that has lasted long enough for an alert. */
@@ -47,7 +48,9 @@ export class AlertTracker {
   }
 
   update(check: AlertCheck): void {
-    for (const condition of check.conditions) if (condition.severity !== 'info') this.#onPresent(condition, check);
+    const planned = check.conditions.filter(isAboutPlannedWork);
+    for (const condition of check.conditions)
+      if (condition.severity !== 'info') this.#onPresent(condition, planned, check);
 
     for (const [id, tracked] of this.#tracked) {
       // HEALTH-2: only an observation ends an alert.
@@ -64,13 +67,13 @@ export class AlertTracker {
       if (!this.#tracked.has(id) && check.monotonicMs - atMs > flappingHoldMs) this.#resolvedMs.delete(id);
   }
 
-  #onPresent(condition: Condition, { isSender, monotonicMs, wallMs }: AlertCheck): void {
+  #onPresent(condition: Condition, planned: readonly Condition[], { isSender, monotonicMs, wallMs }: AlertCheck): void {
     const { id, severity, cause } = condition;
     const known = this.#tracked.get(id);
     if (known === undefined && (!isSender || this.#tracked.size >= alertsMax)) return;
 
     const sinceMs = known?.alert.sinceMs ?? wallMs;
-    const firstMs = known?.firstMs ?? monotonicMs;
+    const firstMs = known === undefined || isExpectedDuring(planned, condition) ? monotonicMs : known.firstMs;
     const afterMs = rowOf(condition)?.alert?.afterMs ?? newerKindAfterMs;
 
     this.#tracked.set(id, {

@@ -7,6 +7,7 @@ export { toleranceOfCells, toleranceText } from './faultTolerance.ts';
 export { preallocatedBytesMin, slowCommandMs } from './limits.ts';
 export { encodeMachineReport, machineReportOf, parseMachineReport } from './machineReport.ts';
 export type {
+  Aging,
   DnsState,
   Interval,
   MachineReport,
@@ -17,7 +18,8 @@ export type {
 } from './observation.ts';
 export { emptySources, unknownSources } from './observation.ts';
 export { kindOf } from './row.ts';
+export { nameOfDistribution } from './rows/aging.ts';
 export { backupWarning } from './rows/backups.ts';
 export { currentCopies, isDegraded } from './rows/data.ts';
 export { isAboutPeer, rowGroups, rowOf, rows } from './table.ts';
-export { counted } from './words.ts';
+export { counted, listed } from './words.ts';

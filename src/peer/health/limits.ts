@@ -72,3 +72,6 @@ export const clockOffsetMsMax = 10 * secondMs;
 export const fillingVolumeShare = 0.85;
 /** Less than this may be writes that are still in memory. */
 export const preallocatedBytesMin = 64 * 1024 * 1024;
+
+/** The end of the security updates of a program is announced this early. */
+export const supportWarningMs = 120 * dayMs;

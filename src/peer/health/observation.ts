@@ -5,8 +5,11 @@ import type {
   BackupReport,
   CertificateReport,
   Condition,
+  MaintenanceTurn,
   OperationReport,
   RepositoryReport,
+  SelfTestProblem,
+  ServerReport,
   StatusReport,
   StreamReport,
   SurgeReport,
@@ -57,6 +60,20 @@ export interface MachineState {
   readonly unitTasksMax?: number | undefined;
   /** The upgrade that it follows. */
   readonly upgrade?: Pick<UpgradeReport, 'phase' | 'version' | 'reason'> | undefined;
+  /** The maintenance of any machine, as this peer has last read it. `stall`: why it takes too long. */
+  readonly maintenance?: { readonly turn: MaintenanceTurn; readonly stall: string | undefined } | undefined;
+  readonly selfTestFailures?: readonly SelfTestProblem[] | undefined;
+  /** Missing unless the peer runs under its unit. */
+  readonly aging?: Aging | undefined;
+}
+
+/** The age of the software on a machine. */
+export interface Aging {
+  readonly nowMs: number;
+  readonly server: ServerReport;
+  /** Why work has waited for too long. */
+  readonly overdue: string | undefined;
+  readonly databases: readonly { readonly name: string; readonly major: number }[];
 }
 
 /** The summary of its `MachineState` that a peer sends to all others. */

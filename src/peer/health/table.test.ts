@@ -14,6 +14,13 @@ const expelled = {
 const clocksAt = (...offsets: number[]) => offsets.map((aheadMs, i) => ({ peer: 'ac'[i], aheadMs }));
 const idle = (count: number) => Array(count).fill(interval({ requests: [] }));
 const failedOnce = interval(requests({ ended: 1, failed: 1 }));
+const turn = (phase: string, more = {}) => ({ machine: { maintenance: { turn: { peer: 'c', phase, ...more } } } });
+const aging = (server: object, more = {}) => {
+  const current = { distribution: { id: 'debian', version: '99' }, nodeVersion: '99.0.0', securityUpdates: [] };
+  return {
+    machine: { aging: { nowMs: Date.UTC(2028, 2), server: { ...current, ...server }, databases: [], ...more } },
+  };
+};
 
 /** The id of a condition, a part of its cause, and a fault that causes it. */
 const cases: [string, string, Fault][] = [
@@ -203,6 +210,20 @@ const cases: [string, string, Fault][] = [
     'because it ended',
     { machine: { upgrade: { phase: 'reverting', version: '1.0.0', reason: 'it ended' } } },
   ],
+  ['maintenance/c', 'is being maintained, and reboots', turn('rebooting')],
+  ['downtime', 'during the maintenance of c', turn('rebooting', { allowsDowntime: true })],
+  ['maintenance-stopped/c', 'c has failed: no runc', turn('failed', { obstacle: 'no runc' })],
+  ['self-test/b', '"image". No space', { machine: { selfTestFailures: [{ kind: 'image', problem: 'No space' }] } }],
+  ['unpatched/b', 'peer c is away', aging({}, { overdue: 'peer c is away' })],
+  ['updates/b', '1 security update to install: curl', aging({ securityUpdates: ['curl'] })],
+  ['reboot/b', 'a new kernel', aging({ rebootReason: 'a new kernel' })],
+  [
+    'old-system/b',
+    'Debian 12, whose security updates end in 2028-06',
+    aging({ distribution: { id: 'debian', version: '12' } }, { nowMs: Date.UTC(2028, 3) }),
+  ],
+  ['old-node/b', 'end in 2028-04', aging({ nodeVersion: '24.22.0' })],
+  ['old-postgres/shop.db', 'have ended in 2027-11', aging({}, { databases: [{ name: 'shop.db', major: 15 }] })],
 ];
 
 /** Returns a function that observes a fault for some seconds, and returns the ids of the alerts that fire then. */

@@ -1,6 +1,7 @@
 import type { Condition } from '../../management/httpApi/index.ts';
 import type { RowContext, Sources } from './observation.ts';
 import { conditionOf, kindOf, type Row } from './row.ts';
+import { agingRows } from './rows/aging.ts';
 import { appRows } from './rows/apps.ts';
 import { backupRows } from './rows/backups.ts';
 import { cellRows } from './rows/cells.ts';
@@ -32,6 +33,7 @@ export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
   DNS: dnsRows,
   Video: streamRows,
   Maintenance: maintenanceRows,
+  'Outdated software': agingRows,
 };
 
 export const rows: readonly Row[] = Object.values(rowGroups).flat();

@@ -5,7 +5,7 @@ import {
   type UpgradeReport,
   type UpgradeState,
 } from '../../management/httpApi/index.ts';
-import { reasonLengthMax } from './limits.ts';
+import { asLine } from './reasonLine.ts';
 
 // Each change runs in a transaction, and returns its input if the upgrade has moved on meanwhile.
 
@@ -66,14 +66,6 @@ function settled(upgrade: UpgradeReport): UpgradeReport {
   if (upgrade.phase === 'running' && areAll('confirmed')) return { ...upgrade, phase: 'done' };
   if (upgrade.phase === 'reverting' && areAll('reverted')) return { ...upgrade, phase: 'failed' };
   return upgrade;
-}
-
-/** A reason may quote the output of a program, and is printed in terminals. */
-function asLine(text: string): string {
-  return text
-    .slice(0, reasonLengthMax)
-    .replace(/[\s\p{Cc}\p{Cf}]+/gu, ' ')
-    .replace(/[. ]+$/, '');
 }
 
 declare module '../../store/records/index.ts' {

@@ -35,6 +35,7 @@ import { HostedApps } from './hosting/index.ts';
 import type { PeerServices } from './http/index.ts';
 import { LongOperations } from './longOperations/index.ts';
 import { AppLoops, AppStores, AppTimers, LoopAdmin } from './loops/index.ts';
+import { MachineUpdates } from './machines/index.ts';
 import type { ProgramHost } from './maintenance/index.ts';
 import { Maintenance } from './maintenance/index.ts';
 import { peerFetchOf } from './network/index.ts';
@@ -71,7 +72,7 @@ export class Peer {
   readonly #health: HealthService;
   readonly #fetch: PeerFetch;
   readonly #status = new CachedReport(() => this.status());
-  readonly #maintenance: Maintenance;
+  readonly #upkeep: Pick<PeerServices, 'maintenance' | 'machine'>;
   /** Missing in a system with TLS. */
   readonly #peerKey: PeerKeyService | undefined;
   readonly #startedMs = performance.now();
@@ -130,7 +131,7 @@ export class Peer {
     this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
     this.#longOperations = this.#createLongOperations(manager);
-    this.#maintenance = this.#createMaintenance();
+    this.#upkeep = this.#createUpkeep();
 
     this.#stopping = new Promise((resolve) => {
       this.#announceStop = () => resolve(undefined);
@@ -206,7 +207,7 @@ export class Peer {
       longOperations: peer.#longOperations,
       streams: peer.#streams,
       status: peer.#status,
-      maintenance: peer.#maintenance,
+      ...peer.#upkeep,
       loops: new LoopAdmin(root.records),
       data: peer.#data,
       backups: peer.#backupStatus,
@@ -321,7 +322,9 @@ export class Peer {
 
   /** @internal Lets upgrades restart this peer. Only a program that consists of nothing else can allow that. */
   followUpgrades(program: ProgramHost): void {
-    this.#maintenance.followUpgrades(program);
+    const { maintenance, machine } = this.#upkeep;
+
+    void maintenance.followUpgrades(program).then(() => machine.start());
   }
 
   /** @internal Makes this peer and its other threads hand over their work, or accept work again. */
@@ -386,13 +389,13 @@ export class Peer {
     return all;
   }
 
-  #createMaintenance(): Maintenance {
-    const { root, platform } = this.#parts;
+  #createUpkeep(): Pick<PeerServices, 'maintenance' | 'machine'> {
+    const { root, platform, network } = this.#parts;
+    const access = { root, network, status: this.#status, health: this.#health, apps: this.#apps, fetch: this.#fetch };
+    const own = { name: this.name, data: this.data, log: platform.world.log };
+    const maintenance = new Maintenance(access, { ...own, install, setDrained: (is) => this.setDrained(is) });
 
-    return new Maintenance(
-      { root, status: this.#status, health: this.#health, apps: this.#apps, fetch: this.#fetch },
-      { name: this.name, data: this.data, log: platform.world.log, install, setDrained: (is) => this.setDrained(is) },
-    );
+    return { maintenance, machine: new MachineUpdates(access, { ...own, drain: maintenance.drain }) };
   }
 
   /** Addresses of peers that a newcomer can call: this one first. */
@@ -433,7 +436,8 @@ export class Peer {
     this.#backupStatus.stop();
     this.#longOperations.stop();
     this.#repository.stop();
-    this.#maintenance.stop();
+    this.#upkeep.machine.stop();
+    this.#upkeep.maintenance.stop();
     this.#health.stop();
     this.#streams.stop();
     await Promise.all([this.#apps.leave(system.isHalted), this.#parts.monitor.stop()]);

@@ -100,6 +100,8 @@ const rows = {
   drainedPeer: { name: 'hosting/drain', type: 'json', isSaved: false },
   /** The current or last upgrade. */
   upgrade: { name: 'hosting/upgrade', type: 'json', isSaved: false },
+  /** The machine that is being patched, and the round of an operator. */
+  machineUpdates: { name: 'hosting/machine-updates', type: 'json', isSaved: false },
 
   /** The sources of SCRIPT LOAD, by store and hash. Like Redis, a backup omits them. */
   scripts: { name: 'hosting/script/', type: 'bytes', isSaved: false },

@@ -19,7 +19,7 @@ export { findProgram, Launcher, nobodyUid } from './isolation/launcher.ts';
 export { memoryShare, narrowUnitTasks, taskShare } from './isolation/machineShares.ts';
 export { MemoryGroup } from './isolation/memoryGroups.ts';
 export { Namespace } from './isolation/namespace.ts';
-export { canLimit, lacksMemoryController, limitIn, ownUnit } from './isolation/ownCgroup.ts';
+export { canLimit, lacksMemoryController, lacksPidsController, limitIn, ownUnit } from './isolation/ownCgroup.ts';
 export {
   handOver,
   imagesName,

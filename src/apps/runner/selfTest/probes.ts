@@ -39,7 +39,7 @@ async function probeJail(host: ProbeHost): Promise<SelfTestResult> {
   if (machine.shownIsolation(owner) === 'jail') return result;
 
   // Processes run there with a weaker isolation, if the system permits that.
-  const remedy = `${machine.advice.replace(/^./, (first) => first.toUpperCase())}. Then restart the peer`;
+  const remedy = `${machine.advice.replace(/ and restart the peer$/, '').replace(/^i/, 'I')}. Then restart the peer`;
   return {
     kind: 'jail',
     outcome: result.outcome === 'failed' ? 'failed' : 'unsupported',

@@ -24,6 +24,8 @@ import {
   sizeMost,
   sleepLeast,
   sleepMost,
+  turnTimeoutLeast,
+  turnTimeoutMost,
   weeklyMost,
 } from './limits.ts';
 import {
@@ -40,6 +42,7 @@ import {
   webAddress,
   wholeNumber,
 } from './notation.ts';
+import { windowNotation } from './window.ts';
 
 /** One setting of the document. */
 export interface Field {
@@ -195,6 +198,30 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     name: 'dns.ttl',
     notation: duration({ min: dnsTtlLeast, max: dnsTtlMost }, 's'),
     about: 'how long resolvers keep an address; 60 s if it is missing',
+    alsoCalled: [],
+  },
+  maintenanceMode: {
+    name: 'maintenance.mode',
+    notation: authority,
+    about: '`act`: machines are patched and rebooted in turn. `advise`: conditions name what is due',
+    alsoCalled: ['updates', 'patches', 'reboot'],
+  },
+  maintenanceWindow: {
+    name: 'maintenance.window',
+    notation: windowNotation,
+    about: 'when the turn of a machine may begin',
+    alsoCalled: ['schedule', 'days', 'time-zone', 'start-time'],
+  },
+  maintenanceDowntime: {
+    name: 'maintenance.downtime',
+    notation: choice(['allow', 'refuse']),
+    about: '`allow`: also take a machine whose work no other one can do, as with fewer than three',
+    alsoCalled: ['allow-downtime'],
+  },
+  maintenanceTimeoutMs: {
+    name: 'maintenance.timeout',
+    notation: duration({ min: turnTimeoutLeast, max: turnTimeoutMost }, 's'),
+    about: 'a reboot or another step that takes longer causes an alert',
     alsoCalled: [],
   },
   'backup.folder': {

@@ -10,4 +10,5 @@ export { maskedDocument, maskedSettings } from './secrets.ts';
 export { changesBetween, settingsReport } from './settingsReport.ts';
 export { similarTo } from './suggestion.ts';
 export { template } from './template.ts';
+export { MaintenanceWindow } from './window.ts';
 export { readYaml, YamlSource } from './yamlSource.ts';

@@ -41,3 +41,9 @@ export const dnsNamesMax = 250;
 export const dnsAddressesMax = 600;
 export const dnsTtlLeast = 1_000;
 export const dnsTtlMost = 300_000;
+/** The time for one step of the maintenance of a machine. */
+export const turnTimeoutLeast = 60_000;
+export const turnTimeoutMost = 6 * 3_600_000;
+/** A shorter window could close during a drain. */
+export const windowMinutesLeast = 30;
+export const windowLengthMax = 200;

@@ -45,6 +45,13 @@ export interface Settings {
   /** A list of `PEER=ADDRESS`, for peers that visitors do not reach at the address at which other peers do. */
   readonly dnsAddresses?: string;
   readonly dnsTtlMs?: number;
+  /** The authority of the loop that patches and reboots machines, and the text of the times at which it may begin. */
+  readonly maintenanceMode: Authority;
+  readonly maintenanceWindow: string;
+  /** Whether it takes a machine that no other one can stand in for. */
+  readonly maintenanceDowntime: 'allow' | 'refuse';
+  /** A step of a machine that takes longer causes an alert, in milliseconds. */
+  readonly maintenanceTimeoutMs: number;
   /** Regular backups; undefined: none. */
   readonly backup: BackupPolicy | undefined;
   /** The URL that is called when an alert fires or is resolved; undefined: none. */
@@ -109,6 +116,10 @@ export const defaultSettings: Settings = {
   sleepAfterMs: neverSleeps,
   commands: 'private',
   authority: { configure: 'act', heal: 'act', tune: 'act', protect: 'act' },
+  maintenanceMode: 'advise',
+  maintenanceWindow: '02:00-05:00 UTC',
+  maintenanceDowntime: 'refuse',
+  maintenanceTimeoutMs: 15 * 60_000,
   backup: undefined,
   alertWebhook: undefined,
 };

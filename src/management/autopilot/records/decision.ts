@@ -94,6 +94,7 @@ export function textOfAction(action: Action): string {
     case 'sleep':
     case 'wake':
     case 'dns':
+    case 'maintenance':
       return textOfResourceAction(action);
     case 'throttle':
       return textOfThrottle(action);
@@ -168,6 +169,7 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
     case 'sleep':
     case 'wake':
     case 'dns':
+    case 'maintenance':
       return causeOfResourceAction(action, evidence);
     case 'throttle':
       return causeOfThrottle(action, evidence);
@@ -285,6 +287,8 @@ export function concerns({ action, by }: Decision, subject: string): boolean {
       return action.app === subject || action.client === subject || isNamed(by);
     case 'dns':
       return subject === 'dns' || action.address === subject || isNamed(action.peer);
+    case 'maintenance':
+      return subject === 'maintenance' || isNamed(action.peer);
     case 'seed':
       return action.stream === subject;
     case 'admit':

@@ -2,7 +2,7 @@ import type { ActionOf } from '../action.ts';
 import { size } from '../figures.ts';
 import type { Figures } from '../reasons.ts';
 
-type ResourceAction = ActionOf<'relieve' | 'evict' | 'sleep' | 'wake' | 'dns'>;
+type ResourceAction = ActionOf<'relieve' | 'evict' | 'sleep' | 'wake' | 'dns' | 'maintenance'>;
 
 export function textOfResourceAction(action: ResourceAction): string {
   switch (action.kind) {
@@ -16,6 +16,8 @@ export function textOfResourceAction(action: ResourceAction): string {
       return `application ${action.app} wakes`;
     case 'dns':
       return `the address ${action.address} of ${action.peer} ${action.change === 'add' ? 'enters' : 'leaves'} DNS`;
+    case 'maintenance':
+      return `the machine of ${action.peer} is updated`;
   }
 }
 
@@ -29,6 +31,7 @@ export function causeOfResourceAction(action: ResourceAction, evidence: Figures)
       return `it has had no client for ${timeText(evidence['afterMs'] ?? 0)}`;
     case 'wake':
     case 'dns':
+    case 'maintenance':
       return action.reason;
   }
 }

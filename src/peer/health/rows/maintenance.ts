@@ -1,3 +1,4 @@
+import { activityOf } from '../../../management/httpApi/index.ts';
 import { minuteMs, secondMs } from '../limits.ts';
 import { type Row, row } from '../row.ts';
 
@@ -44,6 +45,59 @@ export const maintenanceRows: readonly Row[] = [
     *find({ upgrade }) {
       if (upgrade?.phase === 'reverting')
         yield { cause: `The upgrade to ${upgrade.version} is being reverted, because ${upgrade.reason}` };
+    },
+  }),
+  row({
+    id: 'maintenance/NAME',
+    severity: 'info',
+    when: 'a machine is [being patched](../operate/patches.md). Meanwhile new warnings cause no alert, unless they are about another peer',
+    nextStep: 'See `selfman machine list`.',
+    source: 'machine',
+    *find({ maintenance }) {
+      if (maintenance === undefined || maintenance.stall !== undefined || maintenance.turn.phase === 'failed') return;
+
+      const { turn } = maintenance;
+      yield { name: turn.peer, cause: `The machine of ${turn.peer} is being maintained, and ${activityOf(turn)}` };
+    },
+  }),
+  row({
+    id: 'downtime',
+    severity: 'info',
+    when: 'that maintenance may interrupt applications. Meanwhile critical conditions cause no alert either',
+    nextStep: 'See `selfman machine list`.',
+    source: 'machine',
+    *find({ maintenance }) {
+      const { turn, stall } = maintenance ?? {};
+      if (turn?.allowsDowntime && turn.phase !== 'failed' && stall === undefined)
+        yield { cause: `Applications may be down during the maintenance of ${turn.peer}` };
+    },
+  }),
+  row({
+    id: 'maintenance-stopped/NAME',
+    severity: 'warning',
+    alert: { name: 'MaintenanceStopped', afterMs: 10 * secondMs },
+    when: 'a machine has failed in its maintenance, or a step takes longer than `maintenance.timeout`',
+    nextStep: 'Repair that machine and run `selfman machine update`, or replace it with `selfman machine replace`.',
+    source: 'machine',
+    *find({ maintenance }) {
+      if (maintenance === undefined) return;
+
+      const { turn, stall } = maintenance;
+      const reason = turn.phase === 'failed' ? `${turn.peer} has failed: ${turn.obstacle}` : stall;
+      if (reason !== undefined) yield { name: turn.peer, cause: `No further machine is patched, because ${reason}` };
+    },
+  }),
+  row({
+    id: 'self-test/PEER',
+    severity: 'warning',
+    alert: { name: 'SelfTestFailed', afterMs: minuteMs },
+    when: 'a machine has failed a part of its [self-test](../operate/machines.md#check-the-machines), and so gets no such work',
+    nextStep: '`selfman machine check PEER` names the remedy, and tests again.',
+    source: 'machine',
+    *find({ peer, selfTestFailures }) {
+      const first = selfTestFailures?.[0];
+      if (first !== undefined)
+        yield { name: peer, cause: `Peer ${peer} does not pass the self-test "${first.kind}". ${first.problem}` };
     },
   }),
 ];

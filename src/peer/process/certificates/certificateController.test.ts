@@ -75,32 +75,35 @@ test.each([
   ['25 days left', 25, []],
   ['8 days left', 8, ['pr-1.example.org']],
   ['no certificate', undefined, ['pr-1.example.org']],
-])('after a failed order of a wildcard with %s, names get their own certificates only if needed', async (_, daysLeft, expected) => {
-  const wildcard = '*.example.org';
-  const expiresMs = Date.now() + daysLeft * 24 * hourMs;
-  const validFromMs = expiresMs - 90 * 24 * hourMs;
-  const records = {
-    forIngress: async () => [],
-    challenges: async () => ({}),
-    // An order fails at once without a key, and is noted as failed.
-    account: async () => ({ directory: 'http://127.0.0.1:1', email: 'ada@example.org', key: '' }),
-    lifetimes: async () => new Map(daysLeft && [[wildcard, { validFromMs, receivedMs: validFromMs, expiresMs }]]),
-    failedOrders: async () => new Map([[wildcard, { count: 1, problem: 'refused', retryAtMs: Date.now() + hourMs }]]),
-    setFailedOrders: vi.fn(),
-  };
-  const services = [{ ...web, domains: ['pr-1.example.org', 'other.test'] }];
-  const content = { services, jobs: [], prepare: '', files: '', bytes: 0, secrets: {} };
-  const controller = new CertificateController({
-    records,
-    log: { note: () => undefined },
-    apps: async () => [withRelease(newApp('shop'), content, 0)],
-    dns: () => ({ wildcards: [wildcard] }),
-    manage: async () => records,
-    use: () => undefined,
-  });
-  controller.stop();
-  await controller.reconcile();
+])(
+  'after a failed order of a wildcard with %s, names get their own certificates only if needed',
+  async (_, daysLeft, expected) => {
+    const wildcard = '*.example.org';
+    const expiresMs = Date.now() + daysLeft * 24 * hourMs;
+    const validFromMs = expiresMs - 90 * 24 * hourMs;
+    const records = {
+      forIngress: async () => [],
+      challenges: async () => ({}),
+      // An order fails at once without a key, and is noted as failed.
+      account: async () => ({ directory: 'http://127.0.0.1:1', email: 'ada@example.org', key: '' }),
+      lifetimes: async () => new Map(daysLeft && [[wildcard, { validFromMs, receivedMs: validFromMs, expiresMs }]]),
+      failedOrders: async () => new Map([[wildcard, { count: 1, problem: 'refused', retryAtMs: Date.now() + hourMs }]]),
+      setFailedOrders: vi.fn(),
+    };
+    const services = [{ ...web, domains: ['pr-1.example.org', 'other.test'] }];
+    const content = { services, jobs: [], prepare: '', files: '', bytes: 0, secrets: {} };
+    const controller = new CertificateController({
+      records,
+      log: { note: () => undefined },
+      apps: async () => [withRelease(newApp('shop'), content, 0)],
+      dns: () => ({ wildcards: [wildcard] }),
+      manage: async () => records,
+      use: () => undefined,
+    });
+    controller.stop();
+    await controller.reconcile();
 
-  const ordered = () => records.setFailedOrders.mock.calls.map(([domain]) => domain).sort();
-  await expect.poll(ordered, { timeout: 10_000 }).toEqual(['other.test', ...expected]);
-});
+    const ordered = () => records.setFailedOrders.mock.calls.map(([domain]) => domain).sort();
+    await expect.poll(ordered, { timeout: 10_000 }).toEqual(['other.test', ...expected]);
+  },
+);

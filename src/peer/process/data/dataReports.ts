@@ -128,6 +128,11 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
     standby: sync,
     bytes: own?.figures.bytes ?? 0,
     major,
+    needs: {
+      architecture: database.architecture,
+      extensions: database.extensions ?? [],
+      hasImage: database.hasImage === true,
+    },
     ...(database.owner && { owner: database.owner }),
     copies,
     backupOwners: [id, ...(database.ancestors ?? [])],

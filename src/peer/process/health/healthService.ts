@@ -46,6 +46,7 @@ interface HealthHost extends AlertHost, RecordReaders {
     readonly drain: { readonly isDrained: boolean };
     readonly currentUpgrade: MachineState['upgrade'];
   };
+  readonly machine: { readonly state: Pick<MachineState, 'maintenance' | 'aging'> };
 }
 
 /** Observes the system for the table of conditions. It also publishes the report of this machine, and runs the alerts. */
@@ -96,6 +97,8 @@ export class HealthService {
       isDrained: maintenance?.drain.isDrained,
       unitTasksMax: narrowUnitTasks(),
       upgrade: maintenance?.currentUpgrade,
+      selfTestFailures: this.#parts.runtime.runner?.report.selfTestFailures,
+      ...this.#started?.peer.machine.state,
     });
   }
 

@@ -15,6 +15,7 @@ import type { HealthService } from '../health/index.ts';
 import type { HostedApps } from '../hosting/index.ts';
 import type { LongOperations } from '../longOperations/index.ts';
 import type { AppLoops, AppStores, LoopAdmin } from '../loops/index.ts';
+import type { MachineUpdates } from '../machines/index.ts';
 import type { Maintenance } from '../maintenance/index.ts';
 import type { Monitor } from '../monitor/index.ts';
 import type { NetworkService } from '../network/index.ts';
@@ -44,6 +45,7 @@ export interface PeerServices {
   readonly disk: DiskSurvey;
   readonly health: HealthService;
   readonly maintenance: Maintenance;
+  readonly machine: MachineUpdates;
   readonly monitor: Monitor;
   readonly network: NetworkService;
   readonly fetch: PeerFetch;

@@ -30,6 +30,11 @@ export interface DecisionQuery {
 
 const { decisions, holds, loads, orders } = systemRecords;
 
+const firstLevels: Partial<Record<LoopName, number>> = {
+  quarantine: levelFor.quarantine,
+  maintenance: levelFor.maintenance,
+};
+
 /** Reads the records of the loops for operators, and holds loops. */
 export class LoopAdmin {
   readonly #records: RecordStore;
@@ -118,7 +123,7 @@ export class LoopAdmin {
       return failure(`there is no loop ${loop}. The loops are ${loopNames.join(', ')}`);
 
     // An older peer could not resume a loop that it does not know.
-    const known = loopNames.filter((name) => name !== 'quarantine' || !isHeld || level >= levelFor.quarantine);
+    const known = loopNames.filter((name) => !isHeld || level >= (firstLevels[name] ?? 0));
     if (loop !== undefined && !known.includes(loop))
       return failure(`the loop ${loop} starts when all peers are upgraded`);
 

@@ -1,7 +1,9 @@
 /** Drains and upgrades. */
 
-export { drainRequestMs } from './limits.ts';
+export type { Drain } from './drain.ts';
+export { drainedText } from './drainLock.ts';
+export { busyPollMs, drainRequestMs, idlePollMs, responseMsMax } from './limits.ts';
 export { Maintenance, type MaintenanceHost } from './maintenance.ts';
-export type { SystemAccess } from './systemObserver.ts';
+export { observeHealth, observeSystem, ownProblems, type SystemAccess } from './systemObserver.ts';
 export { underWayText } from './upgradeAdmin.ts';
 export type { ProgramHost } from './upgradeSteps.ts';

@@ -50,7 +50,8 @@ export class Maintenance {
     return this.#loop?.current;
   }
 
-  followUpgrades(program: ProgramHost): void {
+  /** Resolves when no drain from before the start is left. */
+  async followUpgrades(program: ProgramHost): Promise<void> {
     const { name, log } = this.#host;
     const { drain, packages, upgrades: admin } = this;
     const parts = { name, program, drain, packages, admin, peer: this.#peer, folder: this.#folder };
@@ -58,7 +59,8 @@ export class Maintenance {
     this.#loop = loop;
 
     // The lock of a drain before the restart may not have expired yet.
-    void drain.undo().then(() => loop.run());
+    await drain.undo();
+    void loop.run();
   }
 
   stop(): void {

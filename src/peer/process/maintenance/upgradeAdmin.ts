@@ -7,7 +7,7 @@ import {
   type UpgradeStatus,
 } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
-import { obstaclesTo, upgradedPeers } from '../../maintenance/index.ts';
+import { obstaclesTo, textOfTurn, upgradedPeers } from '../../maintenance/index.ts';
 import { unreachable } from '../core/recordStore.ts';
 import { drainedText } from './drainLock.ts';
 import { responseMsMax } from './limits.ts';
@@ -69,6 +69,10 @@ export class UpgradeAdmin {
     const created = await this.#peer.root.records.transact(async (tx): Promise<Result<UpgradeReport, string>> => {
       const last = await tx.get(systemRecords.upgrade);
       if (last !== undefined && isUnderWay(last)) return repeated(last, upgrade);
+
+      const { turn } = (await tx.get(systemRecords.machineUpdates)) ?? {};
+      if (turn !== undefined && turn.phase !== 'failed')
+        return failure(`${textOfTurn(turn)}. See selfman machine list`);
 
       const drained = await tx.get(systemRecords.drainedPeer);
       if (drained !== undefined) return failure(drainedText(drained));

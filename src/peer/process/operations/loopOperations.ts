@@ -63,7 +63,7 @@ export const loopOperations: readonly Operation[] = [
     route: 'GET /loops',
     role: 'read',
     summary: 'JSON: the loops of this peer, and the names of the loops that are held',
-    async run({ root, loops, apps, data, streams }) {
+    async run({ root, loops, apps, data, streams, machine }) {
       const held = await loops.held();
       return Response.json({
         loops: [
@@ -71,6 +71,7 @@ export const loopOperations: readonly Operation[] = [
           ...(await apps.loops()),
           ...data.loops,
           ...streams.loops,
+          ...machine.loops,
         ],
         held,
       });

@@ -1,12 +1,13 @@
 import {
   isOlder,
   isUnderWay,
+  type MaintenanceTurn,
   packageBytesMax,
   type UpgradeStatus,
   version,
 } from '../../../management/httpApi/index.ts';
 import { hashOf, inspectPackage } from '../../installer/index.ts';
-import { withFailure } from '../../maintenance/index.ts';
+import { textOfTurn, withFailure } from '../../maintenance/index.ts';
 import { unreachable } from '../core/recordStore.ts';
 import { flag, jsonOr, type Operation, operation, type PeerServices, reply, requesterOf } from '../http/index.ts';
 import { drainRequestMs, underWayText } from '../maintenance/index.ts';
@@ -34,12 +35,16 @@ export const maintenanceOperations: readonly Operation[] = [
     ...drainAccess,
     route: 'POST /drain/undo',
     summary: 'Lets a drained peer accept work again',
-    async run({ maintenance, status }) {
+    async run({ maintenance, machine, status }) {
       const upgrade = maintenance.currentUpgrade;
       if (upgrade !== undefined) return reply(`Nothing was changed: ${underWayText(upgrade)}.`, 409);
 
+      const { name } = (await status.get()).self;
+      const turn = await activeTurn(machine);
+      if (turn?.peer === name) return reply(`Nothing was changed: ${textOfTurn(turn)}. See selfman machine list.`, 409);
+
       await maintenance.drain.undo();
-      return reply(`Peer ${(await status.get()).self.name} accepts work.`);
+      return reply(`Peer ${name} accepts work.`);
     },
   }),
   operation({
@@ -102,16 +107,32 @@ export const maintenanceOperations: readonly Operation[] = [
   }),
 ];
 
-async function refusalOfDrain({ maintenance, status, isStarted }: PeerServices): Promise<Response | undefined> {
+async function refusalOfDrain({
+  maintenance,
+  machine,
+  status,
+  isStarted,
+}: PeerServices): Promise<Response | undefined> {
   const { name } = (await status.get()).self;
   const refusal = (reason: string): Response => reply(`Peer ${name} cannot be drained: ${reason}.`, 409);
   if (name.includes('/')) return refusal(`it is a thread of peer ${name.split('/')[0]}. Drain that one`);
   if (!isStarted()) return refusal('it is still starting');
 
+  const turn = await activeTurn(machine);
+  if (turn !== undefined) return refusal(`${textOfTurn(turn)}. See selfman machine list`);
+
   // An upgrade would restart the peer, and so undo the drain.
   const upgrade = await maintenance.upgrades.read();
   if (!upgrade.ok) return refusal(upgrade.error);
   return upgrade.value && isUnderWay(upgrade.value) ? refusal(underWayText(upgrade.value)) : undefined;
+}
+
+/** The loop would undo the drain of its own machine, and count on all others. */
+async function activeTurn(machine: PeerServices['machine']): Promise<MaintenanceTurn | undefined> {
+  const found = await machine.admin.read();
+  const turn = found.ok ? found.value.turn : undefined;
+
+  return turn?.phase === 'failed' || machine.state.maintenance?.stall !== undefined ? undefined : turn;
 }
 
 async function drain({ maintenance, status }: PeerServices): Promise<Response> {

@@ -81,6 +81,8 @@ export const policyOperations: readonly Operation[] = [
         );
       if (values.value.dnsProvider !== undefined && !(await reachesLevel(peer.root, levelFor.resourceLoops)))
         return reply('dns.provider needs version 0.6.0 on all peers. Upgrade them first.', 409);
+      if (values.value.maintenanceMode === 'act' && !(await reachesLevel(peer.root, levelFor.maintenance)))
+        return reply('maintenance.mode: act needs the current version on all peers. Upgrade them first.', 409);
 
       if (test) return dryRun(peer, values.value);
       if (check) {

@@ -13,6 +13,7 @@ import { healthOperations } from './healthOperations.ts';
 import { instanceOperations } from './instanceOperations.ts';
 import { longOperationRoutes } from './longOperationRoutes.ts';
 import { loopOperations } from './loopOperations.ts';
+import { machineOperations } from './machineOperations.ts';
 import { maintenanceOperations } from './maintenanceOperations.ts';
 import { peerOperations } from './peerOperations.ts';
 import { pointOperations } from './pointOperations.ts';
@@ -25,7 +26,7 @@ import { tokenOperations } from './tokenOperations.ts';
 export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Peer: peerOperations,
   Health: healthOperations,
-  Maintenance: maintenanceOperations,
+  Maintenance: [...maintenanceOperations, ...machineOperations],
   Console: consoleOperations,
   Data: dataOperations,
   Backups: backupOperations,

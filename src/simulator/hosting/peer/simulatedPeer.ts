@@ -115,7 +115,7 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
     { root, apps, health, status: { get: entry.status }, fetch: entry.fetch },
     { name, data: machine.directory, log: world.log, install: installPackage, setDrained },
   );
-  maintenance.followUpgrades(program);
+  void maintenance.followUpgrades(program);
 
   return {
     apps,

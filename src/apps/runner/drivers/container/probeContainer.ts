@@ -1,11 +1,11 @@
 import { chmodSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { ErrorTail, type Machine } from '../../machine/index.ts';
-import { outcomeOf } from '../../postgres/index.ts';
+import type { Machine } from '../../machine/index.ts';
 import { Bundle, stagedRoot } from './bundle.ts';
 import { userIn } from './imageFiles.ts';
 import { importArchive } from './images/imagePull.ts';
 import { ImageStore } from './images/imageStore.ts';
+import { supervise } from './images/imageWork.ts';
 import { LayerStore } from './images/layerStore.ts';
 import { UnpackedImage } from './images/unpackedImage.ts';
 import { PrivateNetwork } from './network/privateNetwork.ts';
@@ -62,15 +62,14 @@ export async function runProbeContainer(
 
     const commands = bundle.commandsFor(machine, program, { release: folder, own: folder });
     const launch = { words: runc.wordsToRun(id, network.path, commands), uid: undefined, isJailed: true };
-    const tail = new ErrorTail([]);
-    let output = '';
-    const group = machine.spawn(launch, { cwd: bundle.folder, env: runc.environment }, (chunk) => {
-      tail.append(chunk);
-      output ||= String(chunk);
-    });
-
-    await outcomeOf(group, tail, 'runc', signal);
-    if (output === '') throw new Error('runc has ended without starting the container');
+    let hasPrinted = false;
+    await supervise({ scratch: folder, signal }, (print) =>
+      machine.spawn(launch, { cwd: bundle.folder, env: runc.environment }, (chunk, isError) => {
+        hasPrinted = true;
+        print(chunk, isError);
+      }),
+    );
+    if (!hasPrinted) throw new Error('runc has ended without starting the container');
   } finally {
     network.close();
     await runc.remove(id);

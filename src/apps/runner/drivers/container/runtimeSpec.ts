@@ -5,6 +5,7 @@ import {
   containerIdCount,
   containerRoot,
   lacksMemoryController,
+  lacksPidsController,
   memoryShare,
   oomScoreOf,
   taskShare,
@@ -78,7 +79,10 @@ export function runtimeSpecOf(input: SpecInput): object {
 
 /** Returns lines for the log of a container about the limits that this machine cannot set. */
 export function notesOnLimits(settings: Container, memoryLimitBytes: number | undefined): readonly string[] {
-  const { notes } = processLimitsOf(settings);
+  const ofProcesses = lacksPidsController()
+    ? ['Its processes are not limited, because this machine has no pids controller.\n']
+    : [];
+  const notes = [...processLimitsOf(settings).notes, ...ofProcesses];
   if (memoryLimitBytes === undefined || !lacksMemoryController()) return notes;
 
   const advice = 'Add cgroup_enable=memory to its command line, on a Raspberry Pi in /boot/firmware/cmdline.txt';
@@ -118,7 +122,7 @@ function resourcesOf({ settings: { cpus, processesMax = tasksMaxDefault }, memor
 
   return {
     devices: [{ allow: false, access: 'rwm' }],
-    pids: { limit: Math.min(processesMax, taskShare()) },
+    ...(!lacksPidsController() && { pids: { limit: Math.min(processesMax, taskShare()) } }),
     // The second number counts memory and swap together. A container without a limit of its own may swap.
     ...(isLimited && { memory: { limit, ...(canLimit('swap') && limit < share && { swap: limit }) } }),
     ...(cpus && { cpu: { period: cpuPeriodMicros, quota: Math.round(cpus * cpuPeriodMicros) } }),

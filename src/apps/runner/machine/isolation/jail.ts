@@ -232,7 +232,7 @@ export function jailAdvice(error: string | undefined): string {
   const quoted = `bubblewrap fails with "${error}"`;
   if (!/uid map|namespace|RTM_NEWADDR|Permission denied|not permitted/.test(error)) return `${quoted}. Fix that`;
   return (
-    `${quoted}. Allow it to create user namespaces (on Ubuntu 24.04, install apparmor-profiles and load the AppArmor ` +
-    'profile /usr/share/apparmor/extra-profiles/bwrap-userns-restrict) and restart the peer'
+    `${quoted}. Allow it to create user namespaces (on Ubuntu, selfman service --install loads an AppArmor profile ` +
+    'for that) and restart the peer'
   );
 }

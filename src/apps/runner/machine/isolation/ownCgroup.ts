@@ -37,6 +37,11 @@ export function lacksMemoryController({ controllers, table = '' } = controllerLi
   return controllers === undefined ? /^memory\s.*\s0$/m.test(table) : !/\bmemory\b/.test(controllers);
 }
 
+/** Whether the peer has cgroups of version 2 that cannot limit processes, as in some system containers. */
+export function lacksPidsController({ controllers } = controllerLists()): boolean {
+  return controllers !== undefined && !/\bpids\b/.test(controllers);
+}
+
 /** Whether cgroups of this machine can limit memory, or swap. Otherwise `runc` fails at such a limit. */
 export function canLimit(resource: keyof typeof limitFiles): boolean {
   const own = ownCgroup();

@@ -144,7 +144,9 @@ async function checkPrograms(
   if (hasImage) return;
 
   await installations.folderOf(major).catch(() => {
-    throw new Error(`its backup is from PostgreSQL ${major}. Install postgresql-${major} on the peers, and try again`);
+    throw new Error(
+      `its backup is from PostgreSQL ${major}. Install postgresql-${major} on the peers, as selfman machine add --postgres ${major} --pgdg does, and try again`,
+    );
   });
 }
 

@@ -61,7 +61,10 @@ export function startInJail(work: ImageWork, line: string, more: Partial<StartRe
 }
 
 /** Runs processes to their end, and rejects with their last error. They are killed before they fill the disk. */
-export async function supervise({ scratch, signal }: ImageWork, start: (print: Print) => ProcessGroup): Promise<void> {
+export async function supervise(
+  { scratch, signal }: Pick<ImageWork, 'scratch' | 'signal'>,
+  start: (print: Print) => ProcessGroup,
+): Promise<void> {
   let errors = '';
   const group = start((chunk) => {
     errors = (errors + String(chunk)).slice(-errorTailBytesMax);

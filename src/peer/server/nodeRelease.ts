@@ -1,17 +1,6 @@
 import { failure, type Result, success } from '../../foundation/base/index.ts';
-
-/** One archive of nodejs.org. */
-export interface NodeArchive {
-  readonly version: string;
-  readonly url: string;
-  readonly sha256: string;
-}
-
-/** The origin of Node: a copy of nodejs.org/dist, and the text of the SHASUMS256.txt of one release. */
-export interface NodeSource {
-  readonly mirror: string;
-  readonly checksums: string;
-}
+import type { NodeArchive, NodeSource } from '../../management/httpApi/index.ts';
+import { mirrorLengthMax } from './limits.ts';
 
 export const officialMirror = 'https://nodejs.org/dist';
 
@@ -39,8 +28,21 @@ export function nodeArchive({ mirror, checksums }: NodeSource, architecture: str
   if (sha256 === undefined || version === undefined)
     return failure(`--node-checksums has no line for ${platform}.tar.gz. Give the SHASUMS256.txt of a release.`);
 
-  if (version.localeCompare(oldestVersion, 'en', { numeric: true }) < 0)
+  if (isEarlier(version, oldestVersion))
     return failure(`--node-checksums is for Node ${version}. Use ${oldestVersion} or later.`);
 
   return success({ version, url: `${mirror.replace(/\/$/, '')}/v${version}/${file}`, sha256 });
+}
+
+/** Returns the address of the checksums of the latest release with the same major version. */
+export function latestChecksumsUrl(version: string): string {
+  return `${officialMirror}/latest-v${Number.parseInt(version, 10)}.x/SHASUMS256.txt`;
+}
+
+export function isEarlier(version: string, other: string): boolean {
+  return version.localeCompare(other, 'en', { numeric: true }) < 0;
+}
+
+export function isMirror(url: string): boolean {
+  return url.length <= mirrorLengthMax && /^https?:\/\/\S+$/.test(url) && URL.canParse(url);
 }

@@ -1,0 +1,107 @@
+import {
+  isOpenRequest,
+  type MaintenanceReport,
+  type MaintenanceRequest,
+  type MaintenanceTurn,
+} from '../../management/httpApi/index.ts';
+import { asLine } from './reasonLine.ts';
+
+// Each change runs in a transaction, and returns its input if the record has moved on meanwhile.
+
+/** MAINT-1: one machine at most has a turn. */
+export function withNewTurn(record: MaintenanceReport, turn: MaintenanceTurn): MaintenanceReport {
+  return record.turn === undefined ? { ...withWaitingObstacle(record, turn.peer, undefined), turn } : record;
+}
+
+/** Changes the turn, if it is still as it was `seen`. */
+export function withTurn(
+  record: MaintenanceReport,
+  seen: MaintenanceTurn,
+  fields: Partial<MaintenanceTurn>,
+): MaintenanceReport {
+  if (!isAt(record, seen)) return record;
+
+  const obstacle = fields.obstacle && asLine(fields.obstacle);
+  return { ...record, turn: { ...seen, ...fields, obstacle } };
+}
+
+/** MAINT-2: a failed turn stays, and so stops all others. */
+export function withFailedTurn(record: MaintenanceReport, seen: MaintenanceTurn, reason: string): MaintenanceReport {
+  if (!isAt(record, seen)) return record;
+
+  const failed = withTurn(record, seen, { phase: 'failed', obstacle: reason });
+  const rejectedNode = seen.node?.version ?? record.rejectedNode;
+  return { ...withFailedRequest(failed, `${seen.peer} has failed: ${reason}`), rejectedNode };
+}
+
+export function withoutTurn(record: MaintenanceReport, seen: MaintenanceTurn): MaintenanceReport {
+  return isAt(record, seen) ? { ...record, turn: undefined } : record;
+}
+
+/** `reason`: why the machine still needs a reboot after one. */
+export function withLastingReboot(
+  record: MaintenanceReport,
+  peer: string,
+  reason: string | undefined,
+): MaintenanceReport {
+  const others = Object.entries(record.lastingReboots ?? {}).filter(([name]) => name !== peer);
+
+  return { ...record, lastingReboots: Object.fromEntries(reason === undefined ? others : [...others, [peer, reason]]) };
+}
+
+/**
+ * Begins the round of an operator. A machine that has failed repeats its turn first, so it must pass its tests before
+ * another one begins. After a change of Node it has the old one again, and needs no such proof.
+ */
+export function withRequest(record: MaintenanceReport, request: MaintenanceRequest): MaintenanceReport {
+  const { turn } = record;
+  if (turn?.phase !== 'failed') return { request, turn };
+  if (turn.node !== undefined) return { request };
+
+  const allowsDowntime = turn.allowsDowntime || request.allowsDowntime;
+  return {
+    request,
+    turn: { ...turn, id: request.id, phase: 'installing', allowsDowntime, bootId: undefined, obstacle: undefined },
+  };
+}
+
+export function withFailedRequest(record: MaintenanceReport, reason: string): MaintenanceReport {
+  const { request } = record;
+
+  return isOpenRequest(request) ? { ...record, request: { ...request, failure: asLine(reason) } } : record;
+}
+
+export function withoutWaiting(record: MaintenanceReport, peer: string): MaintenanceReport {
+  const { request } = record;
+  if (!isOpenRequest(request)) return record;
+
+  return { ...record, request: { ...request, waiting: request.waiting.filter(({ name }) => name !== peer) } };
+}
+
+export function withWaitingObstacle(
+  record: MaintenanceReport,
+  peer: string,
+  text: string | undefined,
+): MaintenanceReport {
+  const { request } = record;
+  if (!isOpenRequest(request)) return record;
+
+  const obstacle = text && asLine(text);
+  const waiting = request.waiting.map((one) => (one.name === peer ? { name: peer, obstacle } : one));
+  return { ...record, request: { ...request, waiting } };
+}
+
+/** Returns the request that waits for a peer. */
+export function requestFor({ request }: MaintenanceReport, peer: string): MaintenanceRequest | undefined {
+  return isOpenRequest(request) && request.waiting.some(({ name }) => name === peer) ? request : undefined;
+}
+
+function isAt({ turn }: MaintenanceReport, { id, phase }: MaintenanceTurn): boolean {
+  return turn?.id === id && turn.phase === phase;
+}
+
+declare module '../../store/records/index.ts' {
+  interface RecordValues {
+    machineUpdates: MaintenanceReport;
+  }
+}

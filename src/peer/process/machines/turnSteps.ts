@@ -1,0 +1,259 @@
+import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { attempt, must } from '../../../foundation/base/index.ts';
+import type { MaintenanceReport, MaintenanceRequest, MaintenanceTurn } from '../../../management/httpApi/index.ts';
+import {
+  absenceIn,
+  afterTest,
+  downtimeAdvice,
+  obstaclesTo,
+  type Preparation,
+  regressionIn,
+  requestFor,
+  type TurnStep,
+  troubledServices,
+  withFailedRequest,
+  withFailedTurn,
+  withNewTurn,
+  withoutTurn,
+  withoutWaiting,
+  withTurn,
+  withWaitingObstacle,
+} from '../../maintenance/index.ts';
+import { type MachineJob, runScript } from '../../server/index.ts';
+import type { Drain } from '../maintenance/index.ts';
+import { observeSystem, ownProblems, type SystemAccess } from '../maintenance/index.ts';
+import { refusalMs, setbackMs, shutdownMsMax, windowSearchMs } from './limits.ts';
+import { testWork } from './machineCheck.ts';
+import type { ServerWatch } from './serverWatch.ts';
+import { lackIn, type TurnAdmin } from './turnAdmin.ts';
+
+export interface TurnParts {
+  readonly name: string;
+  readonly peer: SystemAccess;
+  readonly admin: TurnAdmin;
+  readonly drain: Drain;
+  readonly watch: ServerWatch;
+  readonly job: MachineJob;
+  /** Aborts when the peer stops. */
+  readonly stopped: AbortSignal;
+  /** Called when this machine has got its turn. */
+  onBegin(reason: string): void;
+}
+
+/** It changes with each boot of the machine. */
+export const bootId = attempt(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()) ?? 'unknown';
+
+/** A value that holds for a while, and only as long as the same request is open, or none. */
+interface Expiring<T> {
+  readonly value: T;
+  readonly untilMs: number;
+  readonly requestId: string | undefined;
+}
+
+/** Carries out the steps of this machine. Each can be repeated after a crash. */
+export class TurnSteps {
+  /** Whether it has drained this peer. */
+  isDrained = false;
+  readonly #parts: TurnParts;
+  #preparation: Expiring<Preparation> | undefined;
+  #setback: Expiring<string> | undefined;
+  #request: MaintenanceRequest | undefined;
+
+  constructor(parts: TurnParts) {
+    this.#parts = parts;
+  }
+
+  get preparation(): Preparation {
+    return this.#valueOf(this.#preparation) ?? { kind: 'due' };
+  }
+
+  get setback(): string | undefined {
+    return this.#valueOf(this.#setback);
+  }
+
+  /** Lets the peer accept work when its turn no longer needs the drain. */
+  async follow(record: MaintenanceReport, id: string): Promise<void> {
+    const { turn } = record;
+    this.#request = requestFor(record, this.#parts.name);
+
+    const needsDrain = turn?.peerId === id && turn.phase !== 'recovering' && turn.phase !== 'failed';
+    if (!needsDrain) await this.#undrain();
+  }
+
+  async take(step: TurnStep, { turn: found }: MaintenanceReport, id: string): Promise<unknown> {
+    const { admin, job } = this.#parts;
+    const turn = (): MaintenanceTurn => must(found, 'this step follows from a turn');
+
+    switch (step.kind) {
+      case 'wait':
+        return this.#wait(found?.peerId === id ? found : undefined, step.obstacle);
+      case 'prepare':
+        return this.#prepare();
+      case 'report':
+        return admin.change((record) => withoutWaiting(record, step.peer));
+      case 'giveUp':
+        return admin.change((record) => withFailedRequest(record, step.reason));
+      case 'begin':
+        return this.#begin(step, id);
+      case 'drain':
+        return this.#drain(turn());
+      case 'advance':
+        return admin.change((record) => withTurn(record, turn(), { phase: step.phase }));
+      case 'install': {
+        const started = await (turn().node === undefined ? job.updatePackages(turn().id) : job.replaceNode(turn().id));
+        return started.ok || this.fail(turn(), `its job does not start: ${started.error}`);
+      }
+      case 'test':
+        return this.#test(turn());
+      case 'reboot':
+        return this.#reboot(turn());
+      case 'fail':
+        return this.fail(turn(), step.reason);
+      case 'end':
+        return this.#end(turn(), step.obstacle);
+    }
+  }
+
+  /** The stop of the peer makes any step fail, and the next start repeats it. */
+  async fail(turn: MaintenanceTurn, reason: string): Promise<void> {
+    const { admin, stopped } = this.#parts;
+
+    if (!stopped.aborted) await admin.change((record) => withFailedTurn(record, turn, reason));
+  }
+
+  holdBack(reason: string, ms: number): void {
+    this.#setback = this.#expiring(reason, ms);
+  }
+
+  async #wait(own: MaintenanceTurn | undefined, obstacle: string | undefined): Promise<void> {
+    const { admin, name, watch } = this.#parts;
+    if (obstacle !== undefined) watch.noteObstacle(obstacle);
+
+    if (own?.phase === 'installing' && obstacle !== undefined) await this.#undrain();
+    if (own !== undefined && own.obstacle !== obstacle)
+      await admin.change((record) => withTurn(record, own, { obstacle }));
+    if (own === undefined && this.#request !== undefined)
+      await admin.change((record) => withWaitingObstacle(record, name, obstacle));
+  }
+
+  async #prepare(): Promise<void> {
+    const preparation = await this.#parts.watch
+      .prepare(this.#request?.node)
+      .catch(({ message }: Error) => ({ kind: 'failed', reason: message }) as const);
+    if (this.#parts.stopped.aborted) return;
+
+    const isComplete = preparation.kind === 'ready' && preparation.server.checkProblem === undefined;
+    this.#preparation = this.#expiring(preparation, isComplete ? windowSearchMs : setbackMs);
+  }
+
+  async #begin({ node, allowsDowntime }: TurnStep & { kind: 'begin' }, peerId: string): Promise<void> {
+    const { name, peer, admin, watch, stopped, onBegin } = this.#parts;
+
+    const system = await observeSystem(peer);
+    if (!system.ok) return this.holdBack(system.error, refusalMs);
+
+    const obstacles = obstaclesTo(name, system.value);
+    const needsDowntime = obstacles.some(({ kind }) => kind === 'lasting');
+    const obstacle = obstacles.find(({ kind }) => kind !== 'lasting' || !allowsDowntime);
+    const text = obstacle?.kind === 'lasting' ? `${obstacle.text}. ${downtimeAdvice}` : obstacle?.text;
+    const refusal = text ?? lackIn(system.value);
+    if (refusal !== undefined) return this.holdBack(refusal, refusalMs);
+
+    const results = peer.apps.runner === undefined ? undefined : await testWork(peer, stopped);
+    if (results?.ok === false) return this.holdBack(`its self-test does not run: ${results.error}`, refusalMs);
+
+    const problems = [...(await ownProblems(name, peer, system.value)), ...system.value.health.conditions];
+    const turn: MaintenanceTurn = {
+      id: randomUUID(),
+      peer: name,
+      peerId,
+      phase: 'draining',
+      node,
+      allowsDowntime: needsDowntime,
+      passed: results?.value.flatMap(({ kind, outcome }) => (outcome === 'passed' ? kind : [])) ?? [],
+      knownProblems: [...problems.map(({ id }) => id), ...troubledServices(system.value)],
+    };
+
+    const taken = await admin.change((record) => withNewTurn(record, turn), { begins: true });
+    if (!taken.ok) return this.holdBack(taken.error, refusalMs);
+    if (taken.value.turn?.id !== turn.id) return;
+
+    const { updates = 0, rebootReason = 'it has updates' } = watch.findings.server ?? {};
+    onBegin(
+      node
+        ? `Node ${node.version} is to run`
+        : updates > 0
+          ? `apt has updates for ${updates} of its packages`
+          : rebootReason,
+    );
+  }
+
+  async #drain({ allowsDowntime }: MaintenanceTurn): Promise<boolean> {
+    const { drain } = this.#parts;
+    const outcome = await drain.run(allowsDowntime ? ['lasting'] : []);
+    this.isDrained = true;
+    if (outcome.kind === 'drained') return true;
+
+    await this.#undrain();
+    this.holdBack(outcome.reason, outcome.kind === 'undone' ? setbackMs : refusalMs);
+    return false;
+  }
+
+  async #undrain(): Promise<void> {
+    if (this.isDrained) await this.#parts.drain.undo();
+    this.isDrained = false;
+  }
+
+  async #test(turn: MaintenanceTurn): Promise<void> {
+    const { peer, admin, watch, job, stopped } = this.#parts;
+    this.#preparation = undefined;
+
+    const results = peer.apps.runner === undefined ? undefined : await testWork(peer, stopped);
+    if (results?.ok === false) return this.#wait(turn, `its self-test does not run: ${results.error}`);
+
+    const tested = { results: results?.value ?? [], server: await watch.inspect(), bootId };
+    if (stopped.aborted) return;
+
+    // The verdict lets the job stop this peer, so a failure is in the record first.
+    const isRejected = regressionIn(turn, tested) !== undefined;
+    if (turn.node !== undefined && !isRejected) job.decide('keep');
+    await admin.change((record) => afterTest(record, turn, tested));
+    if (turn.node !== undefined && isRejected) job.decide('take back');
+  }
+
+  async #reboot(turn: MaintenanceTurn): Promise<void> {
+    if (!(await this.#drain(turn))) return;
+
+    // After a restart of the peer that was a whole drain, during which a machine may have failed.
+    const absence = absenceIn((await this.#parts.peer.status.get()).peers);
+    if (absence !== undefined) return this.holdBack(absence, refusalMs);
+
+    const begun = await runScript('systemctl reboot');
+    if (!begun.ok) return this.fail(turn, `it cannot reboot: ${begun.error}`);
+
+    // No other step may follow while systemd stops the units.
+    await pause(shutdownMsMax, undefined, { signal: this.#parts.stopped, ref: false });
+    await this.fail(turn, `it has not stopped within ${shutdownMsMax / 60_000} minutes of systemctl reboot`);
+  }
+
+  async #end(turn: MaintenanceTurn, obstacle: string | undefined): Promise<void> {
+    const { admin, watch } = this.#parts;
+    watch.noteObstacle(obstacle);
+
+    // The next machine needs the lock of the drain.
+    await this.#undrain();
+    await admin.change((record) => withoutTurn(record, turn));
+  }
+
+  #expiring<T>(value: T, ms: number): Expiring<T> {
+    return { value, untilMs: performance.now() + ms, requestId: this.#request?.id };
+  }
+
+  #valueOf<T>(held: Expiring<T> | undefined): T | undefined {
+    return held !== undefined && performance.now() < held.untilMs && held.requestId === this.#request?.id
+      ? held.value
+      : undefined;
+  }
+}
