@@ -33,6 +33,16 @@ function expressionOf(row) {
   return `max by (job, subject, app) (${isAlwaysKnown ? present : `${present} or (${firing} unless on (job) (${knowing}))`})`;
 }
 
+/** MAINT-6: planned work alerts no one. A rule cannot tell the machines apart, so it holds back all warnings. */
+function unlessPlanned(expression, severity, name) {
+  const kind = severity === 'critical' ? 'downtime' : 'maintenance';
+  const planned = `selfman_condition{kind="${kind}"} unless on (job) selfman_condition{kind="maintenance-stopped"}`;
+  const firing = `ALERTS{alertname="${name}", alertstate="firing"}`;
+
+  // One that fires already would otherwise be resolved.
+  return `(${expression} unless on (job) (${planned})) or (${expression} and on (job, subject, instance) ${firing})`;
+}
+
 function ruleOf(row) {
   const { id, alert, severity, when, nextStep } = row;
   const subject = id.includes('/') ? '{{ $labels.subject }}' : 'Selfman';
@@ -40,7 +50,7 @@ function ruleOf(row) {
 
   return {
     alert: `Selfman${alert.name}`,
-    expr: expressionOf(row),
+    expr: unlessPlanned(expressionOf(row), severity, `Selfman${alert.name}`),
     for: `${alert.afterMs / 1_000}s`,
     labels: { severity },
     annotations: { summary: `${subject}: ${plain(when)}.`, description: `selfman status has the cause. ${step}` },
@@ -50,7 +60,7 @@ function ruleOf(row) {
 /** No peer can report this one. */
 const scrapeRule = {
   alert: 'SelfmanPeerDown',
-  expr: 'up{job="selfman"} == 0',
+  expr: unlessPlanned('(up{job="selfman"} == 0)', 'warning', 'SelfmanPeerDown'),
   for: '2m',
   labels: { severity: 'warning' },
   annotations: { summary: 'Peer {{ $labels.instance }} does not answer.' },

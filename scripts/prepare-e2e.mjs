@@ -69,6 +69,8 @@ const neededForTorments = [
   'bindfs',
   'patchelf',
   'dpkg-dev',
+  'gpg',
+  'gpg-agent',
   'knot',
   'knot-dnsutils',
 ];

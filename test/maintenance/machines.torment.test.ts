@@ -7,17 +7,10 @@ import { bedForTest } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import type { Laptop } from '../fixtures/testBed/laptop.ts';
 import { addMsMax, serversForTest, serversMsMax } from '../fixtures/testBed/serversForTest.ts';
+import { failureOf } from '../servers/ledgerServers.ts';
 
 const addAda = 'useradd --create-home --password "*" ada; cp -r .ssh ~ada; chown -R ada ~ada';
 const installSudo = 'apt-get update; apt-get install --yes sudo';
-
-/** Returns the output of a command that must fail. */
-function failureOf(laptop: Laptop, line: string): Promise<string> {
-  return laptop.run(line, addMsMax).then(
-    (output) => expect.unreachable(`${line} has succeeded: ${output}`),
-    (error: Error) => error.message,
-  );
-}
 
 async function alivePeers(laptop: Laptop): Promise<readonly string[]> {
   const { peers }: StatusReport = JSON.parse(await laptop.run('selfman status --json'));

@@ -49,7 +49,7 @@ test('the tutorial leads from new servers to an application with a domain, backu
 }, async () => {
   const bed = bedForTest();
   const world = await startWorld(bed);
-  const { laptop, server, mirrorOptions } = await serversForTest(bed, ['a', 'b', 'c']);
+  const { laptop, server, mirrorOptions } = await serversForTest(bed, ['a', 'b', 'c'], { hasVolumes: true });
 
   for (const name of 'abc')
     writeFiles(server(name).root, {

@@ -1,6 +1,7 @@
 import type { StoryMutant } from './storyMutants.ts';
 
 const story = 'peer/maintenance/upgradeRules.test.ts';
+const years = '../test/years/maintenance.test.ts';
 
 export const maintenanceMutants: readonly StoryMutant[] = [
   {
@@ -50,5 +51,45 @@ export const maintenanceMutants: readonly StoryMutant[] = [
     find: ' || data.standby === peer',
     replace: '',
     story: 'peer/maintenance/drainProgress.test.ts',
+  },
+  {
+    name: 'two turns at once',
+    about: 'A machine takes the turn from another one (MAINT-1).',
+    file: 'peer/maintenance/turnRecord.ts',
+    find: 'return record.turn === undefined ?',
+    replace: 'return true ?',
+    story: years,
+  },
+  {
+    name: 'a turn that expires',
+    about: 'A bad update reaches the next machine (MAINT-2).',
+    file: 'peer/maintenance/turnRules.ts',
+    find: "if (isGone) return { kind: 'end' };",
+    replace: "if (isGone || (turn && own.stalledMs > own.timeoutMs)) return { kind: 'end' };",
+    story: years,
+  },
+  {
+    name: 'a reboot beside an absent machine',
+    about: 'A machine that fails during a turn does not stop it (MAINT-3).',
+    file: 'peer/maintenance/turnRules.ts',
+    find: 'const absence = absenceIn(own.peers);',
+    replace: 'const absence = undefined;',
+    story: years,
+  },
+  {
+    name: 'a broken machine passes',
+    about: 'The round goes on after a failed self-test (MAINT-4).',
+    file: 'peer/maintenance/turnRules.ts',
+    find: 'if (regression !== undefined) return withFailedTurn(record, turn, regression);',
+    replace: '',
+    story: years,
+  },
+  {
+    name: 'work that stays young',
+    about: 'Each inspection begins the age of an update anew (MAINT-5).',
+    file: 'peer/maintenance/backlog.ts',
+    find: 'Math.min(nowMs, before[debt] ?? Math.min(...causes))',
+    replace: 'nowMs',
+    story: years,
   },
 ];

@@ -25,7 +25,9 @@ test('the first lines of the README deploy a Compose file on a new guest and two
   await registry.push(await testImage('busybox'), 'busybox');
   await registry.push(await testImage('pgvector'), 'pgvector/pgvector:pg17');
 
-  const { laptop, mirror, mirrorOptions } = await serversForTest(bed, ['b', 'c'], join(root, 'bin/selfman.js'));
+  const { laptop, mirror, mirrorOptions } = await serversForTest(bed, ['b', 'c'], {
+    program: join(root, 'bin/selfman.js'),
+  });
   const guest = new Guest(2_560, bed.network.hub);
   onTestFinished(() => guest.remove(), testMsMax);
 
@@ -34,7 +36,7 @@ test('the first lines of the README deploy a Compose file on a new guest and two
     ip route add default via ${hostAddress}
     echo 'AuthorizedKeysFile /mnt/key.pub .ssh/authorized_keys' > /etc/ssh/sshd_config.d/0.conf
     systemctl reload ssh`);
-  await guest.writeFiles('/', mirror.settings);
+  await guest.writeFiles('/', mirror.settingsFor('trixie'));
   await guest.writeFiles('.ssh', { authorized_keys: laptop.publicKey });
   await laptop.meet('a', guestAddress);
 
