@@ -650,6 +650,14 @@ groups:
         annotations:
           summary: "Selfman: a name has A or AAAA records, and none of that type has a known address of a peer."
           description: selfman status has the cause. Add the addresses of your servers to dns.addresses in the policy, or delete those records.
+      - alert: SelfmanProxiesUntrusted
+        expr: max by (job, subject, app) (selfman_condition{kind="dns-proxied"} or (ALERTS{alertname="SelfmanProxiesUntrusted", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 900s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Selfman: a name is proxied at Cloudflare, and neither the policy nor the option of a peer trusts any proxy."
+          description: "selfman status has the cause. Add proxies: cloudflare to the policy."
       - alert: SelfmanStreamFailing
         expr: max by (job, subject, app) (selfman_condition{kind="stream"} or (ALERTS{alertname="SelfmanStreamFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 20s

@@ -11,6 +11,7 @@ export function hostReportOf(peer: Pick<HostReport, 'peer' | 'life' | 'isLeaving
     ...peer,
     ingress,
     ...(runner.publicAddresses && { publicAddresses: runner.publicAddresses }),
+    ...(runner.trustsProxies !== undefined && { trustsProxies: runner.trustsProxies }),
     relay,
     hasRoom,
     instances,

@@ -179,6 +179,8 @@ export interface HostReport {
   /** Where it serves applications: `host:port`. */
   readonly ingress: string;
   readonly publicAddresses?: ReportedAddresses | undefined;
+  /** It has the option `--trusted-proxies`. Missing in older versions. */
+  readonly trustsProxies?: boolean | undefined;
   /** Where it takes requests from other peers. */
   readonly relay: string;
   /** It is about to stop, and its instances are to run elsewhere first. */

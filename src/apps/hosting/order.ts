@@ -178,6 +178,7 @@ export interface RunnerReport
   extends Pick<
     HostReport,
     | 'publicAddresses'
+    | 'trustsProxies'
     | 'pinned'
     | 'volumes'
     | 'databases'

@@ -186,13 +186,8 @@ const jobs = new Jobs({
 });
 /** The log of an application is removed after a day without requests. */
 const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
-const ingress = new Ingress(
-  (app) => tasks.backendsOf(app),
-  links,
-  requests,
-  new TrustedProxies(settings.trustedProxies),
-  clients,
-);
+const proxies = new TrustedProxies(settings.trustedProxies);
+const ingress = new Ingress((app) => tasks.backendsOf(app), links, requests, proxies, clients);
 ingress.onFault = onFault;
 ingress.containers.pass = (client, target) => tcpRouter.passFromOutside(client, target);
 publicPorts.intercept = ingress.openPublished();
@@ -262,6 +257,7 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
   if (order.kind === 'order') {
     clients.follow(order.sleepers ?? []);
     if (order.routes !== undefined) ingress.follow(order.routes, order.recipients);
+    proxies.follow(order.proxies ?? []);
     ingress.certificates.follow(order.certificates, order.challenges);
     if (order.images !== undefined) images.follow(order.images);
     if (order.failingData !== undefined) data.replaced.follow(order.failingData);

@@ -38,6 +38,8 @@ export interface TaskOrder extends TrustedPeers {
   readonly certificates: readonly HostCertificate[];
   /** The responses to ACME challenges, by token. */
   readonly challenges: Readonly<Record<string, string>>;
+  /** The entries of `proxies` in the policy. */
+  readonly proxies?: readonly string[];
   /** Missing while this peer has no video process. */
   readonly video?: VideoRoute | undefined;
 }

@@ -119,4 +119,6 @@ export const levelFor = {
   publicAddresses: 15,
   /** Machines are patched and rebooted in turn. */
   maintenance: 15,
+  /** `proxies` in the policy. */
+  policyProxies: 15,
 } as const;

@@ -32,6 +32,7 @@ export {
   axes,
   type BackupPolicy,
   type BackupSettings,
+  cloudflareProxies,
   defaultSettings,
   folderBackupsOf,
   neverSleeps,

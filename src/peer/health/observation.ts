@@ -104,6 +104,8 @@ export interface DnsState {
   readonly unknownPeers?: readonly string[];
   /** The names and types whose records have no address of a peer, such as `example.org (AAAA)`. */
   readonly foreignSets?: readonly string[];
+  /** The names that are proxied at Cloudflare, while a peer trusts no proxy. */
+  readonly untrustedNames?: readonly string[];
 }
 
 /** The sources that are read from the store, and so need a majority. */

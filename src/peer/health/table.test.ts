@@ -192,6 +192,7 @@ const cases: [string, string, Fault][] = [
   ['dns', 'follow the peers: refused', { sources: { dns: { problem: 'refused' } } }],
   ['dns-address/b', 'is not in DNS', { sources: { dns: { unknownPeers: ['b'] } } }],
   ['dns-records', 'of example.org (AAAA) have no', { sources: { dns: { foreignSets: ['example.org (AAAA)'] } } }],
+  ['dns-proxied', 'proxies example.org', { sources: { dns: { untrustedNames: ['example.org'] } } }],
   ['stream/talk', 'fails: no source', { stream: { state: 'failing', problem: 'no source' } }],
   ['stream/talk', 'refuses new viewers', { stream: { isFull: true } }],
   ['stream-starting/talk', 'no picture', { stream: { state: 'starting' } }],

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { textOfAuthorities } from '../../foundation/security/index.ts';
 import { type FileBudget, fileBudget, openFileLimit } from '../../foundation/world/real/index.ts';
+import { entriesOfList, type GivenSettings } from '../../management/autopilot/index.ts';
 import { Repository } from '../../management/backup/repository/index.ts';
 import type { PeerFetch } from '../../management/httpApi/client/index.ts';
 import type { StatusReport } from '../../management/httpApi/index.ts';
@@ -118,7 +119,7 @@ export class Peer {
       storedVideos: () => this.#streams.stored,
     });
     this.#openSecurity();
-    this.#policy.onRead = ({ commands }) => void this.#serveCommands(commands === 'public');
+    this.#policy.onRead = (values) => this.#followPolicy(values);
     runtime.redis = localAddress(options, options.redis, this.redis).replace(/^(0\.0\.0\.0|\[::\]):/, '127.0.0.1:');
     this.#peerKey = parts.peerKey && new PeerKeyService(parts, parts.peerKey, () => this.#systemId);
     if (runtime.runner !== undefined) runtime.runner.clearance = this.#peerKey?.registration;
@@ -351,6 +352,11 @@ export class Peer {
       folderLevel: () => platform.folder.format - 1,
       onExpelled: () => startupStatus.tell(expelledText(this.data), true),
     });
+  }
+
+  #followPolicy({ commands, proxies }: GivenSettings): void {
+    void this.#serveCommands(commands === 'public');
+    this.#parts.runtime.runner?.trustProxies(entriesOfList(proxies));
   }
 
   /** After a failure the next read of the policy tries again. */

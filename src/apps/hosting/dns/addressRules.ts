@@ -14,7 +14,7 @@ import {
 export interface DnsPeer extends AddressedPeer {
   readonly isAlive: boolean;
   /** Missing unless it has reported. */
-  readonly host: Pick<Host, 'ingress' | 'isLeaving' | 'publicAddresses'> | undefined;
+  readonly host: Pick<Host, 'ingress' | 'isLeaving' | 'publicAddresses' | 'trustsProxies'> | undefined;
   readonly isHanging: boolean;
 }
 

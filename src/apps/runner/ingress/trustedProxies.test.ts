@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ask, certificate, Instance, Place, route } from '../../../../test/fixtures/rigs/ingressRig.ts';
+import { cloudflareNetworks } from '../links/cloudflareNetworks.ts';
 import { isNetwork } from '../links/networks.ts';
 import { TrustedProxies } from './trustedProxies.ts';
 
@@ -49,4 +50,27 @@ test('the scheme wss of a trusted proxy counts as https', async () => {
   const { port } = await behind(['127.0.0.1']);
   const { text } = await ask(port, { headers: { ...headers, 'x-forwarded-proto': 'wss' } });
   expect(JSON.parse(text)[1]).toBe('https');
+});
+
+test('the proxies of the policy come and go, and those of the option stay', () => {
+  const proxies = new TrustedProxies(['203.0.113.1']);
+  const trusted = () => ['203.0.113.1', '::ffff:203.0.113.200'].map((address) => proxies.isTrusted(address));
+
+  proxies.follow(['203.0.113.128/25', 'a-later-word']);
+  expect(trusted()).toEqual([true, true]);
+
+  proxies.follow([]);
+  expect(trusted()).toEqual([true, false]);
+});
+
+test('each network of Cloudflare names the client, but no other host', () => {
+  const proxies = new TrustedProxies();
+  proxies.follow(['cloudflare']);
+
+  const origins = cloudflareNetworks.map((network) =>
+    proxies.originOf({ headers: { ...headers, host: 'shop.test' }, socket: { remoteAddress: network.split('/')[0] } }),
+  );
+  expect(origins).toEqual(
+    Array(22).fill({ address: '203.0.113.200', scheme: 'https', host: 'shop.test', isProxied: true }),
+  );
 });

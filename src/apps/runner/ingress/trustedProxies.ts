@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { type BlockList, isIP } from 'node:net';
-import { familyOf, listOfNetworks } from '../links/index.ts';
+import { cloudflareProxies } from '../../../management/autopilot/index.ts';
+import { cloudflareNetworks, familyOf, isNetwork, listOfNetworks } from '../links/index.ts';
 
 /** The address of a client, and the scheme and host that it requested. */
 export interface Origin {
@@ -14,11 +15,26 @@ export interface Origin {
 
 /** The proxies in front of the ingress whose `X-Forwarded-*` headers are trusted. */
 export class TrustedProxies {
-  readonly #list: BlockList | undefined;
+  /** The networks of the peer's option. */
+  readonly #own: readonly string[];
+  #followed: string | undefined;
+  #list: BlockList | undefined;
+  #cloudflare: BlockList | undefined;
 
   /** Each of `networks` passes `isNetwork`. */
   constructor(networks: readonly string[] = []) {
+    this.#own = networks;
+    this.follow([]);
+  }
+
+  /** Also trusts the entries of `proxies` in the policy. A word that only a later version knows is skipped. */
+  follow(entries: readonly string[]): void {
+    if (entries.join() === this.#followed) return;
+
+    const networks = [...this.#own, ...entries.filter(isNetwork)];
+    this.#followed = entries.join();
     this.#list = networks.length === 0 ? undefined : listOfNetworks(networks);
+    this.#cloudflare = entries.includes(cloudflareProxies) ? listOfNetworks(cloudflareNetworks) : undefined;
   }
 
   originOf({ headers, socket }: IncomingMessage): Origin {
@@ -32,17 +48,23 @@ export class TrustedProxies {
     const client = chain.findLast((address) => !this.isTrusted(address)) ?? chain[0] ?? '';
     // Traefik writes `ws` and `wss` for websockets.
     const named = listIn(headers['x-forwarded-proto'])[0]?.toLowerCase().replace(/^ws/, 'http');
+    // Cloudflare keeps the host of a request, and passes on the `X-Forwarded-Host` that a client has written.
+    const hosts = isIn(this.#cloudflare, sender) ? [] : listIn(headers['x-forwarded-host']);
     return {
       address: isIP(client) === 0 ? sender : client,
       scheme: named === 'http' || named === 'https' ? named : scheme,
-      host: listIn(headers['x-forwarded-host']).at(-1) ?? host,
+      host: hosts.at(-1) ?? host,
       isProxied: true,
     };
   }
 
   isTrusted(address: string): boolean {
-    return this.#list !== undefined && isIP(address) !== 0 && this.#list.check(address, familyOf(address));
+    return isIn(this.#list, address) || isIn(this.#cloudflare, address);
   }
+}
+
+function isIn(list: BlockList | undefined, address: string): boolean {
+  return list !== undefined && isIP(address) !== 0 && list.check(address, familyOf(address));
 }
 
 function listIn(header: string | readonly string[] = ''): readonly string[] {

@@ -2,6 +2,7 @@
 
 export { AppClients } from './appClients.ts';
 export { ChildSockets } from './childSockets.ts';
+export { cloudflareNetworks } from './cloudflareNetworks.ts';
 export { DataLinks, type LinkRequest } from './dataLinks.ts';
 export { type Handlers, headOf, refuseUpgrade, releaseHeader } from './httpHandlers.ts';
 export {

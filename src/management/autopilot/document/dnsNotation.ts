@@ -1,6 +1,7 @@
 import { canonicalAddress, isLoopback } from '../../../foundation/base/index.ts';
-import { dnsAccessOf, dnsProviderForms, entriesOfList } from '../index.ts';
+import { dnsAccessOf, dnsProviderForms } from '../index.ts';
 import { dnsAddressesMax, dnsNamesMax } from './limits.ts';
+import { listOf } from './listNotation.ts';
 import { domainPattern, type Notation } from './notation.ts';
 
 const nameLengthMax = 230;
@@ -42,24 +43,3 @@ export const dnsAddresses = listOf(
     return isUsable ? `${peer}=${address}` : undefined;
   },
 );
-
-/** `parseEntry` returns the stored form of an entry; undefined if it is invalid. */
-function listOf(allowed: string, countMax: number, parseEntry: (entry: string) => string | undefined): Notation {
-  return {
-    allowed,
-    isList: true,
-    parse(text) {
-      const entries = [...new Set(entriesOfList(text).map(parseEntry))];
-      const isValid = entries.length > 0 && entries.length <= countMax && !entries.includes(undefined);
-      return isValid ? entries.join(', ') : undefined;
-    },
-    // YAML takes a leading star for an alias.
-    print: (value) => (String(value).startsWith('*') ? `"${value}"` : String(value)),
-    guess: () => undefined,
-    excerpt(text) {
-      const entries = entriesOfList(text);
-      const isTooLong = entries.length > countMax;
-      return isTooLong ? `${entries.length} entries` : (entries.find((one) => parseEntry(one) === undefined) ?? text);
-    },
-  };
-}

@@ -43,6 +43,7 @@ import {
   wholeNumber,
 } from './notation.ts';
 import { windowNotation } from './window.ts';
+import { proxies } from './proxyNotation.ts';
 
 /** One setting of the document. */
 export interface Field {
@@ -175,6 +176,12 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     notation: choice(['private', 'public']),
     about: 'public: commands with a token also reach the system at port 443',
     alsoCalled: ['api', 'admin'],
+  },
+  proxies: {
+    name: 'proxies',
+    notation: proxies,
+    about: 'proxies in front of the ingress whose X-Forwarded headers are believed',
+    alsoCalled: ['trusted-proxies', 'real-ip'],
   },
   dnsProvider: {
     name: 'dns.provider',

@@ -47,3 +47,5 @@ export const turnTimeoutMost = 6 * 3_600_000;
 /** A shorter window could close during a drain. */
 export const windowMinutesLeast = 30;
 export const windowLengthMax = 200;
+/** The entries of `proxies`. */
+export const proxiesMax = 200;

@@ -167,6 +167,7 @@ test('the template sets nothing, and is valid when every line is used', () => {
     ...defaultSettings,
     backup,
     baseDomain: 'apps.example.org',
+    proxies: 'cloudflare',
     dnsProvider: 'cloudflare://TOKEN',
     dnsNames: 'example.org, *.apps.example.org',
     dnsAddresses: 'a=203.0.113.7',

@@ -9,6 +9,7 @@ const examples = flatten({
   ...defaultSettings,
   baseDomain: 'apps.example.org',
   commands: 'private',
+  proxies: 'cloudflare',
   dnsProvider: 'cloudflare://TOKEN',
   dnsNames: 'example.org, *.apps.example.org',
   dnsAddresses: 'a=203.0.113.7',

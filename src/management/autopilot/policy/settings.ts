@@ -39,6 +39,8 @@ export interface Settings {
   readonly sleepAfterMs: number;
   /** `public`: the ingress passes commands with a token on to its peer. */
   readonly commands: 'private' | 'public';
+  /** A list of the networks whose `X-Forwarded-*` headers all peers trust, in which `cloudflareProxies` may stand. */
+  readonly proxies?: string;
   /** The DNS provider with its login, and the list of the names whose addresses follow the peers. */
   readonly dnsProvider?: string;
   readonly dnsNames?: string;
@@ -94,6 +96,9 @@ export function folderBackupsOf(policy: BackupPolicy | undefined): BackupSetting
     ? undefined
     : { folder: policy.folder, everyMs: policy.everyMs, keep: policy.keep };
 }
+
+/** The entry of `proxies` that stands for the networks of Cloudflare. */
+export const cloudflareProxies = 'cloudflare';
 
 /** The value of `sleep` that stands for `never`. */
 export const neverSleeps = 0;

@@ -40,4 +40,18 @@ export const dnsRows: readonly Row[] = [
       };
     },
   }),
+  row({
+    id: 'dns-proxied',
+    severity: 'warning',
+    alert: { name: 'ProxiesUntrusted', afterMs: 15 * minuteMs },
+    when: 'a name is proxied at Cloudflare, and neither the policy nor the option of a peer trusts any proxy',
+    nextStep: 'Add `proxies: cloudflare` to the policy.',
+    source: 'dns',
+    *find({ untrustedNames = [] }) {
+      if (untrustedNames.length === 0) return;
+      yield {
+        cause: `Cloudflare proxies ${listed(untrustedNames)} and is not trusted, so visitors share rate limits and password blocks`,
+      };
+    },
+  }),
 ];

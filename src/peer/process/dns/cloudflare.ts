@@ -53,6 +53,7 @@ export class CloudflareProvider implements DnsProvider {
 
     return {
       values: records.map(contentOf),
+      isProxied: records.some(({ proxied }) => proxied),
       isKeptLongerThan: (ttlSeconds) => records.some((record) => isKeptLonger(record, ttlSeconds)),
     };
   }

@@ -49,14 +49,19 @@ function publish(addresses: readonly string[], more = {}): void {
 
 /** Peers reach each other at private addresses, and have public ones of both families on their interfaces. */
 function startSystem(numbers: number[], level: number = levelFor.publicAddresses) {
-  const system = { numbers, dead: [], record: undefined };
+  const system = { numbers, dead: [], trustsProxies: false, record: undefined };
   const peers = () =>
     system.numbers.map((n) => ({
       name: `p${n}`,
       address: `10.0.0.${n}:7401`,
       status: system.dead.includes(n) ? 'dead' : 'alive',
     }));
-  const hostOf = (n) => ({ peer: `p${n}`, ingress: '[::]:80', publicAddresses: { given: [], onInterfaces: both(n) } });
+  const hostOf = (n) => ({
+    peer: `p${n}`,
+    ingress: '[::]:80',
+    trustsProxies: system.trustsProxies,
+    publicAddresses: { given: [], onInterfaces: both(n) },
+  });
 
   const root = {
     recordBridge: {},
@@ -106,4 +111,20 @@ test('reported addresses are not managed while an older peer may become the mana
 
   await expect.poll(() => system.record?.foreignSets, wait).toHaveLength(2);
   expect(system.record.owners).toEqual({});
+});
+
+test('a proxied name is reported until the option or the policy trusts proxies', async () => {
+  publish(['203.0.113.1'], { proxied: true });
+  const system = startSystem([1]);
+  const expectNames = (names) => expect.poll(() => system.record?.untrustedNames, wait).toEqual(names);
+  await expectNames([name]);
+
+  system.trustsProxies = true;
+  await expectNames([]);
+
+  system.trustsProxies = false;
+  await expectNames([name]);
+
+  policy.settings.proxies = 'cloudflare';
+  await expectNames([]);
 });

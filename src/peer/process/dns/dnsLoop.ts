@@ -18,7 +18,7 @@ import type { MaintenanceTerm } from '../records/index.ts';
 import { dnsCheckMs, dnsPassMs, dnsRetryAfterMsMax, dnsRetryMs, dnsRetryMsMax, idleDnsPassMs } from './limits.ts';
 import { type ComparedSet, type Comparison, ManagedNames } from './managedNames.ts';
 import { RateLimitError } from './provider.ts';
-import { foreignSetsIn } from './recordWarnings.ts';
+import { foreignSetsIn, untrustedNamesIn } from './recordWarnings.ts';
 
 /** The last findings and changes of the manager. */
 export interface DnsRecord extends DnsState {
@@ -124,7 +124,10 @@ export class DnsLoop {
     const seen = new Set(term.sets.flatMap(({ found }) => found));
     const plan = term.rules.plan({ nowMs: performance.now(), peers, given, owners: term.record.owners, seen });
     // Only the next plan can own the addresses that the comparison below finds.
-    const warnings = { foreignSets: foreignSetsIn(term.sets, plan) };
+    const warnings = {
+      foreignSets: foreignSetsIn(term.sets, plan),
+      untrustedNames: untrustedNamesIn(term.sets, peers, this.#control.settings.proxies),
+    };
     this.#passes++;
 
     const isDue = this.#isDue(term, plan);

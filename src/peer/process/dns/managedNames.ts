@@ -11,6 +11,7 @@ export interface ComparedSet extends RecordSet {
   /** Before and after the change. */
   readonly found: readonly string[];
   readonly present: readonly string[];
+  readonly isProxied: boolean;
 }
 
 /** The outcome of one comparison of all names. */
@@ -98,9 +99,9 @@ export class ManagedNames {
     hasIpv4 = false,
   ): Promise<Outcome> {
     const provider = await this.#provider;
-    const { values, isKeptLongerThan } = await provider.read({ name, type });
+    const { values, isKeptLongerThan, isProxied = false } = await provider.read({ name, type });
     const { kept = [], added = [], removed = [] } = changeOf(plan, type, values, hasIpv4) ?? {};
-    const outcome = { name, type, found: values, added, removed };
+    const outcome = { name, type, found: values, isProxied, added, removed };
     const isDue = added.length + removed.length > 0 || (kept.length > 0 && isKeptLongerThan(this.#ttlSeconds));
     if (!isDue || !(await mayUpdate())) return { ...outcome, present: values };
 

@@ -9,6 +9,8 @@ export interface RecordSet {
 export interface FoundRecords {
   /** Addresses in their canonical form. */
   readonly values: readonly string[];
+  /** Visitors reach one of them through the proxies of the provider. */
+  readonly isProxied?: boolean;
   /** Resolvers keep one of them for longer than this provider could set. */
   isKeptLongerThan(ttlSeconds: number): boolean;
 }

@@ -1,4 +1,4 @@
-import type { AddressPlan } from '../../../apps/hosting/index.ts';
+import type { AddressPlan, DnsPeer } from '../../../apps/hosting/index.ts';
 import { dnsWarnedNamesMax } from './limits.ts';
 import type { ComparedSet } from './managedNames.ts';
 
@@ -9,6 +9,17 @@ export function foreignSetsIn(sets: readonly ComparedSet[], { owners }: AddressP
   );
 
   return firstOf(foreign.map(({ name, type }) => `${name} (${type})`));
+}
+
+/** Returns the proxied names if a peer trusts no proxy. `proxies`: the setting of the policy. */
+export function untrustedNamesIn(
+  sets: readonly ComparedSet[],
+  peers: readonly DnsPeer[],
+  proxies: string | undefined,
+): readonly string[] {
+  const lacksTrust = proxies === undefined && peers.some(({ host }) => host?.trustsProxies === false);
+
+  return lacksTrust ? firstOf(sets.filter(({ isProxied }) => isProxied).map(({ name }) => name)) : [];
 }
 
 function firstOf(names: readonly string[]): readonly string[] {

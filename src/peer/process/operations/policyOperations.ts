@@ -83,6 +83,8 @@ export const policyOperations: readonly Operation[] = [
         return reply('dns.provider needs version 0.6.0 on all peers. Upgrade them first.', 409);
       if (values.value.maintenanceMode === 'act' && !(await reachesLevel(peer.root, levelFor.maintenance)))
         return reply('maintenance.mode: act needs the current version on all peers. Upgrade them first.', 409);
+      if (values.value.proxies !== undefined && !(await reachesLevel(peer.root, levelFor.policyProxies)))
+        return reply('proxies needs the current version on all peers. Upgrade them first.', 409);
 
       if (test) return dryRun(peer, values.value);
       if (check) {

@@ -112,6 +112,7 @@ export class HostRunner implements Runner {
   /** Undefined until the peer has read the records. */
   #followed: RunnerOrder | undefined;
   #secured: Secured = { certificates: [], challenges: {} };
+  #proxies: readonly string[] = [];
   #video: VideoRoute | undefined;
   #isResuming = false;
   #isAwaitingClearance = false;
@@ -157,6 +158,7 @@ export class HostRunner implements Runner {
     return {
       ...report,
       relay: this.#advertised(relay),
+      trustsProxies: Boolean(this.#init.settings.trustedProxies?.length),
       publicAddresses: this.#init.addresses?.report,
       instances: [...instances, ...this.#withheld],
       folders,
@@ -216,6 +218,7 @@ export class HostRunner implements Runner {
       isLeaving,
       images,
       ...this.#secured,
+      proxies: this.#proxies,
       video: this.#video,
     });
     this.#removeUnused(order);
@@ -302,6 +305,14 @@ export class HostRunner implements Runner {
   /** Updates the certificates of the ingress, or the peers that may connect to it. */
   secure(changed: Partial<Secured>): void {
     this.#secured = { ...this.#secured, ...changed };
+    this.followAgain();
+  }
+
+  /** Passes the entries of `proxies` in the policy to the ingress. */
+  trustProxies(entries: readonly string[]): void {
+    if (entries.join() === this.#proxies.join()) return;
+
+    this.#proxies = entries;
     this.followAgain();
   }
 
