@@ -67,15 +67,16 @@ async function bundle(name, input, external) {
   return output.flatMap(({ moduleIds }) => moduleIds ?? []);
 }
 
-/** Writes a CommonJS package with its dependencies as one module that exports it as `name`. Returns the ids of its modules. */
-async function inline(source, name, file) {
-  const entry = `export { default as ${name} } from '${source}';`;
+/** Writes packages with their dependencies as one module that exports them by name. Returns the ids of its modules. */
+async function inline(sources, file) {
+  const lines = Object.entries(sources).map(([name, source]) => `export { default as ${name} } from '${source}';`);
+  const entry = lines.join('\n');
   const plugin = {
     name: 'entry',
     resolveId: (id) => (id === file ? id : null),
     load: (id) => (id === file ? entry : null),
   };
-  const build = await rolldown({ input: file, cwd: root, plugins: [plugin] });
+  const build = await rolldown({ input: file, cwd: root, platform: 'node', plugins: [plugin] });
 
   const { output } = await build.write({ file, format: 'esm', comments: false });
   await build.close();
@@ -105,7 +106,12 @@ const signer = join(root, 'node_modules/aws4fetch/dist/aws4fetch.esm.mjs');
 copyFileSync(signer, join(dist, 'management/backup/bucket/signer.js'));
 
 const negotiatorPath = join(dist, 'apps/runner/ingress/compression/negotiator.js');
-const negotiator = await inline('negotiator', 'Negotiator', negotiatorPath);
+const negotiator = await inline({ Negotiator: 'negotiator' }, negotiatorPath);
+
+const mailer = await inline(
+  { MailComposer: 'nodemailer/lib/mail-composer', SmtpConnection: 'nodemailer/lib/smtp-connection' },
+  join(dist, 'peer/process/alerts/nodemailer.js'),
+);
 
 // The engine is native, and so are the optional helpers of ws.
 const bundled = [
@@ -115,7 +121,10 @@ const bundled = [
   await bundle('blocks', './apps/runner/blocks/main.js', isOtherPackage),
   await bundle('cli', './cli/commandLine.js', isOtherPackage),
 ];
-writeFileSync(join(target, 'LICENCES'), licences([signer, ...negotiator, ...bundled.flat()]).join('\n---\n\n'));
+writeFileSync(
+  join(target, 'LICENCES'),
+  licences([signer, ...negotiator, ...mailer, ...bundled.flat()]).join('\n---\n\n'),
+);
 
 await buildClientPackage(root);
 

@@ -121,4 +121,6 @@ export const levelFor = {
   maintenance: 15,
   /** `proxies` in the policy. */
   policyProxies: 15,
+  /** `alerts.email`. An older peer may be the sender of alerts. */
+  mailAlerts: 15,
 } as const;

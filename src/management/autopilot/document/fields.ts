@@ -28,6 +28,7 @@ import {
   turnTimeoutMost,
   weeklyMost,
 } from './limits.ts';
+import { mailAddress } from './mailNotation.ts';
 import {
   bytesPerHour,
   choice,
@@ -308,6 +309,12 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     notation: webAddress,
     about: "the address of Prometheus' Alertmanager",
     alsoCalled: ['prometheus'],
+  },
+  alertEmail: {
+    name: 'alerts.email',
+    notation: mailAddress,
+    about: 'an SMTP server, and the addresses that get a mail',
+    alsoCalled: ['mail', 'smtp'],
   },
   alertHeartbeat: {
     name: 'alerts.heartbeat',

@@ -3,6 +3,7 @@ import { fields } from './fields.ts';
 import { webAddress } from './notation.ts';
 import { parsePolicy } from './parsePolicy.ts';
 import { maskedDocument, maskedHeading } from './secrets.ts';
+import { changesBetween } from './settingsReport.ts';
 
 const urlSettings = Object.values(fields).filter(({ notation }) => notation === webAddress);
 
@@ -15,6 +16,7 @@ function masked(text: string): string {
 test.each([
   ...urlSettings.map(({ name }) => `${name}: https://example.org/hush`),
   'alerts: { webhook: "\\x68ttps:\\x2f\\x2fexample.org\\x2f\\\n  hush" }',
+  'alerts.email: smtp://ada:hush@example.org?to=a@example.org&from=b@example.org',
   'alerts:\n  webhook: >-\n    https://hush.example.org',
   'alerts.webhook: https://example.org/a # the token was hush',
   '# webhook: https://example.org/\n#   hush',
@@ -38,4 +40,14 @@ test('a setting of a later version is hidden', () => {
 test('a document without a URL stays as its author wrote it', () => {
   const text = 'backup: { folder: /srv/backups, keep: 7 } # a week\n';
   expect(masked(text)).toBe(text);
+});
+
+test('neither a problem nor a change quotes the login of a mail server', () => {
+  const alertEmail = 'smtp://hush:hush@example.org?to=a@example.org&from=b@example.org';
+  expect(changesBetween({}, { alertEmail })).toEqual([
+    'alerts.email: none (default) -> smtp://(hidden)@example.org:587',
+  ]);
+
+  for (const invalid of ['smtp://ada:hush', 'smtp://ada:a@hush/hush?hush@example.org', 'ada:hush@example.org'])
+    expect(parsePolicy(`alerts.email: ${invalid}`).error[0].text).toMatch(/^Invalid alerts.email: \(hidden\)\. Use/);
 });

@@ -1,6 +1,7 @@
 import { flatten, type GivenSettings, type SettingPath, unflatten } from '../index.ts';
 import { dnsProvider } from './dnsNotation.ts';
 import { fields } from './fields.ts';
+import { mailAddress } from './mailNotation.ts';
 import { repositoryAddress, webAddress } from './notation.ts';
 
 /** Stands for a secret. It is no URL, so no version stores it. */
@@ -11,7 +12,7 @@ export const maskedHeading = '# URLs and comments are hidden, because this login
 
 /** A URL is often the password of its service. */
 function isSecret(path: SettingPath): boolean {
-  return [webAddress, repositoryAddress, dnsProvider].includes(fields[path].notation);
+  return [webAddress, repositoryAddress, dnsProvider, mailAddress].includes(fields[path].notation);
 }
 
 /** Returns the settings with masks for their secrets. Those of a later version are left out, because they may be secret. */

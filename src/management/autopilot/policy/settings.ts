@@ -63,6 +63,8 @@ export interface Settings {
   readonly alertDiscord?: string;
   readonly alertNtfy?: string;
   readonly alertManager?: string;
+  /** An SMTP server with its login, the sender and the recipients. */
+  readonly alertEmail?: string;
   /** The URL that is called every minute while the system serves. */
   readonly alertHeartbeat?: string;
 }

@@ -9,7 +9,7 @@ import type { SystemPolicy } from '../records/index.ts';
 import type { CachedReport } from '../status/index.ts';
 import { reasonNotReady } from '../status/index.ts';
 import { AlertStateFile } from './alertState.ts';
-import type { CallFailure } from './call.ts';
+import type { CallFailure } from './callFailure.ts';
 import { Heartbeat } from './heartbeat.ts';
 import { callMsMax, senderAfterMs } from './limits.ts';
 import { Notifier } from './notifier.ts';

@@ -1,28 +1,32 @@
 import { unescape as decode } from 'node:querystring';
+import { mailAccessOf } from '../../../management/autopilot/index.ts';
 import { version } from '../../../management/httpApi/index.ts';
+import { type CallFailure, explanationOf } from './callFailure.ts';
 import { callMsMax, refusalTextMax, retryAfterMsMax } from './limits.ts';
 
-/** A POST, or without a body a GET. A login in the URL is sent by basic authentication. */
+/** A POST, without a body a GET, or with the URL of an SMTP server a mail. */
 export interface Call {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
+  readonly subject?: string;
   readonly body?: string;
-}
-
-export interface CallFailure {
-  /** It never contains the URL, which is a secret. */
-  readonly reason: string;
-  /** The start of the response. It may repeat the URL in some form, so only operators get it. */
-  readonly explanation?: string;
-  /** The receiver refuses this message, and may accept another one. */
-  readonly isAboutBody?: boolean;
-  readonly retryAfterMs?: number;
 }
 
 const bodyStatuses: readonly number[] = [400, 413, 422];
 
 /** Returns undefined if the receiver has accepted the call. */
-export async function send({ url, headers, body }: Call, stopping?: AbortSignal): Promise<CallFailure | undefined> {
+export async function send(call: Call, stopping?: AbortSignal): Promise<CallFailure | undefined> {
+  const { url, subject = '', body: text = '' } = call;
+  const access = mailAccessOf(url);
+  if (access === undefined) return sendRequest(call, stopping);
+
+  // The library is loaded with the first mail. That needs a free file descriptor.
+  const mail = await import('./mail.ts').catch(() => undefined);
+  return mail ? mail.sendMail(access, { subject, text }, stopping) : { reason: 'the code for mails cannot be loaded' };
+}
+
+/** A login in the URL is sent by basic authentication. */
+async function sendRequest({ url, headers, body }: Call, stopping?: AbortSignal): Promise<CallFailure | undefined> {
   const target = new URL(url);
   const login = Buffer.from(`${decode(target.username)}:${decode(target.password)}`).toString('base64');
   const hasLogin = target.username !== '' || target.password !== '';
@@ -57,24 +61,14 @@ export async function send({ url, headers, body }: Call, stopping?: AbortSignal)
   }
 }
 
-export function textOfFailure({ reason, explanation }: CallFailure): string {
-  return explanation ? `${reason} (${explanation})` : reason;
-}
-
 async function refusalIn({ status, headers, body }: Response, url: string): Promise<CallFailure> {
   const reader = body?.getReader();
   const start = (await reader?.read())?.value?.subarray(0, refusalTextMax);
   await reader?.cancel();
 
-  const explanation = new TextDecoder()
-    .decode(start)
-    .replace(/\w{4,}/g, (word) => (url.includes(word) ? '…' : word))
-    .replace(/[\s\p{Cc}]+/gu, ' ')
-    .trim();
-
   return {
     reason: `it answered with status ${status}`,
-    explanation,
+    explanation: explanationOf(new TextDecoder().decode(start), url),
     isAboutBody: bodyStatuses.includes(status),
     retryAfterMs: Math.min(retryAfterMsMax, Number(headers.get('retry-after')) * 1_000 || 0),
   };

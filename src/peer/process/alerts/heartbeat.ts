@@ -1,4 +1,5 @@
-import { type CallFailure, send } from './call.ts';
+import { send } from './call.ts';
+import type { CallFailure } from './callFailure.ts';
 import { heartbeatMs } from './limits.ts';
 
 /** Calls a URL regularly, so that a service outside notices when the whole system is down. */

@@ -18,3 +18,13 @@ export const heartbeatMs = 52_000;
 export const sendersMax = 3;
 /** After its start a peer needs a moment to learn which others run. */
 export const senderAfterMs = 7_000;
+/** Timeout for a mail. Some servers delay their greeting on purpose. */
+export const mailMsMax = 20_000;
+/** The pause after a failed mail, and after a refused login. Servers lock accounts that keep failing. */
+export const mailRetryMs = 60_000;
+export const mailLoginRetryMs = retryAfterMsMax;
+/** The size of the text of a mail, and the characters of a cause in its subject. */
+export const mailBytesMax = 64 * 1024;
+export const subjectCauseLengthMax = 100;
+/** The size of one response of a mail server. */
+export const mailResponseBytesMax = 64 * 1024;

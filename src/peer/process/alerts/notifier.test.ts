@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { AlertReceivers } from '../../../../test/fixtures/rigs/alertReceivers.ts';
 import type { Alert } from '../../health/index.ts';
-import { textOfFailure } from './call.ts';
+import { textOfFailure } from './callFailure.ts';
 import { Notifier } from './notifier.ts';
 import { receivers } from './receivers.ts';
 

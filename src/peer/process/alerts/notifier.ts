@@ -1,5 +1,6 @@
 import type { Alert } from '../../health/index.ts';
-import { type CallFailure, send } from './call.ts';
+import { send } from './call.ts';
+import type { CallFailure } from './callFailure.ts';
 import type { Change, Origin, Receiver } from './receivers.ts';
 
 /** Keeps one receiver informed. It sends the difference between the firing alerts and those that were accepted. */
@@ -63,7 +64,8 @@ export class Notifier {
     let refusal: CallFailure | undefined;
 
     for (const message of this.#receiver.messagesOf(this.url, changes, origin)) {
-      const failure = await send(message, stopping);
+      const outcome = await send(message, stopping);
+      const failure = outcome?.isPartial ? undefined : outcome;
       if (failure !== undefined && !failure.isAboutBody) return failure;
 
       refusal ??= failure;

@@ -2,7 +2,15 @@ import type { GivenSettings } from '../../../management/autopilot/index.ts';
 import { type AlertNotification, severityLabels } from '../../../management/httpApi/index.ts';
 import { type Alert, kindOf, rowOf } from '../../health/index.ts';
 import type { Call } from './call.ts';
-import { alertLifeMs, discordBytesMax, messageBytesMax, repeatMs, webhookCallsMax } from './limits.ts';
+import {
+  alertLifeMs,
+  discordBytesMax,
+  mailBytesMax,
+  messageBytesMax,
+  repeatMs,
+  subjectCauseLengthMax,
+  webhookCallsMax,
+} from './limits.ts';
 
 /** The start or the end of an alert. */
 export type Change = Alert & Pick<AlertNotification, 'status'>;
@@ -74,6 +82,15 @@ export const receivers: Readonly<Record<string, Receiver>> = {
       return [{ url, changes, headers, body: text }];
     },
   },
+  email: {
+    setting: 'alertEmail',
+    messagesOf(url, all, origin) {
+      const { changes, text } = digestOf(all, mailBytesMax, (line) => `${line}\n`);
+      const body = `${text}\n${titleOf(origin)}, peer ${origin.peer}\n`;
+
+      return [{ url, changes, subject: subjectOf(changes), body }];
+    },
+  },
   alertmanager: {
     setting: 'alertManager',
     repeatMs,
@@ -98,6 +115,19 @@ function jsonMessage(url: string, changes: readonly Change[], body: object): Mes
 
 function titleOf({ systemId }: Origin): string {
   return `Selfman system ${systemId}`;
+}
+
+/** Names the most urgent change in one line, and counts the others. */
+function subjectOf(changes: readonly Change[]): string {
+  const firing = changes.filter(({ status }) => status === 'firing');
+  const { status, severity, cause } = firing.find((one) => one.severity === 'critical') ?? firing[0] ?? changes[0]!;
+
+  const characters = [...cause.replace(/[\s\p{Cc}]+/gu, ' ')];
+  const start = characters.slice(0, subjectCauseLengthMax).join('');
+  const rest = characters.length > subjectCauseLengthMax ? '…' : '';
+  const more = changes.length > 1 ? ` (and ${changes.length - 1} more)` : '';
+
+  return `[Selfman] ${status === 'firing' ? severityLabels[severity] : 'Resolved'}: ${start}${rest}${more}`;
 }
 
 function timeOf(atMs: number): string {

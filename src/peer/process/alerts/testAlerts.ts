@@ -1,6 +1,7 @@
 import type { GivenSettings } from '../../../management/autopilot/index.ts';
 import type { AlertTestReport } from '../../../management/httpApi/index.ts';
-import { type Call, send, textOfFailure } from './call.ts';
+import { type Call, send } from './call.ts';
+import { textOfFailure } from './callFailure.ts';
 import { type Change, type Origin, receivers } from './receivers.ts';
 
 /** Sends a test alert to each receiver of a policy, and one heartbeat. */

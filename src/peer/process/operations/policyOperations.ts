@@ -85,6 +85,8 @@ export const policyOperations: readonly Operation[] = [
         return reply('maintenance.mode: act needs the current version on all peers. Upgrade them first.', 409);
       if (values.value.proxies !== undefined && !(await reachesLevel(peer.root, levelFor.policyProxies)))
         return reply('proxies needs the current version on all peers. Upgrade them first.', 409);
+      if (values.value.alertEmail !== undefined && !(await reachesLevel(peer.root, levelFor.mailAlerts)))
+        return reply('alerts.email needs the current version on all peers. Upgrade them first.', 409);
 
       if (test) return dryRun(peer, values.value);
       if (check) {
