@@ -105,5 +105,6 @@ test.each([
 
     const ordered = () => records.setFailedOrders.mock.calls.map(([domain]) => domain).sort();
     await expect.poll(ordered, { timeout: 10_000 }).toEqual(['other.test', ...expected]);
+    await expect.poll(ordered).toEqual(['other.test', ...expected]);
   },
 );

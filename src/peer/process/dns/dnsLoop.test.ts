@@ -24,7 +24,6 @@ vi.mock('../../../apps/hosting/dns/limits.ts', async (original) => ({
 }));
 
 const name = 'shop.example.org';
-const wait = { timeout: 10_000, interval: 10 };
 let server: CloudflareServer;
 let loop: DnsLoop;
 
@@ -87,36 +86,36 @@ function startSystem(numbers: number[], level: number = levelFor.publicAddresses
 test('a dead peer leaves both families and returns to both, and a new one enters both', async () => {
   publish(both(1, 2));
   const system = startSystem([1, 2]);
-  await expect.poll(() => Object.keys(system.record?.owners ?? {}).sort(), wait).toEqual(both(1, 2));
+  await expect.poll(() => Object.keys(system.record?.owners ?? {}).sort()).toEqual(both(1, 2));
 
   system.dead = [2];
-  await expect.poll(contents, wait).toEqual(both(1));
+  await expect.poll(contents).toEqual(both(1));
 
   Object.assign(system, { dead: [], numbers: [1, 2, 3] });
-  await expect.poll(contents, wait).toEqual(both(1, 2, 3));
-  await expect.poll(() => system.record, wait).toMatchObject({ foreignSets: [], unknownPeers: [] });
+  await expect.poll(contents).toEqual(both(1, 2, 3));
+  await expect.poll(() => system.record).toMatchObject({ foreignSets: [], unknownPeers: [] });
 });
 
 test('a family with only foreign records is reported, and gets no address of a peer', async () => {
   publish(['203.0.113.1', '2001:db8::200']);
   const system = startSystem([1, 2]);
 
-  await expect.poll(contents, wait).toEqual(['2001:db8::200', '203.0.113.1', '203.0.113.2']);
-  await expect.poll(() => system.record.foreignSets, wait).toEqual([`${name} (AAAA)`]);
+  await expect.poll(contents).toEqual(['2001:db8::200', '203.0.113.1', '203.0.113.2']);
+  await expect.poll(() => system.record.foreignSets).toEqual([`${name} (AAAA)`]);
 });
 
 test('reported addresses are not managed while an older peer may become the manager', async () => {
   publish(both(1));
   const system = startSystem([1], levelFor.publicAddresses - 1);
 
-  await expect.poll(() => system.record?.foreignSets, wait).toHaveLength(2);
+  await expect.poll(() => system.record?.foreignSets).toHaveLength(2);
   expect(system.record.owners).toEqual({});
 });
 
 test('a proxied name is reported until the option or the policy trusts proxies', async () => {
   publish(['203.0.113.1'], { proxied: true });
   const system = startSystem([1]);
-  const expectNames = (names) => expect.poll(() => system.record?.untrustedNames, wait).toEqual(names);
+  const expectNames = (names) => expect.poll(() => system.record?.untrustedNames).toEqual(names);
   await expectNames([name]);
 
   system.trustsProxies = true;
