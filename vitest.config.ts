@@ -15,6 +15,7 @@ const isolated = [
   'src/cli/switches.test.ts',
   'src/sdk/client/transactions/transactionScope.test.ts',
   'src/peer/process/alerts/mail.test.ts',
+  'src/peer/process/health/diskSamples.test.ts',
   'src/peer/process/dns/*.test.ts',
   'src/peer/process/runtime/ownAddresses.test.ts',
   'src/apps/runner/folders/folderSync.test.ts',

@@ -182,6 +182,13 @@ test('a token that hosted runners cannot use says so, with its addresses', async
   expect(errors).toMatch(/Warning: hosted CI runners .* set commands: public .* --address HOST/);
 });
 
+test('a token that has just been made raises no condition, and leaves nothing unknown', async () => {
+  await newToken('brief --app shop --expires 1d');
+  const kinds = async () => (await jsonAt(admin, '/conditions')).conditions.map(({ kind }) => kind);
+
+  await vi.waitFor(async () => expect((await kinds()).join()).not.toMatch(/token|unknown/), wait);
+});
+
 test('TOKEN-3: the ingress serves only tokens, while the policy says so, and limits failed logins', async () => {
   const [{ ingresses }] = await jsonAt(admin, '/apps');
   const statusOf = (login) =>

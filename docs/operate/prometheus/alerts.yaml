@@ -82,6 +82,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: a disk is more than 90 % full, or has less than 1.0 GiB free. Inodes count as space."
           description: selfman status has the cause. Free some space on it, or enlarge it. selfman disk shows what takes it, and whether inodes are short.
+      - alert: SelfmanDiskWillFill
+        expr: max by (job, subject, app) (selfman_condition{kind="disk-trend"})
+        for: 1800s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a disk loses space on most days, and at that rate will be full within 14 days."
+          description: selfman status has the cause. Free some space on it, or enlarge it. selfman disk shows what takes it.
       - alert: SelfmanDiskSlow
         expr: max by (job, subject, app) (selfman_condition{kind="disk-slow"})
         for: 300s
@@ -626,6 +634,14 @@ groups:
         annotations:
           summary: "Selfman: the certificate of the system itself is 19 years old."
           description: selfman status has the cause. Replace it before then with selfman ca rotate.
+      - alert: SelfmanTokenExpiring
+        expr: max by (job, subject, app) (selfman_condition{kind="token"} or (ALERTS{alertname="SelfmanTokenExpiring", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a token that was made for more than 28 days expires within 14 days, or has expired in the last 14."
+          description: selfman status has the cause. Give CI a new one from selfman token create, and run selfman token revoke NAME.
       - alert: SelfmanDnsFailing
         expr: max by (job, subject, app) (selfman_condition{kind="dns"} or (ALERTS{alertname="SelfmanDnsFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"})))
         for: 30s

@@ -12,6 +12,7 @@ const sourceNames: Readonly<Record<keyof StoredSources, string>> = {
   backups: 'backups',
   repository: 'the repository',
   certificates: 'certificates',
+  tokens: 'tokens',
   dns: 'DNS',
   streams: 'video streams',
   components: 'components',

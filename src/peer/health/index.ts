@@ -4,7 +4,7 @@ export { agreedTime } from './agreedTime.ts';
 export { type Alert, AlertTracker } from './alertTracker.ts';
 export { assess, isObserved } from './assessment.ts';
 export { toleranceOfCells, toleranceText } from './faultTolerance.ts';
-export { preallocatedBytesMin, slowCommandMs } from './limits.ts';
+export { dayMs, diskSampleDays, diskSamplesPerDay, preallocatedBytesMin, slowCommandMs } from './limits.ts';
 export { encodeMachineReport, machineReportOf, parseMachineReport } from './machineReport.ts';
 export type {
   Aging,

@@ -75,3 +75,11 @@ export const preallocatedBytesMin = 64 * 1024 * 1024;
 
 /** The end of the security updates of a program is announced this early. */
 export const supportWarningMs = 120 * dayMs;
+/** A token is reported from this long before its expiry until as long after it, if it was made for more than both. */
+export const tokenExpiryMs = 14 * dayMs;
+/** The free space of a disk is sampled this often in a day of uptime, and kept for this many days. */
+export const diskSamplesPerDay = 24;
+export const diskSampleDays = 8;
+/** A forecast needs the losses of this many days. A disk that will be full within the second number is reported. */
+export const diskLossesMin = 2;
+export const diskTrendDaysMax = 14;

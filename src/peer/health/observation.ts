@@ -13,6 +13,7 @@ import type {
   StatusReport,
   StreamReport,
   SurgeReport,
+  TokenReport,
   UpgradeReport,
 } from '../../management/httpApi/index.ts';
 
@@ -38,6 +39,8 @@ export interface MachineState {
   readonly intervals: readonly Interval[];
   /** How long the current sync has taken so far. */
   readonly pendingSyncMs: number;
+  /** The free bytes of its disk after each hour of uptime, the newest last. */
+  readonly diskSamples?: readonly number[] | undefined;
   /** Undefined while the peer needs no runner. */
   readonly runner:
     | { readonly silentMs: number; readonly problem: string; readonly confinementGap?: string | undefined }
@@ -115,6 +118,7 @@ export interface StoredSources {
   readonly backups: BackupReport | null;
   readonly repository: RepositoryReport | null;
   readonly certificates: readonly CertificateReport[];
+  readonly tokens: readonly TokenReport[];
   readonly dns: DnsState;
   readonly streams: readonly StreamReport[];
   /** The number of failing loops and named components, by application. */
@@ -142,6 +146,7 @@ export const unknownSources: StoredObservation = {
   backups: undefined,
   repository: undefined,
   certificates: undefined,
+  tokens: undefined,
   dns: undefined,
   streams: undefined,
   components: undefined,
@@ -155,6 +160,7 @@ export const emptySources: StoredObservation = {
   backups: null,
   repository: null,
   certificates: [],
+  tokens: [],
   dns: {},
   streams: [],
   components: new Map(),

@@ -21,6 +21,14 @@ const aging = (server: object, more = {}) => {
     machine: { aging: { nowMs: Date.UTC(2028, 2), server: { ...current, ...server }, databases: [], ...more } },
   };
 };
+const fillingWith = (gigabytes: number) => ({
+  machine: { diskSamples: Array.from({ length: 72 }, (_, hour) => (gigabytes + 3 - hour / 24) * 2 ** 30) },
+});
+const token = (daysLeft: number, days = 90) => ({
+  sources: {
+    tokens: [{ name: 'ci', createdMs: nowMs + (daysLeft - days) * dayMs, expiresMs: nowMs + daysLeft * dayMs }],
+  },
+});
 
 /** The id of a condition, a part of its cause, and a fault that causes it. */
 const cases: [string, string, Fault][] = [
@@ -43,6 +51,7 @@ const cases: [string, string, Fault][] = [
   ['disk-full/b', 'is full', { load: { diskFreeBytes: 1e6 } }],
   ['disk-full/b', 'is full', { cell: { isFull: true } }],
   ['disk-filling/b', '95 % full', { load: { diskUsed: 0.95 } }],
+  ['disk-trend/b', 'a day, and will be full within 14 days', fillingWith(14)],
   ['disk-goal/b', 'the goal is 80 %', { load: { diskUsed: 0.85 } }],
   ['disk-slow/b', '40 ms, and 1.0 ms on a typical peer', { load: { syncMs: 40 }, peer: { typicalSyncMs: 1 } }],
   ['disk-slow/b', 'takes 300 ms.', { load: { syncMs: 300 } }],
@@ -189,6 +198,8 @@ const cases: [string, string, Fault][] = [
   ],
   ['certificate-expired/example.org', 'has expired', { certificate: { expiresMs: nowMs } }],
   ['authority', 'It expires.', { machine: { authorityWarning: 'It expires.' } }],
+  ['token/ci', 'expires on 2027-01-15', token(14)],
+  ['token/ci', 'expired on 2026-12-18', token(-14, 29)],
   ['dns', 'follow the peers: refused', { sources: { dns: { problem: 'refused' } } }],
   ['dns-address/b', 'is not in DNS', { sources: { dns: { unknownPeers: ['b'] } } }],
   ['dns-records', 'of example.org (AAAA) have no', { sources: { dns: { foreignSets: ['example.org (AAAA)'] } } }],
@@ -285,6 +296,10 @@ test.each<[string, Fault]>([
   ],
   ['one other clock that is wrong', { machine: { clocks: clocksAt(dayMs, 0) } }],
   ['the certificate of a former domain', { certificate: { domain: 'old.example.org', expiresMs: 1 } }],
+  ['a disk that lasts 15 days', fillingWith(15)],
+  ['a token with 15 days left', token(15)],
+  ['a token that expired 15 days ago', token(-15)],
+  ['a token that was made for 28 days', token(1, 28)],
   ['a stream that waits for its encoder', { stream: { state: 'waiting' } }],
 ])('%s has no condition', (_, fault) => {
   expect(assess(observed(fault)).conditions).toEqual([]);

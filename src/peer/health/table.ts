@@ -16,6 +16,7 @@ import { maintenanceRows } from './rows/maintenance.ts';
 import { peerRows } from './rows/peers.ts';
 import { repositoryRows } from './rows/repository.ts';
 import { streamRows } from './rows/streams.ts';
+import { tokenRows } from './rows/tokens.ts';
 import { volumeRows } from './rows/volumes.ts';
 
 /** The table of conditions, by its headings in docs/reference/conditions.md. Causes stand before their effects. */
@@ -30,6 +31,7 @@ export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
   Isolation: confinementRows,
   Backups: [...backupRows, ...repositoryRows],
   Certificates: certificateRows,
+  Tokens: tokenRows,
   DNS: dnsRows,
   Video: streamRows,
   Maintenance: maintenanceRows,

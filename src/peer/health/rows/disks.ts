@@ -1,5 +1,7 @@
 import { size } from '../../../management/httpApi/index.ts';
+import { forecastOf } from '../diskForecast.ts';
 import {
+  diskTrendDaysMax,
   fillingDiskBytes,
   fillingDiskShare,
   fullDiskBytes,
@@ -10,7 +12,7 @@ import {
 } from '../limits.ts';
 import type { ObservedPeer, RowContext } from '../observation.ts';
 import { type Row, row } from '../row.ts';
-import { percent, seconds } from '../words.ts';
+import { counted, percent, seconds } from '../words.ts';
 
 export const diskRows: readonly Row[] = [
   row({
@@ -41,6 +43,22 @@ export const diskRows: readonly Row[] = [
           cause: `The disk of peer ${name} is ${percent(load.diskUsed)} full, and has ${size(load.diskFreeBytes)} free`,
         };
       }
+    },
+  }),
+  row({
+    id: 'disk-trend/PEER',
+    severity: 'warning',
+    alert: { name: 'DiskWillFill', afterMs: 30 * minuteMs },
+    when: `a disk loses space on most days, and at that rate will be full within ${diskTrendDaysMax} days`,
+    nextStep: 'Free some space on it, or enlarge it. `selfman disk` shows what takes it.',
+    source: 'machine',
+    *find({ peer, diskSamples = [] }) {
+      const forecast = forecastOf(diskSamples);
+      if (forecast === undefined || forecast.daysLeft > diskTrendDaysMax) return;
+
+      const loss = size(forecast.dailyLossBytes);
+      const time = counted(Math.max(1, Math.ceil(forecast.daysLeft)), 'day');
+      yield { name: peer, cause: `The disk of peer ${peer} loses ${loss} a day, and will be full within ${time}` };
     },
   }),
   row({

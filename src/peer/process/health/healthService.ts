@@ -29,6 +29,7 @@ import type { CheckedOptions } from '../core/options.ts';
 import type { Root } from '../core/root.ts';
 import type { StartupStatus } from '../core/startupStatus.ts';
 import { withTimeLimit } from '../core/timeLimit.ts';
+import { DiskSamples } from './diskSamples.ts';
 import { componentsMsMax, cpuChangeMin, healthCheckMs, storedAgeMsMax } from './limits.ts';
 import { MachineSensor, type MeasuredParts } from './machineSensor.ts';
 import { type RecordReaders, StoredSources } from './storedSources.ts';
@@ -56,6 +57,7 @@ export class HealthService {
   #started: { readonly peer: HealthHost; readonly stored: StoredSources } | undefined;
   /** Missing on a peer without data, whose folder must be empty after its stop. */
   #alerts: AlertController | undefined;
+  #diskSamples: DiskSamples | undefined;
   #timer: NodeJS.Timeout | undefined;
   #publishedMs = Number.NEGATIVE_INFINITY;
 
@@ -68,6 +70,7 @@ export class HealthService {
     const { options, platform, startupStatus } = this.#parts;
     this.#started = { peer, stored: new StoredSources(peer, platform.folder) };
     if (options.holds) this.#alerts = new AlertController(peer, join(options.data, 'alerts.json'), platform.world.log);
+    if (options.holds) this.#diskSamples = new DiskSamples(options.data);
 
     this.#timer = setInterval(() => this.#tick(), healthCheckMs).unref();
     // A failed start is reported by its caller.
@@ -80,6 +83,7 @@ export class HealthService {
   stop(): void {
     clearInterval(this.#timer);
     this.#alerts?.stop();
+    this.#diskSamples?.stop();
   }
 
   async onLeft(): Promise<void> {
@@ -94,6 +98,7 @@ export class HealthService {
     const maintenance = this.#started?.peer.maintenance;
     return machineReportOf({
       ...machine,
+      diskSamples: this.#diskSamples?.values,
       isDrained: maintenance?.drain.isDrained,
       unitTasksMax: narrowUnitTasks(),
       upgrade: maintenance?.currentUpgrade,

@@ -11,3 +11,5 @@ export const storedSourceMsMax = 4_000;
 export const storedAgeMsMax = 4_000;
 /** The list of applications waits this long for the state of their components. */
 export const componentsMsMax = 500;
+/** The size of the file with the samples of the free space. */
+export const diskSamplesBytesMax = 8 * 1024;

@@ -3,16 +3,19 @@ import { levelFor } from '../../../foundation/base/index.ts';
 import { emptySources, type StoredObservation, unknownSources } from '../../health/index.ts';
 import type { RepositoryService } from '../backupRounds/index.ts';
 import type { BackupStatus } from '../backups/index.ts';
+import type { Root } from '../core/root.ts';
 import { withTimeLimit } from '../core/timeLimit.ts';
 import type { HostedApps } from '../hosting/index.ts';
 import type { LongOperations } from '../longOperations/index.ts';
 import type { AppLoops, LoopAdmin } from '../loops/index.ts';
+import { Tokens } from '../security/index.ts';
 import type { CachedReport } from '../status/index.ts';
 import type { HostedStreams } from '../video/index.ts';
 import { storedSourceMsMax } from './limits.ts';
 
 /** The services whose records conditions depend on. */
 export interface RecordReaders {
+  readonly root: Root;
   readonly status: CachedReport;
   readonly apps: HostedApps;
   readonly backups: BackupStatus;
@@ -56,12 +59,13 @@ export class StoredSources {
     if (reservedCell === undefined || reservedCell.survivesFailuresNow < 0)
       return { ...unknownSources, backups: lastBackups };
 
-    const [apps, backups, repository, certificates, dns, streams, components, quarantines, workflows] =
+    const [apps, backups, repository, certificates, tokens, dns, streams, components, quarantines, workflows] =
       await Promise.all([
         valueIn(peer.apps.list()),
         withTimeLimit(peer.backups.read(), storedSourceMsMax),
         valueIn(peer.repository.report()),
         withTimeLimit(peer.apps.certificates.list(true), storedSourceMsMax),
+        valueIn(new Tokens(peer.root.records).list()),
         valueIn(peer.apps.readDns()),
         valueIn(peer.streams.admin.list()),
         valueIn(peer.appLoops.countFailing()),
@@ -72,7 +76,7 @@ export class StoredSources {
     // The cached status must not contradict this read.
     if (JSON.stringify(peer.backups.report) !== JSON.stringify(lastBackups)) peer.status.clear();
 
-    return { apps, backups, repository, certificates, dns, streams, components, quarantines, workflows };
+    return { apps, backups, repository, certificates, tokens, dns, streams, components, quarantines, workflows };
   }
 }
 
