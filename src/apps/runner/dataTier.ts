@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { dataNameOf, type FolderOrder, isReadyWith, type MachineData, partsOfDataName } from '../hosting/index.ts';
 import { preserveOtherLineage } from './blocks/index.ts';
-import { BackupQueue, type DataContext, removeCopies, StoreFolder } from './data/index.ts';
+import { BackupQueue, type DataContext, removeCopies, removeLeftovers, StoreFolder } from './data/index.ts';
 import { FolderClaims, KeptFolder, preserveSurplus, ReplacedExpiry, replacedPollMs } from './folders/index.ts';
 import { lastUpdateMsMax, newDatabaseMsMax } from './limits.ts';
 import { type ChildSockets, DataLinks, type Handlers, type PeerDialer, readyPollMs } from './links/index.ts';
@@ -82,6 +82,7 @@ export class DataTier {
     this.volumeProcess = new VolumeProcess(this.#context, streams.childSockets, keys);
     this.#volumeSupport = new VolumeSupport(dirname(folder));
 
+    void machine.isAlone.then(() => removeLeftovers(folder));
     this.replaced = new ReplacedExpiry(folder, performance.now());
     setInterval(() => void this.replaced.count(performance.now(), this.#lackingData), replacedPollMs).unref();
   }
@@ -128,7 +129,7 @@ export class DataTier {
     }
 
     const idle = surplus.filter((id) => !this.#stopping.has(id));
-    if (isFirst || isNews) void this.#context.machine.isAlone.then(() => this.#removeCopies(idle, isFirst));
+    if (isFirst || isNews) void this.#context.machine.isAlone.then(() => this.#removeCopies(idle));
     this.#followDatabases(order, own);
     this.#followFolders(
       order,
@@ -205,11 +206,11 @@ export class DataTier {
     copies.delete(id);
     this.#stopping.add(id);
     await copy.stop();
-    if (mustRemove) this.#removeCopies([id], false);
+    if (mustRemove) this.#removeCopies([id]);
     this.#stopping.delete(id);
   }
 
-  #removeCopies(ids: readonly string[], withLeftovers: boolean): void {
+  #removeCopies(ids: readonly string[]): void {
     const { stores } = this.#context;
     const { databases, folders, volumes, deleted, self } = this.#order!;
 
@@ -221,7 +222,7 @@ export class DataTier {
       folders.flatMap(({ record }) => (ids.includes(record.id) ? record : [])),
       self,
     );
-    removeCopies(stores, ids, withLeftovers);
+    removeCopies(stores, ids);
     void this.replaced.removeDeleted(deleted);
   }
 

@@ -5,4 +5,4 @@ export { BackupQueue } from './backupQueue.ts';
 export type { DataContext } from './dataContext.ts';
 export { busyServerPollMs, calmPollMs, dataRetryMs, dataRetryMsMax, diskReserveBytes, serverPollMs } from './limits.ts';
 export { msUntilPoll } from './pollTime.ts';
-export { removeCopies, replacedName, replaceFile, StoreFolder } from './storeFolder.ts';
+export { removeCopies, removeLeftovers, replacedName, replaceFile, StoreFolder } from './storeFolder.ts';

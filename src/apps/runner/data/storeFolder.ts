@@ -39,11 +39,15 @@ export class StoreFolder {
   }
 }
 
-/** Removes the copies with these ids, and finishes removals that a crash has interrupted. */
-export function removeCopies(stores: string, ids: readonly string[], withLeftovers: boolean): void {
+export function removeCopies(stores: string, ids: readonly string[]): void {
   for (const name of attempt(() => readdirSync(stores)) ?? [])
-    if (ids.some((id) => name.endsWith(`.${id}`)) || (withLeftovers && name.startsWith(removedName)))
-      void remove(join(stores, name));
+    if (ids.some((id) => name.endsWith(`.${id}`))) void remove(join(stores, name));
+}
+
+/** Finishes the removals that a crash has interrupted. It must run before any scratch folder is made. */
+export function removeLeftovers(stores: string): void {
+  for (const name of attempt(() => readdirSync(stores)) ?? [])
+    if (name.startsWith(removedName)) void remove(join(stores, name));
 }
 
 /**

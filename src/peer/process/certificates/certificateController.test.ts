@@ -104,7 +104,6 @@ test.each([
     await controller.reconcile();
 
     const ordered = () => records.setFailedOrders.mock.calls.map(([domain]) => domain).sort();
-    await expect.poll(ordered, { timeout: 10_000 }).toEqual(['other.test', ...expected]);
     await expect.poll(ordered).toEqual(['other.test', ...expected]);
   },
 );
