@@ -26,6 +26,9 @@ createServer(async (request, response) => {
   response.end();
 }).listen(9000);`;
 
+/** The alerts that come from sharing one kernel, with its load and its `/proc`. */
+const ofSharedKernel = /^\{"id":"(overload|confinement)\/.*\n/gm;
+
 /** A server refuses connections from the stop of its peer until its shutdown has ended. */
 const shutdownMsMax = 45_000;
 
@@ -65,7 +68,7 @@ export function startAlerts({ clients, network }: TestBed, laptop: Laptop) {
   clients.spawn('node receiver.mjs');
 
   return {
-    alerts: (): string => (existsSync(file) ? readFileSync(file, 'utf8') : ''),
+    alerts: (): string => (existsSync(file) ? readFileSync(file, 'utf8').replace(ofSharedKernel, '') : ''),
     setMaintenance(maintenance: object): Promise<string> {
       const policy = { alerts: { webhook: `http://${network.hubAddress}:9000/` }, maintenance };
       writeFiles(laptop.home, { 'policy.yaml': JSON.stringify(policy) });

@@ -43,7 +43,7 @@ test('a single machine reboots with a mounted volume, only with the permission, 
   await server.run('systemd-run selfman machine update --allow-downtime');
   const list = await retried(async () => {
     const { maintenance } = JSON.parse(await server.run('selfman machine list --json'));
-    expect(maintenance.request.failure).toMatch(/also after its reboot, Linux 99\S+ is installed/);
+    expect(maintenance.request.leftovers[0]).toMatch(/also after its reboot, Linux 99\S+ is installed/);
     return server.run('selfman status');
   }, guestMsMax / 2);
 

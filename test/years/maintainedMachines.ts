@@ -236,6 +236,7 @@ export class MaintainedMachines {
       name,
       id: name,
       bootId: String(machine.boots),
+      nodeVersion: '24.0.0',
       peers: this.#peers,
       isDue: this.window.isOpenAt(this.timeAt(machine)),
       allowsDowntime: this.#allowsDowntime,
@@ -255,7 +256,7 @@ export class MaintainedMachines {
     const turn = seen.turn!;
 
     if (step.kind === 'prepare') this.#prepare(machine);
-    if (step.kind === 'report') this.record = withoutWaiting(this.record, step.peer);
+    if (step.kind === 'report') this.record = withoutWaiting(this.record, step.peer, step.leftover);
     if (step.kind === 'giveUp') this.record = withFailedRequest(this.record, step.reason);
     if (step.kind === 'begin') this.#begin(machine);
     if (step.kind === 'drain') this.#drain(machine);

@@ -9,7 +9,7 @@ import { availabilityScript } from './installScripts.ts';
 import type { ManagedSystem } from './managedSystem.ts';
 import { outerAddressOf } from './outerAddress.ts';
 import { packOwnProgram } from './ownPackage.ts';
-import { type MachinePlan, type PackageSource, planOf, type SurveyedMachine } from './plan.ts';
+import { type MachinePlan, type PackageSource, planOf, type SurveyedMachine, systemOf } from './plan.ts';
 import { RemoteShell } from './remoteShell.ts';
 import type { Step } from './step.ts';
 import { type Survey, survey } from './survey.ts';
@@ -34,7 +34,8 @@ export async function planWork(
   const pgdgUrl = pgdgUrlOf(flags);
 
   const { surveyed, failures } = await surveyAll(shells);
-  const { status, data = [] } = system.hasLogin ? await stateOf(system, failures) : {};
+  const needsData = surveyed.every(({ found }) => systemOf(found) === undefined || found.isRunning);
+  const { status, data = [] } = system.hasLogin ? await stateOf(system, failures, needsData) : {};
   const program = await packOwnProgram();
 
   const machines: SurveyedMachine[] = [];
@@ -96,10 +97,13 @@ async function surveyAll(shells: readonly RemoteShell[]) {
 async function stateOf(
   system: ManagedSystem,
   failures: readonly string[],
+  needsData: boolean,
 ): Promise<{ status?: StatusReport; data?: readonly DataReport[] }> {
   try {
-    // Without a majority the data is unknown, and only members can be started.
-    return { status: await system.status(), data: await system.data().catch(() => []) };
+    const status = await system.status();
+
+    // Without a majority the data is unknown, and the command must still start a stopped member.
+    return { status, data: needsData ? await system.data() : await system.data().catch(() => []) };
   } catch (error) {
     const advice = 'To create another system, give --context a new name.';
     throw refusal([...failures, `The system of the context ${system.context}: ${messageOf(error)} ${advice}`]);

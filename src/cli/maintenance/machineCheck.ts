@@ -61,7 +61,7 @@ export function printChecks(checked: readonly CheckedMachine[]): void {
     name,
     ...kinds.map((kind) => results?.find((one) => one.kind === kind)?.outcome ?? 'not tested'),
   ]);
-  if (kinds.length > 0) console.log(table(['machine', ...kinds], rows));
+  if (kinds.length > 0) console.log(table(['MACHINE', ...kinds.map((kind) => kind.toUpperCase())], rows));
 
   for (const { name, results = [], error } of checked) {
     if (error !== undefined) console.log(`${name}: ${error}`);

@@ -30,7 +30,7 @@ export async function listMachines(flags: PeerFlags & { readonly json?: boolean 
   if (flags.json) return printJson({ machines, maintenance });
 
   const rows = machines.map(({ name, server }) => [name, ...(server === undefined ? ['unknown'] : columnsOf(server))]);
-  console.log(table(['machine', 'system', 'node', 'updates', 'reboot', 'packages changed'], rows));
+  console.log(table(['MACHINE', 'SYSTEM', 'NODE', 'UPDATES', 'REBOOT', 'PACKAGES CHANGED'], rows));
 
   const setting = (name: string) => policy.settings.find((one) => one.name === `maintenance.${name}`)?.value;
   console.log(`\nmaintenance.mode is ${setting('mode')}, and the window is ${setting('window')}.`);

@@ -45,6 +45,12 @@ export async function updateMachines(flags: UpdateFlags): Promise<void> {
     throw new Exit(1, `The round has ended early. ${request.failure}.${advice}`);
   }
 
+  if (request?.leftovers?.length)
+    throw new Exit(
+      1,
+      ['The round is done, but not all is up to date.', ...request.leftovers.map((line) => `${line}.`)].join('\n'),
+    );
+
   console.log('All machines are up to date.\n');
   await listMachines(flags);
 }

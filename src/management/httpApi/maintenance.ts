@@ -43,6 +43,8 @@ export interface MaintenanceRequest {
   readonly node?: NodeSource | undefined;
   /** The machines that are not done. */
   readonly waiting: readonly { readonly name: string; readonly obstacle?: string | undefined }[];
+  /** What some machines could not update, each as `PEER: REASON`. The others went on. */
+  readonly leftovers?: readonly string[] | undefined;
   /** Why it has ended early. */
   readonly failure?: string | undefined;
 }
@@ -52,7 +54,7 @@ export interface MaintenanceReport {
   readonly turn?: MaintenanceTurn | undefined;
   /** The current or last one. */
   readonly request?: MaintenanceRequest | undefined;
-  /** The version of Node that was taken back. Only a request tries it again. */
+  /** The version of Node that was taken back. Only a request that names a Node tries it again. */
   readonly rejectedNode?: string | undefined;
   /** By peer: the reason for a reboot that its last reboot has not removed. */
   readonly lastingReboots?: Readonly<Record<string, string>> | undefined;

@@ -1,6 +1,6 @@
 import { type Condition, textOfCondition } from '../../management/httpApi/index.ts';
 import { alertsMax, flappingHoldMs, newerKindAfterMs, resolveAfterMs } from './limits.ts';
-import { isAboutPlannedWork, isExpectedDuring } from './plannedWork.ts';
+import { isAboutMaintained, isAboutPlannedWork, isExpectedDuring } from './plannedWork.ts';
 import { rowOf } from './table.ts';
 
 /** A condition that has lasted long enough for an alert. */
@@ -54,7 +54,8 @@ export class AlertTracker {
 
     for (const [id, tracked] of this.#tracked) {
       // HEALTH-2: only an observation ends an alert.
-      if (tracked.isFiring && !check.isObserved(id)) tracked.lastMs = check.monotonicMs;
+      if (tracked.isFiring && (!check.isObserved(id) || isAboutMaintained(planned, id)))
+        tracked.lastMs = check.monotonicMs;
 
       const isFlapping = tracked.isFiring && this.#resolvedMs.has(id);
       if (check.monotonicMs - tracked.lastMs <= (isFlapping ? flappingHoldMs : resolveAfterMs)) continue;

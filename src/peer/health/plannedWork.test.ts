@@ -42,3 +42,8 @@ test('a machine that stays away alerts, and an earlier alert stays', () => {
   ]);
   expect(firingAfter([['dns'], 60], [['maintenance/b', 'dns'], 600])).toEqual(['dns']);
 });
+
+test('an alert about the machine is not resolved by its reboot', () => {
+  expect(firingAfter([['ingress/b'], 60], [['maintenance/b'], 120])).toEqual(['ingress/b']);
+  expect(firingAfter([['ingress/b'], 60], [['maintenance/c'], 120])).toEqual([]);
+});

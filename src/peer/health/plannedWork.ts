@@ -15,3 +15,8 @@ export function isExpectedDuring(all: readonly Condition[], condition: Condition
   const isAboutOther = isAboutPeer(condition) && !maintained.includes(condition.subject.split('/')[0]!);
   return condition.severity !== 'critical' && !isAboutOther;
 }
+
+/** Whether an alert is about a peer that has its turn. After its reboot that peer needs a while to notice the problem again. */
+export function isAboutMaintained(all: readonly Condition[], id: string): boolean {
+  return isAboutPeer({ id }) && all.some(({ kind, subject }) => kind === 'maintenance' && id.endsWith(`/${subject}`));
+}

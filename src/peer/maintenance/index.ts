@@ -28,7 +28,6 @@ export {
   nextTurnStep,
   type OwnMachine,
   type Preparation,
-  regressionIn,
   shortageIn,
   stallOf,
   type TurnStep,

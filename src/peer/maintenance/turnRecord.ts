@@ -55,12 +55,13 @@ export function withLastingReboot(
  */
 export function withRequest(record: MaintenanceReport, request: MaintenanceRequest): MaintenanceReport {
   const { turn } = record;
-  if (turn?.phase !== 'failed') return { request, turn };
-  if (turn.node !== undefined) return { request };
+  const begun = { request, rejectedNode: request.node === undefined ? record.rejectedNode : undefined };
+  if (turn?.phase !== 'failed') return { ...begun, turn };
+  if (turn.node !== undefined) return begun;
 
   const allowsDowntime = turn.allowsDowntime || request.allowsDowntime;
   return {
-    request,
+    ...begun,
     turn: { ...turn, id: request.id, phase: 'installing', allowsDowntime, bootId: undefined, obstacle: undefined },
   };
 }
@@ -71,11 +72,14 @@ export function withFailedRequest(record: MaintenanceReport, reason: string): Ma
   return isOpenRequest(request) ? { ...record, request: { ...request, failure: asLine(reason) } } : record;
 }
 
-export function withoutWaiting(record: MaintenanceReport, peer: string): MaintenanceReport {
-  const { request } = record;
-  if (!isOpenRequest(request)) return record;
+/** `leftover`: what that machine could not update. */
+export function withoutWaiting(record: MaintenanceReport, peer: string, leftover?: string): MaintenanceReport {
+  const request = requestFor(record, peer);
+  if (request === undefined) return record;
 
-  return { ...record, request: { ...request, waiting: request.waiting.filter(({ name }) => name !== peer) } };
+  const waiting = request.waiting.filter(({ name }) => name !== peer);
+  const leftovers = [...(request.leftovers ?? []), ...(leftover === undefined ? [] : [`${peer}: ${asLine(leftover)}`])];
+  return { ...record, request: { ...request, waiting, leftovers } };
 }
 
 export function withWaitingObstacle(

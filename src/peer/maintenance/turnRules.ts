@@ -31,6 +31,7 @@ export interface OwnMachine {
   readonly name: string;
   readonly id: string;
   readonly bootId: string;
+  readonly nodeVersion: string;
   readonly peers: readonly PeerReport[];
   /** The policy lets the loop act, and its window is open. */
   readonly isDue: boolean;
@@ -51,8 +52,8 @@ export interface OwnMachine {
 export type TurnStep =
   | { readonly kind: 'wait'; readonly obstacle?: string | undefined }
   | { readonly kind: 'prepare' }
-  /** Tells the request that this machine has nothing left to do. */
-  | { readonly kind: 'report'; readonly peer: string }
+  /** Tells the request that this machine has done all that it can. */
+  | { readonly kind: 'report'; readonly peer: string; readonly leftover?: string | undefined }
   | { readonly kind: 'giveUp'; readonly reason: string }
   /** Checks that the system can spare the machine, tests it, and takes the turn. */
   | { readonly kind: 'begin'; readonly node: NodeArchive | undefined; readonly allowsDowntime: boolean }
@@ -104,23 +105,18 @@ function stepOfRequest({ request, turn }: MaintenanceReport, own: OwnMachine): T
 function stepBeforeTurn(record: MaintenanceReport, own: OwnMachine): TurnStep {
   const { name, preparation, peers } = own;
   const request = requestFor(record, name);
-  const refuse = (reason: string): TurnStep =>
-    request === undefined ? { kind: 'wait', obstacle: reason } : { kind: 'giveUp', reason: `${name}: ${reason}` };
+  const finish = (leftover: string | undefined): TurnStep =>
+    request === undefined ? { kind: 'wait', obstacle: leftover } : { kind: 'report', peer: name, leftover };
 
   if (preparation.kind === 'due') return { kind: 'prepare' };
-  if (preparation.kind === 'failed') return refuse(preparation.reason);
+  if (preparation.kind === 'failed') return finish(preparation.reason);
 
   const { server } = preparation;
-  if (server.changesRelease) return refuse(releaseChangeText);
+  if (server.changesRelease) return finish(releaseChangeText);
 
   const needsPackages = server.updates > 0 || needsReboot(record, name, server);
   const node = preparation.node?.version === record.rejectedNode ? undefined : preparation.node;
-  if (!needsPackages && node === undefined) {
-    const leftover = leftoverOf(record, name, server);
-    if (leftover !== undefined) return refuse(leftover);
-
-    return request === undefined ? { kind: 'wait' } : { kind: 'report', peer: name };
-  }
+  if (!needsPackages && node === undefined) return finish(leftoverOf(record, name, server));
 
   const allowsDowntime = own.allowsDowntime || request?.allowsDowntime === true;
   const obstacle = absenceIn(peers) ?? (allowsDowntime ? undefined : shortageIn(peers)) ?? own.setback;
@@ -136,13 +132,13 @@ function stepInTurn(record: MaintenanceReport, turn: MaintenanceTurn, own: OwnMa
   switch (turn.phase) {
     case 'draining': {
       const isWanted = own.isDue || requestFor(record, own.name) !== undefined;
-      const obstacle = isWanted ? (absence ?? own.setback) : 'the window has closed during its drain';
+      const obstacle = isWanted ? (absence ?? own.setback) : 'its window or its round has ended during its drain';
       if (obstacle !== undefined) return { kind: 'end', obstacle };
 
       return own.isDrained ? { kind: 'advance', phase: 'installing' } : { kind: 'drain' };
     }
     case 'installing':
-      return stepOfInstallation(own, absence ?? own.setback);
+      return stepOfInstallation(turn, own, absence ?? own.setback);
     case 'testing':
       return { kind: 'test' };
     case 'rebooting':
@@ -151,6 +147,7 @@ function stepInTurn(record: MaintenanceReport, turn: MaintenanceTurn, own: OwnMa
       // MAINT-3: the reboot stays due for a later turn.
       return (absence ?? own.setback) === undefined ? { kind: 'reboot' } : { kind: 'advance', phase: 'recovering' };
     case 'recovering':
+      if (turn.node && turn.node.version !== own.nodeVersion) return { kind: 'fail', reason: takenBackText(own) };
       if (own.health.lastingProblem !== undefined) return { kind: 'fail', reason: own.health.lastingProblem };
 
       return own.lack === undefined && own.health.steadyMs >= restMs
@@ -162,11 +159,19 @@ function stepInTurn(record: MaintenanceReport, turn: MaintenanceTurn, own: OwnMa
 }
 
 /** The machine may be changed in part, so the turn is kept whatever is in the way. */
-function stepOfInstallation({ job, isDrained }: OwnMachine, obstacle: string | undefined): TurnStep {
+function stepOfInstallation(turn: MaintenanceTurn, own: OwnMachine, obstacle: string | undefined): TurnStep {
+  const { job, isDrained, preparation } = own;
   if (job.kind === 'failed') return { kind: 'fail', reason: job.reason };
   if (job.kind === 'done') return { kind: 'advance', phase: 'testing' };
   if (job.kind === 'running') return { kind: 'wait' };
   if (obstacle !== undefined) return { kind: 'wait', obstacle };
+
+  // A repeated turn must see a corrected package.
+  if (turn.node === undefined) {
+    if (preparation.kind === 'due') return { kind: 'prepare' };
+    if (preparation.kind === 'failed') return { kind: 'wait', obstacle: preparation.reason };
+    if (preparation.server.changesRelease) return { kind: 'fail', reason: releaseChangeText };
+  }
 
   return isDrained ? { kind: 'install' } : { kind: 'drain' };
 }
@@ -192,14 +197,15 @@ export function afterTest(record: MaintenanceReport, turn: MaintenanceTurn, test
   return withTurn(noted, turn, { phase: 'recovering' });
 }
 
-export function regressionIn(
-  { passed, node }: MaintenanceTurn,
-  { results, server }: TestedMachine,
-): string | undefined {
-  if (node !== undefined && server.nodeVersion !== node.version) return `it runs Node ${server.nodeVersion} again`;
+function regressionIn({ passed, node }: MaintenanceTurn, { results, server }: TestedMachine): string | undefined {
+  if (node !== undefined && server.nodeVersion !== node.version) return takenBackText(server);
 
   const lost = problemsIn(results).find(({ kind }) => passed.includes(kind));
   return lost && `it no longer passes the self-test "${lost.kind}". ${lost.problem}`;
+}
+
+function takenBackText({ nodeVersion }: { readonly nodeVersion: string }): string {
+  return `the new Node was taken back, and it runs ${nodeVersion} again`;
 }
 
 function needsReboot({ lastingReboots }: MaintenanceReport, peer: string, { rebootReason }: ServerReport): boolean {

@@ -52,10 +52,13 @@ torn=$(dpkg-query --show --showformat '\${db:Status-Abbrev} \${binary:Package}\\
 [ -z "$torn" ] || ${install} --reinstall $torn`;
 }
 
+/** Succeeds if dpkg has begun something that it has not finished. */
+export const isInterruptedCommand = `{ [ -n "$(ls /var/lib/dpkg/updates)" ] || dpkg-query --show --showformat '\${db:Status-Abbrev}\\n' | grep -qE '^[ih]([HUFWt]|.R)'; }`;
+
 /** A machine whose dpkg was interrupted downloads during its turn. */
 export const downloadScript = `
 ${unattended}
-[ -n "$(ls /var/lib/dpkg/updates)$(dpkg --audit)" ] || ${upgradeCommand} --download-only`;
+${isInterruptedCommand} || ${upgradeCommand} --download-only`;
 
 /** Old kernels would fill `/boot`. apt keeps the one that runs, and the newest. */
 const removeKernels = `
@@ -73,4 +76,5 @@ ${removeKernels}
 due=$(${upgradeCommand} --simulate | grep ^Inst || true)
 ${upgradeCommand}
 [ -z "$due" ] || [ "$due" != "$(${upgradeCommand} --simulate | grep ^Inst)" ] || { echo 'E: apt has installed nothing'; exit 1; }
+if ${isInterruptedCommand}; then echo 'E: dpkg has left packages unfinished: see dpkg --audit'; exit 1; fi
 sync`;

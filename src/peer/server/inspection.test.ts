@@ -77,3 +77,7 @@ test('any output gives a report with a plain name of the distribution', () => {
     { seed: 1 },
   );
 });
+
+test('an ordinary version that follows a security update counts as one', () => {
+  expect(parseInspection(`all ${zones}\nfixed tzdata`).securityUpdates).toEqual(['tzdata']);
+});

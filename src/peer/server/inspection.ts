@@ -1,5 +1,5 @@
 import type { Distribution, ServerReport } from '../../management/httpApi/index.ts';
-import { upgradeCommand } from './aptScripts.ts';
+import { isInterruptedCommand, upgradeCommand } from './aptScripts.ts';
 import { namesMax } from './limits.ts';
 import { isEarlier } from './nodeRelease.ts';
 
@@ -9,6 +9,9 @@ export type Inspection = Omit<ServerReport, 'nodeVersion' | 'newerNode'>;
 /** The boot time is computed from the uptime, so it wavers. */
 const bootSlackSeconds = 5;
 
+/** A line of `/proc/PID/maps`. */
+const replacedPattern = '^[^ ]+ r-xp [^/]+/(usr|lib).* [(]deleted[)]$';
+
 export const distributionScript = `(. /etc/os-release; echo "distribution $ID,$VERSION_ID,$VERSION_CODENAME")`;
 
 /** Prints lines of the form `KEY VALUE`, and changes nothing. */
@@ -16,8 +19,16 @@ export const inspectionScript = `
 set +e
 ${distributionScript}
 ${upgradeCommand} --simulate 2>&1 | sed 's/^/upgrade /'
-apt-get dist-upgrade --ignore-hold --simulate 2>&1 | sed 's/^/all /'
-[ -z "$(ls /var/lib/dpkg/updates)$(dpkg --audit)" ] || echo interrupted yes
+all=$(apt-get dist-upgrade --ignore-hold --simulate 2>&1)
+echo "$all" | sed 's/^/all /'
+
+# A later ordinary version has the fix of a security update too. PostgreSQL's repository does not mark its fixes.
+echo "$all" | awk '$1 == "Inst" && $3 ~ /^[[]/ { print $2 }' | xargs -r apt-cache madison | grep -E '[|].*[|].*(security|-pgdg).* Packages$' |
+  while IFS=' |' read -r name version source; do
+    dpkg --compare-versions "$version" gt "$(dpkg-query --show --showformat '\${Version}\\n' "$name" | head -n 1)" && echo "fixed $name"
+  done
+
+${isInterruptedCommand} && echo interrupted yes
 stat --format 'changed %Y' /var/lib/dpkg/status
 
 echo "running $(uname -r)"
@@ -26,9 +37,10 @@ grep ^btime /proc/stat
 stat --format 'kernel %Z %n' /boot/vmlinuz-*
 [ ! -e /run/reboot-required ] || echo requested yes
 
-# Code on the disk of the system that was replaced while it runs. Containers have other devices.
-device=$(awk '/libc[.-]/ { print $4; exit }' /proc/self/maps)
-grep -hE "^[^ ]+ r-xp [^ ]+ $device [0-9]+ +/(usr|lib).* [(]deleted[)]$" /proc/[0-9]*/maps | awk '{ print "replaced", $6 }' | sort -u
+# Code of the system that was replaced while it runs. A container has another /usr.
+for maps in $(grep -lE '${replacedPattern}' /proc/[0-9]*/maps); do
+  [ "\${maps%/*}/root/usr" -ef /usr ] && grep -E '${replacedPattern}' $maps
+done | awk '{ print "replaced", $6 }' | sort -u
 true`;
 
 /** Returns a function for the values of a key in such lines. It ignores other lines. */
@@ -47,8 +59,9 @@ export function parseDistribution(value = ''): Distribution {
 export function parseInspection(output: string): Inspection {
   const all = valuesIn(output);
   const updates = updatesIn(all('upgrade'));
+  const fixed = new Set(all('fixed'));
   const security = updatesIn(all('all'))
-    .filter(({ isSecurity }) => isSecurity)
+    .filter(({ name, isSecurity }) => isSecurity || fixed.has(name))
     .map(({ name }) => name);
   const baseFiles = updates.find(({ name }) => name === 'base-files');
   const isInterrupted = all('interrupted').length > 0;

@@ -9,7 +9,7 @@ export const stalledSecondsMax = 60;
 export const checksumsBytesMax = 64 * 1024;
 export const mirrorLengthMax = 2_000;
 /** A new Node is taken back if its peer has not approved it in this time, or has restarted this often. */
-export const nodeTrialSecondsMax = 15 * 60;
+export const nodeTrialSecondsMax = 30 * 60;
 export const nodeRestartsMax = 3;
 /** The output of a script that the peer reads. */
 export const outputBytesMax = 8 * 2 ** 20;

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { attempt, type Result, shellWord } from '../../foundation/base/index.ts';
 import { publishFileSync } from '../../foundation/disk/index.ts';
 import type { JobState } from '../maintenance/index.ts';
@@ -25,10 +25,13 @@ export class MachineJob {
 
   async stateOf(id: string): Promise<JobState> {
     // The job writes its outcome before it ends, so this order misses neither.
-    const isActive = (await runScript(`systemctl is-active --quiet ${unit}`)).ok;
+    const state = await runScript(`systemctl is-active ${unit} || true`);
     const outcome = attempt(() => readFileSync(outcomeFile, 'utf8').trim());
     if (outcome === `${id} done`) return { kind: 'done' };
-    if (outcome !== `${id} failed`) return { kind: isActive ? 'running' : 'none' };
+
+    // systemd does not answer while it is being updated.
+    const hasEnded = state.ok && /^(inactive|failed)$/m.test(state.value);
+    if (outcome !== `${id} failed`) return { kind: hasEnded ? 'none' : 'running' };
 
     const cause = causeIn(attempt(() => readFileSync(jobLogFile, 'utf8')) ?? '') ?? 'its job has failed';
     return { kind: 'failed', reason: `${cause}. See ${jobLogFile} there` };
@@ -48,9 +51,9 @@ export class MachineJob {
     return this.#start(id, script, `systemctl enable --quiet ${unit}\nsync\nsystemctl start ${unit}`);
   }
 
-  /** Ends the trial of a new Node. */
+  /** Ends the trial of a new Node. The first verdict holds. */
   decide(verdict: 'keep' | 'take back'): void {
-    publishFileSync(verdictFile, `${verdict}\n`, 0o600);
+    if (!existsSync(verdictFile)) publishFileSync(verdictFile, `${verdict}\n`, 0o600);
   }
 
   #start(id: string, work: string, start: string): Promise<Result<unknown, string>> {

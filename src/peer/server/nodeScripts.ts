@@ -19,10 +19,11 @@ export const curlCommand = `curl --fail --silent --show-error --location --globo
 
 /** Downloads and verifies a release, and unpacks it as `folder`. */
 export function nodeScript({ url, sha256 }: NodeArchive, folder = nodeFolder): string {
+  const noteSource = `${url.startsWith(`${officialMirror}/`) ? 'rm -f' : 'touch'} ${mirrorMarkFile}`;
+
   return `
 mkdir -p ${installFolder}
-${url.startsWith(`${officialMirror}/`) ? 'rm -f' : 'touch'} ${mirrorMarkFile}
-if grep -qsx ${sha256} ${folder}/${hashFileName} ${nodeFolder}/${hashFileName}; then exit; fi
+if grep -qsx ${sha256} ${folder}/${hashFileName} ${nodeFolder}/${hashFileName}; then ${noteSource}; exit; fi
 
 ${curlCommand} --output ${downloadFile} ${shellWord(url)} || {
   echo ${shellWord(`The machine cannot download ${url.replace(/\/\/[^/]*@/, '//')}. Name a mirror with --node-mirror.`)}
@@ -30,6 +31,7 @@ ${curlCommand} --output ${downloadFile} ${shellWord(url)} || {
 }
 ${unpackScript(sha256)}
 ${draftFolder}/bin/node --version || { echo 'That Node does not start on this machine. It was not installed.'; exit 1; }
+${noteSource}
 ${publishScript(folder, sha256)}`;
 }
 
@@ -79,7 +81,7 @@ until [ -s ${verdictFile} ]; do
   restarts=$(systemctl show --value --property NRestarts ${unit})
   case $(systemctl is-active ${unit}) in failed | inactive) restarts=${nodeRestartsMax} ;; esac
   [ "$restarts" -lt ${nodeRestartsMax} ] || { reason='its peer does not start with it'; break; }
-  [ $waited -lt ${nodeTrialSecondsMax} ] || { reason='its peer has not passed its self-test in time'; break; }
+  [ $waited -lt ${nodeTrialSecondsMax} ] || { reason='its peer has not become healthy in time'; break; }
 
   sleep 1
   waited=$((waited + 1))
@@ -87,7 +89,7 @@ done
 
 if grep -qsx keep ${verdictFile}; then rm -rf ${previousNodeFolder}; exit; fi
 
-echo "The new Node was taken back, because \${reason:-it has failed its self-test}"
+echo "The new Node was taken back, because \${reason:-its turn has failed}"
 report failed
 systemctl stop ${unit}
 if [ -d ${previousNodeFolder} ]; then rm -rf ${nodeFolder}; mv ${previousNodeFolder} ${nodeFolder}; fi

@@ -74,3 +74,12 @@ test('each network of Cloudflare names the client, but no other host', () => {
     Array(22).fill({ address: '203.0.113.200', scheme: 'https', host: 'shop.test', isProxied: true }),
   );
 });
+
+test('a Worker at Cloudflare cannot choose its client', () => {
+  const proxies = new TrustedProxies();
+  const [sender, worker] = cloudflareNetworks.map((network) => network.split('/')[0]);
+  proxies.follow(['cloudflare']);
+
+  const request = { headers: { 'x-forwarded-for': `203.0.113.1, ${worker}` }, socket: { remoteAddress: sender } };
+  expect(proxies.originOf(request).address).toBe(worker);
+});

@@ -45,7 +45,11 @@ export class TrustedProxies {
 
     // Each proxy appends its sender. Entries before the last untrusted one may be forged.
     const chain = listIn(headers['x-forwarded-for'] ?? headers['x-real-ip']).map(withoutPort);
-    const client = chain.findLast((address) => !this.isTrusted(address)) ?? chain[0] ?? '';
+    // Anyone can send from within Cloudflare by a Worker, so only the entry that Cloudflare itself has added counts.
+    const hops = [...chain, sender];
+    const isClient = (address: string, i: number): boolean =>
+      !this.isTrusted(address) || isIn(this.#cloudflare, hops[i + 1]!);
+    const client = chain.findLast(isClient) ?? chain[0] ?? '';
     // Traefik writes `ws` and `wss` for websockets.
     const named = listIn(headers['x-forwarded-proto'])[0]?.toLowerCase().replace(/^ws/, 'http');
     // Cloudflare keeps the host of a request, and passes on the `X-Forwarded-Host` that a client has written.

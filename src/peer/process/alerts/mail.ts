@@ -67,6 +67,8 @@ function deliver(socket: Socket, access: MailAccess, message: Buffer, signal: Ab
   const connection = new SmtpConnection({
     connection: socket,
     host,
+    // Some relays refuse the greeting of a machine without a domain.
+    name: from.slice(from.lastIndexOf('@') + 1),
     secure: scheme === 'smtps',
     requireTLS: login !== undefined,
     // A relay without a login may also speak plain text, and a local one often has a self-signed certificate.

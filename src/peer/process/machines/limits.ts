@@ -10,3 +10,5 @@ export const refusalMs = 15_000;
 export const pathsMsMax = 20_000;
 /** systemd forces a reboot after this time. */
 export const shutdownMsMax = 30 * 60_000;
+/** The number of refused drains in a row that count like an undone one. */
+export const refusedDrainsMax = 3;

@@ -84,7 +84,10 @@ export class TurnAdmin {
       waiting: members.map(({ name }) => ({ name })).sort((a, b) => (a.name < b.name ? -1 : 1)),
     };
     const begun = await this.change(
-      (record) => (isOpenRequest(record.request) ? record : withRequest(isLost(record) ? {} : record, request)),
+      (record) =>
+        isOpenRequest(record.request)
+          ? record
+          : withRequest(isLost(record) ? { ...record, turn: undefined } : record, request),
       { begins: true },
     );
 

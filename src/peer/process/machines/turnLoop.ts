@@ -132,6 +132,7 @@ export class TurnLoop {
       name,
       id,
       bootId,
+      nodeVersion: process.versions.node,
       preparation,
       setback,
       isDrained,

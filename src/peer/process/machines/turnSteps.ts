@@ -9,7 +9,6 @@ import {
   downtimeAdvice,
   obstaclesTo,
   type Preparation,
-  regressionIn,
   requestFor,
   type TurnStep,
   troubledServices,
@@ -24,7 +23,7 @@ import {
 import { type MachineJob, runScript } from '../../server/index.ts';
 import type { Drain } from '../maintenance/index.ts';
 import { observeSystem, ownProblems, type SystemAccess } from '../maintenance/index.ts';
-import { refusalMs, setbackMs, shutdownMsMax, windowSearchMs } from './limits.ts';
+import { refusalMs, refusedDrainsMax, setbackMs, shutdownMsMax, windowSearchMs } from './limits.ts';
 import { testWork } from './machineCheck.ts';
 import type { ServerWatch } from './serverWatch.ts';
 import { lackIn, type TurnAdmin } from './turnAdmin.ts';
@@ -60,6 +59,7 @@ export class TurnSteps {
   #preparation: Expiring<Preparation> | undefined;
   #setback: Expiring<string> | undefined;
   #request: MaintenanceRequest | undefined;
+  #refusedDrains = 0;
 
   constructor(parts: TurnParts) {
     this.#parts = parts;
@@ -73,13 +73,16 @@ export class TurnSteps {
     return this.#valueOf(this.#setback);
   }
 
-  /** Lets the peer accept work when its turn no longer needs the drain. */
+  /** Undoes the drain, and a new Node, when its turn no longer needs them. */
   async follow(record: MaintenanceReport, id: string): Promise<void> {
     const { turn } = record;
     this.#request = requestFor(record, this.#parts.name);
 
     const needsDrain = turn?.peerId === id && turn.phase !== 'recovering' && turn.phase !== 'failed';
     if (!needsDrain) await this.#undrain();
+
+    // The verdict lets the job stop this peer, so it follows the record.
+    if (turn?.peerId === id && turn.phase === 'failed' && turn.node !== undefined) this.#parts.job.decide('take back');
   }
 
   async take(step: TurnStep, { turn: found }: MaintenanceReport, id: string): Promise<unknown> {
@@ -92,7 +95,7 @@ export class TurnSteps {
       case 'prepare':
         return this.#prepare();
       case 'report':
-        return admin.change((record) => withoutWaiting(record, step.peer));
+        return admin.change((record) => withoutWaiting(record, step.peer, step.leftover));
       case 'giveUp':
         return admin.change((record) => withFailedRequest(record, step.reason));
       case 'begin':
@@ -112,6 +115,7 @@ export class TurnSteps {
       case 'fail':
         return this.fail(turn(), step.reason);
       case 'end':
+        if (turn().peerId === id && turn().phase === 'recovering' && turn().node !== undefined) job.decide('keep');
         return this.#end(turn(), step.obstacle);
     }
   }
@@ -194,11 +198,23 @@ export class TurnSteps {
     const { drain } = this.#parts;
     const outcome = await drain.run(allowsDowntime ? ['lasting'] : []);
     this.isDrained = true;
+    this.#refusedDrains = outcome.kind === 'drained' ? 0 : this.#refusedDrains + 1;
     if (outcome.kind === 'drained') return true;
 
     await this.#undrain();
-    this.holdBack(outcome.reason, outcome.kind === 'undone' ? setbackMs : refusalMs);
+    if (outcome.kind === 'refused' && this.#refusedDrains < refusedDrainsMax) this.holdBack(outcome.reason, refusalMs);
+    else await this.#postpone(`it cannot be drained: ${outcome.reason}`);
     return false;
+  }
+
+  /** Each attempt disturbs applications, so the loop waits long, and the round of an operator ends. */
+  async #postpone(reason: string): Promise<void> {
+    const { admin, name, stopped } = this.#parts;
+    if (stopped.aborted) return;
+
+    if (this.#request !== undefined) await admin.change((record) => withFailedRequest(record, `${name}: ${reason}`));
+    this.#request = undefined;
+    this.holdBack(reason, setbackMs);
   }
 
   async #undrain(): Promise<void> {
@@ -207,20 +223,14 @@ export class TurnSteps {
   }
 
   async #test(turn: MaintenanceTurn): Promise<void> {
-    const { peer, admin, watch, job, stopped } = this.#parts;
+    const { peer, admin, watch, stopped } = this.#parts;
     this.#preparation = undefined;
 
     const results = peer.apps.runner === undefined ? undefined : await testWork(peer, stopped);
     if (results?.ok === false) return this.#wait(turn, `its self-test does not run: ${results.error}`);
 
     const tested = { results: results?.value ?? [], server: await watch.inspect(), bootId };
-    if (stopped.aborted) return;
-
-    // The verdict lets the job stop this peer, so a failure is in the record first.
-    const isRejected = regressionIn(turn, tested) !== undefined;
-    if (turn.node !== undefined && !isRejected) job.decide('keep');
-    await admin.change((record) => afterTest(record, turn, tested));
-    if (turn.node !== undefined && isRejected) job.decide('take back');
+    if (!stopped.aborted) await admin.change((record) => afterTest(record, turn, tested));
   }
 
   async #reboot(turn: MaintenanceTurn): Promise<void> {
@@ -231,7 +241,7 @@ export class TurnSteps {
     if (absence !== undefined) return this.holdBack(absence, refusalMs);
 
     const begun = await runScript('systemctl reboot');
-    if (!begun.ok) return this.fail(turn, `it cannot reboot: ${begun.error}`);
+    if (!begun.ok) return this.#postpone(`it cannot reboot: ${begun.error}`);
 
     // No other step may follow while systemd stops the units.
     await pause(shutdownMsMax, undefined, { signal: this.#parts.stopped, ref: false });
