@@ -255,6 +255,7 @@ export class MaintainedMachines {
     const { memory } = machine;
     const turn = seen.turn!;
 
+    if (step.kind === 'wait' && step.obstacle !== undefined) memory.isDrained = false;
     if (step.kind === 'prepare') this.#prepare(machine);
     if (step.kind === 'report') this.record = withoutWaiting(this.record, step.peer, step.leftover);
     if (step.kind === 'giveUp') this.record = withFailedRequest(this.record, step.reason);

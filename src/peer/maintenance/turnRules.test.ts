@@ -71,3 +71,12 @@ test('the turn of an expelled peer ends, also if a new peer has its name', () =>
   expect(stepWith({ isHidden: true }).kind).toBe('wait');
   expect(stepWith({ isExpelled: true }).kind).toBe('end');
 });
+
+test('a reboot that was held up keeps the turn, and waits for a window or a request', () => {
+  const turn = { peer: 'a', peerId: 'a', phase: 'rebooting' };
+
+  expect(stepOf({ turn }, { isDue: true, setback: 'no drain' })).toEqual({ kind: 'wait', obstacle: 'no drain' });
+  expect(stepOf({ turn })).toEqual({ kind: 'wait', obstacle: expect.stringContaining('next window') });
+  expect(stepOf({ turn }, { isDue: true })).toEqual({ kind: 'reboot' });
+  expect(stepOf({ turn, request })).toEqual({ kind: 'reboot' });
+});

@@ -144,8 +144,7 @@ function stepInTurn(record: MaintenanceReport, turn: MaintenanceTurn, own: OwnMa
     case 'rebooting':
       if (own.bootId !== turn.bootId) return { kind: 'advance', phase: 'testing' };
 
-      // MAINT-3: the reboot stays due for a later turn.
-      return (absence ?? own.setback) === undefined ? { kind: 'reboot' } : { kind: 'advance', phase: 'recovering' };
+      return stepOfReboot(record, own, absence ?? own.setback);
     case 'recovering':
       if (turn.node && turn.node.version !== own.nodeVersion) return { kind: 'fail', reason: takenBackText(own) };
       if (own.health.lastingProblem !== undefined) return { kind: 'fail', reason: own.health.lastingProblem };
@@ -175,6 +174,16 @@ function stepOfInstallation(turn: MaintenanceTurn, own: OwnMachine, obstacle: st
 
   return isDrained ? { kind: 'install' } : { kind: 'drain' };
 }
+
+/** MAINT-4: only a reboot proves a new kernel, so the turn is kept until then, if need be until the next window. */
+function stepOfReboot({ request }: MaintenanceReport, own: OwnMachine, obstacle: string | undefined): TurnStep {
+  if (obstacle !== undefined) return { kind: 'wait', obstacle };
+
+  const isWanted = own.isDrained || own.isDue || isOpenRequest(request);
+  return isWanted ? { kind: 'reboot' } : { kind: 'wait', obstacle: postponedText };
+}
+
+const postponedText = 'it was held up, and waits for the next window or for selfman machine update';
 
 /** The state of a machine after an installation or a reboot. */
 export interface TestedMachine {

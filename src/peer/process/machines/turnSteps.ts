@@ -135,7 +135,8 @@ export class TurnSteps {
     const { admin, name, watch } = this.#parts;
     if (obstacle !== undefined) watch.noteObstacle(obstacle);
 
-    if (own?.phase === 'installing' && obstacle !== undefined) await this.#undrain();
+    const isHeldUp = obstacle !== undefined && (own?.phase === 'installing' || own?.phase === 'rebooting');
+    if (isHeldUp) await this.#undrain();
     if (own !== undefined && own.obstacle !== obstacle)
       await admin.change((record) => withTurn(record, own, { obstacle }));
     if (own === undefined && this.#request !== undefined)
