@@ -129,10 +129,7 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
   const of = (name: string): number => evidence[name] ?? 0;
   switch (action.kind) {
     case 'lead':
-      if (loop === 'quarantine') return `${nameOfPeer(action.from)} was found harmful`;
-      return loop === 'slowPeer'
-        ? `the disk of ${nameOfPeer(action.from)} takes ${Math.round(of('sync'))} ms for a sync, and those of others ${Math.round(of('median'))} ms`
-        : loadsIn(action.from, evidence);
+      return causeOfLead(action, loop, evidence);
     case 'move':
       if (loop === 'disk') return `the disk of ${nameOfPeer(action.from)} is used by ${percent(of('used'))}`;
       return of('copies') >= of('targetCopies') + 2
@@ -185,6 +182,14 @@ function causeOf({ action, loop, evidence }: Pick<Decision, 'action' | 'loop' | 
         ? 'no leader came back to it in the last hour'
         : `${of('returns')} of the leaders that it gave away came back soon after`;
   }
+}
+
+function causeOfLead({ from }: ActionOf<'lead'>, loop: Decision['loop'], evidence: Figures): string {
+  if (loop === 'quarantine') return `${nameOfPeer(from)} was found harmful`;
+  if (loop !== 'slowPeer') return loadsIn(from, evidence);
+
+  const { sync = 0, median = 0 } = evidence;
+  return `the disk of ${nameOfPeer(from)} takes ${Math.round(sync)} ms for a sync, and those of others ${Math.round(median)} ms`;
 }
 
 function causeOfLimit({ resource }: ActionOf<'limit'>, { asked = 0 }: Figures): string {

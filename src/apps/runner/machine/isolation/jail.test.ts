@@ -54,6 +54,6 @@ test('a further mount hides none of the folders that lie below its target', () =
 test('a jail that does not start is explained by the error of bwrap', () => {
   expect(jailAdvice(undefined)).toBe('install bubblewrap');
   expect(jailAdvice('bwrap: setting up uid map: Permission denied')).toMatch(
-    /"bwrap: setting up uid map: Permission denied".*AppArmor profile \S+bwrap-userns-restrict/,
+    /"bwrap: setting up uid map: Permission denied".*service --install loads an AppArmor profile/,
   );
 });
