@@ -43,8 +43,8 @@ import {
   webAddress,
   wholeNumber,
 } from './notation.ts';
-import { windowNotation } from './window.ts';
 import { proxies } from './proxyNotation.ts';
+import { windowNotation } from './window.ts';
 
 /** One setting of the document. */
 export interface Field {
