@@ -80,6 +80,8 @@ test('a system of Debian 12 moves to Debian 13 with all kinds of data, and loses
   await laptop.run(`selfman exec shop.db psql -U shop -c "create table kept as select 'row' as name"`);
   await laptop.run('selfman status --wait', addMsMax);
 
+  expect(await failureOf(laptop, 'selfman machine replace a root@b.example.org')).toContain('b is a member already');
+
   const refusal = await failureOf(laptop, `selfman machine replace a root@d.example.org ${mirrorOptions}`);
   expect(refusal).toMatch(/To hold ledger.db it needs postgresql-15, .* --pgdg.*\nNothing was changed on any machine/);
   expect(['opt/selfman', 'usr/bin/curl'].filter((path) => server('d').has(path))).toEqual([]);

@@ -1,4 +1,5 @@
 import type { PeerReport } from '../../management/httpApi/index.ts';
+import { sparingMachinesMin } from '../../peer/maintenance/index.ts';
 import { expel } from '../access/expel.ts';
 import { whole } from '../commands/statusWait.ts';
 import { Exit } from '../core/exit.ts';
@@ -31,7 +32,8 @@ export async function replaceMachine(name: string, target: string, flags: AddFla
   const old = oldPeerAmong(named, work);
   const { databases } = work.machine;
   const obstacle = databases?.foreign.length ? `${work.shell.label}: ${foreignText(databases)}` : undefined;
-  const refused = obstacle ?? (isGone(old) ? undefined : replacementObstacle(old, data));
+  const refused =
+    obstacle ?? (isGone(old) ? undefined : (shrinkageOf(old, work, peers) ?? replacementObstacle(old, data)));
   if (refused !== undefined) throw refusal([refused]);
 
   printPlan([work], system, [`  ${name} (the old machine)`, `    ${stepTextOf(old)}`]);
@@ -61,6 +63,15 @@ function oldPeerAmong(named: readonly PeerReport[], { machine, shell }: Work): P
   if (old === undefined)
     throw refusal([`${shell.label} is the machine of ${machine.survey.name} itself. Name a new one.`]);
   return old;
+}
+
+/** A member may be the new machine of an interrupted run, but then the system has one machine too many. */
+function shrinkageOf(old: PeerReport, { plan }: Work, peers: readonly PeerReport[]): string | undefined {
+  const members = peers.filter((peer) => !isGone(peer));
+  const isMember = members.some(({ id, name }) => id !== old.id && name === plan.name);
+  if (!isMember || members.length !== sparingMachinesMin) return undefined;
+
+  return `${plan.name} is a member already, so two machines would remain, which tolerate no failure. Name a new server. If two are enough, run: selfman machine remove ${old.name}`;
 }
 
 function isGone({ status, isExpelled, isReplaced }: PeerReport): boolean {

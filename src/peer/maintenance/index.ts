@@ -2,7 +2,7 @@
 
 export { type Backlog, backlogAfter, deadlineOf } from './backlog.ts';
 export { crashedSuccessorIn, remainingOn } from './drainProgress.ts';
-export { searchMs } from './limits.ts';
+export { searchMs, sparingMachinesMin } from './limits.ts';
 export { type Obstacle, obstaclesTo } from './obstacles.ts';
 export { type PeerProblem, problemsOf, troubledServices } from './peerProblems.ts';
 export { asLine } from './reasonLine.ts';
