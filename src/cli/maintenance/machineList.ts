@@ -46,7 +46,8 @@ async function machineNamed(name: string, flags: PeerFlags): Promise<ListedMachi
 }
 
 function columnsOf(server: ServerReport): readonly string[] {
-  const { distribution, nodeVersion, newerNode, updates, securityUpdates, rebootReason, changedAtMs } = server;
+  const { distribution, nodeVersion, newerNode, keptBack, securityUpdates, rebootReason, changedAtMs } = server;
+  const updates = server.updates + keptBack.length;
 
   return [
     nameOfDistribution(distribution),

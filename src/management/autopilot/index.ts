@@ -24,7 +24,7 @@ export {
   mergeBytesLimit,
 } from './policy/effectiveSettings.ts';
 export { flatten, type GivenSettings, type SettingPath, type SettingValue, unflatten } from './policy/flatSettings.ts';
-export { type MailAccess, mailAccessOf } from './policy/mailSettings.ts';
+export { type MailAccess, mailAccessOf, mailFaultIn } from './policy/mailSettings.ts';
 export type { PolicyRecord } from './policy/policyRecord.ts';
 export {
   type Authority,

@@ -1,5 +1,5 @@
 import { formatAddress } from '../../../foundation/base/index.ts';
-import { mailAccessOf } from '../index.ts';
+import { mailAccessOf, mailFaultIn } from '../index.ts';
 import { urlLengthMax } from './limits.ts';
 import type { Notation } from './notation.ts';
 
@@ -8,6 +8,7 @@ export const mailAddress: Notation = {
   parse: (text) => (text.length <= urlLengthMax && URL.canParse(text) && mailAccessOf(text) ? text : undefined),
   print: String,
   guess: () => undefined,
+  fault: mailFaultIn,
   masked: withoutSecrets,
 };
 

@@ -15,6 +15,8 @@ export interface Notation {
   guess(text: string): string | undefined;
   /** Returns what a message quotes of a text, if that is not all: the invalid entry of a list. */
   excerpt?(text: string): string;
+  /** Returns a sentence about the wrong part of an invalid text, without its secrets. */
+  fault?(text: string): string | undefined;
   /** Returns a text without its secrets. */
   masked?(text: string): string;
 }

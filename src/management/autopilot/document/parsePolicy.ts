@@ -190,6 +190,8 @@ function invalidValue({ name, notation }: Field, node: Node | null): string {
   if (starred !== undefined) return `Invalid ${name}: YAML needs quotes around "${textOf(starred)}".`;
 
   const excerpt = notation.excerpt ?? notation.masked;
+  const fault = notation.fault?.(text);
+  if (fault) return `Invalid ${name}: ${quoted(excerpt?.(text) ?? text)}. ${fault} Use ${notation.allowed}.`;
   if (excerpt) return `Invalid ${name}: ${quoted(excerpt(text))}. Use ${notation.allowed}.`;
 
   const plain = text.replace(/(?<=\d),(?=\d{3}(?!\d))/g, '').replace(/(?<=\d),(?=\d)/g, '.');

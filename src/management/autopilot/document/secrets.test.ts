@@ -49,5 +49,7 @@ test('neither a problem nor a change quotes the login of a mail server', () => {
   ]);
 
   for (const invalid of ['smtp://ada:hush', 'smtp://ada:a@hush/hush?hush@example.org', 'ada:hush@example.org'])
-    expect(parsePolicy(`alerts.email: ${invalid}`).error[0].text).toMatch(/^Invalid alerts.email: \(hidden\)\. Use/);
+    expect(parsePolicy(`alerts.email: ${invalid}`).error[0].text).toMatch(
+      /^Invalid alerts.email: \(hidden\)\.(?!.*hush)/,
+    );
 });

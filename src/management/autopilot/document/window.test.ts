@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MaintenanceWindow } from './window.ts';
+import { MaintenanceWindow, windowNotation } from './window.ts';
 
 const isOpen = (text: string, time: string) => MaintenanceWindow.parse(text)!.isOpenAt(Date.parse(time));
 
@@ -47,4 +47,14 @@ test('any window that is accepted opens and ends twice within 15 days', () => {
     }),
     { seed: 1, numRuns: 60 },
   );
+});
+
+test.each([
+  ['Tue 02:00-05:00 Europe/Berln', 'Europe/Berln is no known'],
+  ['02:00-05:00 IST', 'IST is no known'],
+  ['Mo-Fr 02:00-05:00', 'three letters'],
+  ['02:00-02:10', 'too short'],
+])('the fault of %s is named', (text, fault) => {
+  expect(windowNotation.parse(text)).toBeUndefined();
+  expect(windowNotation.fault(text)).toContain(fault);
 });

@@ -29,7 +29,7 @@ export class MaintenanceWindow {
 
   /** Returns undefined if the text is invalid. Without days it opens daily, and without a zone by UTC. */
   static parse(text: string): MaintenanceWindow | undefined {
-    const match = text.length > windowLengthMax ? null : pattern.exec(text.replaceAll('–', '-').replace(/\s+/g, ' '));
+    const match = partsOf(text);
     if (match === null) return undefined;
 
     const [, named = 'sun-sat', startHour, startMinute, endHour, endMinute, timeZone = 'UTC'] = match;
@@ -39,7 +39,7 @@ export class MaintenanceWindow {
     if (start >= dayMinutes || end > dayMinutes || minutes < windowMinutesLeast) return undefined;
 
     const days = daysIn(named);
-    const zone = attempt(() => new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }));
+    const zone = zoneNamed(timeZone);
     return days && zone && new MaintenanceWindow(days, start, minutes, zone);
   }
 
@@ -86,7 +86,30 @@ export const windowNotation: Notation = {
   parse: (text) => MaintenanceWindow.parse(text) && text.replace(/\s+/g, ' '),
   print: String,
   guess: () => undefined,
+  fault: faultIn,
 };
+
+function partsOf(text: string): RegExpExecArray | null {
+  return text.length > windowLengthMax ? null : pattern.exec(text.replaceAll('–', '-').replace(/\s+/g, ' '));
+}
+
+/** An abbreviation such as IST names several zones, and EST ignores daylight saving. */
+function zoneNamed(timeZone: string): Intl.DateTimeFormat | undefined {
+  if (!/\/|^(UTC|GMT)$/i.test(timeZone)) return undefined;
+
+  return attempt(() => new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }));
+}
+
+function faultIn(text: string): string | undefined {
+  const match = partsOf(text);
+  if (match === null) return undefined;
+
+  const [, days, , , , , zone] = match;
+  if (zone !== undefined && zoneNamed(zone) === undefined) return `${zone} is no known AREA/CITY, and not UTC.`;
+  if (days !== undefined && daysIn(days) === undefined) return 'Days have English names of at least three letters.';
+
+  return 'It is too short, or has a time after 24:00.';
+}
 
 /** Parses a list of days and ranges, such as `Mon-Thu, Sun`. */
 function daysIn(text: string): readonly number[] | undefined {

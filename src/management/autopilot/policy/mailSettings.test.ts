@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { mailAccessOf } from './mailSettings.ts';
+import { mailAccessOf, mailFaultIn } from './mailSettings.ts';
 
 const query = 'to=ops@example.org,ada+alerts@example.org&from=selfman@example.org';
 
@@ -32,6 +32,15 @@ test.each([
   `smtp://example.org?from=a@example.org&to=${Array(21).fill('b@example.org')}`,
 ])('%s is invalid', (text) => {
   expect(mailAccessOf(text)).toBeUndefined();
+});
+
+test.each([
+  ['smtp://example.org?to=a@example.org', 'lacks from='],
+  ['smtp://example.org?to=a@example.org, b@example.org&from=c@example.org', 'a space'],
+  [`smtp://example.org?to=a@example.org&${query}`, 'one to='],
+  [`smtp://ada:a/b@example.org?${query}`, '%2F'],
+])('the fault of %s is named', (text, fault) => {
+  expect(mailFaultIn(text)).toContain(fault);
 });
 
 test('any encoded login arrives unchanged, and no mailbox has a character that ends a command or a header', () => {

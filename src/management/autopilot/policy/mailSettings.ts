@@ -35,6 +35,17 @@ export function mailAccessOf(text: string): MailAccess | undefined {
   return login && { scheme, host, port, login, ...mailboxes };
 }
 
+/** Says which part of an invalid text is wrong. It quotes nothing, since any part may be a password. */
+export function mailFaultIn(text: string): string {
+  if (/\s/.test(text)) return 'It has a space.';
+  if (!/[?&]to=/.test(text)) return 'It lacks to=, the recipients.';
+  if (!/[?&]from=/.test(text)) return 'It lacks from=, the sender.';
+
+  return mailboxesIn(text.slice(text.lastIndexOf('?') + 1)) === undefined
+    ? `After the ? it needs one to= with up to ${recipientsMax} plain addresses, one from=, and nothing else.`
+    : 'The part before the ? is wrong. In a login, write / ? # % as %2F %3F %23 %25.';
+}
+
 function mailboxesIn(query: string): Pick<MailAccess, 'from' | 'to'> | undefined {
   const match = queryPattern.exec(query);
   const from = attempt(() => decodeURIComponent(match?.[2] ?? match?.[3] ?? '')) ?? '';

@@ -101,6 +101,8 @@ function failureOf(error: SmtpError, { login }: MailAccess): CallFailure {
   const { code = '', syscall, message, response = message, responseCode } = error;
   const isUnreachable = syscall === 'connect' || syscall === 'getaddrinfo' || error instanceof AggregateError;
   if (isUnreachable) return { reason: `it cannot be reached (${code})` };
+  if (message.includes('wrong version number'))
+    return { reason: 'it does not begin with TLS, so try smtp:// in place of smtps://', retryAfterMs: mailRetryMs };
 
   // A server may quote the command that it refuses.
   const { user = '', password = '' } = login ?? {};
