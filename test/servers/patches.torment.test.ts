@@ -49,5 +49,5 @@ test('three servers install an update and reboot in turn under load, and alert n
   const [first, second, third] = names.map((name) => server(name).reboots[0]).sort();
   expect(Math.min(second - first, third - second)).toBeGreaterThan(60_000);
   for (const name of names) expect(await laptop.on(name, 'dpkg-query --show libxml2')).toContain('+update');
-  expect(await laptop.run('selfman decisions')).toContain('the machine of b is updated');
+  expect(await laptop.run('selfman why maintenance')).toContain('The machine of b is updated');
 });

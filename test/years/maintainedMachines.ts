@@ -304,6 +304,7 @@ export class MaintainedMachines {
       peer: name,
       peerId: name,
       phase: 'draining',
+      reason: 'it had updates',
       allowsDowntime: false,
       passed,
       knownProblems: [],

@@ -25,7 +25,7 @@ export async function why(subject: string, flags: DecisionFlags): Promise<void> 
   const query = new URLSearchParams({ subject, limit: String(flags.limit ?? 10) });
   const found = await fetchJson<readonly DecisionReport[]>(`/decisions?${query}`, flags);
   if (flags.json) return console.log(JSON.stringify(found, undefined, 2));
-  if (found.length === 0 && subject === 'maintenance') return console.log('No machine has had a turn yet.');
+  if (found.length === 0 && subject === 'maintenance') return console.log('No machine has completed a turn yet.');
   if (found.length === 0)
     return console.log(`No loop has changed ${subject}. selfman status shows the names of cells and peers.`);
   for (const one of [...found].reverse()) console.log(lineOf(one, false));

@@ -24,6 +24,8 @@ export interface MaintenanceTurn {
   /** A later peer may have the same name. */
   readonly peerId: string;
   readonly phase: TurnPhase;
+  /** Why the machine needs it. */
+  readonly reason: string;
   /** The release that replaces its Node; missing: it updates its packages. */
   readonly node?: NodeArchive | undefined;
   readonly allowsDowntime: boolean;

@@ -12,3 +12,5 @@ export const pathsMsMax = 20_000;
 export const shutdownMsMax = 30 * 60_000;
 /** The number of refused drains in a row that count like an undone one. */
 export const refusedDrainsMax = 3;
+/** The interval at which a drain says what it waits for. */
+export const drainReportMs = 15_000;

@@ -63,7 +63,7 @@ export class MachineUpdates {
       job: new MachineJob(this.#unit ?? 'selfman.service'),
       hasUnit: this.#unit !== undefined,
       canUpdate: this.#limitation === undefined,
-      onBegin: (reason) => this.#onBegin(reason),
+      onUpdated: (reason) => this.#onUpdated(reason),
     });
   }
 
@@ -171,11 +171,11 @@ export class MachineUpdates {
       this.#databases;
   }
 
-  #onBegin(reason: string): void {
+  #onUpdated(reason: string): void {
     const { name: peer, log } = this.#host;
     this.#actions++;
 
-    log.note('info', 'maintenance', () => `the turn of this machine begins: ${reason}`);
+    log.note('info', 'maintenance', () => `this machine is updated, because ${reason}`);
     this.#control.record({ loop: 'maintenance', action: { kind: 'maintenance', peer, reason }, evidence: {} });
   }
 }

@@ -2,7 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { attempt, must } from '../../../foundation/base/index.ts';
-import type { MaintenanceReport, MaintenanceRequest, MaintenanceTurn } from '../../../management/httpApi/index.ts';
+import type {
+  MaintenanceReport,
+  MaintenanceRequest,
+  MaintenanceTurn,
+  ServerReport,
+} from '../../../management/httpApi/index.ts';
 import {
   absenceIn,
   afterTest,
@@ -21,9 +26,10 @@ import {
   withWaitingObstacle,
 } from '../../maintenance/index.ts';
 import { type MachineJob, runScript } from '../../server/index.ts';
-import type { Drain } from '../maintenance/index.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
+import type { Drain, DrainOutcome } from '../maintenance/index.ts';
 import { observeSystem, ownProblems, type SystemAccess } from '../maintenance/index.ts';
-import { refusalMs, refusedDrainsMax, setbackMs, shutdownMsMax, windowSearchMs } from './limits.ts';
+import { drainReportMs, refusalMs, refusedDrainsMax, setbackMs, shutdownMsMax, windowSearchMs } from './limits.ts';
 import { testWork } from './machineCheck.ts';
 import type { ServerWatch } from './serverWatch.ts';
 import { lackIn, type TurnAdmin } from './turnAdmin.ts';
@@ -37,8 +43,8 @@ export interface TurnParts {
   readonly job: MachineJob;
   /** Aborts when the peer stops. */
   readonly stopped: AbortSignal;
-  /** Called when this machine has got its turn. */
-  onBegin(reason: string): void;
+  /** Called when a turn of this machine has succeeded. */
+  onUpdated(reason: string): void;
 }
 
 /** It changes with each boot of the machine. */
@@ -115,8 +121,9 @@ export class TurnSteps {
       case 'fail':
         return this.fail(turn(), step.reason);
       case 'end':
-        if (turn().peerId === id && turn().phase === 'recovering' && turn().node !== undefined) job.decide('keep');
-        return this.#end(turn(), step.obstacle);
+        return turn().peerId === id && turn().phase === 'recovering'
+          ? this.#complete(turn())
+          : this.#end(turn(), step.obstacle);
     }
   }
 
@@ -154,7 +161,7 @@ export class TurnSteps {
   }
 
   async #begin({ node, allowsDowntime }: TurnStep & { kind: 'begin' }, peerId: string): Promise<void> {
-    const { name, peer, admin, watch, stopped, onBegin } = this.#parts;
+    const { name, peer, admin, watch, stopped } = this.#parts;
 
     const system = await observeSystem(peer);
     if (!system.ok) return this.holdBack(system.error, refusalMs);
@@ -175,6 +182,7 @@ export class TurnSteps {
       peer: name,
       peerId,
       phase: 'draining',
+      reason: node === undefined ? reasonOf(watch.findings.server) : `Node ${node.version} was to run`,
       node,
       allowsDowntime: needsDowntime,
       passed: results?.value.flatMap(({ kind, outcome }) => (outcome === 'passed' ? kind : [])) ?? [],
@@ -182,22 +190,11 @@ export class TurnSteps {
     };
 
     const taken = await admin.change((record) => withNewTurn(record, turn), { begins: true });
-    if (!taken.ok) return this.holdBack(taken.error, refusalMs);
-    if (taken.value.turn?.id !== turn.id) return;
-
-    const { updates = 0, rebootReason = 'it has updates' } = watch.findings.server ?? {};
-    onBegin(
-      node
-        ? `Node ${node.version} is to run`
-        : updates > 0
-          ? `apt has updates for ${updates} of its packages`
-          : rebootReason,
-    );
+    if (!taken.ok) this.holdBack(taken.error, refusalMs);
   }
 
-  async #drain({ allowsDowntime }: MaintenanceTurn): Promise<boolean> {
-    const { drain } = this.#parts;
-    const outcome = await drain.run(allowsDowntime ? ['lasting'] : []);
+  async #drain(turn: MaintenanceTurn): Promise<boolean> {
+    const outcome = await this.#reportedDrain(turn);
     this.isDrained = true;
     this.#refusedDrains = outcome.kind === 'drained' ? 0 : this.#refusedDrains + 1;
     if (outcome.kind === 'drained') return true;
@@ -206,6 +203,19 @@ export class TurnSteps {
     if (outcome.kind === 'refused' && this.#refusedDrains < refusedDrainsMax) this.holdBack(outcome.reason, refusalMs);
     else await this.#postpone(`it cannot be drained: ${outcome.reason}`);
     return false;
+  }
+
+  /** Notes in the turn what a long drain waits for. */
+  async #reportedDrain(turn: MaintenanceTurn): Promise<DrainOutcome> {
+    const { drain, admin } = this.#parts;
+    const running = drain.run(turn.allowsDowntime ? ['lasting'] : []);
+
+    for (;;) {
+      const outcome = await withTimeLimit(running, drainReportMs);
+      if (outcome !== undefined) return outcome;
+
+      await admin.change((record) => withTurn(record, turn, { obstacle: drain.progress }));
+    }
   }
 
   /** Each attempt disturbs applications, so the loop waits long, and the round of an operator ends. */
@@ -249,13 +259,21 @@ export class TurnSteps {
     await this.fail(turn, `it has not stopped within ${shutdownMsMax / 60_000} minutes of systemctl reboot`);
   }
 
-  async #end(turn: MaintenanceTurn, obstacle: string | undefined): Promise<void> {
+  async #complete(turn: MaintenanceTurn): Promise<void> {
+    const { job, onUpdated } = this.#parts;
+    if (turn.node !== undefined) job.decide('keep');
+
+    if (await this.#end(turn, undefined)) onUpdated(turn.reason);
+  }
+
+  /** Returns whether the end is stored. */
+  async #end(turn: MaintenanceTurn, obstacle: string | undefined): Promise<boolean> {
     const { admin, watch } = this.#parts;
     watch.noteObstacle(obstacle);
 
     // The next machine needs the lock of the drain.
     await this.#undrain();
-    await admin.change((record) => withoutTurn(record, turn));
+    return (await admin.change((record) => withoutTurn(record, turn))).ok;
   }
 
   #expiring<T>(value: T, ms: number): Expiring<T> {
@@ -267,4 +285,10 @@ export class TurnSteps {
       ? held.value
       : undefined;
   }
+}
+
+function reasonOf(server: ServerReport | undefined): string {
+  if (server?.updates) return `apt had updates for ${server.updates} of its packages`;
+
+  return server?.rebootReason ?? 'it had updates';
 }

@@ -1,6 +1,6 @@
 /** Drains and upgrades. */
 
-export type { Drain } from './drain.ts';
+export type { Drain, DrainOutcome } from './drain.ts';
 export { drainedText } from './drainLock.ts';
 export { busyPollMs, drainRequestMs, idlePollMs, responseMsMax } from './limits.ts';
 export { Maintenance, type MaintenanceHost } from './maintenance.ts';
