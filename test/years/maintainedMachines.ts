@@ -16,7 +16,6 @@ import {
   type JobState,
   nextTurnStep,
   type Preparation,
-  requestFor,
   Steadiness,
   searchMs,
   type TurnStep,
@@ -92,7 +91,7 @@ export class MaintainedMachines {
   record: MaintenanceReport = {};
   /** Called before maintenance changes or reboots a machine, and when a turn begins. */
   onTaken = (_machine: ModelMachine): void => undefined;
-  onBegin = (_machine: ModelMachine): void => undefined;
+  onBegin = (_machine: ModelMachine, _before: MaintenanceReport): void => undefined;
   isMirrorDown = false;
   readonly #clock: SteppingClock;
   readonly #random: Random;
@@ -310,8 +309,9 @@ export class MaintainedMachines {
       knownProblems: [],
     } as const;
 
-    this.record = withNewTurn(this.record, turn);
-    if (this.record.turn === turn && requestFor(this.record, name) === undefined) this.onBegin(machine);
+    const before = this.record;
+    this.record = withNewTurn(before, turn);
+    if (this.record.turn === turn) this.onBegin(machine, before);
   }
 
   #drain({ memory }: ModelMachine): boolean {

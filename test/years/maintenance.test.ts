@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../src/foundation/base/index.ts';
+import { requestFor } from '../../src/peer/maintenance/index.ts';
 import { MaintainedMachines, type ModelMachine, type ModelOptions } from './maintainedMachines.ts';
 import { dayMs, hourMs, minuteMs, SteppingClock } from './steppingClock.ts';
 
@@ -33,7 +34,12 @@ function simulate(seed: number, options: ModelOptions) {
       'MAINT-2 and MAINT-4',
     ).toEqual([]);
   };
-  system.onBegin = (machine) => expect(window.isOpenAt(system.timeAt(machine)), 'the window').toBe(true);
+  system.onBegin = (machine, before) => {
+    const isRequested = requestFor(before, machine.name) !== undefined;
+
+    expect(before.turn, 'MAINT-1').toBeUndefined();
+    expect(isRequested || window.isOpenAt(system.timeAt(machine)), 'the window').toBe(true);
+  };
 
   const injectFaults = (stepMs: number): void => {
     const happens = (everyMs: number): boolean => random.below(everyMs / minuteMs) < stepMs / minuteMs;
