@@ -4,7 +4,7 @@ import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { Load } from '../fixtures/testBed/load.ts';
 import { publishUpdate } from '../fixtures/testBed/securityUpdates.ts';
 import { addMsMax, serversForTest, serversMsMax } from '../fixtures/testBed/serversForTest.ts';
-import { conditionsAt, deployLedger, expectNotesAt, failuresOf, startAlerts } from './ledgerServers.ts';
+import { conditionsAt, deployLedger, expectNotesAt, failureOf, failuresOf, startAlerts } from './ledgerServers.ts';
 
 const names = ['a', 'b', 'c'];
 
@@ -50,4 +50,8 @@ test('three servers install an update and reboot in turn under load, and alert n
   expect(Math.min(second - first, third - second)).toBeGreaterThan(60_000);
   for (const name of names) expect(await laptop.on(name, 'dpkg-query --show libxml2')).toContain('+update');
   expect(await laptop.run('selfman why maintenance')).toContain('The machine of b is updated');
+
+  // Other packages need exactly its old version.
+  await publishUpdate(mirror, 'gpgconf');
+  expect(await failureOf(laptop, 'selfman machine update')).toContain('a: apt keeps back gpgconf');
 });

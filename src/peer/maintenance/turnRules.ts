@@ -229,12 +229,12 @@ export function leftoverOf(record: MaintenanceReport, peer: string, server: Serv
   const { rebootReason, keptBack, checkProblem, newerNode, changesRelease } = server;
 
   if (changesRelease) return releaseChangeText;
+  if (checkProblem !== undefined) return checkProblem;
   if (rebootReason !== undefined && !needsReboot(record, peer, server)) return `also after its reboot, ${rebootReason}`;
   if (keptBack.length > 0) return `apt keeps back ${keptBack[0]}, which is held or would remove another package`;
-  if (newerNode !== undefined && newerNode.version === record.rejectedNode)
-    return `Node ${newerNode.version} was taken back`;
 
-  return checkProblem;
+  const isRejected = newerNode !== undefined && newerNode.version === record.rejectedNode;
+  return isRejected ? `Node ${newerNode.version} was taken back` : undefined;
 }
 
 /** MAINT-3: no machine is taken while another one is away. */

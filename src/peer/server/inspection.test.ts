@@ -4,17 +4,9 @@ import { parseInspection } from './inspection.ts';
 
 const ssl = 'Inst libssl3 [3.0.11-1] (3.0.13-1 Debian:12.5/stable, Debian-Security:12/stable-security [amd64]) []';
 const zones = 'Inst tzdata [2024a-0] (2024b-0 Debian:12-updates/stable-updates [all])';
-const held = 'Inst runc [1.1.5] (1.1.6 Ubuntu:24.04/noble-security [amd64])';
 
 test('security updates are told from others, and from those that apt keeps back', () => {
-  const lines = [
-    `upgrade ${ssl}`,
-    `upgrade ${zones}`,
-    `all ${ssl}`,
-    `all ${zones}`,
-    `all ${held}`,
-    'distribution debian,13,trixie',
-  ];
+  const lines = [`upgrade ${ssl}`, `upgrade ${zones}`, 'fixed libssl3', 'fixed runc', 'distribution debian,13,trixie'];
 
   expect(parseInspection(lines.join('\n'))).toMatchObject({
     distribution: { id: 'debian', version: '13', codename: 'trixie' },
@@ -66,7 +58,7 @@ test('a kernel that was replaced under its name needs a reboot, unless its time 
 
 test('any output gives a report with a plain name of the distribution', () => {
   const line = fc.tuple(
-    fc.constantFrom('upgrade Inst ', 'all ', 'kernel ', 'running ', 'replaced ', 'distribution '),
+    fc.constantFrom('upgrade Inst ', 'fixed ', 'kernel ', 'running ', 'replaced ', 'distribution '),
     fc.string(),
   );
 
@@ -79,5 +71,5 @@ test('any output gives a report with a plain name of the distribution', () => {
 });
 
 test('an ordinary version that follows a security update counts as one', () => {
-  expect(parseInspection(`all ${zones}\nfixed tzdata`).securityUpdates).toEqual(['tzdata']);
+  expect(parseInspection(`upgrade ${zones}\nfixed tzdata`).securityUpdates).toEqual(['tzdata']);
 });

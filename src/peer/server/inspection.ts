@@ -19,11 +19,10 @@ export const inspectionScript = `
 set +e
 ${distributionScript}
 ${upgradeCommand} --simulate 2>&1 | sed 's/^/upgrade /'
-all=$(apt-get dist-upgrade --ignore-hold --simulate 2>&1)
-echo "$all" | sed 's/^/all /'
 
+# No simulation lists all updates: even dist-upgrade keeps those back that would remove too much.
 # A later ordinary version has the fix of a security update too. PostgreSQL's repository does not mark its fixes.
-echo "$all" | awk '$1 == "Inst" && $3 ~ /^[[]/ { print $2 }' | xargs -r apt-cache madison | grep -E '[|].*[|].*(security|-pgdg).* Packages$' |
+apt list --upgradable 2> /dev/null | awk -F / 'NF > 1 { print $1 }' | xargs -r apt-cache madison | grep -E '[|].*[|].*(security|-pgdg).* Packages$' |
   while IFS=' |' read -r name version source; do
     dpkg --compare-versions "$version" gt "$(dpkg-query --show --showformat '\${Version}\\n' "$name" | head -n 1)" && echo "fixed $name"
   done
@@ -59,10 +58,9 @@ export function parseDistribution(value = ''): Distribution {
 export function parseInspection(output: string): Inspection {
   const all = valuesIn(output);
   const updates = updatesIn(all('upgrade'));
-  const fixed = new Set(all('fixed'));
-  const security = updatesIn(all('all'))
-    .filter(({ name, isSecurity }) => isSecurity || fixed.has(name))
-    .map(({ name }) => name);
+  const security = [
+    ...new Set([...updates.flatMap(({ name, isSecurity }) => (isSecurity ? name : [])), ...all('fixed')]),
+  ];
   const baseFiles = updates.find(({ name }) => name === 'base-files');
   const isInterrupted = all('interrupted').length > 0;
   const isKeptBack = (name: string): boolean => !isInterrupted && updates.every((update) => update.name !== name);
@@ -92,7 +90,8 @@ interface Update {
 /** Parses lines such as `Inst libssl3 [3.0.11-1] (3.0.13-1 Debian-Security:12/stable-security [amd64])`. */
 function updatesIn(lines: readonly string[]): readonly Update[] {
   return lines.flatMap((line) => {
-    const [, name, from = '', to = '', origins = ''] = /^Inst (\S+) (?:\[(\S+)\] )?\((\S+) ([^)]*)\)/.exec(line) ?? [];
+    const [, name, from = '', to = '', origins = ''] =
+      /^Inst ([^\s:]+)\S* (?:\[(\S+)\] )?\((\S+) ([^)]*)\)/.exec(line) ?? [];
 
     return name === undefined ? [] : { name, from, to, isSecurity: /security/i.test(origins) };
   });

@@ -26,7 +26,8 @@ export function runScript(script: string, signal?: AbortSignal): Promise<Result<
 
 /** Returns the error of dpkg or apt in an output, or else its last line. */
 export function causeIn(output: string): string | undefined {
-  const ofDpkg = /^dpkg: (error processing .*\n.*)/m.exec(output)?.[1];
+  // apt runs dpkg in a terminal.
+  const ofDpkg = /^dpkg: (error processing .*\r?\n.*)/m.exec(output)?.[1];
   const ofApt = /^E: (.*)/m.exec(output)?.[1];
 
   return (ofDpkg ?? ofApt ?? output.trim().split('\n').at(-1))?.replace(/\s+/g, ' ').replace(/\.$/, '') || undefined;
