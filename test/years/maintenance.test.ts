@@ -92,7 +92,7 @@ function simulate(seed: number, options: ModelOptions) {
       checkDelays(window.isOpenAt(clock.trueMs));
     });
 
-    const isStopped = turn !== undefined && machines.some((machine) => system.isHarmed(machine));
+    const isStopped = turn !== undefined && (turn.phase === 'failed' || machines.some((one) => system.isHarmed(one)));
     if (isStopped) repairAtMs = Math.min(repairAtMs, clock.elapsedMs + (1 + random.below(10)) * dayMs);
     if (clock.elapsedMs < repairAtMs) continue;
 
