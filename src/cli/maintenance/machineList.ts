@@ -2,6 +2,7 @@ import {
   activityOf,
   atParameter,
   isOpenRequest,
+  type LoopsReport,
   type MachineStatus,
   type MaintenanceReport,
   type PolicyReport,
@@ -22,10 +23,11 @@ export async function listMachines(flags: PeerFlags & { readonly json?: boolean 
   const names = upgradedPeers(peers)
     .map(({ name }) => name)
     .sort();
-  const [machines, maintenance, policy] = await Promise.all([
+  const [machines, maintenance, policy, { held }] = await Promise.all([
     Promise.all(names.map((name) => machineNamed(name, flags))),
     fetchJson<MaintenanceReport>('/maintenance', flags),
     fetchJson<PolicyReport>('/policy', flags),
+    fetchJson<LoopsReport>('/loops', flags),
   ]);
   if (flags.json) return printJson({ machines, maintenance });
 
@@ -34,6 +36,7 @@ export async function listMachines(flags: PeerFlags & { readonly json?: boolean 
 
   const setting = (name: string) => policy.settings.find((one) => one.name === `maintenance.${name}`)?.value;
   console.log(`\nmaintenance.mode is ${setting('mode')}, and the window is ${setting('window')}.`);
+  if (held.includes('maintenance')) console.log('The loop is held. To end that: selfman resume maintenance');
   for (const line of [...machines.flatMap((one) => noteOn(one, maintenance) ?? []), ...linesOf(maintenance)])
     console.log(line);
 }

@@ -95,9 +95,10 @@ export const maintenanceRows: readonly Row[] = [
     nextStep: '`selfman machine check PEER` names the remedy, and tests again.',
     source: 'machine',
     *find({ peer, selfTestFailures }) {
-      const first = selfTestFailures?.[0];
+      const [first] = selfTestFailures ?? [];
+      const kinds = selfTestFailures?.map(({ kind }) => `"${kind}"`).join(', ');
       if (first !== undefined)
-        yield { name: peer, cause: `Peer ${peer} does not pass the self-test "${first.kind}". ${first.problem}` };
+        yield { name: peer, cause: `Peer ${peer} does not pass the self-test ${kinds}. ${first.problem}` };
     },
   }),
 ];

@@ -139,7 +139,7 @@ export class DataAdmin {
 
     const lacking = hosts.filter(({ majors }) => majors.length === 0).map(({ peer }) => peer);
     const able = hosts.filter(({ majors }) => majors.length > 0);
-    const advice = `PostgreSQL 13 or later is missing on ${lacking.join(', ')}. Install it there (${packages})`;
+    const advice = `PostgreSQL 13 or later is missing on ${lacking.join(', ')}, or has failed its self-test (selfman machine check). Install it there (${packages})`;
     if (able.length === 0) return failure(advice);
 
     const roomy = able.filter(({ freeBytes }) => freeBytes > roomBytesMin);

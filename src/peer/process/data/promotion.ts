@@ -1,5 +1,6 @@
 import {
   type AnySet,
+  canRun,
   copyOn,
   type Folder,
   type Replicated,
@@ -49,13 +50,21 @@ function promotedReplica(
 ): Result<Replicated, string> {
   const { primary, sync } = set;
   const isAsleep = set.kind === 'database' && set.sleep !== undefined && hosts.has(primary);
-  if (isAsleep || copyOn(hosts.get(primary), set)?.role === 'primary') return success({ ...set, preferred: peer });
+  if (isAsleep || copyOn(hosts.get(primary), set)?.role === 'primary') return moved(set, peer, hosts);
   if (copyOn(hosts.get(peer), set)?.lineage !== set.lineage) return failure(`the copy on ${peer} is not complete`);
   if (peer === sync) return success(withPrimary(set, peer));
   if (mayLose) return success({ ...withPrimary(set, peer), lineage, origin: set.lineage, lastWhole: undefined });
 
   const choice = hosts.has(sync) ? `Choose ${sync}, which has them all, or` : undefined;
   return failure(lossWarning(peer, primary, choice) + bestCopyText(set, hosts));
+}
+
+/** CHECK-1: the primary works, so nothing justifies a peer that has failed its self-test. */
+function moved(set: Replicated, peer: string, hosts: Hosts): Result<Replicated, string> {
+  if (set.kind === 'database' && !canRun(hosts.get(peer)!, set))
+    return failure(`${peer} cannot run its PostgreSQL now. See: selfman machine check ${peer}`);
+
+  return success({ ...set, preferred: peer });
 }
 
 function isStoppedByDamage({ id, primary }: Volume, hosts: Hosts): boolean {

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { promoted } from './promotion.ts';
+
+const database = { kind: 'database', id: 'x', major: 17, primary: 'a', sync: 'b', copies: ['a', 'b'], lineage: 'one' };
+const hostOf = (role: string, majors: number[]) => ({ majors, databases: { x: { role, lineage: 'one' } } });
+
+function promoteB(hosts: object) {
+  return promoted(database, { peer: 'b', mayLose: false }, new Map(Object.entries(hosts)));
+}
+
+test('CHECK-1: a peer whose PostgreSQL has failed its test takes over only from a primary that is lost', () => {
+  const a = hostOf('primary', [17]);
+
+  expect(promoteB({ a, b: hostOf('standby', [17]) }).value).toMatchObject({ preferred: 'b' });
+  expect(promoteB({ a, b: hostOf('standby', []) }).error).toContain('selfman machine check b');
+  expect(promoteB({ b: hostOf('standby', []) }).value).toMatchObject({ primary: 'b' });
+});
