@@ -303,12 +303,13 @@ test('an open request is retried elsewhere when its peer loses power', async () 
   expect(await response).toMatchObject({ status: 200 });
 });
 
-test('an ingress without routes responds with 503, and later names no other application', async () => {
+test('an ingress without routes holds a request and then responds with 503, and later names no other application', async () => {
   const place = await Place.start([await Instance.start(hello)], 'unknown');
   expect(await ask(place.port)).toMatchObject({ status: 503, headers: { 'retry-after': '2' } });
   expect(await say(place.port, 'GET / HTTP/1.1', ...upgrade)).toMatch(/^HTTP\/1\.1 503 /);
-  place.ingress.follow([route]);
-  expect(await ask(place.port)).toMatchObject({ text: 'hello' });
+  const early = ask(place.port);
+  setTimeout(() => place.ingress.follow([route]), 200);
+  expect(await early).toMatchObject({ text: 'hello' });
   const unknown = { status: 404, text: 'There is no application for other.test.\n' };
   expect(await ask(place.port, { headers: { host: 'other.test' } })).toMatchObject(unknown);
 });

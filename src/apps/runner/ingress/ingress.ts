@@ -92,7 +92,7 @@ export class Ingress {
     this.video = new VideoProxy(links.dialer, proxies, (error) => this.onFault(error));
   }
 
-  /** Until the first call every request gets 503. */
+  /** Until the first call, the requests of clients wait a while, and others get 503. */
   follow(routes: readonly Route[], recipients: readonly Owner[] = []): void {
     this.#hasRoutes = true;
     this.#table.follow(routes, recipients);
@@ -118,9 +118,16 @@ export class Ingress {
       else this.overload.connections.onRequest(response, () => handlers.request(request, response));
     };
 
+    // A browser tries the next address after a refused connection, but not after 503.
+    const onEarlyRequest: Handlers['request'] = (request, response) => {
+      if (this.#hasRoutes) return onRequest(request, response);
+
+      void this.#untilRoutes(response).then(() => isOver(response) || onRequest(request, response));
+    };
+
     const { certificates, overload, containers } = this;
     return openPort(
-      { ...handlers, request: onRequest },
+      { ...handlers, request: onEarlyRequest },
       certificates,
       overload.connections,
       containers.bypassByName,
@@ -165,6 +172,12 @@ export class Ingress {
       else response.end(String(owner.release));
     };
     return openPlainPort(extend(this.video.forPeers({ ...handlers, request: onRequest })));
+  }
+
+  async #untilRoutes(response: ServerResponse): Promise<void> {
+    const endMs = performance.now() + readyMsMax;
+
+    while (!this.#hasRoutes && !isOver(response) && performance.now() < endMs) await pause(readyPollMs);
   }
 
   /** `header` begins with the application and the service. */
