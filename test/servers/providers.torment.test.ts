@@ -7,7 +7,6 @@ import { debianRepository } from '../fixtures/testBed/bareDebian.ts';
 import { bedForTest } from '../fixtures/testBed/bedForTest.ts';
 import { nodeSite } from '../fixtures/testBed/mirror.ts';
 import { configure } from '../fixtures/testBed/namespaceShell.ts';
-import { publishUpdate } from '../fixtures/testBed/securityUpdates.ts';
 import { addMsMax, serversForTest, serversMsMax } from '../fixtures/testBed/serversForTest.ts';
 import type { TestBed } from '../fixtures/testBed/testBed.ts';
 import { deployLedger } from './ledgerServers.ts';
@@ -75,17 +74,17 @@ test('servers behind the NAT of two providers form a system, follow Node, and ke
 
   // Ubuntu has these two programs, and lets the first one restart services by itself.
   symlinkSync(await debianRepository(['needrestart', 'apparmor'], 'trixie'), join(mirror.folder, 'more'));
-  await publishUpdate(mirror, 'libxml2');
   writeFiles(server('c').root, { 'root/profile': appArmorProfile });
   const output = await laptop.on(
     'c',
     `echo 'deb [trusted=yes] ${mirror.url}/more ./' >> /etc/apt/sources.list
     apt-get update
-    NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes needrestart apparmor libxml2
+    NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes needrestart apparmor
+    library=$(ls /usr/lib/*/libm.so.6); cp $library $library.new; mv $library.new $library
     apparmor_parser --skip-kernel-load --skip-cache profile
     systemctl show --property After selfman-c
     needrestart -r a 2>&1`,
   );
   expect(output).toMatch(/^After=(?=.*tailscaled.service)(?=.*wg-quick@mesh.service)/m);
-  expect(output).toMatch(/Service restarts being deferred:\n systemctl restart selfman-c.service/);
+  expect(output).toMatch(/Service restarts being deferred:(\n .*)*\n systemctl restart selfman-c.service/);
 });

@@ -40,7 +40,7 @@ test('a single machine reboots with a mounted volume, only with the permission, 
   const before = await bootId();
   expect((await server.outcomeOf('selfman machine update')).errors).toContain('fewer than three machines');
 
-  await server.run('systemd-run selfman machine update --allow-downtime');
+  await server.run('systemd-run --setenv=SELFMAN_DATA selfman machine update --allow-downtime');
   const list = await retried(async () => {
     const { maintenance } = JSON.parse(await server.run('selfman machine list --json'));
     expect(maintenance.request.leftovers[0]).toMatch(/also after its reboot, Linux 99\S+ is installed/);

@@ -38,6 +38,7 @@ test.each([
   ['6.12.57+deb13-cloud-amd64', ['6.12.63+deb13-amd64', '6.12.48+deb13-cloud-amd64'], undefined],
   ['6.8.0-51-generic', ['6.8.0-100-generic'], expect.stringMatching(/^Linux 6.8.0-100/)],
   ['6.8.0-51-generic', [], undefined],
+  ['7.2.7', ['7.2.10'], expect.stringMatching(/^Linux 7.2.10/)],
 ])('with %s running and %j installed the reason for a reboot is %j', (running, installed, reason) => {
   const lines = [
     `running ${running}`,

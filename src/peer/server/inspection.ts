@@ -116,7 +116,7 @@ function rebootReasonIn(all: ReturnType<typeof valuesIn>): string | undefined {
 /** Kernels of another flavour, such as `rt` or `cloud`, do not count. */
 function kernelReasonIn(all: ReturnType<typeof valuesIn>): string | undefined {
   const [running = ''] = all('running');
-  const flavourOf = (release: string): string => release.replace(/^[\d.]+([-+~][a-z.+]*\d[\da-z.+]*)?-/, '');
+  const flavourOf = (release: string): string => release.replace(/^[\d.]+([-+~][a-z.+]*\d[\da-z.+]*)?(-|$)/, '');
   const kernels = all('kernel').map((line) => ({
     seconds: Number.parseInt(line, 10),
     release: line.replace(/^.*\/vmlinuz-/, ''),
