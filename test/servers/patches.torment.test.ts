@@ -8,7 +8,7 @@ import { conditionsAt, deployLedger, expectNotesAt, failureOf, failuresOf, start
 
 const names = ['a', 'b', 'c'];
 
-test('three servers install an update and reboot in turn under load, and alert no one', {
+test('three servers install an update and reboot in turn under load, and alert no one; two need a permission', {
   timeout: serversMsMax,
 }, async () => {
   const bed = bedForTest();
@@ -41,7 +41,8 @@ test('three servers install an update and reboot in turn under load, and alert n
   }, addMsMax / 2);
 
   await load.untilMore();
-  await expectNotesAt(laptop, server('a').address, await load.stop());
+  const notes = await load.stop();
+  await expectNotesAt(laptop, server('a').address, notes);
   expect(failuresOf(load, server)).toEqual([]);
   expect(alerts()).toBe('');
 
@@ -50,6 +51,14 @@ test('three servers install an update and reboot in turn under load, and alert n
   expect(Math.min(second - first, third - second)).toBeGreaterThan(60_000);
   for (const name of names) expect(await laptop.on(name, 'dpkg-query --show libxml2')).toContain('+update');
   expect(await laptop.run('selfman why maintenance')).toContain('The machine of b is updated');
+
+  await laptop.run('selfman machine remove c', addMsMax);
+  await publishUpdate(mirror, 'libxml2');
+  expect(await failureOf(laptop, 'selfman machine update')).toContain('fewer than three machines');
+  await laptop.run('selfman machine update --allow-downtime', addMsMax);
+  expect(names.map((name) => server(name).reboots.length)).toEqual([2, 2, 1]);
+  await expectNotesAt(laptop, server('b').address, notes);
+  expect(alerts()).not.toMatch(/maintenance|unpatched/);
 
   // Other packages need exactly its old version.
   await publishUpdate(mirror, 'gpgconf');

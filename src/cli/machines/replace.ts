@@ -1,5 +1,5 @@
 import type { PeerReport } from '../../management/httpApi/index.ts';
-import { sparingMachinesMin } from '../../peer/maintenance/index.ts';
+import { isGoneForGood, sparingMachinesMin } from '../../peer/maintenance/index.ts';
 import { expel } from '../access/expel.ts';
 import { whole } from '../commands/statusWait.ts';
 import { Exit } from '../core/exit.ts';
@@ -23,7 +23,7 @@ export async function replaceMachine(name: string, target: string, flags: AddFla
   const { peers } = await system.status();
   const named = peers.filter((peer) => peer.name === name);
   if (named.length === 0) {
-    const names = peers.flatMap((one) => (isGone(one) ? [] : one.name));
+    const names = peers.flatMap((one) => (isGoneForGood(one) ? [] : one.name));
     throw new Exit(2, `There is no machine ${name}. Choose from ${names.sort().join(', ')}.`);
   }
 
@@ -33,7 +33,7 @@ export async function replaceMachine(name: string, target: string, flags: AddFla
   const { databases } = work.machine;
   const obstacle = databases?.foreign.length ? `${work.shell.label}: ${foreignText(databases)}` : undefined;
   const refused =
-    obstacle ?? (isGone(old) ? undefined : (shrinkageOf(old, work, peers) ?? replacementObstacle(old, data)));
+    obstacle ?? (isGoneForGood(old) ? undefined : (shrinkageOf(old, work, peers) ?? replacementObstacle(old, data)));
   if (refused !== undefined) throw refusal([refused]);
 
   printPlan([work], system, [`  ${name} (the old machine)`, `    ${stepTextOf(old)}`]);
@@ -59,7 +59,7 @@ function oldPeerAmong(named: readonly PeerReport[], { machine, shell }: Work): P
     status !== 'left';
   const others = named.filter((peer) => !isNew(peer));
 
-  const old = others.find((peer) => !isGone(peer)) ?? others[0];
+  const old = others.find((peer) => !isGoneForGood(peer)) ?? others[0];
   if (old === undefined)
     throw refusal([`${shell.label} is the machine of ${machine.survey.name} itself. Name a new one.`]);
   return old;
@@ -67,19 +67,15 @@ function oldPeerAmong(named: readonly PeerReport[], { machine, shell }: Work): P
 
 /** A member may be the new machine of an interrupted run, but then the system has one machine too many. */
 function shrinkageOf(old: PeerReport, { plan }: Work, peers: readonly PeerReport[]): string | undefined {
-  const members = peers.filter((peer) => !isGone(peer));
+  const members = peers.filter((peer) => !isGoneForGood(peer));
   const isMember = members.some(({ id, name }) => id !== old.id && name === plan.name);
   if (!isMember || members.length !== sparingMachinesMin) return undefined;
 
   return `${plan.name} is a member already, so two machines would remain, which tolerate no failure. Name a new server. If two are enough, run: selfman machine remove ${old.name}`;
 }
 
-function isGone({ status, isExpelled, isReplaced }: PeerReport): boolean {
-  return status === 'left' || isExpelled === true || isReplaced;
-}
-
 function stepTextOf(old: PeerReport): string {
-  if (isGone(old)) return 'it is out of the system already';
+  if (isGoneForGood(old)) return 'it is out of the system already';
 
   return old.status === 'dead'
     ? 'expel it for good, because it is dead, and copy its data from the others'
@@ -88,7 +84,7 @@ function stepTextOf(old: PeerReport): string {
 
 /** It goes first, because the new peer may take its name. The installation took a while, so it is checked again. */
 async function expelIfDead(old: PeerReport, system: ManagedSystem): Promise<void> {
-  if (old.status !== 'dead' || isGone(old)) return;
+  if (old.status !== 'dead' || isGoneForGood(old)) return;
 
   const now = (await system.status()).peers.find(({ id }) => id === old.id);
   if (now?.status !== 'dead')
@@ -98,7 +94,7 @@ async function expelIfDead(old: PeerReport, system: ManagedSystem): Promise<void
 }
 
 async function retire(old: PeerReport, { plan }: Work, system: ManagedSystem): Promise<void> {
-  if (!isGone(old) && old.status !== 'dead') {
+  if (!isGoneForGood(old) && old.status !== 'dead') {
     await whole(system.flags, '/status');
 
     const status = await system.status();

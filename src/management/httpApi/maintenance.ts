@@ -44,7 +44,12 @@ export interface MaintenanceRequest {
   readonly allowsDowntime: boolean;
   readonly node?: NodeSource | undefined;
   /** The machines that are not done. */
-  readonly waiting: readonly { readonly name: string; readonly obstacle?: string | undefined }[];
+  readonly waiting: readonly {
+    readonly name: string;
+    readonly obstacle?: string | undefined;
+    /** During this round. */
+    readonly hasRebooted?: true;
+  }[];
   /** What some machines could not update, each as `PEER: REASON`. The others went on. */
   readonly leftovers?: readonly string[] | undefined;
   /** Why it has ended early. */
@@ -111,7 +116,7 @@ export function activityOf({ phase, node }: MaintenanceTurn): string {
     installing: node === undefined ? 'installs updates' : `changes to Node ${node.version}`,
     testing: 'runs its self-test',
     rebooting: 'reboots',
-    recovering: 'takes its place again',
+    recovering: 'waits until the system is healthy',
     failed: 'has failed',
   };
 

@@ -23,6 +23,7 @@ export {
   absenceIn,
   afterTest,
   downtimeAdvice,
+  isGoneForGood,
   type JobState,
   leftoverOf,
   nextTurnStep,

@@ -13,6 +13,8 @@ test.for([
   ['a', 'lasting', 'only copies are on a, b', { cell: { members: ['a', 'b'], survivesFailuresNow: 0 } }],
   ['a', 'lasting', 'only copies', { cell: { members: ['a', 'a/2', 'b'], survivesFailuresNow: 0 } }],
   ['a', 'lasting', 'only copies', { cell: { members: ['a'], learners: ['a/2'], survivesFailuresNow: 0 } }],
+  ['a', 'lasting', 'only copies', { cell: { members: ['a'], learners: ['b'], survivesFailuresNow: 0 } }],
+  ['a', 'majority', 'or behind', { cell: { members: ['a'], learners: ['b', 'c'], survivesFailuresNow: 0 } }],
   ['a', 'majority', 'away or behind', { cell: { survivesFailuresNow: 0 } }],
   ['a', 'majority', 'no leader', { cell: { leader: '' } }],
   ['a', 'lasting', 'files of MariaDB', { folder: { isPinned: true, engine: 'MariaDB', copies: [] } }],
@@ -41,6 +43,7 @@ test.for([
   ['a', { folder: copies('stopped', 'stopped') }],
   ['c', { database: copies('following', 'failed') }],
   ['b', { folder: { isPinned: true, copies: [] } }],
+  ['a', { database: copies('following', 'absent'), sources: { peerNames: ['a', 'b'] } }],
   ['d', { cell: { survivesFailuresNow: 0 } }],
 ])('the system can spare peer %s with %j', ([peer, fault]) => {
   expect(obstaclesTo(peer, snapshot(fault))).toEqual([]);

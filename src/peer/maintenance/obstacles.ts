@@ -12,7 +12,7 @@ export interface Obstacle {
 export function obstaclesTo(peer: string, system: SystemSnapshot): readonly Obstacle[] {
   return [
     ...system.cells.flatMap((cell) => obstacleOfCell(peer, cell) ?? []),
-    ...dataIn(system).flatMap((data) => obstacleOfData(peer, data) ?? []),
+    ...dataIn(system).flatMap((data) => obstacleOfData(peer, data, system) ?? []),
     ...obstaclesOfInstances(peer, system),
     ...system.workflows.flatMap((one) => (one.peer === peer ? passing(`${one.title} runs on ${peer}`) : [])),
     ...system.streams.flatMap((stream) => obstacleOfStream(peer, stream) ?? []),
@@ -23,25 +23,36 @@ export function obstaclesTo(peer: string, system: SystemSnapshot): readonly Obst
 }
 
 function obstacleOfCell(peer: string, cell: CellReport): Obstacle | undefined {
-  const { members, learners, leader, survivesFailuresNow } = cell;
+  const { members, leader, survivesFailuresNow } = cell;
   const others = members.filter((member) => !isOfProcess(member, peer));
   if (others.length === members.length) return undefined;
 
   const text = `cell ${cell.cell} has no majority without ${peer}`;
-  if (2 * others.length <= members.length && learners.every((learner) => isOfProcess(learner, peer)))
+  if (2 * others.length <= members.length && !mayGainMajority(peer, cell))
     return lasting(`${text}, because its only copies are on ${members.join(', ')}`);
 
   if (survivesFailuresNow < 1) return { kind: 'majority', text: `${text}, because another member is away or behind` };
   return leader === '' ? { kind: 'majority', text: `cell ${cell.cell} has no leader` } : undefined;
 }
 
-function obstacleOfData(peer: string, data: DataReport): Obstacle | undefined {
+/** In a system of two, the second peer stays a learner. */
+function mayGainMajority(peer: string, { members, learners }: CellReport): boolean {
+  const isOther = (member: string): boolean => !isOfProcess(member, peer);
+  const processes = new Set([...members, ...learners].filter(isOther).map((member) => member.split('/')[0]));
+
+  return learners.some(isOther) && processes.size > 1;
+}
+
+function obstacleOfData(peer: string, data: DataReport, { peerNames }: SystemSnapshot): Obstacle | undefined {
   const name = nameOfData(data);
   const isPrimary = data.primary === peer;
-  const others = data.copies.filter((copy) => copy.peer !== peer);
+
+  // The copy of a peer that has left stays in the record until another peer takes its place.
+  const copies = data.copies.filter((copy) => peerNames.includes(copy.peer));
+  const others = copies.filter((copy) => copy.peer !== peer);
 
   if (data.restore?.state === 'running') return passing(`${name} is being restored`);
-  if (!isPrimary && others.length === data.copies.length) return undefined;
+  if (!isPrimary && others.length === copies.length) return undefined;
 
   if (data.isPinned) return lasting(`${name} has the files of ${data.engine}, which move only while it is stopped`);
   if (isPrimary && others.length === 0 && !data.spareCopies) return lasting(`only ${peer} can hold ${name}`);

@@ -9,6 +9,8 @@ import type {
 
 /** The input of the decisions about planned work. */
 export interface SystemSnapshot {
+  /** Without those that have left the system, or were expelled. */
+  readonly peerNames: readonly string[];
   /** As their leaders see them. */
   readonly cells: readonly CellReport[];
   /** Without the stopped ones. */

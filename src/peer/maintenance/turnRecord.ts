@@ -45,8 +45,9 @@ export function withLastingReboot(
   reason: string | undefined,
 ): MaintenanceReport {
   const others = Object.entries(record.lastingReboots ?? {}).filter(([name]) => name !== peer);
+  const lastingReboots = Object.fromEntries(reason === undefined ? others : [...others, [peer, reason]]);
 
-  return { ...record, lastingReboots: Object.fromEntries(reason === undefined ? others : [...others, [peer, reason]]) };
+  return { ...withWaiting(record, peer, { hasRebooted: true }), lastingReboots };
 }
 
 /**
@@ -54,8 +55,8 @@ export function withLastingReboot(
  * another one begins. After a change of Node it has the old one again, and needs no such proof.
  */
 export function withRequest(record: MaintenanceReport, request: MaintenanceRequest): MaintenanceReport {
-  const { turn } = record;
-  const begun = { request, rejectedNode: request.node === undefined ? record.rejectedNode : undefined };
+  const { turn, lastingReboots } = record;
+  const begun = { request, lastingReboots, rejectedNode: request.node === undefined ? record.rejectedNode : undefined };
   if (turn?.phase !== 'failed') return { ...begun, turn };
   if (turn.node !== undefined) return begun;
 
@@ -87,11 +88,18 @@ export function withWaitingObstacle(
   peer: string,
   text: string | undefined,
 ): MaintenanceReport {
+  return withWaiting(record, peer, { obstacle: text && asLine(text) });
+}
+
+function withWaiting(
+  record: MaintenanceReport,
+  peer: string,
+  fields: Partial<MaintenanceRequest['waiting'][number]>,
+): MaintenanceReport {
   const { request } = record;
   if (!isOpenRequest(request)) return record;
 
-  const obstacle = text && asLine(text);
-  const waiting = request.waiting.map((one) => (one.name === peer ? { name: peer, obstacle } : one));
+  const waiting = request.waiting.map((one) => (one.name === peer ? { ...one, ...fields } : one));
   return { ...record, request: { ...request, waiting } };
 }
 

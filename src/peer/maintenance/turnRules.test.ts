@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withFailedTurn, withoutWaiting, withRequest } from './turnRecord.ts';
+import { withFailedTurn, withLastingReboot, withoutWaiting, withRequest } from './turnRecord.ts';
 import { nextTurnStep } from './turnRules.ts';
 
 const peers = [...'abc'].map((name) => ({ name, id: name, host: name, status: 'alive' }));
@@ -79,4 +79,13 @@ test('a reboot that was held up keeps the turn, and waits for a window or a requ
   expect(stepOf({ turn })).toEqual({ kind: 'wait', obstacle: expect.stringContaining('next window') });
   expect(stepOf({ turn }, { isDue: true })).toEqual({ kind: 'reboot' });
   expect(stepOf({ turn, request })).toEqual({ kind: 'reboot' });
+});
+
+test('a round tries one more reboot for a reason that has lasted, and keeps that reason known', () => {
+  const own = { preparation: { kind: 'ready', server: { ...server, rebootReason: 'old Linux' } } };
+  const record = withRequest({ lastingReboots: { a: 'old Linux' } }, request);
+
+  expect(record.lastingReboots).toEqual({ a: 'old Linux' });
+  expect(stepOf(record, own)).toMatchObject({ kind: 'begin' });
+  expect(stepOf(withLastingReboot(record, 'a', 'old Linux'), own)).toMatchObject({ kind: 'report' });
 });

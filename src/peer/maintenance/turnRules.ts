@@ -217,8 +217,11 @@ function takenBackText({ nodeVersion }: { readonly nodeVersion: string }): strin
   return `the new Node was taken back, and it runs ${nodeVersion} again`;
 }
 
-function needsReboot({ lastingReboots }: MaintenanceReport, peer: string, { rebootReason }: ServerReport): boolean {
-  return rebootReason !== undefined && rebootReason !== lastingReboots?.[peer];
+/** The round of an operator gives a reason that has outlasted a reboot one more. */
+function needsReboot(record: MaintenanceReport, peer: string, { rebootReason }: ServerReport): boolean {
+  const mayRetry = requestFor(record, peer)?.waiting.some(({ name, hasRebooted }) => name === peer && !hasRebooted);
+
+  return rebootReason !== undefined && (rebootReason !== record.lastingReboots?.[peer] || mayRetry === true);
 }
 
 const releaseChangeText =
@@ -267,6 +270,6 @@ export function stallOf(turn: MaintenanceTurn, peers: readonly PeerReport[]): st
   return `the machine of ${turn.peer} still ${activityOf(turn)}${turn.obstacle === undefined ? '' : `: ${turn.obstacle}`}`;
 }
 
-function isGoneForGood({ status, isExpelled, isReplaced }: PeerReport): boolean {
+export function isGoneForGood({ status, isExpelled, isReplaced }: PeerReport): boolean {
   return status === 'left' || isExpelled === true || isReplaced;
 }

@@ -2,7 +2,7 @@ import { unplaceableWithout } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { PeerFetch } from '../../../management/httpApi/client/index.ts';
 import { cellsAtLeaders } from '../../../management/httpApi/client/index.ts';
-import { type PeerProblem, problemsOf, type SystemSnapshot } from '../../maintenance/index.ts';
+import { isGoneForGood, type PeerProblem, problemsOf, type SystemSnapshot } from '../../maintenance/index.ts';
 import { unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import type { HealthService } from '../health/index.ts';
@@ -45,8 +45,9 @@ export async function observeSystem(peer: SystemAccess): Promise<Result<SystemSn
   const observed = await observeHealth(peer);
   if (!observed.ok) return observed;
 
+  const status = await peer.status.get();
   const [{ cells, silent }, placed, loops, dns] = await Promise.all([
-    cellsAtLeaders(await peer.status.get(), peer.fetch, responseMsMax),
+    cellsAtLeaders(status, peer.fetch, responseMsMax),
     peer.apps.placements(),
     peer.apps.loops(),
     peer.apps.readDns(),
@@ -56,6 +57,7 @@ export async function observeSystem(peer: SystemAccess): Promise<Result<SystemSn
 
   return success({
     ...observed.value,
+    peerNames: status.peers.flatMap((one) => (isGoneForGood(one) ? [] : one.name)),
     cells,
     dns: dns.value,
     restraint: loops.find(({ name }) => name === 'instances')?.restraint || undefined,
