@@ -737,7 +737,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.subject }}: a machine has failed in its maintenance, or a step takes longer than maintenance.timeout."
-          description: selfman status has the cause. Repair that machine and run selfman machine update, or replace it with selfman machine replace.
+          description: selfman status has the cause. Remove that cause. After a failure, run selfman machine update. Replace a machine that never returns with selfman machine replace.
       - alert: SelfmanSelfTestFailed
         expr: (max by (job, subject, app) (selfman_condition{kind="self-test"}) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="self-test"}) and on (job, subject, instance) ALERTS{alertname="SelfmanSelfTestFailed", alertstate="firing"})
         for: 60s

@@ -77,7 +77,8 @@ export const maintenanceRows: readonly Row[] = [
     severity: 'warning',
     alert: { name: 'MaintenanceStopped', afterMs: 10 * secondMs },
     when: 'a machine has failed in its maintenance, or a step takes longer than `maintenance.timeout`',
-    nextStep: 'Repair that machine and run `selfman machine update`, or replace it with `selfman machine replace`.',
+    nextStep:
+      'Remove that cause. After a failure, run `selfman machine update`. Replace a machine that never returns with `selfman machine replace`.',
     source: 'machine',
     *find({ maintenance }) {
       if (maintenance === undefined) return;
