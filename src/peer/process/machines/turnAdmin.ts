@@ -42,14 +42,18 @@ export class TurnAdmin {
 
   /** Returns the record after the change. `begins`: it is refused during an upgrade, or the drain of an operator. */
   async change(changed: Change, { begins = false } = {}): Promise<Result<MaintenanceReport, string>> {
+    // The lock of a peer that has left lasts for some seconds.
+    const members = begins ? upgradedPeers((await this.#peer.status.get()).peers) : [];
+
     const written = await this.#peer.root.records.transact(async (tx): Promise<Result<MaintenanceReport, string>> => {
       const before = (await tx.get(machineUpdates)) ?? {};
 
       const lastUpgrade = begins ? await tx.get(upgrade) : undefined;
       if (lastUpgrade !== undefined && isUnderWay(lastUpgrade)) return failure(underWayText(lastUpgrade));
 
-      const drained = begins ? await tx.get(drainedPeer) : undefined;
-      if (drained !== undefined && drained !== before.turn?.peer) return failure(drainedText(drained));
+      const holder = begins ? await tx.get(drainedPeer) : undefined;
+      const drained = members.find(({ name }) => name === holder && name !== before.turn?.peer);
+      if (drained !== undefined) return failure(drainedText(drained.name));
 
       const after = changed(before);
       if (JSON.stringify(after) !== JSON.stringify(before)) tx.put(machineUpdates, after);
