@@ -51,8 +51,11 @@ test('a single machine reboots with a mounted volume, only with the permission, 
   expect(await bootId()).not.toBe(before);
   expect(server.console.match(/reboot: Restarting system/g)).toHaveLength(1);
 
-  // Both the volume and the disk of the machine were unmounted.
-  expect(await server.run('dmesg')).not.toContain('recovery');
   await apps.expectAllServe();
   expect(await apps.shell('pulled', 'cat /data/unsynced')).toBe('kept');
+
+  // Both the volumes and the disk of the machine were unmounted.
+  const mounts = await server.run('dmesg | grep EXT4');
+  expect(mounts).toMatch(/loop\d+\): mounted .* ordered data/);
+  expect(mounts).not.toContain('recovery');
 });
