@@ -62,5 +62,5 @@ test('three servers install an update and reboot in turn under load, and alert n
 
   // Other packages need exactly its old version.
   await publishUpdate(mirror, 'gpgconf');
-  expect(await failureOf(laptop, 'selfman machine update')).toContain('a: apt keeps back gpgconf');
+  expect(await failureOf(laptop, 'selfman machine update --allow-downtime')).toContain('a: apt keeps back gpgconf');
 });
