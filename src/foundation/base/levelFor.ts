@@ -123,4 +123,6 @@ export const levelFor = {
   policyProxies: 15,
   /** `alerts.email`. An older peer may be the sender of alerts. */
   mailAlerts: 15,
+  /** Rehearsals, updates of images, and upgrades of PostgreSQL. An older peer would give a copy a way out. */
+  updates: 15,
 } as const;

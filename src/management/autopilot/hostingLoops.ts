@@ -24,6 +24,7 @@ export const hostingLoops = {
   },
   dns: { axis: 'heal', senses: 'which peers serve applications', goal: 'the names lead only to peers that serve' },
   maintenance: { axis: 'protect', senses: 'the updates of each machine', goal: 'no machine stays unpatched' },
+  updates: { axis: 'protect', senses: 'the images in registries', goal: 'no application stays outdated' },
   streams: {
     axis: 'heal',
     senses: 'which peers ingest, coordinate and store streams',

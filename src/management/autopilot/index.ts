@@ -9,6 +9,7 @@ export { size } from './figures.ts';
 export { ordersIn } from './governor.ts';
 export { hourId, type Minute, minutesIn } from './history/minute.ts';
 export { type Replayed, replay } from './history/replay.ts';
+export { hostingLoops } from './hostingLoops.ts';
 export { splitCeilingTimes } from './limits.ts';
 export { isLoopName, type LoopName, loopNames } from './loop.ts';
 export { type LoopAction, LoopControl, type LoopControlHost } from './loopControl.ts';
@@ -37,8 +38,11 @@ export {
   defaultSettings,
   folderBackupsOf,
   neverSleeps,
+  type Reach,
+  reaches,
   type Settings,
 } from './policy/settings.ts';
+export { type UpdateSettings, updateExceptionOf, updateSettingsOf } from './policy/updateSettings.ts';
 export { type LoopReport, Loops, type Question } from './port.ts';
 export { type PortSnapshot, Protection } from './protection.ts';
 export { activeIn, type Quarantine } from './quarantine/quarantines.ts';

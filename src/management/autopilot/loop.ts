@@ -24,6 +24,7 @@ export const loopJobs = {
   data: 'failover and new copies of databases and kept folders',
   dns: 'keeping the addresses in DNS',
   maintenance: 'patching and rebooting machines',
+  updates: 'rehearsing and applying newer images',
   streams: 'failover of video streams',
   seeding: 'choosing how many viewers the peers feed',
   admission: 'limiting video to the egress budget',

@@ -1,5 +1,5 @@
 import { memberDeadMsMin } from '../../../store/cell/index.ts';
-import { authorities, defaultSettings, jobsOf, neverSleeps, type SettingPath } from '../index.ts';
+import { authorities, defaultSettings, jobsOf, neverSleeps, reaches, type SettingPath } from '../index.ts';
 import { dnsAddresses, dnsNames, dnsProvider } from './dnsNotation.ts';
 import {
   commandsLeast,
@@ -44,6 +44,7 @@ import {
   wholeNumber,
 } from './notation.ts';
 import { proxies } from './proxyNotation.ts';
+import { updateExceptions, updateWait } from './updateNotation.ts';
 import { windowNotation } from './window.ts';
 
 /** One setting of the document. */
@@ -212,12 +213,12 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     name: 'maintenance.mode',
     notation: authority,
     about: '`act`: machines are patched and rebooted in turn. `advise`: conditions name what is due',
-    alsoCalled: ['updates', 'patches', 'reboot'],
+    alsoCalled: ['patches', 'reboot'],
   },
   maintenanceWindow: {
     name: 'maintenance.window',
     notation: windowNotation,
-    about: 'when the turn of a machine may begin',
+    about: 'when the turn of a machine, a rehearsal or an update may begin',
     alsoCalled: ['schedule', 'days', 'time-zone', 'start-time'],
   },
   maintenanceDowntime: {
@@ -231,6 +232,30 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     notation: duration({ min: turnTimeoutLeast, max: turnTimeoutMost }, 's'),
     about: 'a reboot or another step that takes longer causes an alert',
     alsoCalled: [],
+  },
+  updateMode: {
+    name: 'updates.mode',
+    notation: authority,
+    about: '`act`: new images are rehearsed and applied. `advise`: only rehearsed. `off`: no registry is asked',
+    alsoCalled: ['auto-update', 'watchtower'],
+  },
+  updateReach: {
+    name: 'updates.reach',
+    notation: choice(reaches),
+    about: 'an image follows its tag, also goes to later patches, or also to later minor versions',
+    alsoCalled: ['level', 'range'],
+  },
+  updateWaitMs: {
+    name: 'updates.wait',
+    notation: updateWait,
+    about: 'how long a new image waits after it was first seen',
+    alsoCalled: ['delay', 'cooldown', 'minimum-release-age'],
+  },
+  updateExceptions: {
+    name: 'updates.except',
+    notation: updateExceptions,
+    about: 'other values of these three for single applications',
+    alsoCalled: ['exceptions', 'exclude', 'ignore'],
   },
   'backup.folder': {
     name: 'backup.folder',

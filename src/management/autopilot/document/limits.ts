@@ -49,3 +49,7 @@ export const windowMinutesLeast = 30;
 export const windowLengthMax = 200;
 /** The entries of `proxies`. */
 export const proxiesMax = 200;
+
+/** The waiting period of updates, and the entries of `updates.except`. */
+export const updateWaitMost = 90 * 86_400_000;
+export const updateExceptionsMax = 600;

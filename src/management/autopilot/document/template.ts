@@ -14,6 +14,7 @@ const examples = flatten({
   dnsNames: 'example.org, *.apps.example.org',
   dnsAddresses: 'a=203.0.113.7',
   dnsTtlMs: dnsTtlMsDefault,
+  updateExceptions: 'shop=off, wiki=minor',
   alertEmail: 'smtp://USER:PASSWORD@mail.example.org:587?to=ops@example.org&from=selfman@example.org',
   backup: {
     folder: '/srv/backups',

@@ -6,6 +6,10 @@ export type Axis = (typeof axes)[number];
 export const authorities = ['act', 'advise', 'off'] as const;
 export type Authority = (typeof authorities)[number];
 
+/** How far an image may move: to a new digest of its tag, also to a later patch, or also to a later minor version. */
+export const reaches = ['digest', 'patch', 'minor'] as const;
+export type Reach = (typeof reaches)[number];
+
 /** The goals and limits of the loops: the values of a policy, or their defaults. */
 export interface Settings {
   /** The highest share of a core that a peer may use for long, from 0 to 1. */
@@ -54,6 +58,12 @@ export interface Settings {
   readonly maintenanceDowntime: 'allow' | 'refuse';
   /** A step of a machine that takes longer causes an alert, in milliseconds. */
   readonly maintenanceTimeoutMs: number;
+  /** The authority of the loop that updates images, how far it goes, and how long it waits after it has seen one. */
+  readonly updateMode: Authority;
+  readonly updateReach: Reach;
+  readonly updateWaitMs: number;
+  /** A list of `APP=VALUE`. Each replaces one of these three for an application. */
+  readonly updateExceptions?: string;
   /** Regular backups; undefined: none. */
   readonly backup: BackupPolicy | undefined;
   /** The URL that is called when an alert fires or is resolved; undefined: none. */
@@ -127,6 +137,9 @@ export const defaultSettings: Settings = {
   maintenanceWindow: '02:00-05:00 UTC',
   maintenanceDowntime: 'refuse',
   maintenanceTimeoutMs: 15 * 60_000,
+  updateMode: 'off',
+  updateReach: 'patch',
+  updateWaitMs: 3 * 86_400_000,
   backup: undefined,
   alertWebhook: undefined,
 };
