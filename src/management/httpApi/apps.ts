@@ -65,6 +65,8 @@ export interface AppReport {
   readonly dataFrom?: string | undefined;
   readonly awaitsData?: true | undefined;
   readonly areJobsHeld?: true | undefined;
+  /** It is the copy in a rehearsal of `dataFrom`, and goes with that. */
+  readonly isRehearsal?: true | undefined;
   readonly services: readonly {
     readonly name: string;
     readonly kind: 'program' | 'files' | 'store';

@@ -150,6 +150,17 @@ export {
 } from './streams.ts';
 export { otherSystemStatus, systemHeader } from './systemHeader.ts';
 export {
+  type Announcement,
+  type AppUpdatesReport,
+  type ImageChange,
+  type ImageVersion,
+  noImagesText,
+  type RehearsalReport,
+  textOfChanges,
+  type UpdateReport,
+  versionsOf,
+} from './updates.ts';
+export {
   isUnderWay,
   packageBytesMax,
   type UpgradePeer,

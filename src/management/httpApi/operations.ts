@@ -6,7 +6,10 @@ export type WorkflowKind =
   | 'data-copy'
   | 'recovery'
   | 'restore-point'
-  | 'app-restore';
+  | 'app-restore'
+  | 'rehearsal'
+  | 'update'
+  | 'database-upgrade';
 
 /** A long operation, as `/operations` shows it. */
 export interface OperationReport {
