@@ -85,6 +85,8 @@ export interface Rollout {
   readonly isCancelled?: true;
   /** Missing for a rollback, and if the application had no data. */
   readonly guard?: Guard | undefined;
+  /** How long a start with data may be silent, because it migrates. Missing: the default. */
+  readonly migrationMsMax?: number | undefined;
 }
 
 /** The range that an operator set with `selfman scale`, and the range in the file at that time. */
@@ -136,6 +138,8 @@ export interface App {
   /** It stays stopped until those are restored, also through a new release. */
   readonly awaitsData?: true | undefined;
   readonly areJobsHeld?: true | undefined;
+  /** UPDATE-1: it is the copy in a rehearsal of `dataFrom`. Nothing reaches it, and it reaches nothing else. */
+  readonly isRehearsal?: true | undefined;
   /** Missing while it is awake. */
   readonly sleep?: Sleep | undefined;
   /** It was removed, and has had no release since. Read it with `removalOf`. */

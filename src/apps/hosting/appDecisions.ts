@@ -77,7 +77,7 @@ function* replacementsIn({ before, app, placed }: Change, hosts: readonly Host[]
 function noteRelease(log: DecisionLog, { before, app }: Change): void {
   const { rollout } = app;
   if (rollout === null || rollout.phase === before.app.rollout?.phase) return;
-  if (!['live', 'back', 'failing'].includes(rollout.phase)) return;
+  if (!['live', 'back', 'failing'].includes(rollout.phase) || app.isRehearsal) return;
 
   const { rolledBackBy } = rollout;
   const releases = { before: before.app.live, after: rollout.to };

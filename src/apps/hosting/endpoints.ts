@@ -47,7 +47,7 @@ export function endpointsOf(app: App, self: string, hosts: readonly Host[]): rea
     publicPorts: app.isStopped ? [] : publicPortsOf(service),
     ...(isPublic(service) && { httpPort: service.container?.port, tlsPort: service.container?.tlsPort }),
     release: releaseOfService(app, release, service.name),
-    ...(isClosed(app) && { isClosed: true }),
+    ...((isClosed(app) || app.isRehearsal) && { isClosed: true }),
     instances: hosts.flatMap(({ peer, relay, instances }) =>
       instances
         .filter((one) => one.app === app.name && one.service === service.name)

@@ -140,6 +140,7 @@ export {
   surveyMs,
   volumesMax,
 } from './data/limits.ts';
+export { type MajorChange, majorChangesIn, majorProblemOf } from './data/majorChange.ts';
 export { baseDelayMsOf, bestForBackups, ownBackupsOf, restoresCopy, sourceOfRestore } from './data/restoreRules.ts';
 export { withFailedRestore } from './data/restoreWatch.ts';
 export type { DataMember } from './data/situation.ts';
@@ -236,12 +237,14 @@ export {
   isHeldBack,
   isSettling,
   needsWorkflow,
+  notBegun,
   releaseOfService,
   restoreStop,
   withGuard,
   withObstacle,
+  withoutBeginning,
 } from './points/guard.ts';
-export { needsGuard, withNewerImages } from './points/guardSteps.ts';
+export { needsGuard, replacesData, stoppedAtStart, withClients, withNewerImages } from './points/guardSteps.ts';
 export {
   type Hold,
   type HoldState,
@@ -290,7 +293,7 @@ export {
 export type { CheckRules } from './rollout/checkRules.ts';
 export { checkLeftData, type Data, storesIn, usedStoresOf } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
-export { PathWatch, type Regression } from './rollout/pathWatch.ts';
+export { PathWatch, type Regression, watchedPathOf } from './rollout/pathWatch.ts';
 export { migrationIn, regressionOf, textOfRegression } from './rollout/regression.ts';
 export { withRestartOf } from './rollout/restarts.ts';
 export { preparationOf, withEndedRollout } from './rollout/rollout.ts';
@@ -341,6 +344,61 @@ export {
   withoutStops,
   withStop,
 } from './stops.ts';
+export {
+  defaultTag,
+  isWithin,
+  laterTags,
+  stepBetween,
+  type TaggedImage,
+  taggedImageOf,
+  versionOf,
+} from './updates/imageTags.ts';
+export { withKeptImages, withUpdatedTags } from './updates/keptImages.ts';
+export { checkOverdueMs, updateOverdueMs } from './updates/limits.ts';
+export {
+  type AppUpdates,
+  hasImages,
+  imageVersionOf,
+  isSameChange,
+  type Notice,
+  noUpdates,
+  type Offer,
+  offersFor,
+  updatableReleaseOf,
+  withSightings,
+} from './updates/offers.ts';
+export {
+  type AttemptEnd,
+  endOfAttempt,
+  interrupted,
+  isCircumstance,
+  notOffline,
+  withEndedAttempt,
+  withRehearsal,
+  withSetback,
+} from './updates/outcomes.ts';
+export {
+  admissionPagesOf,
+  damageIn,
+  isBroken,
+  isFailure,
+  type Page,
+  type PageReply,
+  pagesOf,
+  type ReadPage,
+  textOfComparison,
+  textOfReply,
+} from './updates/pages.ts';
+export {
+  basisOf,
+  isRehearsed,
+  nextUpdateStep,
+  obstacleOfApp,
+  type UpdateStep,
+  type UpdateSubject,
+  type UpdateWork,
+  updatesReportOf,
+} from './updates/updateRules.ts';
 export {
   type AddressPart,
   addressPartsOf,

@@ -87,6 +87,8 @@ export interface Assignment {
   readonly memoryLimitBytes?: number | undefined;
   /** Its volumes began as the backup of another application. */
   readonly hasCopiedData?: true;
+  /** UPDATE-1: its processes reach only the services of its application. */
+  readonly isOffline?: true | undefined;
   /** Others wait until it has exited with code 0. */
   readonly isStep?: true;
   /** If it may complete, it is also done after another exit code. */
@@ -110,6 +112,8 @@ export interface Assignment {
   readonly startMs?: StoredService['startMs'];
   /** Replaces `startMs` until the instance was ready once. */
   readonly firstStartMs?: number;
+  /** See `Rollout`. */
+  readonly migrationMsMax?: number | undefined;
   readonly shell?: Release['shell'];
   readonly isolation: WantedIsolation;
   /** It must not run while this peer cannot know whether it runs elsewhere. */
@@ -293,14 +297,20 @@ function withAppState(spec: DataSpec, app: App, hosts: readonly Host[]): DataSpe
   return isAtRest(app, hosts) ? { ...spec, isIdle: true } : spec;
 }
 
-/** Returns the containers of its databases. A requested restart changes their ids, which restarts them too. */
+/**
+ * Returns the containers of its databases, one for each major version in its releases: the files choose among them. A
+ * requested restart changes their ids, which restarts them too.
+ */
 export function serversOf(app: App): readonly Assignment[] {
+  const used = releasesWithData(app);
+  const names = used.flatMap(({ services }) => services.filter(isImageDatabase).map(({ name }) => name));
   const servers = new Map<string, Assignment>();
 
-  for (const release of releasesWithData(app))
-    for (const service of release.services.filter(isImageDatabase)) {
-      const assignment = assignmentOf(app, release, service, `${service.name}.server${restartsOf(app, service.name)}`);
-      servers.set(service.name, { ...assignment, kind: 'program', isolation: 'container' });
+  for (const release of names.length === 0 ? [] : [...app.releases, ...used])
+    for (const service of release.services.filter((one) => isImageDatabase(one) && names.includes(one.name))) {
+      const { name, postgres } = service;
+      const assignment = assignmentOf(app, release, service, `${name}.server${restartsOf(app, name)}`);
+      servers.set(`${name} ${postgres?.version}`, { ...assignment, kind: 'program', isolation: 'container' });
     }
 
   return [...servers.values()];
@@ -322,6 +332,9 @@ function failingDataOf({ app, placed }: PlacedApp, hosts: readonly Host[]): read
 
 /** While a peer hands over, marks the services whose instance must end before its successor starts. */
 function withMoves<T extends Route | Endpoint>(targets: readonly T[], app: App, hosts: readonly Host[]): readonly T[] {
+  // The clients of an update wait as long.
+  if (isClosed(app) && app.rollout!.guard!.isExclusive) return targets.map((target) => ({ ...target, isMoving: true }));
+
   const release = releaseOf(app, app.live);
   if (release === undefined || app.isStopped || !hosts.some(({ isLeaving }) => isLeaving)) return targets;
 
@@ -407,7 +420,9 @@ function assignmentOf(app: App, release: Release, service: StoredService, id: st
     stopMs,
     startMs,
     ...(isInterrupting && startMs === undefined && { firstStartMs: keeperStartMsDefault }),
+    migrationMsMax: app.rollout?.to === release.number && isRollingOut(app) ? app.rollout.migrationMsMax : undefined,
     isolation: isolationOf(service),
+    isOffline: app.isRehearsal,
     protocol,
     ...containerOf(app, container, service),
     ...(keeper && { keeper }),
@@ -429,8 +444,9 @@ function assignmentOf(app: App, release: Release, service: StoredService, id: st
 function containerOf(app: App, container: Container | undefined, user: Pick<Job, 'memoryBytes'>) {
   const memoryLimitBytes = container?.hasNoMemoryLimit ? app.allowed?.memoryBytes : memoryOf(app, user);
   const origin = app.dataFrom !== undefined && ({ hasCopiedData: true } as const);
+  const network = app.isRehearsal && ({ isInternal: true } as const);
 
-  return container && { container, memoryLimitBytes, ...origin };
+  return container && { container: { ...container, ...network }, memoryLimitBytes, ...origin };
 }
 
 function surroundings(release: Release, user: Pick<Job, 'environment' | 'secrets' | 'references' | 'uses'>) {
@@ -481,6 +497,7 @@ export function runOf(
     ...(kept && { keep: kept.keep, keepList: kept.keepList, keeper: keeperOf(kept) }),
     ...containerOf(app, first?.container, like),
     isolation: owner === undefined ? 'any' : isolationOf(owner),
+    isOffline: app.isRehearsal,
     isOnce: true,
   };
 }
@@ -525,7 +542,8 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
   );
 
   return [...services.values()].filter(hasInstances).map((stored) => {
-    const { name: service, path, domains, rates, bodyBytesMax } = stored;
+    const { name: service, domains, rates, bodyBytesMax } = stored;
+    const path = app.isRehearsal ? '' : stored.path;
     const own = releaseOfService(app, base, service);
     const isCurrent = ({ release }: Pick<InstanceReport, 'release'>): boolean =>
       release === own || release !== takenBack;

@@ -89,6 +89,8 @@ const rows = {
   pendingChanges: { name: 'hosting/pending/', type: 'json', isSaved: false },
   /** By application: its restore points. Those of volumes are in no backup. */
   points: { name: 'hosting/points/', type: 'json', isSaved: false },
+  /** By application: its newer images, and what became of them. */
+  updates: { name: 'hosting/updates/', type: 'json', isSaved: false },
   /** By `APP/ID`: the open commands and connections of operators. Each expires unless its peer renews it. */
   sessions: { name: 'hosting/session/', type: 'json', isSaved: false },
   /** The restore of a store that a peer below `levelFor.workflows` runs. It expires unless that peer renews it. */

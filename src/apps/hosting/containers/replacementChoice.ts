@@ -1,4 +1,5 @@
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { majorProblemOf } from '../data/majorChange.ts';
 import { keeperOf, kindOf, type StoredService, storeKindOf } from '../service/index.ts';
 import { volumesOf } from './volumeFolders.ts';
 
@@ -16,6 +17,7 @@ export interface StoreSituation {
   /** The versions of PostgreSQL in which a new database can run. */
   readonly majors: readonly number[];
   readonly mayLeaveData: boolean;
+  readonly mayUpgrade?: boolean | undefined;
 }
 
 export interface StoreChoice {
@@ -43,11 +45,10 @@ export function chooseStore(service: StoredService, situation: StoreSituation): 
       note: `${name} is replaced by the managed store, which speaks Redis 7.2. ${optOut}`,
     });
 
-  const major = situation.databases.get(name) ?? version;
-  if (major !== (version ?? major))
-    return failure(
-      `${name} has PostgreSQL ${major}, and a database keeps its version. Use the image postgres:${major}`,
-    );
+  const from = situation.databases.get(name);
+  const major = version ?? from;
+  const problem = from && majorProblemOf({ service: name, from, to: major! }, situation.mayUpgrade);
+  if (problem) return failure(problem);
 
   return success({
     isReplaced: true,

@@ -1,6 +1,7 @@
 import type { BackupSettings } from '../../../management/autopilot/index.ts';
 import type { RepositoryAccess } from '../../../management/backup/index.ts';
 import { type App, memoryOf, type Release, releaseOf } from '../app.ts';
+import { isHeldBack } from '../points/guard.ts';
 import { dataKindOf, isolationOf, keeperOf, type StoredService, type WantedIsolation } from '../service/index.ts';
 import type { Database, Folder, Volume } from './dataRecords.ts';
 
@@ -94,7 +95,9 @@ export function partsOfDataName(name: string): { readonly app: string; readonly 
 
 /** Returns the release that serves, and then one that is rolled out. The settings of the later one count for data. */
 export function releasesWithData(app: App): readonly Release[] {
-  const coming = app.rollout === null || app.rollout.phase === 'back' ? 0 : app.rollout.to;
+  const { rollout } = app;
+  const awaitsPoint = rollout?.guard?.isExclusive && isHeldBack(rollout);
+  const coming = rollout === null || rollout.phase === 'back' || awaitsPoint ? 0 : rollout.to;
   const numbers = [...unusedReleasesWithData(app).filter((number) => number !== app.live), app.live, coming];
 
   return numbers.flatMap((number) => releaseOf(app, number) ?? []);

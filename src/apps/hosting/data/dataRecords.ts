@@ -97,6 +97,8 @@ export interface Restore extends RestoreOrigin {
   /** The id of a restore point. Its place in the log is the target, and `atMs` only selects the backup. */
   readonly point?: string | undefined;
   readonly source?: RestoreSource;
+  /** PG-20: it reads no backup, but copies the running database into this major version. */
+  readonly upgradesTo?: number | undefined;
   /** No password of the backup stays. */
   readonly hasNewPasswords?: boolean;
   /** The restored copy is ready, so the primary refuses clients. `closedMs`: since when, by its clock (PG-19). */

@@ -137,7 +137,7 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     stored: { postgres },
     example: '17',
     default: 'the highest that most peers have',
-    help: `The major version of a new database, from ${postgresMajorMin} on. A database keeps its version.`,
+    help: `The major version, from ${postgresMajorMin} on. A later one needs \`deploy --upgrade-postgres\`.`,
   },
   extensions: {
     kinds: ['postgres'],

@@ -22,6 +22,12 @@ export interface Guard {
   readonly stage: GuardStage;
   /** The application was removed in this state. Its first point has that, and no release serves meanwhile. */
   readonly former?: Pick<App, 'live' | 'ahead'> | undefined;
+  /**
+   * UPDATE-2: the new release runs only after a point of all data, and never beside the old one. Its workflow admits the
+   * clients once it `isReady`, and has served its pages.
+   */
+  readonly isExclusive?: true;
+  readonly isReady?: true;
   /** The stage `beside` has been reached. */
   readonly hasBegun?: true;
   /** The services that have no instances in this stage. */
@@ -41,6 +47,9 @@ export interface Guard {
 
 /** The owner of the stop during the restore of an application. It outlasts an abandoned one (OPS-10). */
 export const restoreStop = 'restore';
+
+/** The start of the reason of an exclusive rollout that has ended before anything of its release ran. */
+export const notBegun = 'it was not begun, because ';
 
 function isIn({ rollout }: App, stages: readonly GuardStage[]): boolean {
   return rollout?.guard !== undefined && stages.includes(rollout.guard.stage);
@@ -75,6 +84,13 @@ export function withGuard(app: App, change: Partial<Guard>, notes: readonly stri
   const next = { ...guard, ...change, notes: [...new Set([...(guard.notes ?? []), ...notes])] };
 
   return { ...app, rollout: { ...app.rollout!, guard: next } };
+}
+
+/** Ends an exclusive rollout whose failure could not be undone. `obstacle` is a clause. */
+export function withoutBeginning(app: App, obstacle: string, wallMs: number): App {
+  const ended = withGuard(app, { stage: 'over', stopped: undefined, point: undefined });
+
+  return { ...ended, rollout: { ...ended.rollout!, phase: 'back', sinceMs: wallMs, reason: notBegun + obstacle } };
 }
 
 /** POINT-2: called before somebody else may write. The application is open from then on. */

@@ -1,9 +1,10 @@
 /** The manager's steps through the stages of a guard. The workflows take the others. */
 import { type App, isActiveIn, isSameIn, isUnprepared, type Release, releaseOf, wantedOf } from '../app.ts';
+import { hasEnded } from '../jobs/jobStatus.ts';
 import { type AppSnapshot, isOnceIn, runsOnce } from '../placement.ts';
-import { dataKindOf, kindOf, type StoredService } from '../service/index.ts';
+import { dataKindOf, isDatabaseImage, kindOf, runsCode, type StoredService } from '../service/index.ts';
 import { withStop } from '../stops.ts';
-import { isClosed, releaseOfService, restoreStop, withGuard, withObstacle } from './guard.ts';
+import { isClosed, releaseOfService, restoreStop, withGuard, withObstacle, withoutBeginning } from './guard.ts';
 import { idleWaitMsMax } from './limits.ts';
 import { writersOf } from './writers.ts';
 
@@ -39,6 +40,8 @@ export function advanceGuard(snapshot: AppSnapshot, readyCount: (service: string
 function begin(snapshot: AppSnapshot): App {
   const { app, placed } = snapshot;
   const rollout = app.rollout!;
+  if (rollout.guard!.isExclusive) return (placed.runs.every(hasEnded) && beginStopping(snapshot)) || app;
+
   const { services } = releaseOf(app, rollout.to)!;
   const hasCanary =
     rollout.phase === 'first' && services.some((one) => isActiveIn(app, one) && !isOnceIn({ services }, one));
@@ -72,7 +75,9 @@ export function beginStopping(snapshot: AppSnapshot): App | undefined {
 
   const [live, next] = [app.live, app.rollout!.to].map((number) => releaseOf(app, number)) as [Release, Release];
   const replaced = [...new Set([...replacedIn(app, live), ...replacedIn(app, next)].map(({ name }) => name))];
-  const { workers = [], obstacle } = writersOf(snapshot, { live, next, replaced });
+  const { isExclusive } = app.rollout!.guard!;
+  const { workers = [], obstacle } = writersOf(snapshot, { live, next, replaced, isExclusive });
+  if (isExclusive && obstacle !== undefined) return withoutBeginning(app, obstacle, wallMs);
 
   const stopping = withGuard(app, {
     stage: 'stopping',
@@ -80,7 +85,23 @@ export function beginStopping(snapshot: AppSnapshot): App | undefined {
     workers,
     obstacle,
   });
-  return { ...stopping, rollout: { ...stopping.rollout!, phase: 'replacing', sinceMs: wallMs } };
+  const isMigrationDue = app.rollout!.guard!.stage === 'new' && isUnprepared(app.rollout!);
+  const phase = isMigrationDue ? 'preparing' : 'replacing';
+  return { ...stopping, rollout: { ...stopping.rollout!, phase, sinceMs: wallMs } };
+}
+
+/** Returns the services that stay stopped after the last point. A release command gets the help of unchanged ones. */
+export function stoppedAtStart(app: App): readonly string[] | undefined {
+  const { workers } = app.rollout!.guard!;
+  if (!isUnprepared(app.rollout!)) return workers;
+
+  const { services } = releaseOf(app, app.rollout!.to)!;
+  const mayHelp = (one: StoredService): boolean => one.unchangedSince !== undefined || isDatabaseContainer(one);
+  return [...new Set([...(workers ?? []), ...services.filter((one) => !mayHelp(one)).map(({ name }) => name)])];
+}
+
+function isDatabaseContainer({ container }: StoredService): boolean {
+  return container !== undefined && isDatabaseImage(container.source);
 }
 
 /** Returns the services of a release that end before their successors start. */
@@ -88,7 +109,12 @@ function replacedIn(app: App, release: Release): readonly StoredService[] {
   const isChanged = ({ name }: StoredService): boolean =>
     !isSameIn(app, name, releaseOfService(app, app.live, name), app.rollout!.to);
 
-  return release.services.filter((one) => isActiveIn(app, one) && runsOnce(app, release, one) && isChanged(one));
+  const mustEnd = (one: StoredService): boolean =>
+    app.rollout!.guard?.isExclusive
+      ? runsCode(one) && (isChanged(one) || !isDatabaseContainer(one))
+      : runsOnce(app, release, one) && isChanged(one);
+
+  return release.services.filter((one) => isActiveIn(app, one) && mustEnd(one));
 }
 
 function haveEnded({ app, placed, hosts }: AppSnapshot): boolean {
@@ -100,17 +126,27 @@ function haveEnded({ app, placed, hosts }: AppSnapshot): boolean {
 }
 
 function admitIfReady(app: App, readyCount: (service: string) => number): App {
-  const { services, number } = releaseOf(app, app.rollout!.to)!;
+  const { services } = releaseOf(app, app.rollout!.to)!;
   const isReady = services.every((one) => wantedOf(app, one) === 0 || readyCount(one.name) > 0);
+  if (!isReady) return app;
 
-  return isReady ? withObstacle(app, `clients and workers have reached v${number}`) : app;
+  const guard = app.rollout!.guard!;
+  if (!guard.isExclusive) return withClients(app);
+  return guard.isReady ? app : withGuard(app, { isReady: true });
+}
+
+/** Admits clients, jobs and workers to the new release. */
+export function withClients(app: App): App {
+  return withObstacle(app, `clients and workers have reached v${app.rollout!.to}`);
 }
 
 /** Called for a rollout that has just gone back. `ready`: its services that work. */
 export function afterFailure(app: App, ready: readonly string[], wallMs: number): App {
   const { guard, to } = app.rollout!;
   if (guard === undefined) return app;
-  if (guard.stage !== 'started') return withGuard(app, { stage: 'over', stopped: undefined });
+
+  const hasNoData = guard.isExclusive && guard.lastPoint === undefined;
+  if (guard.stage !== 'started' || hasNoData) return withGuard(app, { stage: 'over', stopped: undefined });
   if (!isClosed(app)) return withNewerImages(app, ready);
 
   const stop = { owner: restoreStop, by: 'the system', atMs: wallMs, reason: `its data goes back to before v${to}` };

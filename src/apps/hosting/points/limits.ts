@@ -1,7 +1,7 @@
 import { roomBytesMin } from '../data/limits.ts';
 
-/** The restore points that an application keeps: requested ones, those of releases, and those with discarded writes. */
-export const pointsMax = { requested: 30, automatic: 8, onlyCopy: 10 } as const;
+/** The restore points that an application keeps: requested ones, those of releases, of copies, and with discarded writes. */
+export const pointsMax = { requested: 30, automatic: 8, forCopies: 8, onlyCopy: 10 } as const;
 /** A point is removed at this hourly sweep. A count, so that a wrong clock removes nothing. */
 export const pointSweepsMax = 7 * 24;
 /** A protected point that a volume has lost stays in the list for this many sweeps, and raises a condition. */

@@ -74,6 +74,7 @@ export function isOnlyCopyPoint({ cause }: Pick<RestorePoint, 'cause'>): boolean
 
 export function quotaOf(point: Pick<RestorePoint, 'cause'>): keyof typeof pointsMax {
   if (point.cause === 'request') return 'requested';
+  if (point.cause === 'copy') return 'forCopies';
 
   return isOnlyCopyPoint(point) ? 'onlyCopy' : 'automatic';
 }

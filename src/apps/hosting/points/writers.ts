@@ -20,6 +20,8 @@ interface Change {
   readonly next: Release;
   /** The services that stop anyway. */
   readonly replaced: readonly string[];
+  /** Those are all that could write by themselves, so each later write is one of the new release. */
+  readonly isExclusive?: true | undefined;
 }
 
 /** Either the workers that must wait for the new release, or a clause about a writer that cannot be kept away. */
@@ -39,7 +41,8 @@ export function writersOf(snapshot: AppSnapshot, change: Change): Writers {
     release.services.map((service) => ({ name: service.name, role: roleOf(snapshot, change, release, service) })),
   );
 
-  const [obstacle] = roles.flatMap(({ role }) => (typeof role === 'object' ? role : []));
+  const others = roles.filter(({ name }) => !(change.isExclusive && change.replaced.includes(name)));
+  const [obstacle] = others.flatMap(({ role }) => (typeof role === 'object' ? role : []));
   return obstacle ?? { workers: [...new Set(roles.filter(({ role }) => role === 'worker').map(({ name }) => name))] };
 }
 
@@ -53,7 +56,7 @@ function roleOf(snapshot: AppSnapshot, change: Change, release: Release, service
     return publicPortsOf(service).length > 0 ? { obstacle: `${name} has a published port` } : 'server';
   if (!isActiveIn(app, service) || isStepIn(release, service) || isProxy(service)) return 'server';
   if (isReachable) return isReplaced ? 'server' : { obstacle: `${name} kept serving its clients` };
-  if (!runsOnce(app, release, service)) return { obstacle: `${name} kept running` };
+  if (!runsOnce(app, release, service) && !change.isExclusive) return { obstacle: `${name} kept running` };
   if (container === undefined) return isWorker(service, release.services) ? 'worker' : 'server';
 
   return isDatabaseImage(container.source) ? 'server' : roleOfContainer(snapshot, change, service);

@@ -18,7 +18,7 @@ export function checkRulesOf({ wasLive, hasStrictChecks }: Release, service: Sto
   // Visitors of a service below another path never see the default path of the check.
   const isRelevant = isExplicit || service.path === service.check;
   return {
-    domains: service.domains,
+    domains: service.formerDomains ?? service.domains,
     isExplicit,
     isStrict: hasStrictChecks === true && !wasLive && isRelevant,
     ...(!wasLive && service.container && { isNew: true }),

@@ -16,7 +16,7 @@ export function withRelease(
   app: App,
   { isPrepared, ...content }: ReleaseContent,
   nowMs: number,
-  origin: Pick<Rollout, 'by' | 'includes' | 'guard'> = {},
+  origin: Pick<Rollout, 'by' | 'includes' | 'guard' | 'migrationMsMax'> = {},
   running: readonly number[] = [],
 ): App {
   const number = Math.max(0, ...app.releases.map((release) => release.number)) + 1;

@@ -44,7 +44,7 @@ interface Outage extends Counts {
 }
 
 /** Parts with a digit are mostly ids, and may be secrets. */
-function watchedPathOf(method: string, url: string): string {
+export function watchedPathOf(method: string, url: string): string {
   const queryAt = url.indexOf('?');
   const path = queryAt < 0 ? url : url.slice(0, queryAt);
   if (!/\d/.test(path)) return `${method} ${path}`;
@@ -94,6 +94,17 @@ export class PathWatch {
       counts.servedUrl = url;
       this.#onSuccess(path);
     }
+  }
+
+  /** One URL for each path that this release or the one before has served to GET, the busiest first. */
+  get servedUrls(): readonly string[] {
+    const busiestFirst = [...this.#counts].sort(([, a], [, b]) => b.successes - a.successes);
+    const own = busiestFirst.map(([path, counts]) => [path, wasServed(counts) ? counts.servedUrl : undefined] as const);
+    const earlier = [...(this.#previous?.served ?? [])].filter(([path]) => !this.#counts.has(path));
+
+    // A URL of the full length may have lost its end.
+    const isWhole = (url: string | undefined): url is string => url !== undefined && url.length < watchedPathLengthMax;
+    return [...own, ...earlier].flatMap(([path, url]) => (path.startsWith('GET /') && isWhole(url) ? url : []));
   }
 
   regressionAt(nowMs: number): Regression | undefined {

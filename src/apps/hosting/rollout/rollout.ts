@@ -14,7 +14,7 @@ import type { Host, InstanceReport } from '../instance.ts';
 import { capacityWaitMs, containerRetriesMax, containerRetryMsMax, rollbacksKept, slowPasses } from '../limits.ts';
 import { claimedBytes, needOf } from '../memory/need.ts';
 import { type AppSnapshot, isOnceIn } from '../placement.ts';
-import { isClosed, isSettling, isWaitingForPoint } from '../points/guard.ts';
+import { isClosed, isSettling, isWaitingForPoint, withGuard } from '../points/guard.ts';
 import { advanceGuard, afterFailure, beginStopping, replacesData } from '../points/guardSteps.ts';
 import { quantile } from '../scaling/latency.ts';
 import { added, type Figures, noFigures, type TrafficHistory } from '../scaling/trafficHistory.ts';
@@ -41,7 +41,7 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
   const fault = rollout.phase === 'failing' ? undefined : startFault(snapshot, release);
   if (fault !== undefined) return end(fault);
   if (app.isStopped || rollout.isCancelled) return app;
-  if (isClosed(app)) return advanceGuard(snapshot, readyCount);
+  if (isClosed(app) && !isUnprepared(rollout)) return advanceGuard(snapshot, readyCount);
 
   const to = (phase: RolloutPhase): App => {
     const stopsData = phase === 'replacing' && rollout.guard !== undefined && replacesData(app);
@@ -103,9 +103,15 @@ function live(app: App, { number }: Release, wallMs: number): App {
   return { ...next, rollbacks: [...(app.rollbacks ?? []), { release: number, endedMs: wallMs }].slice(-rollbacksKept) };
 }
 
-function afterPreparation({ placed, app }: AppSnapshot, release: Release, to: (phase: RolloutPhase) => App): App {
+function afterPreparation(snapshot: AppSnapshot, release: Release, to: (phase: RolloutPhase) => App): App {
+  const { placed, app, wallMs } = snapshot;
   const run = placed.runs.find(({ id }) => id === preparationOf(release.number));
   if (run?.state !== 'done') return app;
+
+  // An exclusive rollout has stopped the old release before.
+  const { guard } = app.rollout!;
+  if (guard?.stage === 'started')
+    return withGuard(enter(app, app.rollout!, 'replacing', wallMs), { stopped: guard.workers });
 
   const hasCanary = canHaveCanary(app, release) && app.rollout?.rolledBackBy === undefined;
   return to(hasCanary ? 'first' : 'replacing');

@@ -29,6 +29,8 @@ export interface PinnedImage {
   readonly volumes: readonly string[];
   /** Its application had a login for registries, and has none now. */
   readonly isPrivate?: true;
+  /** An update has chosen it, so the file of its application may name an older one. */
+  readonly isUpdated?: true;
   /** Only if a trial has shown that it can run a managed database. */
   readonly postgres?: PostgresBuild | undefined;
 }

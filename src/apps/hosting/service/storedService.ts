@@ -60,6 +60,8 @@ export interface StoredService extends RequestLimits {
   readonly path: string;
   /** Host names besides that of the application. */
   readonly domains: readonly string[];
+  /** In a rehearsal: the domains of the original, under which its checks and requests arrive. */
+  readonly formerDomains?: readonly string[] | undefined;
   /** Only beside `domains`. */
   readonly extraAddresses?: readonly ExtraAddress[] | undefined;
   /** Clients must log in as one of these. */
