@@ -183,9 +183,24 @@ export class DamageNote {
 /** The lineage and the term in which this copy was promoted last. */
 export class Promotion {
   readonly #path: string;
+  readonly #newPath: string;
 
   constructor(base: string) {
     this.#path = join(base, 'promoted');
+    this.#newPath = join(base, 'new-lineage');
+  }
+
+  /** Like `noteOrigin`, beside a copy that still runs. The term of the new lineage is not known yet. */
+  noteNew(lineage: string): Promise<void> {
+    return replaceFile(this.#newPath, lineage, undefined);
+  }
+
+  /** For a primary before its start: the first term with such a lineage needs no promotion. */
+  async takeNew(record: Database): Promise<void> {
+    if (attempt(() => readFileSync(this.#newPath, 'utf8')) !== record.lineage) return;
+
+    await this.noteNew('');
+    await this.note(record);
   }
 
   isOf({ lineage, term }: { readonly lineage: string; readonly term: number }): boolean {

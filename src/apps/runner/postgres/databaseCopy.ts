@@ -338,7 +338,8 @@ export class DatabaseCopy {
     if (this.#copyReason !== undefined || !hasDirectory(home.folder.own, lineage))
       await this.#makeDirectory(home, order, signal);
     await home.folder.prepare(home.uid);
-    if (!isPrimary) this.#checkRoom();
+    if (isPrimary) await this.#promotion.takeNew(record);
+    else this.#checkRoom();
 
     // PG-1: a copy starts as a standby, unless it was promoted in this very term. So each term has its own timeline.
     const wasPromoted = isPrimary && this.#promotion.isOf(record);

@@ -35,6 +35,8 @@ const socketPathBytesMax = 103;
 
 type HostOptions = ProgramOptions & Pick<StartRequest, 'isNobody' | 'memoryGroup'>;
 
+const asNobody: HostOptions = { isNobody: true };
+
 /** A database that runs the programs of its machine, in a jail or as a user of its own. */
 export class HostHome extends PostgresHome {
   readonly uid: number | undefined;
@@ -78,20 +80,22 @@ export class HostHome extends PostgresHome {
 
   async create(directory: string, signal: AbortSignal): Promise<void> {
     const { record } = this;
-    const asNobody: HostOptions = { isNobody: true };
-    await this.folder.prepare(this.uid && nobodyUid);
 
     // Other collations differ between versions of the C library, and would corrupt the indexes of standbys.
     const locale = ['--encoding=UTF8', '--locale=C.UTF-8', '--lc-collate=C'];
     if (record.owner?.sortsByLanguage && record.major >= icuMajorMin)
       locale.push('--locale-provider=icu', '--icu-locale=en-US');
 
-    const initdb = ['initdb', '-D', directory, '-U', superuser, '--auth=trust', '--data-checksums', ...locale];
-    await this.run(initdb, asNobody, signal);
+    await this.createEmpty(directory, ['-U', superuser, '--auth=trust', '--data-checksums', ...locale], signal);
 
     const input = Readable.from(ownerStatements(record).map((statement) => `${statement}\n`));
     const single = ['postgres', '--single', '-D', directory, '-c', 'exit_on_error=on', 'postgres'];
     await this.run(single, { ...asNobody, input }, signal);
+  }
+
+  async createEmpty(directory: string, options: readonly string[], signal: AbortSignal): Promise<void> {
+    await this.folder.prepare(this.uid && nobodyUid);
+    await this.run(['initdb', '-D', directory, ...options], asNobody, signal);
   }
 
   writeSettings(defaults: Settings, required: Settings): Promise<void> {

@@ -7,7 +7,7 @@ export { Gate } from './gate/gate.ts';
 export { frontPostgres, frontRedis } from './gate/storeFronts.ts';
 export { convertDirectory } from './image/conversion.ts';
 export { type ImageTrial, tryImage, unfitImage } from './image/imageTrial.ts';
-export type { ImageRun, ServerImage, ServerImages } from './image/serverImage.ts';
+export type { ImageRun, ServedDatabase, ServerImage, ServerImages } from './image/serverImage.ts';
 export { Installations } from './installations.ts';
 export { type DatabaseParts, outcomeOf } from './postgresHome.ts';
 export { writeLocalCopy } from './restore/localCopy.ts';

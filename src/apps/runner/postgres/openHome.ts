@@ -11,7 +11,7 @@ export async function openHome(
   scratch?: Scratch,
 ): Promise<PostgresHome> {
   const { record } = order;
-  if (record.hasImage) return new ImageHome(parts, record, await parts.images.open(record.name, signal), scratch);
+  if (record.hasImage) return new ImageHome(parts, record, await parts.images.open(record, signal), scratch);
 
   return new HostHome(parts, order, await parts.installations.folderOf(record.major), scratch);
 }

@@ -1,6 +1,7 @@
+import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
-import type { Readable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 import type { Database } from '../../hosting/index.ts';
 import { type DataContext, StoreFolder } from '../data/index.ts';
 import { ErrorTail, type Print, type ProcessGroup } from '../machine/index.ts';
@@ -12,6 +13,8 @@ import type { Settings } from './settings.ts';
 
 /** The lines with which a server answers each poll while it starts. */
 const pollNoise = /^FATAL: {2}the database system is (starting up|not (yet )?accepting connections)\n(DETAIL:.*\n)?$/;
+
+const ignore = (): void => undefined;
 
 /** The parts of the runner that serve one database. */
 export interface DatabaseParts {
@@ -33,6 +36,10 @@ export interface ProgramOptions {
   readonly directory?: string;
   readonly env?: Readonly<Record<string, string>>;
   readonly input?: Readable;
+  /** Gets its standard output, and is not ended. */
+  readonly output?: Writable;
+  /** It can use `primaryLogin`, also in a scratch folder. */
+  readonly reachesPrimary?: true;
   readonly hasErrorsOnStdout?: true;
 }
 
@@ -76,6 +83,9 @@ export abstract class PostgresHome {
   /** Creates a new database. */
   abstract create(directory: string, signal: AbortSignal): Promise<void>;
 
+  /** Creates a cluster with nothing of the application. `options`: those of `initdb`. */
+  abstract createEmpty(directory: string, options: readonly string[], signal: AbortSignal): Promise<void>;
+
   /** Stores the settings of its server. Those of the application may change `defaults`. */
   abstract writeSettings(defaults: Settings, required: Settings): Promise<void>;
 
@@ -95,7 +105,16 @@ export abstract class PostgresHome {
   /** Runs a program to its end. Throws if it fails. */
   async run(words: readonly string[], options: ProgramOptions, signal: AbortSignal): Promise<void> {
     const tail = new ErrorTail();
-    const group = await this.start(words, options, this.printTo(tail, options.hasErrorsOnStdout));
+    const { output } = options;
+    const printErrors = this.printTo(tail, options.hasErrorsOnStdout);
+
+    const print: Print = (chunk, isError) => {
+      if (output === undefined || isError) return printErrors(chunk, isError);
+      if (signal.aborted || output.write(chunk)) return;
+
+      return once(output, 'drain', { signal }).then(ignore, ignore);
+    };
+    const group = await this.start(words, options, print);
 
     await outcomeOf(group, tail, words[0]!, signal);
   }

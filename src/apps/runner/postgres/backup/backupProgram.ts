@@ -68,7 +68,7 @@ async function startInImage(
   { parts, record, files, signal }: BackupJob,
   { words, folder, env, print }: Start,
 ): Promise<ProcessGroup> {
-  const image = await parts.images.open(record.name, signal);
+  const image = await parts.images.open(record, signal);
   await files.mkdir(folder, { recursive: true, mode: privateDirectoryMode });
   await files.handOver(folder, image.uid);
   signal.throwIfAborted();

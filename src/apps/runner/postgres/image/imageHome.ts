@@ -1,6 +1,7 @@
 import { lchownSync, mkdirSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join, posix } from 'node:path';
+import { assert } from '../../../../foundation/base/index.ts';
 import { type Database, settingsInCommand } from '../../../hosting/index.ts';
 import { replaceFile } from '../../data/index.ts';
 import { ErrorTail, type Print, type ProcessGroup, privateDirectoryMode, remove } from '../../machine/index.ts';
@@ -26,13 +27,10 @@ export class ImageHome extends PostgresHome {
   readonly #ofCommand: Settings;
   readonly #isScratch: boolean;
 
-  /** Throws if the image does not fit the data. */
+  /** Throws if the command of the image does not fit a managed database. */
   constructor(parts: DatabaseParts, record: Database, image: ServerImage, scratch?: Scratch) {
     super(parts, record, scratch);
-
-    const { major } = image.build!;
-    if (major !== record.major)
-      throw new Error(`its files are from PostgreSQL ${record.major}, and its image has ${major}`);
+    assert(image.build!.major === record.major, 'the files of a database choose its image');
 
     const settings = settingsInCommand(image.command);
     if (!settings.ok) throw new Error(settings.error);
@@ -44,7 +42,7 @@ export class ImageHome extends PostgresHome {
   }
 
   get isOutdated(): boolean {
-    return this.parts.images.hasSuccessor(this.record.name, this.image);
+    return this.parts.images.hasSuccessor(this.record, this.image);
   }
 
   shownPathOf(): string {
@@ -58,6 +56,12 @@ export class ImageHome extends PostgresHome {
   async create(directory: string, signal: AbortSignal): Promise<void> {
     await this.folder.prepare(this.uid);
     await this.#runEntryPoint(directory, AbortSignal.any([signal, AbortSignal.timeout(creationMsMax)]));
+    await this.run(['/bin/sh', '-ec', adoptionScript(this.image.build!)], { directory }, signal);
+  }
+
+  async createEmpty(directory: string, options: readonly string[], signal: AbortSignal): Promise<void> {
+    await this.folder.prepare(this.uid);
+    await this.run(['initdb', ...options], { directory }, signal);
     await this.run(['/bin/sh', '-ec', adoptionScript(this.image.build!)], { directory }, signal);
   }
 
@@ -92,12 +96,13 @@ export class ImageHome extends PostgresHome {
 
   protected start(
     words: readonly string[],
-    { directory, env, input }: ProgramOptions,
+    { directory, env, input, reachesPrimary }: ProgramOptions,
     print: Print,
   ): Promise<ProcessGroup> {
     const run = { kind: 'tool', words, input, env: { PGDATA: this.shownPathOf(), ...env } } as const;
+    const gate = reachesPrimary && { socket: socketOf(this.parts.gate) };
 
-    return this.image.start({ ...run, ...this.#accessTo(directory) }, print);
+    return this.image.start({ ...run, ...this.#accessTo(directory), ...gate }, print);
   }
 
   /** The entry point sets the database up as under Docker, and then starts a server, which has no clients here. */

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
-import type { PostgresBuild } from '../../../hosting/index.ts';
+import type { Database, PostgresBuild } from '../../../hosting/index.ts';
 import type { Print, ProcessGroup } from '../../machine/index.ts';
 
 /** One program in a container of its own. */
@@ -35,9 +35,11 @@ export interface ServerImage {
   start(run: ImageRun, print: Print): Promise<ProcessGroup>;
 }
 
-/** The images of databases, by the names of those. */
+export type ServedDatabase = Pick<Database, 'name' | 'major'>;
+
+/** The images of databases. */
 export interface ServerImages {
-  open(name: string, signal: AbortSignal): Promise<ServerImage>;
+  open(database: ServedDatabase, signal: AbortSignal): Promise<ServerImage>;
   /** Whether the service has changed, and this machine is ready to start it that way. */
-  hasSuccessor(name: string, image: ServerImage): boolean;
+  hasSuccessor(database: ServedDatabase, image: ServerImage): boolean;
 }

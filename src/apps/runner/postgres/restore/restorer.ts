@@ -12,7 +12,7 @@ import {
 import { StoreFolder } from '../../data/index.ts';
 import { readNote, writeNote } from '../chains/backupChains.ts';
 import { renameOwner } from '../databaseOwner.ts';
-import { hasDirectory } from '../dataDirectories.ts';
+import { hasDirectory, Promotion } from '../dataDirectories.ts';
 import { ImageHome } from '../image/imageHome.ts';
 import { removeOutsideAccess } from '../image/outsideAccess.ts';
 import { keepOwnPasswords } from '../image/ownPasswords.ts';
@@ -22,6 +22,8 @@ import { restoreAttemptsMax } from '../limits.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import type { PostgresServer } from '../postgresServer.ts';
 import { withScratchFolder } from '../scratchFolder.ts';
+import { copyIntoMajor } from '../upgrade/majorCopy.ts';
+import { SourceError } from '../upgrade/sourceCluster.ts';
 import { chooseBackups, chooseBackupsOfPoint, type Target, timeText } from './backupChoice.ts';
 import { searchBackups } from './backupSearch.ts';
 import type { BackupSource } from './backupSources.ts';
@@ -88,6 +90,7 @@ async function restoreLineage(job: RestoreJob): Promise<RestoreOutcome> {
   await parts.context.machine.isAlone;
   if (hasDirectory(folder.own, restore.lineage))
     return { problem: '', ...JSON.parse((await readNote(join(folder.base, outcomeName))) ?? '{}') };
+  if (restore.upgradesTo !== undefined) return upgradeLineage(job, restore.upgradesTo);
 
   const source = sourceOfRestore(order.record);
   const found = await searchBackups(parts.places, source, target, signal);
@@ -115,6 +118,29 @@ async function restoreLineage(job: RestoreJob): Promise<RestoreOutcome> {
   const later = found.backups.filter(({ owner, fromMs }) => owner === chosen[0]!.owner && fromMs > restore.atMs);
   const next = later.length === 0 ? '' : ` or ${timeText(Math.min(...later.map(({ fromMs }) => fromMs)))}`;
   throw new Error(`${failure.message}${next}${found.problem === undefined ? '' : `. Also, ${found.problem}`}`);
+}
+
+/** A failover breaks the copy off, and the next attempt finds the same commits on the new primary. */
+async function upgradeLineage(job: RestoreJob, major: number): Promise<RestoreOutcome> {
+  const { parts, order, restore, folder, signal } = job;
+  const outcome = { problem: '', major };
+
+  const attempt = async (scratch: StoreFolder): Promise<void> => {
+    const directory = await copyIntoMajor({ parts, order, major, scratch, signal });
+
+    await writeNote(join(folder.base, outcomeName), JSON.stringify(outcome));
+    await new Promotion(folder.base).noteNew(restore.lineage);
+    await publish(directory, join(folder.own, restore.lineage));
+  };
+
+  for (let attempts = 1; ; attempts++) {
+    try {
+      await withScratchFolder(parts.context, attempt, order.record.name);
+      return outcome;
+    } catch (error) {
+      if (!(error instanceof SourceError) || attempts === restoreAttemptsMax || signal.aborted) throw error;
+    }
+  }
 }
 
 function restoreFrom(backup: BackupSource, job: RestoreJob): Promise<RestoreOutcome> {
