@@ -7,6 +7,7 @@ export {
   containerSupport,
   type ImageJob,
   parseReference,
+  type RegistryJob,
   stacksIn,
 } from './drivers/index.ts';
 export type { CommandClient, HostCertificate } from './ingress/index.ts';

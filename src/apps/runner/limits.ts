@@ -30,3 +30,8 @@ export const suspensionPollMs = 1_000;
 export const cacheReserveBytes = 2 * freeDiskBytesMin;
 /** How often caches are checked, and the ports of ended applications are closed. */
 export const cleanUpMs = 10_000;
+
+/** The time for a page in a rehearsal, with its redirects, and for each of their bodies. */
+export const pageMsMax = 60_000;
+export const pageBodyMsMax = 2_000;
+export const pageRedirectsMax = 5;

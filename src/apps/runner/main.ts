@@ -20,6 +20,7 @@ import {
 } from './links/index.ts';
 import { closeInheritedFiles, imagesName, Machine, orphanMsMax, spaceOf, storesName } from './machine/index.ts';
 import type { JobReport, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
+import { PageRequests } from './pageRequests.ts';
 import { watchPeer } from './peerWatch.ts';
 import { SelfTest } from './selfTest/index.ts';
 import { ServicePorts } from './servicePorts.ts';
@@ -169,6 +170,14 @@ const selfTest: SelfTest = new SelfTest({
     data.onSelfTest();
   },
 });
+/** The log of an application is removed after a day without requests. */
+const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
+const proxies = new TrustedProxies(settings.trustedProxies);
+const ingress = new Ingress((app) => tasks.backendsOf(app), links, requests, proxies, clients);
+ingress.onFault = onFault;
+ingress.containers.pass = (client, target) => tcpRouter.passFromOutside(client, target);
+publicPorts.intercept = ingress.openPublished();
+const { listeners } = ingress;
 const jobs = new Jobs({
   selfTest,
   folder,
@@ -181,17 +190,10 @@ const jobs = new Jobs({
     admit: (app, service, client) => data.admit(app, service, client),
     urlOf,
   }),
+  pages: new PageRequests(ingress),
   partsOf: (database) => data.partsOf(database),
   self: () => data.order?.self ?? '',
 });
-/** The log of an application is removed after a day without requests. */
-const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
-const proxies = new TrustedProxies(settings.trustedProxies);
-const ingress = new Ingress((app) => tasks.backendsOf(app), links, requests, proxies, clients);
-ingress.onFault = onFault;
-ingress.containers.pass = (client, target) => tcpRouter.passFromOutside(client, target);
-publicPorts.intercept = ingress.openPublished();
-const { listeners } = ingress;
 
 const relay = ingress.openRelay((handlers) => data.forPeers(handlers));
 const olderPeerPort = new OlderPeerPort(settings.relayHost, {

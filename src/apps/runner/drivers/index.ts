@@ -1,7 +1,7 @@
 /** The ways to run a task: as a process, as a container, or as a static site. */
 
 export { Containers } from './container/containers.ts';
-export { type ImageJob, ImageJobs } from './container/images/imageJobs.ts';
+export { type ImageJob, ImageJobs, type RegistryJob } from './container/images/imageJobs.ts';
 export { parseReference } from './container/images/imageReference.ts';
 export { blobFolderOf, checkBlobs } from './container/images/imageStore.ts';
 export { Images } from './container/images/images.ts';

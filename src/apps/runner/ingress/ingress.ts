@@ -47,8 +47,8 @@ interface ProxiedRequest extends GuardedRequest {
   isLeft(): boolean;
 }
 
-/** The source of the requests on a port: clients, other services of an application, or other ingresses. */
-type Sender = 'client' | 'service' | 'ingress';
+/** The source of the requests on a port: clients, other services of an application, other ingresses, or this peer. */
+type Sender = 'client' | 'service' | 'ingress' | 'peer';
 
 const retrySoon = { 'retry-after': '2' };
 const plainText = { 'content-type': 'text/plain; charset=utf-8' };
@@ -155,6 +155,11 @@ export class Ingress {
     return openPlainPort(this.#handlers(() => this.#table.of(app, service), 'service'));
   }
 
+  /** Serves this peer, whose requests name their service and have the headers of a proxy. They pass closed routes. */
+  openForPeer(): Server {
+    return openPlainPort(this.#handlers(({ headers }) => this.#routeNamed(headers[releaseHeader]), 'peer'));
+  }
+
   /** Serves the ingresses of other peers, which name the service in a header. Their requests are not relayed again. `extend` adds handlers for other purposes. */
   openRelay(extend = (handlers: Handlers) => handlers): Server {
     const handlers = this.#handlers(
@@ -215,11 +220,12 @@ export class Ingress {
     const isUnknown = (): boolean => this.#hasRoutes && sender === 'client';
     const proxiedOf = (request: IncomingMessage, route: AddressRoute, isLeft: () => boolean): ProxiedRequest => {
       const affinity = new Affinity(request, route);
-      const headers = passedHeaders(request, isRelayed ? undefined : this.#proxies.originOf(request));
+      const hasOrigin = isRelayed || sender === 'peer';
+      const headers = passedHeaders(request, hasOrigin ? undefined : this.#proxies.originOf(request));
       // The session ID is read from the response.
       if (affinity.isHandshake) delete headers['accept-encoding'];
 
-      const isInternal = sender === 'service' || (isRelayed && request.headers[internalHeader] !== undefined);
+      const isInternal = isRelayed ? request.headers[internalHeader] !== undefined : sender !== 'client';
       const client = isInternal ? undefined : clientNameOf(String(headers['x-real-ip']));
       return { request, route, client, isRelayed, affinity, headers, isLeft };
     };

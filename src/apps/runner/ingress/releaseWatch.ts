@@ -10,6 +10,11 @@ export class ReleaseWatch {
     return [...this.#watches.values()].flatMap((watch) => watch.regressionAt(performance.now()) ?? []);
   }
 
+  /** See `PathWatch`. */
+  servedUrlsOf(app: string, service: string): readonly string[] {
+    return this.#watches.get(dataNameOf(app, service))?.servedUrls ?? [];
+  }
+
   follow(routes: readonly Route[]): void {
     const before = this.#watches;
     this.#watches = new Map();

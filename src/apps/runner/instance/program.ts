@@ -422,6 +422,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
     return {
       hasData: this.task.hasData === true,
       startTimeoutMs: this.task.startMs,
+      migrationMsMax: this.task.migrationMsMax,
       lateStarts: this.#lateStarts,
       traffic: this.tracker,
       tls: this.#tls,

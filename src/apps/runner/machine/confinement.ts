@@ -1,5 +1,6 @@
-import type { Assignment } from '../../hosting/index.ts';
+import { type Assignment, notOffline } from '../../hosting/index.ts';
 import { Firewall } from './firewall/firewall.ts';
+import { type OfflinePass, OfflineUser } from './firewall/offlineUser.ts';
 import { OpenPorts } from './firewall/openPorts.ts';
 import type { Launcher } from './isolation/launcher.ts';
 import type { ProcessGroup } from './processGroup.ts';
@@ -11,6 +12,7 @@ export class Confinement {
   readonly #launcher: Launcher;
   readonly #firewall: Firewall;
   readonly #isSecured: boolean;
+  readonly #offline = new Map<number, OfflineUser>();
   #isUsed = false;
 
   constructor(launcher: Launcher, isSecured: boolean, onChange: () => void) {
@@ -36,6 +38,27 @@ export class Confinement {
 
     const uid = this.#uidOf(task);
     if (uid !== undefined) await this.#firewall.closePortsOf(uid);
+  }
+
+  /** Takes the place of `prepare` for a task that is offline. Throws if this machine cannot enforce that. */
+  async takeOffline(task: Task, ports: readonly number[]): Promise<OfflinePass> {
+    try {
+      return await this.#offlineUserOf(task).admit(ports);
+    } catch (error) {
+      throw new Error(`${notOffline}: ${(error as Error).message}`);
+    }
+  }
+
+  #offlineUserOf({ app, isolation }: Task): OfflineUser {
+    if (isolation !== 'any') throw new Error('it has isolation: none');
+
+    const uid = this.#launcher.offlineUidOf(app);
+    if (uid === undefined) throw new Error('its peer needs to run as root, with bubblewrap');
+
+    for (const [other, user] of this.#offline) if (user.isOver) this.#offline.delete(other);
+    if (!this.#offline.has(uid)) this.#offline.set(uid, new OfflineUser(uid));
+
+    return this.#offline.get(uid)!;
   }
 
   /** Returns undefined for a task that is exempt. */

@@ -3,6 +3,7 @@
 export { clientPackageName } from './clientPackage.ts';
 export { measureBytes, spaceOf } from './diskUsage.ts';
 export { ErrorTail } from './errorTail.ts';
+export type { OfflinePass } from './firewall/offlineUser.ts';
 export type { OpenPorts } from './firewall/openPorts.ts';
 export { Guard } from './guard.ts';
 export { InstanceLog } from './instanceLog.ts';
@@ -19,7 +20,14 @@ export { findProgram, Launcher, nobodyUid } from './isolation/launcher.ts';
 export { memoryShare, narrowUnitTasks, taskShare } from './isolation/machineShares.ts';
 export { MemoryGroup } from './isolation/memoryGroups.ts';
 export { Namespace } from './isolation/namespace.ts';
-export { canLimit, lacksMemoryController, lacksPidsController, limitIn, ownUnit } from './isolation/ownCgroup.ts';
+export {
+  canLimit,
+  canWeighCpu,
+  lacksMemoryController,
+  lacksPidsController,
+  limitIn,
+  ownUnit,
+} from './isolation/ownCgroup.ts';
 export {
   handOver,
   imagesName,

@@ -42,6 +42,8 @@ export interface StartRequest
   readonly oomScore?: number;
   readonly isNobody?: boolean;
   readonly ignoresModes?: boolean;
+  /** It has a pass from `Confinement.takeOffline`. */
+  readonly isOffline?: true | undefined;
   /** It serves a database or a folder, and ends after the instances. */
   readonly isForData?: boolean;
 }
@@ -175,6 +177,7 @@ export class Machine {
       oomScore: request.oomScore ?? oomScoreOf({ ...request, priority }),
       isNobody,
       ignoresModes: request.ignoresModes,
+      isOffline: request.isOffline,
       places: {
         release,
         hasFixedPath: request.hasFixedPath,
@@ -198,7 +201,7 @@ export class Machine {
     const options = { cwd: release, env: launchEnv, input, terminal, canReopenOutput: !request.isForData };
     const group = this.spawn(afterMounts(launch, request), options, print, request.isForData);
     void group.isGone.then(() => share?.remove());
-    if (isBuilding) group.lowerPriority();
+    if (isBuilding || request.isOffline) group.lowerPriority();
     if (packages !== undefined) void this.packageCaches.keepUntil(packages, group.isGone);
     return group;
   }

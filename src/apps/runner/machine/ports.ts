@@ -64,6 +64,14 @@ export function portsOfUsers(users: ReadonlySet<number>, protocol: Protocol): re
   return portsOf(listeners).filter((port) => !ofOthers.has(port));
 }
 
+/** The TCP ports at which a user listens, and no other one. */
+export function exclusivePortsOf(uid: number): readonly number[] {
+  const listeners = ownListeners('tcp');
+  const ofOthers = portsOf(listeners.filter((one) => one.uid !== uid));
+
+  return portsOf(listeners).filter((port) => !ofOthers.includes(port));
+}
+
 /** The ports in the network namespace of a process, except those on loopback. None until it has left that of the runner. */
 export async function portsInNetworkOf(pid: number, protocol: Protocol = 'tcp'): Promise<readonly number[]> {
   return portsOf(listenersIn(await tablesInNetworkOf(pid, protocol), protocol).filter(isBeyondLoopback));

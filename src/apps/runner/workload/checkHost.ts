@@ -16,6 +16,8 @@ export interface CheckHost {
   readonly hasData: boolean;
   /** The value of `start_timeout`. */
   readonly startTimeoutMs: number | undefined;
+  /** A late start that shows no mistake gets this long, also without any progress. */
+  readonly migrationMsMax?: number | undefined;
   /** The starts that have missed a deadline since it was last ready. */
   readonly lateStarts: number;
   /** The numbers of client requests with any response, and of those without a good one so far. */

@@ -19,6 +19,8 @@ test.each([
   ['writes', {}, 'mute', forTwoHours('bytes', 100), 125],
   ['prints behind errors', {}, 'faulty', forTwoHours('outputMs', 1), 121],
   ['has a start_timeout', { startTimeoutMs: 600_000 }, 'busy', forTwoHours('cpuMs', 1), 10],
+  ['migrates in silence, as its rehearsal has', { migrationMsMax: 1_800_000 }, 'mute', idle, 30],
+  ['answers with errors after such a rehearsal', { migrationMsMax: 1_800_000 }, 'faulty', idle, 0],
   ['prints for ever', {}, 'mute', (outputMs: number) => ({ outputMs }), 24 * 60],
 ])('SLOW-2: the further minutes of a late program that %s', async (_name, changes, symptom, workAt, minutes) => {
   let nowMs = 0;

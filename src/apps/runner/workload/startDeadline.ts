@@ -56,12 +56,14 @@ export class StartDeadline {
 
   /** Whether a start that has missed a deadline goes on. It watches a program with data for some seconds. */
   async canContinue(symptom: Symptom, problem: string): Promise<boolean> {
-    const { hasData, startTimeoutMs = progressMsMax } = this.#host;
+    const { hasData, startTimeoutMs = progressMsMax, migrationMsMax = 0 } = this.#host;
     if (!hasData || this.#clock.nowMs() - this.#beganMs > startTimeoutMs) return false;
 
     this.#overdueMs ??= this.#clock.nowMs();
     if (await this.#hasProgress()) this.#progressMs = this.#clock.nowMs();
-    if (this.#clock.nowMs() > this.#endMs(symptom, this.#overdueMs)) return false;
+
+    const migrationEndMs = this.#beganMs + (symptom === 'faulty' ? 0 : migrationMsMax);
+    if (this.#clock.nowMs() > Math.max(migrationEndMs, this.#endMs(symptom, this.#overdueMs))) return false;
 
     this.#host.onOverdue(problem);
     return true;

@@ -13,7 +13,7 @@ interface ReleaseTask extends PackedRelease, Pick<Assignment, 'id' | 'release' |
 interface RunnableTask
   extends ReleaseTask,
     Pick<Assignment, 'command' | 'shell' | 'stopMs' | 'container' | 'memoryLimitBytes' | 'priority'>,
-    Pick<Assignment, 'environment' | 'references' | 'uses' | 'hasCopiedData'> {
+    Pick<Assignment, 'environment' | 'references' | 'uses' | 'hasCopiedData' | 'isOffline'> {
   /** The opened values. */
   readonly secrets: Readonly<Record<string, string>>;
   /** Addresses of stores, by the names of their services. */
@@ -34,7 +34,8 @@ export interface StorageRequest extends Pick<Assignment, 'keepList'> {
 export interface InstanceTask
   extends RunnableTask,
     Pick<Assignment, 'service' | 'path' | 'protocol' | 'isOnce' | 'isStep' | 'reasonToWait' | 'mayFail'>,
-    Pick<Assignment, 'check' | 'checkRules' | 'startMs' | 'firstStartMs' | 'awaitedPorts' | 'hasData' | 'standing'> {
+    Pick<Assignment, 'check' | 'checkRules' | 'startMs' | 'firstStartMs' | 'awaitedPorts' | 'hasData' | 'standing'>,
+    Pick<Assignment, 'migrationMsMax'> {
   readonly kind: 'instance';
 }
 

@@ -374,6 +374,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
           ...(terminal && { TERM: terminal.type }),
         },
         hasTerminal: terminal !== undefined,
+        isOffline: this.task.isOffline,
         workingFolder: settings.workingFolder ?? config.WorkingDir ?? '/',
         mounts: this.#bundle.mounts,
         memoryLimitBytes: this.task.memoryLimitBytes,

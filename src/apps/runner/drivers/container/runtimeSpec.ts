@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { type Container, defaultCapabilities } from '../../../hosting/index.ts';
 import {
   canLimit,
+  canWeighCpu,
   containerIdCount,
   containerRoot,
   lacksMemoryController,
@@ -37,11 +38,15 @@ export interface SpecInput {
   /** It serves a database, so the kernel kills instances first. */
   readonly isForData?: true;
   readonly priority?: number | undefined;
+  /** It belongs to a rehearsal, so others get the processor first. */
+  readonly isOffline?: true | undefined;
   readonly hasOnlyPlainFiles?: boolean;
   readonly hasTerminal?: boolean;
 }
 
 const cpuPeriodMicros = 100_000;
+/** A quarter of the default. */
+const offlineCpuShares = 256;
 const inert = ['nosuid', 'noexec', 'nodev'];
 const idMappings = [{ containerID: 0, hostID: containerRoot, size: containerIdCount }];
 const maskedPaths = [
@@ -115,7 +120,11 @@ function processOf({
   };
 }
 
-function resourcesOf({ settings: { cpus, processesMax = tasksMaxDefault }, memoryLimitBytes }: SpecInput): object {
+function resourcesOf({ settings, memoryLimitBytes, isOffline }: SpecInput): object {
+  const { cpus, processesMax = tasksMaxDefault } = settings;
+  const quota = cpus && { period: cpuPeriodMicros, quota: Math.round(cpus * cpuPeriodMicros) };
+  const weight = isOffline && canWeighCpu() && { shares: offlineCpuShares };
+
   const share = memoryShare();
   const limit = Math.min(memoryLimitBytes ?? share, share);
   const isLimited = limit < share ? !lacksMemoryController() : canLimit('memory');
@@ -125,7 +134,7 @@ function resourcesOf({ settings: { cpus, processesMax = tasksMaxDefault }, memor
     ...(!lacksPidsController() && { pids: { limit: Math.min(processesMax, taskShare()) } }),
     // The second number counts memory and swap together. A container without a limit of its own may swap.
     ...(isLimited && { memory: { limit, ...(canLimit('swap') && limit < share && { swap: limit }) } }),
-    ...(cpus && { cpu: { period: cpuPeriodMicros, quota: Math.round(cpus * cpuPeriodMicros) } }),
+    ...((quota || weight) && { cpu: { ...(quota || {}), ...weight } }),
   };
 }
 

@@ -23,18 +23,26 @@ import {
   type WorkloadStart,
   type WorkloadTask,
 } from '../../workload/index.ts';
+import { type OfflineAccess, openOfflineAccess } from './offlineAccess.ts';
 import { viewOfRelease } from './releaseView.ts';
 
 /** Runs tasks with the programs of the machine. */
 export function processDriver(machine: Machine): Driver<WorkloadTask> {
   return {
     async prepare(task, init) {
-      await machine.confinement.prepare(task);
+      if (!task.isOffline) await machine.confinement.prepare(task);
 
       const port = task.kind === 'instance' ? await freePort() : undefined;
-      return new ProcessWorkload(task, machine, init, port);
+      const offline = task.isOffline && (await openOfflineAccess(machine, task, { ...init, port }));
+      return new ProcessWorkload({ ...task, stores: (offline ?? task).stores }, machine, init, { port, offline });
     },
   };
+}
+
+interface Network {
+  /** Undefined for a command. */
+  readonly port: number | undefined;
+  readonly offline: OfflineAccess | undefined;
 }
 
 /** A command that runs with the programs of the machine. */
@@ -43,17 +51,18 @@ class ProcessWorkload implements Workload {
   readonly #machine: Machine;
   readonly #init: WorkloadInit;
   readonly #port: number | undefined;
+  readonly #offline: OfflineAccess | undefined;
   #surroundings: StartRequest | undefined;
   #host = '127.0.0.1';
   #memoryGroup: MemoryGroup | undefined;
   #openPorts: OpenPorts | undefined;
 
-  /** `port`: undefined for a command. */
-  constructor(task: WorkloadTask, machine: Machine, init: WorkloadInit, port: number | undefined) {
+  constructor(task: WorkloadTask, machine: Machine, init: WorkloadInit, { port, offline }: Network) {
     this.#task = task;
     this.#machine = machine;
     this.#init = init;
     this.#port = port;
+    this.#offline = offline;
   }
 
   get release(): string {
@@ -81,8 +90,9 @@ class ProcessWorkload implements Workload {
     const memoryGroup = memoryGroups?.create(hardMemoryFactor * task.memoryBytes);
     this.#memoryGroup = memoryGroup;
 
-    this.#surroundings = { release, hasFixedPath, home, env, kept };
+    this.#surroundings = { release, hasFixedPath, home, env, kept, isOffline: task.isOffline };
     const group = this.#machine.start(task, { ...this.#surroundings, input, terminal, memoryGroup }, print);
+    this.#offline?.bind(group);
 
     if (task.kind === 'instance') this.#openPorts = this.#machine.confinement.watchPorts(task, group);
     return group;
@@ -93,7 +103,10 @@ class ProcessWorkload implements Workload {
     assert(this.#surroundings !== undefined, 'only a started workload is entered');
 
     const task = { ...this.#task, command: `exec ${words.map(shellWord).join(' ')}` };
-    return this.#machine.start(task, { ...this.#surroundings, input, terminal }, print);
+    const group = this.#machine.start(task, { ...this.#surroundings, input, terminal }, print);
+    this.#offline?.bind(group);
+
+    return group;
   }
 
   connect(): Promise<Socket | undefined> {
@@ -112,5 +125,6 @@ class ProcessWorkload implements Workload {
 
   close(): void {
     this.#memoryGroup?.remove();
+    this.#offline?.end();
   }
 }

@@ -31,6 +31,26 @@ export function tableCommands(table: string): readonly string[] {
   ];
 }
 
+/**
+ * UPDATE-1: returns the commands for a table that lets a user begin only TCP connections to the `tcp_ports` on loopback.
+ * A SYN to another high port there is dropped, so that its repetition finds a port that the user has just opened.
+ */
+export function offlineCommands(table: string, uid: number): readonly string[] {
+  return [
+    `add table ${table} { flags owner; }`,
+    `add set ${table} tcp_ports { type inet_service; }`,
+    `add chain ${table} output { type filter hook output priority -150; }`,
+    `add chain ${table} offline`,
+    `add rule ${table} output meta skuid ${uid} goto offline`,
+    `add rule ${table} offline oif lo tcp flags & (syn | ack) != syn return`,
+    `add rule ${table} offline ip daddr 127.0.0.1 tcp dport @tcp_ports return`,
+    `add rule ${table} offline ip6 daddr ::1 tcp dport @tcp_ports return`,
+    `add rule ${table} offline oif lo tcp dport >= 1024 drop`,
+    `add rule ${table} offline meta l4proto tcp reject with tcp reset`,
+    `add rule ${table} offline reject`,
+  ];
+}
+
 /** Returns the commands that replace the elements of a set. */
 export function setCommands(
   table: string,

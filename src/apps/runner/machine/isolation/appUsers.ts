@@ -48,6 +48,11 @@ export class AppUsers {
     return this.#range.first + this.#offsetOf(app);
   }
 
+  /** The same from the upper half of the range. */
+  offlineUidOf(app: string): number {
+    return this.jailUidOf(app) + this.#range.count / 2;
+  }
+
   /** Other peers on this machine get a different one. */
   #offsetOf(app: string): number {
     const hash = createHash('sha256').update(`${this.#folder} ${app}`).digest().readUInt32BE();

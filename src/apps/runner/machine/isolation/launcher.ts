@@ -42,6 +42,8 @@ interface LaunchRequest {
   readonly isNobody?: boolean | undefined;
   /** In a jail it can read its own files whatever their modes. */
   readonly ignoresModes?: boolean | undefined;
+  /** Its jail runs as the user of `offlineUidOf`. */
+  readonly isOffline?: true | undefined;
 }
 
 export const nobodyUid = 65_534;
@@ -98,6 +100,11 @@ export class Launcher {
   /** Returns the user on the host that runs the processes of an application; undefined: that of the peer. */
   processUidOf(app: string, isolation: Isolation): number | undefined {
     return isolation === 'jail' && this.#hasJailUsers ? this.#users.jailUidOf(app) : this.uidOf(app, isolation);
+  }
+
+  /** Returns a user for the jails of an application that no process with a network has; undefined if there can be none. */
+  offlineUidOf(app: string): number | undefined {
+    return this.isolation === 'jail' && this.#hasJailUsers ? this.#users.offlineUidOf(app) : undefined;
   }
 
   /** Returns the user who owns the files of an application on disk; undefined: that of the peer. */
@@ -157,14 +164,14 @@ export class Launcher {
     return { words, uid: undefined, mark: { kind: 'group', id } };
   }
 
-  #jailWords({ app, places, isNobody, ignoresModes }: LaunchRequest): readonly string[] {
+  #jailWords({ app, places, isNobody, ignoresModes, isOffline }: LaunchRequest): readonly string[] {
     const bwrap = realpathSync(this.#bwrap!);
     // A setuid bwrap grants no capabilities.
     const isSetuid = (statSync(bwrap).mode & 0o4000) !== 0;
     const capabilities = ignoresModes && !isSetuid ? readCapability : [];
     const words = [bwrap, ...capabilities, ...jailArguments(places, undefined, isNobody ? nobodyUid : undefined)];
 
-    const uid = this.processUidOf(app, 'jail');
+    const uid = isOffline ? this.offlineUidOf(app) : this.processUidOf(app, 'jail');
     if (uid === undefined) return words;
     if (this.#perl === undefined) throw new Error('perl is missing');
 

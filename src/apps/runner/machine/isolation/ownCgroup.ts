@@ -50,6 +50,13 @@ export function canLimit(resource: keyof typeof limitFiles): boolean {
   return existsSync(join('/sys/fs/cgroup/memory', version1)) || (own !== undefined && existsSync(join(own, version2)));
 }
 
+/** Whether cgroups of this machine can give a container a smaller share of the processor. */
+export function canWeighCpu(): boolean {
+  const own = ownCgroup();
+
+  return existsSync('/sys/fs/cgroup/cpu/cpu.shares') || (own !== undefined && existsSync(join(own, 'cpu.weight')));
+}
+
 /** `controllers`: those of version 2, if that is mounted. `table`: those of version 1, with 0 last for a disabled one. */
 function controllerLists(): Readonly<Record<'controllers' | 'table', string | undefined>> {
   const read = (path: string) => attempt(() => readFileSync(path, 'utf8'));

@@ -5,7 +5,7 @@ import type { RemoteRunner } from '../../../links/index.ts';
 import type { Machine } from '../../../machine/index.ts';
 import type { BuildCaches } from '../build/buildCaches.ts';
 import { buildImage } from '../build/imageBuild.ts';
-import { importArchive, type Pulled, type PullRequest, pullImage } from './imagePull.ts';
+import { importArchive, listTags, type Pulled, type PullRequest, pullImage, readDigest } from './imagePull.ts';
 import type { Images } from './images.ts';
 import type { ImageWork } from './imageWork.ts';
 
@@ -21,6 +21,14 @@ export interface ImageJob extends PullRequest {
   readonly known?: Pulled | undefined;
   /** The peers that can run containers, the preferred ones first. */
   readonly peers: readonly (RemoteRunner & { readonly architecture: string })[];
+}
+
+/** A question to a registry. `known digest` has no answer if Docker Hub would count that as a pull. */
+export interface RegistryJob extends Omit<PullRequest, 'platform'> {
+  readonly kind: 'registry';
+  readonly id: string;
+  readonly reference: string;
+  readonly asksFor: 'tags' | 'digest' | 'known digest';
 }
 
 /** Gets the images of deployments, and passes them on before any release depends on them. */
@@ -49,6 +57,19 @@ export class ImageJobs {
 
     await this.#distribute(image, job, self, say);
     return image;
+  }
+
+  ask({ reference, asksFor, app, logins }: RegistryJob, signal: AbortSignal): Promise<readonly string[]> {
+    const { store } = this.#images;
+    const request = { app, logins, platform: undefined };
+
+    return store.withScratch(async (scratch) => {
+      const work = { machine: this.#machine, store, scratch, signal, say: () => undefined };
+      if (asksFor === 'tags') return listTags(work, reference, request);
+
+      const digest = await readDigest(work, reference, request, asksFor === 'digest');
+      return digest === undefined ? [] : [digest];
+    });
   }
 
   /** Returns the known image, if this peer has it or gets it from another one. */

@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { registrySecret } from '../../../../hosting/index.ts';
 import { privateFileMode, readProcFile } from '../../../machine/index.ts';
 import { pathOf } from '../tools.ts';
-import { type ImageReference, isOnLoopback, loginFor, parseReference } from './imageReference.ts';
+import { dockerHub, type ImageReference, isOnLoopback, loginFor, parseReference } from './imageReference.ts';
 import { digestOf } from './imageStore.ts';
 import { type ImageWork, jailHomeOf, runInJail, startInJail, supervise } from './imageWork.ts';
 import { documentBytesMax, progressMs, stalledMsMax } from './limits.ts';
-import { digestOfTag, reachesRegistriesDirectly } from './tagDigest.ts';
+import { locationOf, reachesRegistriesDirectly } from './registrySettings.ts';
+import { digestOfTag } from './tagDigest.ts';
 
 export interface PullRequest {
   readonly app: string;
@@ -77,6 +78,47 @@ async function isUnchanged(reference: ImageReference, { origin }: Pulled): Promi
   if (reference.version.startsWith('@')) return reference.version === `@${origin}`;
 
   return reachesRegistriesDirectly() && (await digestOfTag(reference)) === origin;
+}
+
+/** Returns the tags of the repository of a reference. Registries do not count that as a pull. */
+export async function listTags(work: ImageWork, text: string, request: PullRequest): Promise<readonly string[]> {
+  const { name, isInsecure } = locationOf(parseReference(text).name);
+  const reference = parseReference(name);
+  const plain = isInsecure ? ['--tls-verify=false'] : [];
+  const output = await askSkopeo(work, reference, request, ['list-tags', ...plain, `docker://${name}`]);
+
+  if (output.length > documentBytesMax) throw new Error(`${reference.name} has too many tags`);
+
+  return (JSON.parse(String(output)) as { readonly Tags: readonly string[] | null }).Tags ?? [];
+}
+
+/** Returns the digest of a tag by HEAD. If that fails it reads the manifest, at Docker Hub only if it `mayPull`. */
+export async function readDigest(
+  work: ImageWork,
+  text: string,
+  request: PullRequest,
+  mayPull: boolean,
+): Promise<string | undefined> {
+  const reference = parseReference(text);
+  const login = loginFor(reference, request.logins);
+  const digest = reachesRegistriesDirectly() ? await digestOfTag(reference, login) : undefined;
+  if (digest !== undefined || (!mayPull && reference.registry === dockerHub)) return digest;
+
+  const source = `docker://${reference.name}${reference.version}`;
+  return digestOf(await askSkopeo(work, reference, request, ['inspect', '--raw', source]));
+}
+
+function askSkopeo(
+  work: ImageWork,
+  reference: ImageReference,
+  request: PullRequest,
+  [command, ...words]: readonly [string, ...string[]],
+): Promise<Buffer> {
+  const access = accessOptions(work, reference, request).map((one) => `--${one}`);
+
+  return runSkopeo(work, [command, ...access, ...words]).catch(({ message }: Error) => {
+    throw new Error(message + adviceFor(message, reference, request));
+  });
 }
 
 /** Reads the file `archive` in the scratch folder. Returns the digest of its image. */

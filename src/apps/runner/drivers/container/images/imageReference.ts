@@ -1,4 +1,4 @@
-const dockerHub = 'docker.io';
+export const dockerHub = 'docker.io';
 
 export interface ImageReference {
   /** With its port. */

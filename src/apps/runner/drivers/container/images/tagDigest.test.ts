@@ -1,11 +1,8 @@
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseReference } from './imageReference.ts';
-import { digestOfTag, reachesRegistriesDirectly } from './tagDigest.ts';
+import { digestOfTag } from './tagDigest.ts';
 
 /** Like Docker Hub, it wants a token also for a public image. */
 async function startRegistry() {
@@ -37,15 +34,16 @@ test('the digest of a tag costs no download of its manifest', async () => {
   expect(await digestOfTag(parseReference(`${address}/team/shop:2`))).toBeUndefined();
 });
 
-test('a machine with a proxy or a mirror asks no registry directly', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'selfman-registries-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'registries.conf'), '# [[registry]]\n');
+test('a private registry gets the login', async () => {
+  const login = `Basic ${Buffer.from('ann:secret').toString('base64')}`;
+  const server = createServer(({ headers }, response) => {
+    if (headers.authorization === login) response.writeHead(200, { 'docker-content-digest': 'sha256:1' }).end();
+    else response.writeHead(401, { 'www-authenticate': 'Basic realm="team"' }).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const reference = parseReference(`127.0.0.1:${server.address().port}/shop:1`);
 
-  expect(reachesRegistriesDirectly({}, [folder])).toBe(true);
-  expect(reachesRegistriesDirectly({ https_proxy: 'http://example.org' }, [folder])).toBe(false);
-
-  mkdirSync(join(folder, 'registries.conf.d'));
-  writeFileSync(join(folder, 'registries.conf.d/mirror.conf'), '[[registry]]\n');
-  expect(reachesRegistriesDirectly({}, [folder])).toBe(false);
+  expect(await digestOfTag(reference, 'ann:secret')).toBe('sha256:1');
+  expect(await digestOfTag(reference)).toBeUndefined();
 });

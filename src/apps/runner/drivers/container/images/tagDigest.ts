@@ -1,7 +1,3 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { join } from 'node:path';
-import { attempt } from '../../../../../foundation/base/index.ts';
 import { type ImageReference, isOnLoopback } from './imageReference.ts';
 import { headMsMax, tokenBytesMax } from './limits.ts';
 import { manifestType } from './manifest.ts';
@@ -13,27 +9,11 @@ const accepted = [
   'application/vnd.docker.distribution.manifest.list.v2+json',
 ].join(', ');
 
-/** Whether `skopeo` would ask a registry itself: the machine has no proxy, no mirror and no blocked registry. */
-export function reachesRegistriesDirectly(
-  env = process.env,
-  folders = ['/etc/containers', join(homedir(), '.config/containers')],
-): boolean {
-  if (Object.keys(env).some((name) => /^(https?_proxy|containers_registries_conf)$/i.test(name))) return false;
-
-  const files = folders.flatMap((folder) => {
-    const parts = join(folder, 'registries.conf.d');
-    const names = attempt(() => readdirSync(parts)) ?? [];
-    return [join(folder, 'registries.conf'), ...names.map((name) => join(parts, name))];
-  });
-
-  return files.every((file) => !/^\s*\[+\s*registr/m.test(attempt(() => readFileSync(file, 'utf8')) ?? ''));
-}
-
 /**
- * Asks for the digest of a tag with HEAD, which Docker Hub does not count as a pull, and which `skopeo` cannot send. It
- * uses no login. Undefined after any failure.
+ * Asks for the digest of a tag with HEAD, which Docker Hub does not count as a pull, and which `skopeo` cannot send. `login`:
+ * `USER:PASSWORD`. Undefined after any failure.
  */
-export async function digestOfTag(reference: ImageReference): Promise<string | undefined> {
+export async function digestOfTag(reference: ImageReference, login?: string): Promise<string | undefined> {
   const { registry, name, version } = reference;
   const protocol = isOnLoopback(reference) ? 'http:' : 'https:';
   const host = registry === 'docker.io' ? 'registry-1.docker.io' : registry;
@@ -46,8 +26,12 @@ export async function digestOfTag(reference: ImageReference): Promise<string | u
   try {
     let response = await head();
     if (response.status === 401) {
-      const token = await tokenIn(await fetch(tokenUrlOf(response, protocol, repository), limits));
-      response = await head({ authorization: `Bearer ${token}` });
+      const headers = login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
+      if (/^Basic\b/i.test(response.headers.get('www-authenticate') ?? '')) response = await head(headers);
+      else {
+        const token = await tokenIn(await fetch(tokenUrlOf(response, protocol, repository), { ...limits, headers }));
+        response = await head({ authorization: `Bearer ${token}` });
+      }
     }
 
     return (response.ok && response.headers.get('docker-content-digest')) || undefined;

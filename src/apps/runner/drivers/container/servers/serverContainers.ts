@@ -3,7 +3,14 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { assert, attempt } from '../../../../../foundation/base/index.ts';
 import { dataNameOf, type ImageSource, isInitMount, type PinnedImage } from '../../../../hosting/index.ts';
 import { dataRetryMsMax, serverPollMs } from '../../../data/index.ts';
-import { type ImageTrial, type ServerImage, type ServerImages, tryImage, unfitImage } from '../../../postgres/index.ts';
+import {
+  type ImageTrial,
+  type ServedDatabase,
+  type ServerImage,
+  type ServerImages,
+  tryImage,
+  unfitImage,
+} from '../../../postgres/index.ts';
 import { type ContainerTask, type InstanceTask, isContainerTask, type PlacedTask } from '../../../workload/index.ts';
 import { containerVariables } from '../containerProcess.ts';
 import type { UnpackedImage } from '../images/unpackedImage.ts';
@@ -38,7 +45,7 @@ interface Server {
 /** The containers that applications define for their databases. */
 export class ServerContainers implements ServerImages {
   readonly #host: ServerHost & ServerContainersInit;
-  /** By the names of the databases. */
+  /** By `placeOf`. */
   #servers = new Map<string, Server>();
 
   constructor(init: ServerContainersInit) {
@@ -59,25 +66,29 @@ export class ServerContainers implements ServerImages {
     for (const task of tasks) {
       if (task.kind !== 'instance' || !isContainerTask(task)) continue;
 
-      const name = dataNameOf(task.app, task.service);
+      const name = placeOf({ name: dataNameOf(task.app, task.service), major: task.container.image!.postgres!.major });
       const key = keyOf(task);
       const known = before.get(name);
       this.#servers.set(name, known?.key === key ? Object.assign(known, { task }) : { key, task, image: 'unused' });
     }
   }
 
-  async open(name: string, signal: AbortSignal): Promise<ServerImage> {
+  async open(database: ServedDatabase, signal: AbortSignal): Promise<ServerImage> {
+    const name = placeOf(database);
     const endMs = performance.now() + serverTaskMsMax;
     while (!this.#servers.has(name)) {
-      if (performance.now() > endMs) throw new Error('this peer lacks the files or the secrets of its release');
+      if (performance.now() > endMs)
+        throw new Error(
+          `no kept release has an image of PostgreSQL ${database.major}, or this peer lacks its files or secrets`,
+        );
       await pause(serverPollMs, undefined, { signal });
     }
 
     return this.#open(this.#servers.get(name)!);
   }
 
-  hasSuccessor(name: string, { key }: ServerImage): boolean {
-    const server = this.#servers.get(name);
+  hasSuccessor(database: ServedDatabase, { key }: ServerImage): boolean {
+    const server = this.#servers.get(placeOf(database));
     if (server === undefined || server.key === key) return false;
 
     if (server.image === 'unused') void this.#openInAdvance(server);
@@ -128,6 +139,10 @@ export class ServerContainers implements ServerImages {
       server.image = 'unused';
     });
   }
+}
+
+function placeOf({ name, major }: ServedDatabase): string {
+  return `${name} ${major}`;
 }
 
 /** It covers all that a running server depends on. */

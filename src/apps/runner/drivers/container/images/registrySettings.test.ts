@@ -1,0 +1,46 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { locationOf, reachesRegistriesDirectly } from './registrySettings.ts';
+
+function folderWith(settings) {
+  const folder = mkdtempSync(join(tmpdir(), 'selfman-registries-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'registries.conf'), settings);
+
+  return folder;
+}
+
+test('a machine with a proxy or a mirror asks no registry directly', () => {
+  const folder = folderWith('# [[registry]]\n');
+
+  expect(reachesRegistriesDirectly({}, [folder])).toBe(true);
+  expect(reachesRegistriesDirectly({ https_proxy: 'http://example.org' }, [folder])).toBe(false);
+
+  mkdirSync(join(folder, 'registries.conf.d'));
+  writeFileSync(join(folder, 'registries.conf.d/mirror.conf'), '[[registry]]\n');
+  expect(reachesRegistriesDirectly({}, [folder])).toBe(false);
+});
+
+test.each([
+  ['docker.io/library/postgres', 'example.org:5000/hub/library/postgres', true],
+  ['docker.io/team/shop', 'example.org/team/shop', false],
+  ['docker.io/teams/shop', 'example.org:5000/hub/teams/shop', true],
+  ['docker.io.example.org/shop', 'docker.io.example.org/shop', false],
+])('the tags of %s are at %s', (repository, name, isInsecure) => {
+  const folder = folderWith(`
+    [[registry]]
+    prefix = 'docker.io/team'
+    location = 'example.org/team'
+    [[registry.mirror]]
+    location = "mirror.example.org"
+    insecure = true
+
+    [[registry]]
+    location = "example.org:5000/hub/" # all others
+    insecure = true
+    prefix = "docker.io"`);
+
+  expect(locationOf(repository, [folder])).toEqual({ name, isInsecure });
+});
