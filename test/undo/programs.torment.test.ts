@@ -1,9 +1,8 @@
 import { beforeAll, expect, test, vi } from 'vitest';
 import { setUpBackups, startWithImages } from '../fixtures/containers/containerBed.ts';
 import { deployFiles, reportOf, runIn } from '../fixtures/containers/projects.ts';
-import { pause } from '../fixtures/peers/processes.ts';
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
-import { eventually } from '../fixtures/testBed/dataChecks.ts';
+import { startWriting } from '../fixtures/testBed/steadyWriter.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
 
 vi.setConfig({ testTimeout: testMsMax });
@@ -12,32 +11,6 @@ const bed = bedForFile({ machines: 1 });
 
 const curl = (app, path, options = '') =>
   bed.first.run(`curl --silent --fail --max-time 60 -H 'host: ${app}.localhost' ${options} 'http://127.0.0.1${path}'`);
-
-/** Writes until it is stopped. `stop` returns the numbers that were acknowledged. */
-function startWriting(write) {
-  const acknowledged = [];
-  let isOver = false;
-
-  const loop = (async () => {
-    for (let number = 1; !isOver; number++) {
-      await write(number).then(
-        () => acknowledged.push(number),
-        () => undefined,
-      );
-      await pause(200);
-    }
-  })();
-
-  return {
-    untilMore: (count = acknowledged.length + 3) =>
-      eventually(async () => expect(acknowledged.length).toBeGreaterThan(count), 120_000),
-    async stop() {
-      isOver = true;
-      await loop;
-      return acknowledged;
-    },
-  };
-}
 
 async function failedOutputOf(deployment) {
   const output = await deployment.then(

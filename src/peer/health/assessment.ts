@@ -18,6 +18,7 @@ const sourceNames: Readonly<Record<keyof StoredSources, string>> = {
   components: 'components',
   quarantines: 'quarantines',
   workflows: 'operations',
+  updates: 'updates',
 };
 
 /** Returns the health of the system. */

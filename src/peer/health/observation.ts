@@ -2,6 +2,7 @@ import type { RequestCounts } from '../../apps/hosting/index.ts';
 import type { PeerLoad, Quarantine, Settings } from '../../management/autopilot/index.ts';
 import type {
   AppReport,
+  AppUpdatesReport,
   BackupReport,
   CertificateReport,
   Condition,
@@ -127,6 +128,7 @@ export interface StoredSources {
   readonly quarantines: readonly Quarantine[];
   /** Only the workflows in progress. */
   readonly workflows: readonly OperationReport[];
+  readonly updates: readonly AppUpdatesReport[];
 }
 
 /** The inputs of the table. Each row reads one. */
@@ -152,6 +154,7 @@ export const unknownSources: StoredObservation = {
   components: undefined,
   quarantines: undefined,
   workflows: undefined,
+  updates: undefined,
 };
 
 /** The sources of a system that has stored none. */
@@ -166,6 +169,7 @@ export const emptySources: StoredObservation = {
   components: new Map(),
   quarantines: [],
   workflows: [],
+  updates: [],
 };
 
 /** The facts that all rows may use. */

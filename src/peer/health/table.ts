@@ -17,6 +17,7 @@ import { peerRows } from './rows/peers.ts';
 import { repositoryRows } from './rows/repository.ts';
 import { streamRows } from './rows/streams.ts';
 import { tokenRows } from './rows/tokens.ts';
+import { updateRows } from './rows/updates.ts';
 import { volumeRows } from './rows/volumes.ts';
 
 /** The table of conditions, by its headings in docs/reference/conditions.md. Causes stand before their effects. */
@@ -35,7 +36,7 @@ export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
   DNS: dnsRows,
   Video: streamRows,
   Maintenance: maintenanceRows,
-  'Outdated software': agingRows,
+  'Outdated software': [...agingRows, ...updateRows],
 };
 
 export const rows: readonly Row[] = Object.values(rowGroups).flat();

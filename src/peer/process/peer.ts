@@ -1,13 +1,14 @@
 import { resolve } from 'node:path';
 import { textOfAuthorities } from '../../foundation/security/index.ts';
 import { type FileBudget, fileBudget, openFileLimit } from '../../foundation/world/real/index.ts';
-import { entriesOfList, type GivenSettings } from '../../management/autopilot/index.ts';
+import { effectiveSettings, entriesOfList, type GivenSettings } from '../../management/autopilot/index.ts';
 import { Repository } from '../../management/backup/repository/index.ts';
 import type { PeerFetch } from '../../management/httpApi/client/index.ts';
 import type { StatusReport } from '../../management/httpApi/index.ts';
 import { json, Store, textKey } from '../../sdk/client/index.ts';
 import { Cells, memberDeadMs as usualDeadMs } from '../../store/cell/index.ts';
 import { readNote, removeNote, writeNote } from '../folder/index.ts';
+import { agreedTime } from '../health/index.ts';
 import { install } from '../installer/index.ts';
 import { RepositoryService } from './backupRounds/index.ts';
 import { BackupSchedule, BackupStatus, backupHost } from './backups/index.ts';
@@ -48,6 +49,7 @@ import { expelledText, isOpen, PeerKeyService } from './security/index.ts';
 import { folderNote, localAddress, type PeerParts, reasonAgainst, startPeer } from './startup/index.ts';
 import { CachedReport, statusReport } from './status/index.ts';
 import { planThreads } from './threads/index.ts';
+import { UpdateLoop } from './updates/index.ts';
 import { HostedStreams } from './video/index.ts';
 
 /** A running peer, which is a part of the system and gives the program access to the store. */
@@ -69,6 +71,7 @@ export class Peer {
   readonly #apps: HostedApps;
   readonly #data: HostedData;
   readonly #longOperations: LongOperations;
+  readonly #updateLoop: UpdateLoop;
   readonly #streams: HostedStreams;
   readonly #health: HealthService;
   readonly #fetch: PeerFetch;
@@ -132,6 +135,7 @@ export class Peer {
     this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
     this.#longOperations = this.#createLongOperations(manager);
+    this.#updateLoop = this.#createUpdateLoop(manager);
     this.#upkeep = this.#createUpkeep();
 
     this.#stopping = new Promise((resolve) => {
@@ -206,6 +210,7 @@ export class Peer {
       policy: peer.#policy,
       apps: peer.#apps,
       longOperations: peer.#longOperations,
+      updateLoop: peer.#updateLoop,
       streams: peer.#streams,
       status: peer.#status,
       ...peer.#upkeep,
@@ -387,12 +392,29 @@ export class Peer {
         recovery,
         openSource: repositorySources(scratch),
       },
+      updates: {
+        runner: runtime.runner,
+        pullImages: (name, plan, client) => this.#apps.pullImages(name, plan, client),
+        fetch: this.#fetch,
+        status: () => this.#status.get(),
+        settings: () => effectiveSettings(this.#policy.lastValues ?? {}, this.#policy.options).settings,
+      },
     });
 
     // A peer without data may be part of any program, and end at any time.
     if (options.holds) all.start(manager);
     if (runtime.runner !== undefined) runtime.runner.beginGuardWork = (app) => all.guardWork.begin(app);
     return all;
+  }
+
+  #createUpdateLoop(manager: MaintenanceTerm): UpdateLoop {
+    const { root, options, platform, network } = this.#parts;
+    const nowMs = (): number => agreedTime(Date.now(), network.peers.clocks);
+    const admin = this.#longOperations.updates;
+
+    const loop = new UpdateLoop({ root, admin, manager, policy: this.#policy, log: platform.world.log, nowMs });
+    if (options.holds) void loop.run();
+    return loop;
   }
 
   #createUpkeep(): Pick<PeerServices, 'maintenance' | 'machine'> {
@@ -441,6 +463,7 @@ export class Peer {
     root.send(root.loops.announceStop);
     this.#backupStatus.stop();
     this.#longOperations.stop();
+    this.#updateLoop.stop();
     this.#repository.stop();
     this.#upkeep.machine.stop();
     this.#upkeep.maintenance.stop();

@@ -3,6 +3,7 @@ import { newService, parseAppFile } from '../../apps/hosting/document/index.ts';
 import { type AppPlan, type Assignment, dataNameOf } from '../../apps/hosting/index.ts';
 import type { StoredService } from '../../apps/hosting/service/index.ts';
 import { assert } from '../../foundation/base/index.ts';
+import type { ImageVersion } from '../../management/httpApi/index.ts';
 import { sleepAfterMs } from './limits.ts';
 import { migrationCommand } from './runner/migration.ts';
 
@@ -126,13 +127,33 @@ export function wikiPlan(): AppPlan {
   };
 }
 
+/** In the registry the tag of `web` has moved on to the next image. */
+export function digestInRegistry(reference: string): string {
+  const [name = '', tag] = reference.split(':');
+
+  return imageNamed(name, Number(tag) + Number(name === 'web')).digest;
+}
+
+function imageNamed(name: string, tag: number): ImageVersion {
+  return { reference: `${name}:${tag}`, digest: `sha256:${String(tag).padStart(64, '0')}` };
+}
+
+/** Returns a service with the image that an update asks for. */
+export function withPulledImage(service: StoredService): StoredService {
+  const { container } = service;
+  if (container?.source.kind !== 'registry' || container.image !== undefined) return service;
+
+  const number = Number(container.source.reference.split(':').at(-1));
+  return { ...service, container: { ...container, image: containerOf(service.name, number, 80, '/data').image } };
+}
+
 /** Returns a container whose image is pinned, with a volume at `target`. */
 function containerOf(name: string, tag: number, port: number, target: string): NonNullable<StoredService['container']> {
-  const digest = `sha256:${String(tag).padStart(64, '0')}`;
+  const { reference, digest } = imageNamed(name, tag);
 
   return {
-    source: { kind: 'registry', reference: `${name}:${tag}` },
-    image: { digest, architecture: 'amd64', bytes: 1, ports: [port], volumes: [target] },
+    source: { kind: 'registry', reference },
+    image: { digest, origin: digest, architecture: 'amd64', bytes: 1, ports: [port], volumes: [target] },
     mounts: [{ kind: 'volume', name: 'data', target, isReadOnly: false }],
     hasOnlyOwnVariables: true,
   };

@@ -109,6 +109,10 @@ export class HostingWorld implements Surroundings {
     return this.records.list(systemRecords.workflows);
   }
 
+  endedWorkflows(): readonly OperationReport[] {
+    return this.records.list(systemRecords.endedWorkflows);
+  }
+
   endedWorkflow(id: string): OperationReport | undefined {
     return this.records.read(systemRecords.endedWorkflows.at(id));
   }

@@ -83,6 +83,11 @@ export class PostgresModel {
     return this.#host.disk?.log.length ?? 0;
   }
 
+  /** Undefined unless it is the primary of this term. */
+  logOf(term: number): readonly number[] | undefined {
+    return this.#leadsIn === term ? this.#host.disk!.log : undefined;
+  }
+
   get state(): DatabaseState | undefined {
     const { disk } = this.#host;
     if (this.#order === undefined) return undefined;

@@ -93,7 +93,7 @@ export class DataAdmin {
   }
 
   /** Fails if the peers cannot run the data of a plan. Returns a warning if some cannot; empty if all can. */
-  async check(app: string, { services }: AppPlan): Promise<Result<string, string>> {
+  async check(app: string, { services }: AppPlan, mayUpgrade?: boolean): Promise<Result<string, string>> {
     const { root } = this.#host;
     if (!services.some(dataKindOf)) return success(keepLimitWarnings(app, services, []).join('\n'));
 
@@ -110,7 +110,7 @@ export class DataAdmin {
       const database = sets.find((set): set is Database => set.kind === 'database' && set.name === name);
       const problem = isImageDatabase(service)
         ? imageProblem(service, database, await this.#surveyOnce())
-        : database && optionsProblem(service, database, [...hosts!.values()]);
+        : database && optionsProblem(service, database, [...hosts!.values()], mayUpgrade);
       if (problem !== undefined) return failure(problem);
       if (database === undefined && !isImageDatabase(service)) created.push(service);
     }

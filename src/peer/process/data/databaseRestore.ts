@@ -19,6 +19,8 @@ export interface DatabaseRestoreRequest {
   readonly from?: string | undefined;
   /** The id of a restore point. `atMs` is then its time on the clock of the primary. */
   readonly point?: string | undefined;
+  /** See `Restore`. */
+  readonly upgradesTo?: number;
   readonly hasNewPasswords?: boolean;
   readonly isRehearsal?: boolean | undefined;
   /** The data of a named backup may still run, so the backup of other data gives a copy. */
@@ -72,6 +74,7 @@ export function beginRestore(
     atMs,
     beganMs,
     point: request.point,
+    upgradesTo: request.upgradesTo,
     source,
     isToEnd: request.atMs === undefined,
     ...(request.hasNewPasswords && { hasNewPasswords: true }),

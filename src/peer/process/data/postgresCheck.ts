@@ -2,6 +2,7 @@ import {
   commonBuildOf,
   type Database,
   type DataPeerReport,
+  majorProblemOf,
   missingExtensions,
   roomBytesMin,
 } from '../../../apps/hosting/index.ts';
@@ -12,15 +13,21 @@ export function optionsProblem(
   { name, postgres = {} }: StoredService,
   database: Database | undefined,
   hosts: readonly DataPeerReport[],
+  mayUpgrade?: boolean,
 ): string | undefined {
   const { version, extensions } = postgres;
   if (database?.hasImage)
     return `the database ${name} needs the image that it began with. Give this service another name`;
-  if (database !== undefined && version !== undefined && version !== database.major)
-    return `${name} has PostgreSQL ${database.major}, and a database keeps its version. Write version: ${database.major}. To change to ${version}, add a second service and copy the data, as docs/operate/databases.md shows`;
+
+  const isChanged = database !== undefined && version !== undefined && version !== database.major;
+  const refusal = isChanged
+    ? (majorProblemOf({ service: name, from: database.major, to: version }, mayUpgrade) ??
+      lackOf(database, version, hosts))
+    : undefined;
+  if (refusal !== undefined) return refusal;
   if (database === undefined && commonBuildOf(hosts, postgres) !== undefined) return undefined;
 
-  const major = database?.major ?? commonBuildOf(hosts, { version })?.major;
+  const major = isChanged ? version : (database?.major ?? commonBuildOf(hosts, { version })?.major);
   if (major === undefined)
     return `no peer with 1 GB of free disk space has PostgreSQL ${version}. Install postgresql-${version}`;
 
@@ -34,6 +41,15 @@ export function optionsProblem(
   const peers = holders.filter((host) => missingExtensions(host, major, [missing]).length > 0).map(({ peer }) => peer);
   const packageName = missing === 'vector' ? `postgresql-${major}-pgvector` : 'postgresql-contrib';
   return `the extension ${missing} for PostgreSQL ${major} is missing on ${peers.join(', ')}. Install ${packageName} there`;
+}
+
+/** Each copy needs the programs of a new version. */
+function lackOf({ copies }: Database, major: number, hosts: readonly DataPeerReport[]): string | undefined {
+  const lacking = copies.filter((peer) => !hosts.some((host) => host.peer === peer && host.majors.includes(major)));
+
+  return lacking.length === 0
+    ? undefined
+    : `PostgreSQL ${major} is missing on ${lacking.join(', ')}. Install postgresql-${major} there, as selfman machine add --postgres ${major} --pgdg does`;
 }
 
 /** Like `optionsProblem`, for a database whose programs come from an image. */

@@ -59,7 +59,8 @@ export class StoredSources {
     if (reservedCell === undefined || reservedCell.survivesFailuresNow < 0)
       return { ...unknownSources, backups: lastBackups };
 
-    const [apps, backups, repository, certificates, tokens, dns, streams, components, quarantines, workflows] =
+    const readingUpdates = valueIn(peer.longOperations.updates.list());
+    const [all, backups, repository, certificates, tokens, dns, streams, components, quarantines, workflows] =
       await Promise.all([
         valueIn(peer.apps.list()),
         withTimeLimit(peer.backups.read(), storedSourceMsMax),
@@ -76,7 +77,22 @@ export class StoredSources {
     // The cached status must not contradict this read.
     if (JSON.stringify(peer.backups.report) !== JSON.stringify(lastBackups)) peer.status.clear();
 
-    return { apps, backups, repository, certificates, tokens, dns, streams, components, quarantines, workflows };
+    // The failures of a rehearsal are its result, and no problem of the system.
+    const apps = all?.filter(({ isRehearsal }) => !isRehearsal);
+    const updates = await readingUpdates;
+    return {
+      apps,
+      backups,
+      repository,
+      certificates,
+      tokens,
+      dns,
+      streams,
+      components,
+      quarantines,
+      workflows,
+      updates,
+    };
   }
 }
 

@@ -15,7 +15,6 @@ import {
   droppedAddresses,
   entryOf,
   type Host,
-  hasEnded,
   isRollingOut,
   isStepIn,
   keeperFor,
@@ -37,9 +36,7 @@ import {
   unusedSecrets,
   withCancelledRuns,
   withoutStop,
-  withRelease,
   withRenewedRemoval,
-  withUnchanged,
 } from '../../../apps/hosting/index.ts';
 import { hasInstances, runsCode, type StoredService } from '../../../apps/hosting/service/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
@@ -59,7 +56,7 @@ import {
 } from '../workflows/index.ts';
 import { existing, unknownApp } from './appLifecycle.ts';
 import { unnamedLosses, wouldUndoDomains } from './appSetup.ts';
-import { releaseBasisOf } from './releaseBasis.ts';
+import { withNextRelease } from './releaseBasis.ts';
 import { differingSecrets, listedSecrets, neededSecrets, secretsAsIn, secretsForCopy } from './releaseSecrets.ts';
 import { withSecretsAsVariables } from './releaseVariables.ts';
 
@@ -84,6 +81,8 @@ export interface Deployment {
   readonly before?: App | undefined;
   /** The requester. */
   readonly by?: string | undefined;
+  /** Its databases may have later major versions. Only a workflow can deploy that. */
+  readonly mayUpgrade?: boolean | undefined;
   /** The id of its `Turn`. */
   readonly turn?: string | undefined;
 }
@@ -107,7 +106,12 @@ interface ReleaseRequest {
 
 const { subtle } = webcrypto;
 const idBytes = 4;
-const exclusiveKinds: readonly OperationReport['kind'][] = ['store-restore', 'app-restore', 'database-conversion'];
+const exclusiveKinds: readonly OperationReport['kind'][] = [
+  'store-restore',
+  'app-restore',
+  'database-conversion',
+  'database-upgrade',
+];
 
 /** The operations of operators on the releases and settings of applications. */
 export class AppAdmin {
@@ -129,11 +133,10 @@ export class AppAdmin {
     name: string,
     { plan, packed, values = {}, before, by, turn }: Deployment,
   ): Promise<Result<number, string>> {
-    if (packed.length > releaseBytesMax)
-      return failure(`the files are larger than ${releaseBytesMax / 1_048_576} MB when they are packed`);
+    const hash = await hashOf(packed);
+    if (!hash.ok) return hash;
 
-    // Hashes outside the thread of the store.
-    const files = Buffer.from(await subtle.digest('SHA-256', packed)).toString('hex');
+    const files = hash.value;
     const checked = await this.check(name, plan);
     if (!checked.ok) return checked;
 
@@ -176,6 +179,27 @@ export class AppAdmin {
     const mayNeedFiles = [outcomeIsOpen, mustWaitFor].some((start) => released.error.startsWith(start));
     if (!mayNeedFiles) void this.#store.removeFiles([files]);
     return released;
+  }
+
+  /** Stores the files of a deployment, and returns the release that it would make. `secrets` count only for that. */
+  async draft(
+    app: App,
+    { plan, packed, values = {} }: Deployment,
+    secrets: SecretChanges = {},
+  ): Promise<Result<ReleaseContent, string>> {
+    const files = await hashOf(packed);
+    if (!files.ok) return files;
+    if (!(await this.#store.saveFiles(files.value, packed)).ok) return failure(unreachable);
+
+    const all = this.#sealed(app.secrets, { ...secrets, ...values });
+    return success({ ...plan, files: files.value, bytes: packed.length, secrets: all, hasStrictChecks: true });
+  }
+
+  #sealed(known: App['secrets'], values: SecretChanges): App['secrets'] {
+    const sealed = Object.entries(values).map(([secret, value]) => [secret, value && this.#seal.seal(value)]);
+    const all = Object.entries({ ...known, ...Object.fromEntries(sealed) });
+
+    return Object.fromEntries(all.filter(([, value]) => value !== undefined)) as App['secrets'];
   }
 
   /** Fails if the plan names an address of another application, or a secret without a value. Returns the unused secrets. */
@@ -237,15 +261,8 @@ export class AppAdmin {
       const problem = addressProblem(name, content, all) ?? releaseProblemOf(state, turn);
       if (problem !== undefined) throw new Error(problem);
 
-      const services = withUnchanged(content, releaseOf(app, app.live), (a, b) => this.#seal.isSame(a, b));
-      const includes = isDeployment ? undefined : unfinishedReleasesOf(app);
-      const running = state.placed.runs.filter((run) => !hasEnded(run)).map((run) => run.release);
-      const { releases, guard, needed } = releaseBasisOf(app, state, allowsPoints);
-      const origin = { by, includes, guard };
-      const next = withRelease({ ...app, releases }, { ...content, services }, Date.now(), origin, [
-        ...running,
-        ...needed,
-      ]);
+      const origin = { by, includes: isDeployment ? undefined : unfinishedReleasesOf(app) };
+      const next = withNextRelease({ ...state, app }, { content, origin, allowsPoints }, this.#seal);
       const files = new Set(next.releases.map((release) => release.files));
       dropped = keptReleasesOf(app)
         .map((release) => release.files)
@@ -430,10 +447,7 @@ export class AppAdmin {
     if (!isAdmin)
       for (const release of [currentRelease(deployed), releaseOf(deployed, deployed.live)]) refuseOpen(release);
 
-    const sealed = Object.entries(values).map(([secret, value]) => [secret, value && this.#seal.seal(value)]);
-    const all = Object.entries({ ...app.secrets, ...Object.fromEntries(sealed) });
-    const secrets = Object.fromEntries(all.filter(([, value]) => value !== undefined)) as App['secrets'];
-
+    const secrets = this.#sealed(app.secrets, values);
     const used = [app.releases.at(-1), currentRelease(app)].flatMap(neededSecrets);
     const lost = used.find((secret) => Object.hasOwn(values, secret) && values[secret] === undefined);
     if (lost !== undefined) throw new Error(`${app.name} uses the secret ${lost}. Deploy it without that first`);
@@ -530,6 +544,14 @@ export class AppAdmin {
   }
 }
 
+/** It hashes outside the thread of the store. */
+async function hashOf(packed: Uint8Array): Promise<Result<string, string>> {
+  if (packed.length > releaseBytesMax)
+    return failure(`the files are larger than ${releaseBytesMax / 1_048_576} MB when they are packed`);
+
+  return success(Buffer.from(await subtle.digest('SHA-256', packed)).toString('hex'));
+}
+
 /** The release that serves, or the one that is replacing it. POINT-4: a change of settings starts no older image. */
 function currentRelease(app: App): ReturnType<typeof releaseOf> {
   return releaseOf(app, isRollingOut(app) ? app.rollout!.to : Math.max(app.live, ...Object.values(app.ahead ?? {})));
@@ -555,7 +577,8 @@ function releaseIn({ isStopped, rollout }: App): Changed {
 function refuseBesideData(state: AppState, isMigrating: boolean): void {
   const claim = claimAgainst(state, 'start');
   if (claim?.isPastReturn) throw new Error(pastReturnText(claim));
-  if (claim?.kind === 'app-restore' || claim?.kind === 'deployment') throw new Error(waitProblemOf(state, 'start'));
+  if (claim?.kind === 'app-restore' || claim?.kind === 'deployment' || claim?.kind === 'database-upgrade')
+    throw new Error(waitProblemOf(state, 'start'));
   if (claim !== undefined && claim.kind !== 'restore-point' && isMigrating)
     throw new Error(
       `its release command must not run during ${claim.title}. To end that: selfman operations cancel ${claim.id}`,

@@ -160,8 +160,8 @@ function releaseReport({
   return { number, atMs, wasLive, replaces, commit, changedSecrets };
 }
 
-function previewReport({ expiresMs, dataFrom, awaitsData, areJobsHeld }: App): Partial<AppReport> {
-  return { expiresMs, dataFrom, awaitsData, areJobsHeld };
+function previewReport({ expiresMs, dataFrom, awaitsData, areJobsHeld, isRehearsal }: App): Partial<AppReport> {
+  return { expiresMs, dataFrom, awaitsData, areJobsHeld, isRehearsal };
 }
 
 function jobReport({ name, schedule }: Job, statuses: readonly JobStatus[]): AppReport['jobs'][number] {

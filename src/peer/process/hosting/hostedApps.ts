@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
   type App,
+  type AppPlan,
   type Assignment,
   dataNameOf,
   droppedAddresses,
@@ -12,10 +13,12 @@ import {
   newApp,
   noPlacements,
   type PlacedApp,
+  type ReleaseContent,
   type RunnerReport,
   removalOf,
   unusedText,
 } from '../../../apps/hosting/index.ts';
+import type { StoredService } from '../../../apps/hosting/service/index.ts';
 import { attempt, failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import { publishFileSync } from '../../../foundation/disk/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
@@ -44,11 +47,13 @@ import { AppSessions } from './appSessions.ts';
 import { setupOf, withFormerDomains } from './appSetup.ts';
 import { DomainAdmin } from './domainAdmin.ts';
 import { GeneratedSecrets } from './generatedSecrets.ts';
+import { withImages } from './imagePinning.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
-import { completePlan, withKeptPriority } from './planCompletion.ts';
+import { type Completion, completePlan, withKeptPriority } from './planCompletion.ts';
 import { buildRelease } from './releaseBuild.ts';
 import { removeRestoreFences } from './restoreFence.ts';
 import { ServiceTunnels } from './serviceTunnels.ts';
+import { completeWithUpdates } from './updatedImages.ts';
 
 export interface DeployOptions {
   /** Secrets that the application gets first, and whether an administrator sets them. */
@@ -59,6 +64,8 @@ export interface DeployOptions {
   readonly preview?: PreviewRequest;
   /** The login is only for some applications, so it must not displace others. */
   readonly keepsPriority?: boolean;
+  /** It takes the images of its file, although an update has replaced or rejected them. */
+  readonly hasExactImages?: boolean;
 }
 
 export interface SecretsRequest {
@@ -241,11 +248,12 @@ export class HostedApps {
 
   async #deploy(
     name: string,
-    { build, mayLeaveData, preview = {}, keepsPriority, secrets, ...sent }: Deployment & DeployOptions,
+    request: Deployment & DeployOptions,
     client: Client,
     turn: Turn,
   ): Promise<Result<number, string>> {
-    const unused = await this.admin.check(name, sent.plan, Object.keys(secrets?.values ?? {}));
+    const { plan, preview = {}, secrets } = request;
+    const unused = await this.admin.check(name, plan, Object.keys(secrets?.values ?? {}));
     if (!unused.ok) return unused;
 
     // The secrets of a deployment whose client leaves while it waits must not reach the next release.
@@ -253,13 +261,13 @@ export class HostedApps {
     if (free?.ok === false) return free;
     await turn.setStep('building');
 
-    const marked = await this.#previews.mark(name, sent.plan, preview);
+    const marked = await this.#previews.mark(name, plan, preview);
     if (!marked.ok) return marked;
 
     const stored = secrets && (await this.admin.storeSecrets(name, secrets.values, secrets.isAdmin));
     if (stored?.ok === false) return stored;
 
-    const generated = await this.generated.fill(name, sent.plan);
+    const generated = await this.generated.fill(name, plan);
     if (!generated.ok) return generated;
     if (generated.value.length > 0)
       await printLine(
@@ -267,9 +275,52 @@ export class HostedApps {
         `Generated ${generated.value.join(', ')}. To see them: selfman secrets generated ${name}`,
       );
 
+    const built = await this.#complete(name, request, unused.value, client);
+    return built.ok ? this.#release(name, built.value, client, turn) : built;
+  }
+
+  /** Returns the release that a deployment would make of a live application. It changes only generated secrets. */
+  async draft(
+    name: string,
+    request: Deployment & DeployOptions,
+    client: Client,
+  ): Promise<Result<ReleaseContent, string>> {
+    const { plan, secrets } = request;
+    const read = async () => (await this.#store.apps())?.find((app) => app.name === name && app.live !== 0);
+    if ((await read()) === undefined) return failure(`${name} has no live release to compare this one with`);
+
+    const unused = await this.admin.check(name, plan, Object.keys(secrets?.values ?? {}));
+    if (!unused.ok) return unused;
+
+    const generated = await this.generated.fill(name, plan);
+    const built = generated.ok ? await this.#complete(name, request, unused.value, client) : generated;
+    if (!built.ok) return built;
+
+    const app = await read();
+    return app === undefined ? failure(unreachable) : this.admin.draft(app, built.value, secrets?.values);
+  }
+
+  /** Pulls the images of the services that have none yet. */
+  pullImages(name: string, plan: AppPlan, client: Client): Promise<Result<readonly StoredService[], string>> {
+    const deployment = { plan, packed: new Uint8Array() };
+
+    return withImages(plan.services, { ...this.#parts, app: name, deployment, mayLeaveData: false, client });
+  }
+
+  get #parts(): Pick<Completion, 'root' | 'runtime' | 'store' | 'data'> {
+    return { root: this.#root, runtime: this.#runtime, store: this.#store, data: this.#data.admin };
+  }
+
+  /** Completes the plan, checks it against the data, and builds the files. `unused`: the secrets that it does not use. */
+  async #complete(
+    name: string,
+    { build, mayLeaveData, keepsPriority, hasExactImages, ...sent }: Deployment & DeployOptions,
+    unused: readonly string[],
+    client: Client,
+  ): Promise<Result<Deployment, string>> {
     const before = (await this.#store.apps())?.find((app) => app.name === name);
-    const parts = { root: this.#root, runtime: this.#runtime, store: this.#store, data: this.#data.admin };
-    const plan = await completePlan({ ...parts, app: name, deployment: sent, mayLeaveData, client });
+    const completion = { ...this.#parts, app: name, deployment: sent, mayLeaveData, client };
+    const plan = await (hasExactImages ? completePlan(completion) : completeWithUpdates(completion, before));
     if (!plan.ok) return plan;
 
     const allowed = keepsPriority ? await withKeptPriority(plan.value, before, client) : plan.value;
@@ -277,25 +328,19 @@ export class HostedApps {
     const left = await this.#data.admin.checkLeft(name, deployment.plan, mayLeaveData);
     if (!left.ok) return left;
 
-    const warning = await this.#data.admin.check(name, deployment.plan);
+    const warning = await this.#data.admin.check(name, deployment.plan, deployment.mayUpgrade);
     if (!warning.ok) return warning;
 
     const app = before ?? newApp(name);
-    const notes = [
-      ...this.#secretNotes(app, unused.value),
-      warning.value,
-      ...left.value,
-      ...exposureWarnings(app, allowed),
-    ];
+    const notes = [...this.#secretNotes(app, unused), warning.value, ...left.value, ...exposureWarnings(app, allowed)];
     for (const line of notes.filter(Boolean)) await printLine(client, line);
 
-    if (build === '') return this.#release(name, deployment, client, turn);
+    if (build === '') return success(deployment);
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
 
     try {
       const packed = await buildRelease(this.runner, this.#runtime.folder, { ...deployment, app: name, build }, client);
-      if (client.left.aborted) return failure('the client has left');
-      return await this.#release(name, { ...deployment, packed }, client, turn);
+      return client.left.aborted ? failure('the client has left') : success({ ...deployment, packed });
     } catch (error) {
       return failure((error as Error).message);
     }

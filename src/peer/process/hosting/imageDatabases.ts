@@ -1,4 +1,10 @@
-import { dataPlaceOf, type PinnedImage, type StoreSituation, withImageDatabase } from '../../../apps/hosting/index.ts';
+import {
+  dataPlaceOf,
+  majorProblemOf,
+  type PinnedImage,
+  type StoreSituation,
+  withImageDatabase,
+} from '../../../apps/hosting/index.ts';
 import { kindOf, type StoredService } from '../../../apps/hosting/service/index.ts';
 import type { ImageTrial } from '../../../apps/runner/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
@@ -62,8 +68,9 @@ async function decide(
   }
 
   const { major } = image.postgres!;
-  const existing = situation.databases.get(name) ?? major;
-  if (existing !== major) return failure(otherMajorText(name, existing, major));
+  const from = situation.databases.get(name) ?? major;
+  const problem = majorProblemOf({ service: name, from, to: major }, situation.mayUpgrade);
+  if (problem !== undefined) return failure(problem);
 
   await say(
     `${name} runs as managed PostgreSQL ${major} from its image. For a plain container: x-selfman: { store: false }`,
@@ -101,10 +108,4 @@ function asContainer(services: readonly StoredService[], name: string, image?: P
   return services.map((one) =>
     one.name === name ? { ...one, replacement: undefined, container: { ...one.container!, image } } : one,
   );
-}
-
-function otherMajorText(name: string, existing: number, wanted: number): string {
-  const steps = `add a second service with that image, copy the data with pg_dumpall and psql, and point the application at it, as docs/operate/compose.md shows`;
-
-  return `${name} has PostgreSQL ${existing}, and a database keeps its version. Its image now has ${wanted}: use a tag of version ${existing}. To change to ${wanted}, ${steps}`;
 }

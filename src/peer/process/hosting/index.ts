@@ -4,5 +4,6 @@ export { AppAdmin, earlierReleaseOf, onlyForAdmins, refuseOpen, type SecretChang
 export { existing } from './appLifecycle.ts';
 export { openSessionOf } from './appSessions.ts';
 export { type DeployOptions, HostedApps } from './hostedApps.ts';
+export { withNextRelease } from './releaseBasis.ts';
 export { tryServer } from './serverTrial.ts';
 export type { Tunnel } from './serviceTunnels.ts';

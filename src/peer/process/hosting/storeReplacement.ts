@@ -41,7 +41,7 @@ export async function withManagedStores(
 
 async function situationOf(
   services: readonly StoredService[],
-  { app, store, data, mayLeaveData }: Completion,
+  { app, store, data, mayLeaveData, deployment }: Completion,
 ): Promise<StoreSituation | undefined> {
   const [apps, sets] = await Promise.all([store.apps(), data.list()]);
   if (apps === undefined || !sets.ok) return undefined;
@@ -63,5 +63,6 @@ async function situationOf(
     convertedDatabases: own.flatMap(({ isConverted, service }) => (isConverted ? service : [])),
     majors: hosts.flatMap(({ majors, freeBytes }) => (freeBytes > roomBytesMin ? majors : [])),
     mayLeaveData,
+    mayUpgrade: deployment.mayUpgrade,
   };
 }

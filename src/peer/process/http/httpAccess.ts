@@ -26,6 +26,11 @@ export function isAdmin(context: Context): boolean {
   return (context as Accessed).get('rights')?.mayDo('admin') ?? tokenOf(context) === undefined;
 }
 
+/** Whether a request may see the output of applications. A token sees only its own applications anyway. */
+export function mayReadLogs(context: Context): boolean {
+  return loginReportOf(context).mayOperate;
+}
+
 /** Returns the user of a request and its rights. */
 export function loginReportOf(context: Context): LoginReport {
   const rights = (context as Accessed).get('rights');

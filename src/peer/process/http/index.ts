@@ -10,6 +10,7 @@ export {
   isAdmin,
   loginOf,
   loginReportOf,
+  mayReadLogs,
   mustHaveToken,
   requesterOf,
   usableKeys,

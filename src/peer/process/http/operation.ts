@@ -22,6 +22,7 @@ import type { NetworkService } from '../network/index.ts';
 import type { SystemPolicy } from '../records/index.ts';
 import type { PeerSecurity } from '../security/index.ts';
 import type { CachedReport } from '../status/index.ts';
+import type { UpdateLoop } from '../updates/index.ts';
 import type { HostedStreams } from '../video/index.ts';
 import type { Parameter } from './parameters.ts';
 
@@ -38,6 +39,7 @@ export interface PeerServices {
   readonly apps: HostedApps;
   readonly data: HostedData;
   readonly longOperations: LongOperations;
+  readonly updateLoop: UpdateLoop;
   readonly streams: HostedStreams;
   readonly backups: BackupStatus;
   readonly repository: RepositoryService;

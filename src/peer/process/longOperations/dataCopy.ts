@@ -1,15 +1,13 @@
-import { dataNameOf, partsOfDataName, withData } from '../../../apps/hosting/index.ts';
+import { dataNameOf, withData } from '../../../apps/hosting/index.ts';
 import type { AppReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
-import { type DataAdmin, type PartRestore, restorePart, whenAnswered } from '../data/index.ts';
-import type { PlannedPart, RestorePlan, RestorePoints } from '../points/index.ts';
-import { StoreRestore, type StoreRestoreParts } from '../storeRestore/index.ts';
+import { restorePart, whenAnswered } from '../data/index.ts';
+import { copyPlan, momentOf, type PlanCopyParts, type RestorePlan, type RestorePoints } from '../points/index.ts';
 import { type CommitContext, type RunContext, type Workflow, whenFree } from '../workflows/index.ts';
 import { isCopiedByDump, notesOn, partsToCopy } from './copiedParts.ts';
 
-export interface DataCopyParts extends StoreRestoreParts {
-  readonly data: DataAdmin;
+export interface DataCopyParts extends PlanCopyParts {
   points(): Pick<RestorePoints, 'planOfNow' | 'delete'>;
 }
 
@@ -31,7 +29,7 @@ type Commit = CommitContext<DataCopyInput, State>;
 /** Gives a new application the data of another one, and then lets it start. */
 export function dataCopy(parts: DataCopyParts): Workflow<DataCopyInput, State> {
   const copy = (context: Run): Promise<void> =>
-    context.input.plan ? copyPlan(parts, context.input.plan, context) : copyPresent(parts, context);
+    context.input.plan ? copyPlan(parts, context.input.plan, context.input.to, context) : copyPresent(parts, context);
 
   return {
     kind: 'data-copy',
@@ -72,26 +70,6 @@ async function copyPresent(parts: DataCopyParts, context: Run): Promise<void> {
 
   for (const note of notesOn(source, copy)) await say(note);
   if (state.plan !== undefined) await parts.points().delete(input.from, state.plan.point!.number);
-}
-
-async function copyPlan(parts: DataCopyParts, plan: RestorePlan, context: Run): Promise<void> {
-  for (const part of plan.parts) {
-    const from = part.name;
-    const name = dataNameOf(context.input.to, partsOfDataName(from).service);
-
-    if (part.kind === 'store') {
-      const input = { from, to: name, atMs: part.atMs, version: part.version };
-      const state = { mark: await parts.backups.mark() };
-      await new StoreRestore(parts).replace({ ...context, input, state, save: () => context.save({}) });
-      await context.say(`${name} is restored.`);
-    } else await restorePart(parts.data, { kind: part.kind, name, from, ...momentOf(part) }, context);
-  }
-}
-
-function momentOf(part: PlannedPart): Pick<PartRestore, 'atMs' | 'point' | 'snapshot'> {
-  if (part.kind === 'folder') return { point: part.point, snapshot: part.snapshot };
-
-  return { atMs: part.atMs, point: part.kind === 'database' ? part.point : undefined };
 }
 
 function appIn(all: readonly AppReport[], name: string): AppReport {

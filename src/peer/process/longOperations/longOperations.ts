@@ -1,5 +1,6 @@
 import { type AnySet, dataNameOf, isDataSet, noPlacements, partsOfDataName } from '../../../apps/hosting/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
+import type { Settings } from '../../../management/autopilot/index.ts';
 import {
   isInProgress,
   isUnderWay,
@@ -39,6 +40,14 @@ import {
   storeRestore,
 } from '../storeRestore/index.ts';
 import {
+  databaseUpgrade,
+  rehearsal,
+  UpdateAdmin,
+  type UpdateHost,
+  type UpdateParts,
+  update,
+} from '../updates/index.ts';
+import {
   type Cancellation,
   operationsOn,
   pendingOperations,
@@ -63,6 +72,7 @@ export interface LongOperationsInit {
   readonly backups: StoreBackups;
   readonly runner: ConversionRunner | undefined;
   readonly recovery: Omit<RecoveryHost, 'root' | 'seal' | 'apps' | 'data'>;
+  readonly updates: UpdateHost & { settings(): Settings };
 }
 
 /** The client of a request that begins a workflow. `by`: the requester. */
@@ -75,10 +85,11 @@ type Begun = Promise<Result<string, string>>;
 const { apps, data, endedWorkflows, pendingChanges, placements, repository, upgrade, workflows } = systemRecords;
 
 /** All workflows. The generic test takes each of them through its faults. */
-function definitionsOf(init: LongOperationsInit, changed: () => void, points: () => RestorePoints) {
+function definitionsOf(init: LongOperationsInit, ofUpdates: UpdateParts, points: () => RestorePoints) {
   const { root, apps: hosted, seal, backups, runner, recovery } = init;
+  const { changed } = ofUpdates;
   const { admin } = init.data;
-  const ofStores = { bridge: root.bridge, apps: hosted, backups, lacksPeer: () => lacksPeer(root) };
+  const ofStores = storePartsOf(init);
 
   return {
     storeRestore: storeRestore(ofStores),
@@ -88,7 +99,14 @@ function definitionsOf(init: LongOperationsInit, changed: () => void, points: ()
     recovery: totalRecovery({ ...recovery, root, seal, apps: hosted, data: admin }),
     restorePoint: restorePoint({ backups, changed }),
     appRestore: appRestore({ ...ofStores, data: admin, changed }),
+    rehearsal: rehearsal(ofUpdates),
+    update: update(ofUpdates),
+    databaseUpgrade: databaseUpgrade(ofUpdates),
   };
+}
+
+function storePartsOf({ root, apps: hosted, backups }: LongOperationsInit) {
+  return { bridge: root.bridge, apps: hosted, backups, lacksPeer: () => lacksPeer(root) };
 }
 
 async function lacksPeer(root: Root): Promise<boolean> {
@@ -100,6 +118,7 @@ export class LongOperations {
   readonly workflows: Workflows;
   readonly points: RestorePoints;
   readonly guardWork: GuardWork;
+  readonly updates: UpdateAdmin;
   readonly #init: LongOperationsInit;
   readonly #definitions: ReturnType<typeof definitionsOf>;
   #sweepTimer: NodeJS.Timeout | undefined;
@@ -108,12 +127,15 @@ export class LongOperations {
     this.#init = init;
     const { peer, root } = init;
     const changed = (): void => this.#changed();
-    this.#definitions = definitionsOf(init, changed, () => this.points);
+    const points = (): RestorePoints => this.points;
+    const parts = { ...storePartsOf(init), ...init.updates, data: init.data.admin, seal: init.seal, points, changed };
+    this.#definitions = definitionsOf(init, parts, points);
     this.workflows = new Workflows({ peer, root, all: Object.values(this.#definitions), changed });
 
     const ofPoints = { root, workflows: this.workflows, definitions: this.#definitions };
     this.points = new RestorePoints({ ...ofPoints, listBackups: () => init.data.admin.listBackups(), changed });
     this.guardWork = new GuardWork({ ...ofPoints, lacksPeer: () => lacksPeer(root) });
+    this.updates = new UpdateAdmin({ ...ofPoints, parts, settings: init.updates.settings });
   }
 
   /** Lets this peer own workflows, and sweep the restore points while it is the manager. */
@@ -265,10 +287,10 @@ export class LongOperations {
       return failure('some peers run an earlier version. Upgrade them first');
 
     const done = await root.records.transact(async (tx) => {
-      const state = await readAppState(tx, app);
-      const workflow = state.workflows.find((one) => one.id === id);
+      const workflow = await tx.get(workflows.at(id));
       if (workflow !== undefined) return this.workflows.cancel(tx, workflow, request);
 
+      const state = await readAppState(tx, app);
       const all = [...operationsOn(state), ...pendingOperations(app, state.pending ?? [], Date.now())];
       const operation = all.find((one) => one.id === id && isInProgress(one));
       return operation === undefined ? 'it has ended already' : cancelRecorded(tx, state, operation, request);

@@ -33,6 +33,7 @@ const { decisions, holds, loads, orders } = systemRecords;
 const firstLevels: Partial<Record<LoopName, number>> = {
   quarantine: levelFor.quarantine,
   maintenance: levelFor.maintenance,
+  updates: levelFor.updates,
 };
 
 /** Reads the records of the loops for operators, and holds loops. */

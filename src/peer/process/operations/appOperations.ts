@@ -40,6 +40,8 @@ import {
   waiterOf,
   waitingResponse,
 } from '../http/index.ts';
+import { type Client, printLine } from '../runtime/index.ts';
+import { whenFree } from '../workflows/index.ts';
 
 /** Applications can read more than most clients of this port, so changes need the deploy key. */
 const change = { role: 'operate', needsDeployKey: true, forTokens: 'app' } as const;
@@ -99,19 +101,35 @@ export const appOperations: readonly Operation[] = [
       'data-from': optional('APP'),
       'with-jobs': flag,
       'copy-data': flag,
+      'exact-images': flag,
+      'upgrade-postgres': flag,
+      rehearse: flag,
     },
-    auditedInput: ['expires', 'data-from'],
+    auditedInput: ['expires', 'data-from', 'exact-images', 'upgrade-postgres', 'rehearse'],
     bodyBytesMax: releaseBytesMax + 1024 * 1024,
     summary:
-      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`, or until the operation that `copy-data` begins has copied that data. The response has lines of JSON (type `DeployLine`)',
+      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`, or until the operation that `copy-data` begins has copied that data. `exact-images` ignores what [updates](../operate/updates.md) have decided. `upgrade-postgres` begins an operation in its place if a database gets a later major version. `rehearse` only begins a rehearsal. The response has lines of JSON (type `DeployLine`)',
     run(peer, input, context) {
       const { expires, 'data-from': dataFrom, 'with-jobs': runsJobs, 'leave-data': mayLeaveData } = input;
       const preview = { lifeMs: expires && expires * 1_000, dataFrom, runsJobs };
       const refusal =
         dataFrom === undefined ? undefined : refusalOfApp(context, dataFrom, `use --data-from ${dataFrom}`);
       const keepsPriority = tokenOf(context) !== undefined;
+      const options = { mayLeaveData, preview, keepsPriority, hasExactImages: input['exact-images'] };
 
-      return refusal ?? deploy(peer, { mayLeaveData, preview, keepsPriority, copiesData: input['copy-data'] }, context);
+      return (
+        refusal ??
+        deploy(
+          peer,
+          {
+            ...options,
+            copiesData: input['copy-data'],
+            isRehearsal: input.rehearse,
+            mayUpgrade: input['upgrade-postgres'],
+          },
+          context,
+        )
+      );
     },
   }),
   operation({
@@ -301,11 +319,12 @@ function valueIn(text: unknown): unknown {
   return attempt(() => JSON.parse(String(text)));
 }
 
-type DeployRequest = Omit<DeployOptions, 'build'> & { readonly copiesData: boolean };
+type DeployRequest = Omit<DeployOptions, 'build'> &
+  Readonly<Record<'copiesData' | 'isRehearsal' | 'mayUpgrade', boolean>>;
 
 async function deploy(
   peer: PeerServices,
-  { copiesData, ...options }: DeployRequest,
+  { copiesData, isRehearsal, mayUpgrade, ...options }: DeployRequest,
   context: Context,
 ): Promise<Response> {
   const { apps } = peer;
@@ -350,14 +369,43 @@ async function deploy(
     const decoder = new TextDecoder();
     const print = ({ bytes }: Output): Promise<void> =>
       say({ kind: 'text', text: decoder.decode(Buffer.from(bytes, 'base64'), { stream: true }) });
-    const done = await apps.deploy(
-      name,
-      { plan: parsed.data, build, packed, values, secrets, by: requesterOf(context), ...options },
-      { print, left },
-    );
+    const request = { plan: parsed.data, build, packed, values, secrets, by: requesterOf(context), ...options };
+    const begun =
+      (isRehearsal || mayUpgrade) &&
+      (await beginTrial(peer, name, { ...request, mayUpgrade, isRehearsal }, { print, left }));
+    if (begun) return say(begun);
+
+    const done = await apps.deploy(name, request, { print, left });
     if (done.ok && copiesData) for (const line of await beginCopy(peer, context)) await say(line);
     await say(done.ok ? { kind: 'release', release: done.value } : { kind: 'error', error: done.error });
   });
+}
+
+/** Begins a rehearsal, or an upgrade of databases. Returns undefined if an ordinary deployment will do. */
+async function beginTrial(
+  { apps, longOperations: { updates } }: PeerServices,
+  app: string,
+  {
+    isRehearsal,
+    ...request
+  }: Parameters<HostedApps['draft']>[1] & { readonly by: string; readonly isRehearsal: boolean },
+  client: Client,
+): Promise<DeployLine | undefined> {
+  const draft = await apps.draft(app, request, client);
+  if (!draft.ok) return { kind: 'error', error: draft.error };
+
+  const content = draft.value;
+  const begin = () =>
+    isRehearsal ? updates.rehearse({ app, content }, request.by) : updates.upgrade(app, content, request.by);
+  const begun = await whenFree(begin, {
+    left: client.left,
+    say: (text) => printLine(client, text),
+    mayWait: () => true,
+  });
+  if (!begun.ok) return { kind: 'error', error: begun.error };
+
+  if (begun.value === undefined) await printLine(client, 'No database gets a later version.');
+  return begun.value === undefined ? undefined : { kind: 'begun', id: begun.value };
 }
 
 /** Returns the line that names the operation, or its problem; none if the application needs no data. */

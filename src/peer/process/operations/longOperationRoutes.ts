@@ -8,6 +8,7 @@ import {
   isAdmin,
   jsonOr,
   lines,
+  mayReadLogs,
   mayUseApp,
   type Operation,
   ofUsableApps,
@@ -33,7 +34,9 @@ export const longOperationRoutes: readonly Operation[] = [
 
       if (!shown.ok || isAdmin(context)) return jsonOr('Cannot list the operations', shown);
 
-      return context.json(shown.value.map((one) => longOperations.workflows.withoutDetails(one)));
+      const { workflows } = longOperations;
+      const reports = shown.value.map((one) => workflows.withoutDetails(one));
+      return context.json(mayReadLogs(context) ? reports : reports.map((one) => workflows.withoutOutput(one)));
     },
   }),
   operation({

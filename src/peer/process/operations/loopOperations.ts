@@ -63,7 +63,7 @@ export const loopOperations: readonly Operation[] = [
     route: 'GET /loops',
     role: 'read',
     summary: 'JSON: the loops of this peer, and the names of the loops that are held',
-    async run({ root, loops, apps, data, streams, machine }) {
+    async run({ root, loops, apps, data, streams, machine, updateLoop }) {
       const held = await loops.held();
       return Response.json({
         loops: [
@@ -72,6 +72,7 @@ export const loopOperations: readonly Operation[] = [
           ...data.loops,
           ...streams.loops,
           ...machine.loops,
+          ...(apps.runner === undefined ? [] : [updateLoop.report]),
         ],
         held,
       });

@@ -87,6 +87,11 @@ export const policyOperations: readonly Operation[] = [
         return reply('proxies needs the current version on all peers. Upgrade them first.', 409);
       if (values.value.alertEmail !== undefined && !(await reachesLevel(peer.root, levelFor.mailAlerts)))
         return reply('alerts.email needs the current version on all peers. Upgrade them first.', 409);
+      if (
+        (values.value.updateMode ?? values.value.updateExceptions) &&
+        !(await reachesLevel(peer.root, levelFor.updates))
+      )
+        return reply('updates need the current version on all peers. Upgrade them first.', 409);
 
       if (test) return dryRun(peer, values.value);
       if (check) {

@@ -21,6 +21,7 @@ import { policyOperations } from './policyOperations.ts';
 import { securityOperations } from './securityOperations.ts';
 import { streamOperations } from './streamOperations.ts';
 import { tokenOperations } from './tokenOperations.ts';
+import { updateOperations } from './updateOperations.ts';
 
 /** All admin operations, by their headings in docs/reference/http.md. */
 export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
@@ -36,6 +37,7 @@ export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Security: [...securityOperations, ...tokenOperations],
   Applications: appOperations,
   'Restore points': pointOperations,
+  Updates: updateOperations,
   'Long operations': longOperationRoutes,
   'Commands and connections': instanceOperations,
   'Callable components': callableOperations,

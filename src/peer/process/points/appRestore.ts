@@ -12,9 +12,8 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
-import { poll, withTimeLimit } from '../core/timeLimit.ts';
-import { whenAnswered } from '../data/index.ts';
-import { existing, openSessionOf } from '../hosting/index.ts';
+import { withTimeLimit } from '../core/timeLimit.ts';
+import { existing } from '../hosting/index.ts';
 import { incompleteStopOf, noteUnfinished, StoreRestore, type StoreRestoreParts } from '../storeRestore/index.ts';
 import {
   type AppState,
@@ -25,7 +24,8 @@ import {
   type Workflow,
   waitProblemOf,
 } from '../workflows/index.ts';
-import { breakMsMax, quietMs, slowRepositoryMs, stopMsMax } from './limits.ts';
+import { whenAtRest } from './appRest.ts';
+import { breakMsMax, slowRepositoryMs } from './limits.ts';
 import { addPoint, endHolds, endRestore, pointsIn } from './pointRecords.ts';
 import { PointTaker, type TakenPoint } from './pointTaker.ts';
 import { namesText, restoreCommandOf } from './pointTexts.ts';
@@ -127,7 +127,7 @@ class AppRestore {
   async save(context: Run): Promise<Partial<State>> {
     const { input } = context;
     const unused = storesIn(input).map((part) => this.#storeOf(part, context).whenUnused(contextFor(part, context)));
-    await Promise.all([this.#whenStopped(context), whenSessionsEnded(context), ...unused]);
+    await Promise.all([whenAtRest(this.#parts.apps, context), ...unused]);
 
     const others = input.plan.parts.map(({ kind, name }) => ({ kind, name }));
     const request = { app: input.app, others, isPatient: input.failed === undefined };
@@ -169,21 +169,6 @@ class AppRestore {
     }
   }
 
-  async #whenStopped(context: Run): Promise<void> {
-    const name = context.input.app;
-    let quietSinceMs: number | undefined;
-
-    const hasEnded = async (): Promise<true | undefined> => {
-      const app = (await whenAnswered(() => this.#parts.apps.list(), context)).find((one) => one.name === name);
-      const isBusy = app !== undefined && (app.instances.length > 0 || app.runs.some(({ state }) => state === 'begun'));
-      quietSinceMs = isBusy ? undefined : (quietSinceMs ?? performance.now());
-
-      return (quietSinceMs !== undefined && performance.now() - quietSinceMs > quietMs) || undefined;
-    };
-
-    if (!(await poll(hasEnded, stopMsMax))) throw new Error(`the instances of ${name} do not stop`);
-  }
-
   #setsOf(context: Run): readonly StagedPart[] {
     const { input, state } = context;
     const sets = input.plan.parts.filter((part): part is SetPart => part.kind !== 'store');
@@ -200,20 +185,6 @@ class AppRestore {
 
     return store;
   }
-}
-
-/** No further session begins, and the peers end their connections. */
-async function whenSessionsEnded({ input: { app }, records, signal, say }: Run): Promise<void> {
-  const hasEnded = async (): Promise<true | undefined> => {
-    signal.throwIfAborted();
-    const open = await records.transact((tx) => openSessionOf(tx, app));
-
-    return (open.ok && open.value === undefined) || undefined;
-  };
-  if (await poll(hasEnded, quietMs)) return;
-
-  await say(`Closing the connections of selfman proxy to ${app}, and waiting for the commands of operators to end.`);
-  if (!(await poll(hasEnded, stopMsMax))) throw new Error(`a command of an operator still runs in ${app}`);
 }
 
 function storesIn({ plan }: AppRestoreInput): readonly StorePart[] {
@@ -328,7 +299,7 @@ async function finish(tx: RecordTransaction, { input, state, say }: Commit): Pro
 }
 
 /** A point from before a release command or a canary is still a choice. */
-function afterUndo(app: App, notes: readonly string[]): App {
+export function afterUndo(app: App, notes: readonly string[]): App {
   const { point, lastPoint, hasBegun } = app.rollout!.guard!;
   const obstacle = 'the old release served beside its first steps';
 

@@ -83,6 +83,27 @@ export async function endHolds(tx: RecordTransaction, name: string): Promise<voi
   storePoints(tx, state, pointsIn(state));
 }
 
+/** Removes points for copies by their titles. They stay while another operation may be taking one. */
+export async function dropPointsOfCopies(
+  tx: RecordTransaction,
+  name: string,
+  titles: readonly string[],
+): Promise<void> {
+  const state = await readAppState(tx, name);
+  const all = pointsIn(state);
+  const points = all.points.filter(({ cause, title }) => cause !== 'copy' || !titles.includes(title));
+
+  if (points.length < all.points.length && state.workflows.length === 0) storePoints(tx, state, { ...all, points });
+}
+
+/** Like `endHolds`, and removes the point of a release that never ran. A later one gets its number. */
+export async function dropPoint(tx: RecordTransaction, name: string, number: number | undefined): Promise<void> {
+  const state = await readAppState(tx, name);
+  const all = pointsIn(state);
+
+  storePoints(tx, state, { ...all, points: all.points.filter((point) => point.number !== number) });
+}
+
 /** Like `endHolds`, for a restore that ends. Its point needs no protection any more. */
 export async function endRestore(tx: RecordTransaction, name: string, done?: PastRestore): Promise<void> {
   const state = await readAppState(tx, name);

@@ -26,3 +26,7 @@ export function takenLines({ uncovered }: PointData, point: RestorePoint | undef
 export function restoreCommandOf(app: string, { number }: Pick<RestorePoint, 'number'>): string {
   return `selfman apps restore ${app} --point ${pointNameOf(number)}`;
 }
+
+export function titleForCopy(copy: string): string {
+  return `for the copy ${copy}`;
+}

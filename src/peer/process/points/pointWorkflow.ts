@@ -6,8 +6,10 @@ import {
   type RestorePoint,
   releaseOf,
   removalOf,
+  stoppedAtStart,
   withGuard,
   withObstacle,
+  withoutBeginning,
 } from '../../../apps/hosting/index.ts';
 import { keeperOf } from '../../../apps/hosting/service/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
@@ -114,20 +116,25 @@ interface Outcome {
   readonly lines: readonly string[];
 }
 
-function afterPoint(app: App, { point, taken, lines }: Outcome): App {
+export function afterPoint(app: App, { point, taken, lines }: Outcome): App {
   const guard = app.rollout!.guard!;
   const restarted = { ...app, rollout: { ...app.rollout!, sinceMs: Date.now() } };
   if (guard.stage === 'keeping') return withGuard(withoutUnchanged(app, taken), { stage: 'over', stopped: undefined });
   if (guard.stage === 'saving')
     return withGuard(restarted, { stage: 'beside', hasBegun: true, stopped: undefined, point: point?.number }, lines);
 
+  const [lacking] = taken?.uncovered ?? [];
+  const gap = lacking && `${lacking.name} is in no restore point, as ${lacking.reason}`;
+  const refusal = guard.obstacle ?? gap ?? (taken === undefined ? 'its restore point has failed' : undefined);
+  if (guard.isExclusive && refusal !== undefined) return withoutBeginning(app, refusal, Date.now());
+
   // A store mostly has caches and queues, and the old release would meet its changes anyway.
   const missing = taken?.uncovered.find(({ kind }) => kind !== 'store');
   const obstacle = missing ? `no point has ${missing.name}` : point === undefined ? 'there is no point' : undefined;
   const numbers = { point: guard.point ?? point?.number, lastPoint: point?.number };
-  const started = withGuard(restarted, { stage: 'started', stopped: guard.workers, ...numbers }, lines);
+  const started = withGuard(restarted, { stage: 'started', stopped: stoppedAtStart(app), ...numbers }, lines);
 
-  return obstacle === undefined ? started : withObstacle(started, obstacle);
+  return obstacle === undefined || guard.isExclusive ? started : withObstacle(started, obstacle);
 }
 
 /** POINT-4: a service returns to the live release if the failed one has ended without a change of its volume. */

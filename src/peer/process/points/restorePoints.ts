@@ -21,6 +21,7 @@ import { breakMsMax } from './limits.ts';
 import { readPlanInput, refusing } from './planInput.ts';
 import { isNeeded, pointsIn, storePoints } from './pointRecords.ts';
 import { planReportOf, pointReportsOf } from './pointReports.ts';
+import { titleForCopy } from './pointTexts.ts';
 import type { PointInput, restorePoint } from './pointWorkflow.ts';
 import {
   planOfCopy,
@@ -130,7 +131,7 @@ export class RestorePoints {
 
   /** Returns the plan for a copy of an application in its present state; undefined if no point can be taken. */
   async planOfNow(app: string, copy: string, by: string): Promise<Result<RestorePlan | undefined, string>> {
-    const point = await this.takeAndWait({ app, cause: 'copy', title: `for the copy ${copy}` }, by);
+    const point = await this.takeAndWait({ app, cause: 'copy', title: titleForCopy(copy) }, by);
     if (!point.ok) return point;
 
     const input = await readPlanInput(this.#init.root.records, app);

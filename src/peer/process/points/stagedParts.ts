@@ -10,6 +10,14 @@ import { reversalObstacleOf } from './reversalCheck.ts';
 
 export type SetPart = Exclude<PlannedPart, { readonly kind: 'store' }>;
 
+/** A database that is copied into another major version. */
+interface UpgradedPart {
+  readonly kind: 'database';
+  readonly name: string;
+  readonly upgradesTo: number;
+  readonly point?: undefined;
+}
+
 type Run = Pick<RunContext<unknown, unknown>, 'id' | 'by' | 'records' | 'requireLease' | 'signal' | 'say'>;
 
 export interface StagingParts {
@@ -20,10 +28,10 @@ export interface StagingParts {
 /** Each method can be repeated, and throws a sentence. */
 export class StagedPart {
   readonly #parts: StagingParts;
-  readonly #part: SetPart;
+  readonly #part: SetPart | UpgradedPart;
   readonly #context: Run;
 
-  constructor(parts: StagingParts, part: SetPart, context: Run) {
+  constructor(parts: StagingParts, part: SetPart | UpgradedPart, context: Run) {
     this.#parts = parts;
     this.#part = part;
     this.#context = context;
@@ -48,8 +56,12 @@ export class StagedPart {
     const set = await this.#until(isRestored);
     if (set.kind === 'database' && set.restore!.undoMs === undefined)
       await this.#context.say(
-        `Warning: the backups of ${set.name} lack its last commits, so its restore may have no undo.`,
+        `Warning: the backups of ${set.name} lack its last commits, so ${'upgradesTo' in this.#part ? 'its upgrade' : 'its restore'} may have no undo.`,
       );
+  }
+
+  get #verb(): string {
+    return 'upgradesTo' in this.#part ? 'upgraded' : 'restored';
   }
 
   get #isReversal(): boolean {
@@ -61,10 +73,12 @@ export class StagedPart {
     const part = this.#part;
     const requester = { by: this.#context.by, workflow: this.#context.id, isStaged };
 
-    const begin = () =>
-      part.kind === 'database'
-        ? data.restore(part.name, { atMs: part.atMs, point: part.point }, requester)
-        : data.restoreFolder(part.name, { snapshot: part.snapshot }, requester);
+    const begin = () => {
+      if (part.kind === 'folder') return data.restoreFolder(part.name, { snapshot: part.snapshot }, requester);
+
+      const request = 'upgradesTo' in part ? { upgradesTo: part.upgradesTo } : { atMs: part.atMs, point: part.point };
+      return data.restore(part.name, request, requester);
+    };
     await whenAnswered<AnySet>(begin, this.#context);
   }
 
@@ -117,7 +131,7 @@ export class StagedPart {
     for (; ; await pause(waitPollMs / 2, undefined, { signal })) {
       const set = this.#required(await whenAnswered(() => records.get(this.#record), this.#context));
       const problem = this.#isReversal ? undefined : failureOf(set);
-      if (problem !== undefined) throw new Error(`${set.name} cannot be restored: ${problem}`);
+      if (problem !== undefined) throw new Error(`${set.name} cannot be ${this.#verb}: ${problem}`);
       if (holds(set)) return set;
     }
   }

@@ -10,7 +10,7 @@ import {
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import type { PendingChange } from './pendingChanges.ts';
-import { wholeSystem } from './workflow.ts';
+import { rehearsalNameOf, wholeSystem } from './workflow.ts';
 import type { WorkflowRecord } from './workflowRecord.ts';
 
 /** The records that show all operations on one application. */
@@ -20,6 +20,7 @@ export interface AppState {
   readonly app: App | undefined;
   readonly placed: AppPlacements;
   readonly sets: readonly AnySet[];
+  /** Those with a claim on it. */
   readonly workflows: readonly WorkflowRecord[];
   readonly pending?: readonly PendingChange[] | undefined;
   readonly points?: AppPoints | undefined;
@@ -55,9 +56,13 @@ export async function readAppState(tx: RecordTransaction, name: string): Promise
     pending,
     points,
     sets: [...databases.values(), ...folders.values()].filter(isDataSet),
-    workflows: [...all.values()].filter((one) => [one.app, name].includes(wholeSystem) || one.app === name),
+    workflows: [...all.values()].filter((one) => hasClaimOn(name, one)),
     olderRestore: older?.app === name ? older : undefined,
   };
+}
+
+function hasClaimOn(name: string, { id, app, step }: WorkflowRecord): boolean {
+  return [app, name].includes(wholeSystem) || (app === name && !step.hasNoClaim) || rehearsalNameOf(id) === name;
 }
 
 declare module '../../../store/records/index.ts' {

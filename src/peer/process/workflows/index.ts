@@ -13,7 +13,14 @@ export {
   withDoneChange,
 } from './pendingChanges.ts';
 export { Turn } from './turn.ts';
-export { type CommitContext, type RunContext, type Workflow, wholeSystem } from './workflow.ts';
+export {
+  type CommitContext,
+  type RunContext,
+  rehearsalNameOf,
+  type Step,
+  type Workflow,
+  wholeSystem,
+} from './workflow.ts';
 export { reportOfWorkflow, type WorkflowRecord } from './workflowRecord.ts';
 export { addStop, removeStop } from './workflowStops.ts';
 export { type Cancellation, pastReturnText, Workflows } from './workflows.ts';

@@ -6,6 +6,11 @@ import type { AppState } from './appState.ts';
 /** Stands for all applications in a claim. */
 export const wholeSystem = '(system)';
 
+/** Returns the name of the application in which a workflow rehearses. It always has the claim on that. */
+export function rehearsalNameOf(id: string): string {
+  return `rehearsal-${id}`;
+}
+
 /** `Input` and `State` are stored as JSON. Secrets in them must be sealed. */
 export interface Workflow<Input = unknown, State = unknown> {
   readonly kind: WorkflowKind;
@@ -13,6 +18,8 @@ export interface Workflow<Input = unknown, State = unknown> {
   readonly version: number;
   /** Only an administrator may cancel it. */
   readonly isForAdmins?: true;
+  /** Its messages have the output of programs, so they are only for those who may read logs. */
+  readonly hasOutput?: true;
   /** Before its point of no return it fails after this long without an owner. Missing: it waits. */
   readonly breakMsMax?: number;
   /** Past that point it ends unfinished when a step has failed this often on one owner. Missing: it goes on trying. */
@@ -37,6 +44,8 @@ export interface Step<Input, State> {
   readonly text: string;
   /** From its start on nothing is undone, and a step that fails is repeated. */
   readonly isPointOfNoReturn?: true;
+  /** Other operations may change the application meanwhile. A step before one with the claim must check that it is free. */
+  readonly hasNoClaim?: true;
   /** The work outside the records. It may run again, also on another peer. */
   run?(context: RunContext<Input, State>): Promise<Partial<State>> | Promise<void>;
   /** The changes of records, in the transaction that ends the step. So they happen exactly once. */

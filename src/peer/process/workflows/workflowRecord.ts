@@ -5,7 +5,7 @@ import type { RecordTransaction } from '../core/recordStore.ts';
 import { endedKeptMs, endedWorkflowsMax, messageLengthMax, messagesMax } from './limits.ts';
 import type { CommitContext, Workflow } from './workflow.ts';
 
-/** A workflow in progress. While this record exists, it has the claim on its application. */
+/** A workflow in progress. While this record exists, it has the claim on its application, unless its step says otherwise. */
 export interface WorkflowRecord {
   readonly id: string;
   readonly kind: WorkflowKind;
@@ -19,7 +19,12 @@ export interface WorkflowRecord {
   readonly input: unknown;
   readonly state: object;
   /** With its text, a peer can show a workflow that it cannot run. */
-  readonly step: { readonly index: number; readonly text: string; readonly isPastReturn: boolean };
+  readonly step: {
+    readonly index: number;
+    readonly text: string;
+    readonly isPastReturn: boolean;
+    readonly hasNoClaim?: true | undefined;
+  };
   /** Each takeover raises the term. Missing before the first one. */
   readonly owner?: ManagerRecord;
   /** Why its step is repeated. */
@@ -37,8 +42,9 @@ const { workflows, workflowLeases, endedWorkflows } = systemRecords;
 
 export function stepOf({ steps }: Workflow, index: number): WorkflowRecord['step'] {
   const isPastReturn = steps.slice(0, index + 1).some(({ isPointOfNoReturn }) => isPointOfNoReturn);
+  const { text, hasNoClaim } = steps[index]!;
 
-  return { index, text: steps[index]!.text, isPastReturn };
+  return { index, text, isPastReturn, hasNoClaim };
 }
 
 export function reportOfWorkflow(record: WorkflowRecord): OperationReport {

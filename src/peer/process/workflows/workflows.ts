@@ -54,6 +54,12 @@ export class Workflows {
     return isForAdmins ? { ...report, messages: undefined, problem } : report;
   }
 
+  withoutOutput(report: OperationReport): OperationReport {
+    const hasOutput = this.#init.all.some((one) => one.kind === report.kind && one.hasOutput);
+
+    return hasOutput ? { ...report, messages: undefined } : report;
+  }
+
   /** Lets this peer own workflows. */
   start(): void {
     this.#timer = setInterval(() => void this.#sweep(), workflowSweepMs).unref();

@@ -46,7 +46,7 @@ function checkOwner({ log }: HostingWorld, { before, after, ended, write }: Work
 function checkClaim(world: HostingWorld, app: string): void {
   const restore = world.database(`${app}.db`)?.restore;
   const isRestoring = restore !== undefined && restore.outcome === undefined && restore.workflow === undefined;
-  const count = world.workflows().filter((one) => one.app === app).length + Number(isRestoring);
+  const count = world.workflows().filter((one) => one.app === app && !one.step.hasNoClaim).length + Number(isRestoring);
   if (count > 1) world.log.violate(`OPS-4: two operations change the data of ${app} at the same time`);
 
   if (count > 0 && world.runs(app).some((run) => isPreparation(run) && run.state === 'begun'))

@@ -7,6 +7,7 @@ import {
   type Changed,
   changeIdBytes,
   hasFinishedRound,
+  type ImageChange,
   isInProgress,
   isRollingOut,
   isUnderWay,
@@ -195,6 +196,37 @@ export class Commands {
     return this.#submit((operations, client) => operations.takePoint(appName, undefined, client));
   }
 
+  /** `deploy --rehearse`, or with `isUpgrade` `deploy --upgrade-postgres`. */
+  rehearse(plan: AppPlan, isUpgrade = false): Promise<Outcome> {
+    const begin = async ({ apps, operations: { updates } }: SimulatedPeer): Promise<Result<string, string>> => {
+      const draft = await apps.admin.draft(this.#world.app(appName)!, deploymentOf(plan));
+      if (!draft.ok) return draft;
+      if (!isUpgrade) return updates.rehearse({ app: appName, content: draft.value }, by);
+
+      const begun = await updates.upgrade(appName, draft.value, by);
+      return begun.ok ? success(begun.value!) : begun;
+    };
+
+    return this.#send(begin, (id) => this.#followWorkflow(id));
+  }
+
+  /** `updates check`, and `updates rehearse`, which is cancelled. The world has no model for the copy of a volume. */
+  findUpdate(): Promise<Outcome> {
+    return this.#send(async ({ operations }) => {
+      await operations.updates.check(appName);
+      const begun = await operations.updates.rehearse({ app: appName, changes: await changesAt(operations) }, by);
+      if (!begun.ok) return begun;
+
+      const report = { id: begun.value, app: appName, kind: 'rehearsal', title: '', state: 'running' } as const;
+      return operations.cancel(report, { by, isAdmin: true, mayAbandon: false });
+    });
+  }
+
+  /** `updates apply --accept-unknown`. */
+  applyUpdate(): Promise<Outcome> {
+    return this.#submit(async (operations) => operations.updates.apply(appName, await changesAt(operations), by, true));
+  }
+
   /** `apps restore --point` or `--at`, or `rollback --with-data`. */
   restoreApp(target: RestoreTarget): Promise<Outcome> {
     return this.#submit((operations, client) => operations.restoreApp(appName, target, true, client));
@@ -354,6 +386,12 @@ export class Commands {
 
     return running.length === 0 ? undefined : random.pick(running).request(request);
   }
+}
+
+async function changesAt({ updates }: LongOperations): Promise<readonly ImageChange[]> {
+  const found = await updates.changesOf({ app: appName });
+
+  return found.ok ? found.value.changes : [];
 }
 
 function deploymentOf(plan: AppPlan) {

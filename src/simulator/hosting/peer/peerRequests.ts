@@ -63,6 +63,8 @@ async function serve({ to, peer, world }: Server, url: URL, body: Uint8Array | u
   switch (route) {
     case 'status':
       return statusOf(to, world);
+    case 'apps':
+      return [];
     case 'upgrade':
       return hash === undefined ? { canUpgrade: true } : peer.maintenance.packages.read(hash);
     case 'backup-changes': {

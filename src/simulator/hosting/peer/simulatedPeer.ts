@@ -1,8 +1,9 @@
 import { devNull } from 'node:os';
 import { join } from 'node:path';
-import { AssertionError } from '../../../foundation/base/index.ts';
+import { AssertionError, success } from '../../../foundation/base/index.ts';
 import { System } from '../../../foundation/component/index.ts';
 import type { World } from '../../../foundation/world/index.ts';
+import { effectiveSettings } from '../../../management/autopilot/index.ts';
 import { RepositoryService } from '../../../peer/process/backupRounds/index.ts';
 import { ChangeSpool } from '../../../peer/process/changeLog/index.ts';
 import { type LifecycleListener, startRoot } from '../../../peer/process/core/root.ts';
@@ -14,6 +15,7 @@ import { MaintenanceTerm, SystemPolicy } from '../../../peer/process/records/ind
 import { repositoryFolderIn } from '../../../peer/process/repository/index.ts';
 import { AppRuntime } from '../../../peer/process/runtime/index.ts';
 import type { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
+import { withPulledImage } from '../applications.ts';
 import { savedSystem } from '../backups/savedSystemModel.ts';
 import { policyMs, systemId } from '../limits.ts';
 import type { Machine, Surroundings } from '../machine.ts';
@@ -100,6 +102,12 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
     backups: storeBackups,
     runner,
     recovery: { policy, recovery, ...fromSavedSystem },
+    updates: {
+      ...entry,
+      runner,
+      pullImages: async (_name, { services }) => success(services.map(withPulledImage)),
+      settings: () => effectiveSettings(policy.lastValues ?? {}, {}).settings,
+    },
   });
   operations.start(manager);
   runner.beginGuardWork = (app) => operations.guardWork.begin(app);

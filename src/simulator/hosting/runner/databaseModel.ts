@@ -8,6 +8,7 @@ import {
   type Restore,
 } from '../../../apps/hosting/index.ts';
 import { type Disk, type PostgresHost, PostgresModel } from '../../models/index.ts';
+import { postgresMajor } from '../applications.ts';
 import type { BackupModel } from '../backups/backupModel.ts';
 import type { Clocks } from '../clocks.ts';
 import { archiveWaitMs, restoreMsMax, restoreMsMin } from '../limits.ts';
@@ -80,7 +81,7 @@ export class DatabaseModel {
 
     const { restore, problem } = this.#work;
     const { lineage } = restore;
-    if (this.#host.restored?.lineage === lineage) return { lineage, problem: '' };
+    if (this.#host.restored?.lineage === lineage) return { lineage, problem: '', ...majorAfter(restore) };
 
     return problem === undefined ? undefined : { lineage, problem };
   }
@@ -141,6 +142,7 @@ export class DatabaseModel {
     const { lineage, atMs, isToEnd, point, source } = work.restore;
     const lateMs = this.#host.nowMs() - work.dueMs;
     if (lateMs < 0) return;
+    if (work.restore.upgradesTo !== undefined) return this.#upgrade(lineage);
 
     const { name } = source!;
     const log =
@@ -149,4 +151,17 @@ export class DatabaseModel {
     else if (log !== 'incomplete') this.#host.restored = { lineage, log, timeline: 1, promotedIn: 0 };
     else if (lateMs > archiveWaitMs) work.problem = 'its backups end before that time';
   }
+
+  /** It copies what the primary has, once that answers. */
+  #upgrade(lineage: string): void {
+    const { primary, term } = this.#order!.record;
+    const log = this.#host.reach(primary)?.logOf(term);
+
+    if (log !== undefined) this.#host.restored = { lineage, log: [...log], timeline: 1, promotedIn: 0 };
+  }
+}
+
+/** A restore in this world reads the backup of the first version. */
+function majorAfter({ upgradesTo = postgresMajor }: Restore): { readonly major: number } {
+  return { major: upgradesTo };
 }

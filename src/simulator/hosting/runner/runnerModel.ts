@@ -14,7 +14,7 @@ import type { ConversionRunner } from '../../../peer/process/longOperations/inde
 import { RunnerData } from '../../../peer/process/runtime/index.ts';
 import type { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
 import { type SimulatedRun, SimulatedRunner } from '../../models/index.ts';
-import { appName, faultyCommand, jobCommand, postgresMajor, storeName } from '../applications.ts';
+import { appName, digestInRegistry, faultyCommand, jobCommand, postgresMajor, storeName } from '../applications.ts';
 import {
   copyMsMax,
   instanceBytes,
@@ -155,9 +155,11 @@ export class RunnerModel implements Runner, ConversionRunner {
     return this.#converting.includes(app);
   }
 
-  /** Each image passes its trial. */
+  /** Each image passes its trial, and each page is served. */
   readonly runJob = (async (job, _say, left) => {
-    assert(job.kind === 'trial', 'a conversion needs no other job');
+    if (job.kind === 'page') return success({ url: job.page.url, status: 200 });
+    if (job.kind === 'registry') return success(job.asksFor === 'tags' ? [] : [digestInRegistry(job.reference)]);
+    assert(job.kind === 'trial', 'the workflows need no other job');
 
     const isDone = await this.#work(trialMsMax, left);
     return isDone ? success({ postgres: { major: postgresMajor, collations: '' } }) : failure('it was cancelled');

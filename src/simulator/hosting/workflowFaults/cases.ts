@@ -2,11 +2,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { WorkflowKind } from '../../../management/httpApi/index.ts';
+import { rehearsalNameOf } from '../../../peer/process/workflows/index.ts';
 import { restoreFenceKey } from '../../../sdk/appSdk/core/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import {
   appName,
   databaseName,
+  postgresMajor,
   previewName,
   shopPlan,
   storeName,
@@ -33,7 +35,7 @@ export interface WorkflowCase {
   effect(): Effect;
 }
 
-export const kindsWithVolume: readonly WorkflowKind[] = ['restore-point', 'app-restore'];
+export const kindsWithVolume: readonly WorkflowKind[] = ['restore-point', 'app-restore', 'update'];
 
 /** Each deploys the applications that its workflow needs. */
 export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) => Promise<WorkflowCase>>> = {
@@ -137,6 +139,58 @@ export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) 
     };
   },
 
+  async rehearsal(world) {
+    await deployShop(world);
+
+    return {
+      begin: (commands) => commands.rehearse(shopPlan({ schema: 2, isFaulty: false })),
+      effect() {
+        const hasPassed = world.endedWorkflows().some(({ messages }) => messages?.at(-1)?.includes('has passed'));
+        const isUntouched = world.app(appName)!.releases.length === 1 && !hasRehearsalLeft(world);
+
+        return isUntouched ? effectOf(hasPassed, !hasPassed) : 'partial';
+      },
+    };
+  },
+
+  async update(world) {
+    await deployShop(world, volumePlan({ image: 1, migrates: true }));
+    await new Commands(world, quietMsMax).findUpdate();
+
+    const kinds = ['folder', 'database', 'store'] as const;
+    const hasMigration = (kind: (typeof kinds)[number]): boolean =>
+      presentWrites(world, kind).some(({ author }) => author.task?.release === 2);
+
+    return {
+      begin: (commands) => commands.applyUpdate(),
+      effect() {
+        const kept = [world.app(appName)!.live === 2, ...kinds.map(hasMigration)];
+
+        return effectOf(!kept.includes(false), !kept.includes(true));
+      },
+    };
+  },
+
+  async 'database-upgrade'(world) {
+    await deployShop(world);
+    const plan = shopPlan({ schema: 1, isFaulty: false });
+    const later = { postgres: { version: postgresMajor + 1 } };
+    const services = plan.services.map((service) => (service.engine ? { ...service, ...later } : service));
+    const before = world.ledger.lastOf(world.database(databaseName)!.lineage)!.log;
+
+    return {
+      begin: (commands) => commands.rehearse({ ...plan, services }, true),
+      effect() {
+        const { major, lineage } = world.database(databaseName)!;
+        const { live, releases } = world.app(appName)!;
+        const { log } = world.ledger.lastOf(lineage)!;
+        if (hasRehearsalLeft(world) || !before.every((entry, i) => log[i] === entry)) return 'partial';
+
+        return effectOf(major > postgresMajor && live === 2, major === postgresMajor && releases.length === 1);
+      },
+    };
+  },
+
   async recovery(world) {
     await world.until(() => world.consensus.isAvailable);
 
@@ -172,6 +226,11 @@ async function pastOfStore(world: HostingWorld): Promise<number> {
   await world.until(() => state() !== saved);
 
   return atMs;
+}
+
+/** The data of its copy goes with the next sweeps. */
+function hasRehearsalLeft(world: HostingWorld): boolean {
+  return world.endedWorkflows().some(({ id }) => world.app(rehearsalNameOf(id)) !== undefined);
 }
 
 function effectOf(isWhole: boolean, isNone: boolean): Effect {
