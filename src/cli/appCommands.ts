@@ -2,6 +2,7 @@ import { type Command, type CommandOptions, Option } from 'commander';
 import { Exit } from './core/exit.ts';
 import { wholeNumber } from './core/wholeNumber.ts';
 import { addPointCommands } from './points/pointCommands.ts';
+import { addUpdateCommands } from './updates/updateCommands.ts';
 
 /** The options that select a peer. */
 type OfPeers = readonly [http: Option, data: Option];
@@ -25,6 +26,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
         : (await import('./apps/apps.ts')).rollback(name, options),
     );
   addPointCommands(program, add);
+  addUpdateCommands(program, add);
   add(program, 'scale', 'Set how many instances a service has.')
     .argument(
       '<app.service=instances...>',
@@ -104,6 +106,19 @@ function addDeployCommand(program: Command, add: Add): void {
     )
     .option('--with-jobs', 'let the jobs of such a copy run from now on')
     .option('--expires <time>', 'make a preview, which is deleted with its data this long from now, such as 3d')
+    .addOption(
+      new Option(
+        '--rehearse',
+        'try the release on a copy of the application and its data, and deploy nothing',
+      ).conflicts(['check', 'init', 'expires', 'dataFrom', 'withJobs']),
+    )
+    .addOption(
+      new Option(
+        '--upgrade-postgres',
+        'give databases the later major version that the file names, after a rehearsal. The application stops meanwhile',
+      ).conflicts(['expires', 'dataFrom', 'withJobs']),
+    )
+    .option('--exact-images', 'take the images that the file names, although updates have replaced or rejected them')
     .option('--drop-variables', 'go on although variables of a Compose file lose their values')
     .option('--leave-data', 'go on although a renamed service gets an empty database, folder or store')
     .action(async (folder, options) => (await import('./deploy/deploy.ts')).deploy(folder, options));

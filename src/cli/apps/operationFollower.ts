@@ -86,7 +86,7 @@ export async function runWorkflow(
   subject: string,
   unchanged: string,
   flags: PeerFlags,
-  form?: Form,
+  { form, method = 'POST' }: { readonly form?: Form; readonly method?: 'PUT' | 'POST' } = {},
 ): Promise<void> {
   const stream = new AbortController();
   let id: string | undefined;
@@ -99,7 +99,7 @@ export async function runWorkflow(
     stream.abort();
   };
   const options = { begun, stopped: stream.signal };
-  const end = await followLines(path, 'POST', flags, form, options).catch((error) => {
+  const end = await followLines(path, method, flags, form, options).catch((error) => {
     if (id === undefined) throw error;
   });
 

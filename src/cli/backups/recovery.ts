@@ -39,7 +39,7 @@ export async function recover(
     allowsMissing: allowMissing ?? false,
   };
   const form = { type: 'application/json', body: Buffer.from(JSON.stringify(request)) };
-  await runWorkflow('/backups/recovery', 'The recovery', 'Nothing was restored', peer, form);
+  await runWorkflow('/backups/recovery', 'The recovery', 'Nothing was restored', peer, { form });
 
   // From now on the same command is refused.
   await fetchText('/backups/recovery', peer, 'DELETE', undefined, deployKeyIn(peer.data));

@@ -9,6 +9,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     logs: 'show what an application prints',
     rollback: 'go back to an earlier release',
     points: 'show and take restore points of applications',
+    updates: 'show, rehearse and apply newer images',
     operations: 'follow or cancel deployments, restores and jobs',
     secrets: 'set values that only an application sees',
     run: 'run a command beside an application',

@@ -7,11 +7,12 @@ import {
 } from '../../apps/hosting/index.ts';
 import { levelFor } from '../../foundation/base/index.ts';
 import { previewSecondsMax } from '../../management/httpApi/index.ts';
-import { exitFor, followOperation } from '../apps/operationFollower.ts';
-import { followRollout } from '../apps/rollout.ts';
+import { exitFor, followOperation, runWorkflow } from '../apps/operationFollower.ts';
+import { followRollout, readApp } from '../apps/rollout.ts';
 import { openAdvice } from '../connection/changeRequest.ts';
 import { type Begun, type Form, followLines } from '../connection/deployLines.ts';
 import { checkLevel } from '../connection/levelCheck.ts';
+import { PatientReader } from '../connection/patientReader.ts';
 import { durationMsOf } from '../core/duration.ts';
 import { Exit } from '../core/exit.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
@@ -36,6 +37,12 @@ interface DeployFlags extends CheckFlags {
   readonly dataFrom?: string;
   /** Ends the hold of the jobs of such a copy. */
   readonly withJobs?: boolean;
+  /** Try the release on a copy, and deploy nothing. */
+  readonly rehearse?: boolean;
+  /** Databases may get later major versions. */
+  readonly upgradePostgres?: boolean;
+  /** Ignore what updates have decided. */
+  readonly exactImages?: boolean;
 }
 
 /** Runs what is in a folder on the peers, and waits until it serves. */
@@ -74,6 +81,13 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
 
   if (flags.expires !== undefined) await checkLevel('--expires', levelFor.previews, 'the current version', flags);
   if (flags.dataFrom !== undefined) await checkLevel('--data-from', levelFor.workflows, 'the current version', flags);
+  if (flags.rehearse || flags.upgradePostgres)
+    await checkLevel(
+      flags.rehearse ? '--rehearse' : '--upgrade-postgres',
+      levelFor.updates,
+      'the current version',
+      flags,
+    );
 
   const files = await packedRelease(app);
   for (const line of [releaseLine(app, files), ...app.notes]) console.log(line);
@@ -83,7 +97,27 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   const named = await withNames(app, flags, host);
   for (const path of archivesOf(file)) await uploadArchive(name, app.folder, path, flags);
 
-  await send(name, query, await formOf(named, files), flags);
+  const form = await formOf(named, files);
+  if (flags.rehearse) return rehearse(name, query, form, flags);
+
+  return flags.upgradePostgres ? upgrade(name, query, form, flags) : send(name, query, form, flags);
+}
+
+/** Either way the newest release is that of this deployment. */
+async function upgrade(name: string, query: URLSearchParams, form: Form, flags: DeployFlags): Promise<void> {
+  await runWorkflow(`/apps/${name}?${query}`, 'The upgrade', 'Nothing was deployed', flags, { form, method: 'PUT' });
+
+  const { rollout } = await readApp(name, new PatientReader(flags, 'The deployment'));
+  await followRollout(name, rollout!.to, flags);
+}
+
+async function rehearse(name: string, query: URLSearchParams, form: Form, flags: DeployFlags): Promise<void> {
+  await runWorkflow(`/apps/${name}?${query}`, 'The rehearsal', 'The rehearsal has not passed', flags, {
+    form,
+    method: 'PUT',
+  });
+
+  console.log('Nothing was deployed. To deploy this release, run the command without --rehearse.');
 }
 
 async function send(name: string, query: URLSearchParams, form: Form, flags: DeployFlags): Promise<void> {
@@ -112,13 +146,18 @@ function previewSecondsIn(text: string): number {
   return seconds;
 }
 
-function queryOf({ leaveData, expires, dataFrom, withJobs, env }: DeployFlags): URLSearchParams {
+function queryOf(flags: DeployFlags): URLSearchParams {
+  const { leaveData, expires, dataFrom, withJobs, env } = flags;
+
   return new URLSearchParams({
     ...(leaveData && { 'leave-data': '' }),
     ...(expires !== undefined && { expires: String(previewSecondsIn(expires)) }),
     ...(dataFrom !== undefined && { 'data-from': dataFrom }),
     ...((env ?? dataFrom) !== undefined && { 'copy-data': '' }),
     ...(withJobs && { 'with-jobs': '' }),
+    ...(flags.exactImages && { 'exact-images': '' }),
+    ...(flags.upgradePostgres && { 'upgrade-postgres': '' }),
+    ...(flags.rehearse && { rehearse: '' }),
   });
 }
 
