@@ -59,5 +59,5 @@ export const slowTests = [
   'test/security/{permissions,tokens}.test.ts',
   'test/simulator/explorer.test.ts',
   'test/store/{folderLock,largeSystem}.test.ts',
-  'test/years/{backups,cleanUp,hosting,maintenance}.test.ts',
+  'test/years/{backups,cleanUp,hosting,maintenance,updates}.test.ts',
 ];
