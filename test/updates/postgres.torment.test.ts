@@ -1,0 +1,180 @@
+import { join } from 'node:path';
+import { beforeAll, expect, test, vi } from 'vitest';
+import { startWithImages } from '../fixtures/containers/containerBed.ts';
+import { reportOf, runIn, writeFiles } from '../fixtures/containers/projects.ts';
+import { pause } from '../fixtures/peers/processes.ts';
+import { sized } from '../fixtures/size.ts';
+import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
+import { eventually, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
+import type { Machine } from '../fixtures/testBed/machine.ts';
+import { startWriting } from '../fixtures/testBed/steadyWriter.ts';
+import { commandMsMax } from '../fixtures/testBed/terminal.ts';
+import { operationMsMax, outputOf, setPolicy, untilRehearsalsAreGone } from './updatedSystem.ts';
+
+vi.setConfig({ testTimeout: 2 * operationMsMax });
+
+const bed = bedForFile();
+/** Each has about a kilobyte. */
+const documents = sized({ small: 5_000, large: 1_900_000 });
+let home = bed.first;
+
+const schema = `create extension vector;
+create role reader login password 'of the reader';
+create table orders (id bigserial primary key, number int);
+grant select on orders to reader;
+create unlogged table drafts as select 'kept' as text;
+create table documents (id serial primary key, body text, place vector(3));
+create index on documents using hnsw (place vector_l2_ops) where id <= 1000;
+select lo_from_bytea(77, 'large');
+create database "other's db";
+alter system set work_mem = '9MB';`;
+
+/** Each request to `web` commits an order. */
+const page = `#!/bin/sh
+read -r _ path _
+number=\${path#/}
+if [ -z "$number" ] || psql -qc "insert into orders (number) values ($number)" >&2; then status=200; else status=500; fi
+while read -r line && [ \${#line} -gt 1 ]; do :; done
+printf 'HTTP/1.0 %s x\\r\\nContent-Length: 0\\r\\n\\r\\n' $status`;
+const server = `#!/usr/bin/perl
+use IO::Socket::INET;
+$SIG{TERM} = sub { exit };
+$SIG{CHLD} = 'IGNORE';
+my $port = IO::Socket::INET->new(LocalPort => 80, Listen => 9, ReuseAddr => 1);
+while (1) {
+  my $client = $port->accept or next;
+  next if fork;
+  $SIG{CHLD} = 'DEFAULT';
+  open STDIN, '<&', $client;
+  open STDOUT, '>&', $client;
+  exec '/app/page';
+}`;
+
+function deploy(image, options = '') {
+  const compose = `services:
+  web:
+    image: pgvector:15
+    entrypoint: [/app/server]
+    ports: ["80"]
+    volumes: ["./app:/app:ro"]
+    depends_on: [db]
+    environment: { PGHOST: db, PGUSER: shop, PGPASSWORD: secret }
+    x-selfman: { store: false }
+  db:
+    image: ${image}
+    volumes: ["./schema.sql:/docker-entrypoint-initdb.d/schema.sql:ro"]
+    environment: { POSTGRES_USER: shop, POSTGRES_PASSWORD: secret }`;
+  const files = { 'compose.yaml': compose, 'schema.sql': schema, 'app/page': page, 'app/server': server };
+  writeFiles(join(home.home, 'shop'), files);
+
+  return outputOf(home, `deploy ./shop ${options}`);
+}
+
+const sql = (text, login = '') => eventually(() => runIn(home, 'shop', 'web', `${login} psql -Atd shop -c "${text}"`));
+const database = async () => (await home.data()).find(({ app, service }) => app === 'shop' && service === 'db');
+const numbers = async () => (await sql('select number from orders')).split('\n').map(Number);
+const upgradeAt = async (machine) =>
+  JSON.parse(await machine.selfman('operations --all --json')).findLast(({ kind }) => kind === 'database-upgrade');
+
+/** Returns the numbers of the orders that were acknowledged during `work`, if the database has each of them. */
+async function whileOrdering(first, work) {
+  const writer = startWriting((number) => home.request('shop', `/${first + number}`));
+  await writer.untilMore();
+  await work();
+  await writer.untilMore();
+
+  const acknowledged = (await writer.stop()).map((number) => first + number);
+  console.log(`${acknowledged.length} orders. The longest pause between two: ${writer.longestGapMs()} ms`);
+  expect(await numbers()).toEqual(expect.arrayContaining(acknowledged));
+  return acknowledged;
+}
+
+beforeAll(async () => {
+  await startWithImages(bed, {
+    'pgvector:15': 'pgvector:15',
+    'pgvector:18': 'pgvector:18',
+    'postgres:18': 'pgvector:none',
+  });
+  await setPolicy(bed, '');
+  await deploy('pgvector:15');
+
+  const rows = `select (select string_agg(md5(i::text || j), '') from generate_series(1, 32) j), array[i, 1, 2]::vector`;
+  for (let from = 1; from <= documents; from += 100_000)
+    await sql(
+      `insert into documents (body, place) ${rows} from generate_series(${from}, ${Math.min(documents, from + 99_999)}) i`,
+    );
+
+  await untilCopiesFollow(home, operationMsMax);
+  await home.selfman('backups now', operationMsMax);
+  console.log(await sql("select pg_size_pretty(pg_database_size('shop'))"));
+}, 3 * testMsMax);
+
+test('a later version needs the option', async () => {
+  expect(await deploy('pgvector:18')).toMatch(/^Failed.*unless you ask for 18: add --upgrade-postgres/s);
+});
+
+test('a missing extension is refused while the old version serves', async () => {
+  await whileOrdering(0, async () => {
+    const output = await deploy('postgres:18', '--upgrade-postgres');
+
+    expect(output).toMatch(/^Failed.*Nothing was deployed.*PostgreSQL 18 lacks the extension vector/s);
+    expect(output).not.toContain('Stopping');
+  });
+
+  await untilRehearsalsAreGone(home);
+});
+
+let beforeUpgrade: string;
+
+test('PG-20: 15 becomes 18 while a client writes, also if the peer that copies it dies', async () => {
+  await sql('insert into orders (number) values (-1)');
+  await pause(1_000);
+  beforeUpgrade = new Date().toISOString();
+  await pause(1_000);
+
+  let victim: Machine;
+  await whileOrdering(100_000, async () => {
+    const upgrade = deploy('pgvector:18', '--upgrade-postgres');
+    const restore = await eventually(async () => {
+      const found = (await database()).restore;
+      expect(found.state).toBe('running');
+      return found;
+    }, operationMsMax);
+
+    victim = bed.machine(restore.peer);
+    home = bed.machines.find((machine) => machine !== victim);
+    await victim.powerOff();
+    await upgrade;
+
+    expect(await outputOf(home, `operations follow ${(await upgradeAt(home)).id}`)).toMatch(
+      /db runs PostgreSQL 18.*The standbys follow, and the new version has its first backup/s,
+    );
+    await eventually(async () => expect((await reportOf(home, 'shop')).release).toBe(2));
+  });
+
+  await victim.powerOn();
+  expect(await sql('show server_version')).toMatch(/^18/);
+  expect(await sql('select count(*) from documents')).toBe(String(documents));
+  expect(await sql("select id from documents where id <= 1000 order by place <-> '[7,1,2]' limit 1")).toBe('7');
+  expect(await sql("select text, encode(lo_get(77), 'escape'), current_setting('work_mem') from drafts")).toBe(
+    'kept|large|9MB',
+  );
+  expect(await sql("select count(*) from pg_database where datname like 'other_s db'")).toBe('1');
+  expect(await sql('select count(*) > 0 from orders', "PGUSER=reader PGPASSWORD='of the reader'")).toBe('t');
+
+  await untilCopiesFollow(home, operationMsMax);
+  await untilRehearsalsAreGone(home);
+});
+
+test('a time before the upgrade can be restored, and that can be undone', async () => {
+  const later = await numbers();
+
+  const output = await outputOf(home, `apps restore shop --at ${beforeUpgrade}`);
+  expect(await sql('show server_version')).toMatch(/^15/);
+  expect((await numbers()).at(-1)).toBe(-1);
+
+  await eventually(async () => expect((await database()).state).toBe('ok'), commandMsMax);
+  await outputOf(home, /To undo this restore: selfman (.*)/.exec(output)[1]);
+  expect(await sql('show server_version')).toMatch(/^18/);
+  expect(await numbers()).toEqual(later);
+});
