@@ -52,9 +52,9 @@ describe('under systemd', { timeout: guestMsMax }, () => {
     expect((await server.outcomeOf('selfman service --uninstall --data /srv/other')).errors).toContain('no unit');
     await server.run('selfman service --uninstall');
 
-    expect(
-      await server.run("find /etc/systemd /sys/fs/cgroup -name 'selfman*'; pgrep -x 'node|httpd|postgres' || true"),
-    ).toBe('');
+    // The settings of the machine stay.
+    const files = "find /etc/systemd /sys/fs/cgroup -name 'selfman*' -not -name selfman-.service.d";
+    expect(await server.run(`${files}; pgrep -x 'node|httpd|postgres' || true`)).toBe('');
     expect((await server.outcomeOf('selfman service --uninstall')).errors).toContain('Nothing was removed');
 
     await server.run('selfman service --install');
