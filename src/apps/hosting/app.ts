@@ -258,6 +258,13 @@ export function isSameIn(app: App, service: string, a: number, b: number): boole
   return versionIn(a) === versionIn(b);
 }
 
+/** Whether a service is a container with the same image in both releases. */
+export function hasSameImage(service: string, a: Release, b: Release): boolean {
+  const [first, second] = [a, b].map(({ services }) => services.find(({ name }) => name === service)?.container?.image);
+
+  return first !== undefined && first.digest === second?.digest;
+}
+
 declare module '../../store/records/index.ts' {
   interface RecordValues {
     apps: App;

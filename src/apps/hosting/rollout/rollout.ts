@@ -1,5 +1,6 @@
 import {
   type App,
+  hasSameImage,
   isActiveIn,
   isRollingOut,
   isUnprepared,
@@ -146,8 +147,14 @@ function startFault(snapshot: AppSnapshot, release: Release): string | undefined
   const keepers = release.services.filter(({ keep }) => keep !== undefined).map(({ name }) => name);
   if (instances.some(({ service, isOverdue }) => isOverdue && keepers.includes(service))) return undefined;
 
-  const failing = instances.find((one) => hasFailedToStart(one, instances));
-  return failing && `${failing.id} on peer ${failing.peer} does not start: ${failing.problem}`;
+  // UPDATE-2: a second attempt may start on what a failed migration has left.
+  const { app } = snapshot;
+  const mustNotCrash = app.rollout!.guard?.isExclusive && isClosed(app);
+  const hasCrashed = ({ service, state, restarts }: InstanceReport): boolean =>
+    (state === 'failing' || restarts > 0) && !hasSameImage(service, releaseOf(app, app.live)!, release);
+
+  const failing = instances.find((one) => hasFailedToStart(one, instances) || (mustNotCrash && hasCrashed(one)));
+  return failing && `${failing.id} on peer ${failing.peer} does not start: ${failing.problem || 'it has crashed'}`;
 }
 
 /** Containers often exit until their database is up, and count on being restarted. */
