@@ -16,6 +16,9 @@ export interface Version {
 
 export const defaultTag = 'latest';
 
+/** The number of a build at the end of a suffix, as in `-ls123` and `-debian-12-r3`. */
+const buildPattern = /-(ls|r)(\d{1,9})$/;
+
 /** Returns undefined for a reference with a digest, which never moves. */
 export function taggedImageOf(reference: string): TaggedImage | undefined {
   if (reference.includes('@')) return undefined;
@@ -36,10 +39,15 @@ export function compareTags(a: string, b: string): number | undefined {
   const [first, second] = [versionOf(a), versionOf(b)];
   if (first === undefined || second === undefined) return undefined;
 
-  const formOf = ({ prefix, numbers, suffix }: Version): string => `${prefix}${numbers.length}${suffix}`;
+  const formOf = ({ prefix, numbers, suffix }: Version): string =>
+    `${prefix}${numbers.length}${suffix.replace(buildPattern, '-$1#')}`;
   if (formOf(first) !== formOf(second)) return undefined;
 
-  return first.numbers.map((number, i) => number - second.numbers[i]!).find((difference) => difference !== 0) ?? 0;
+  const [own, other] = [first, second].map(({ numbers, suffix }) => [
+    ...numbers,
+    Number(buildPattern.exec(suffix)?.[2] ?? 0),
+  ]);
+  return own!.map((number, i) => number - other![i]!).find((difference) => difference !== 0) ?? 0;
 }
 
 /** Returns the later tags of the same form, the latest first. */

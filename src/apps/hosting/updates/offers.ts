@@ -39,11 +39,15 @@ export interface Attempt {
   readonly changes: readonly ImageChange[];
 }
 
+/** By digest: the major version of an image whose tag has none; null if no other tag shows it. */
+export type Majors = Readonly<Record<string, number | null>>;
+
 export interface AppUpdates {
   /** The last question to the registries. `basis`: the images and the reach that it was about. */
   readonly check?: { readonly atMs: number; readonly basis: string; readonly problem?: string | undefined };
   readonly offers: readonly Offer[];
   readonly announcements: readonly Announcement[];
+  readonly majors?: Majors;
   readonly refused: readonly RefusedImage[];
   readonly attempt?: Attempt | undefined;
   readonly notice?: Notice | undefined;
@@ -118,7 +122,9 @@ export function refusalOf(
   { changes }: Pick<Offer, 'changes'>,
   { refused }: Pick<AppUpdates, 'refused'>,
 ): RefusedImage | undefined {
-  return refused.findLast(({ digest }) => changes.some(({ to }) => to.digest === digest));
+  return refused.findLast(({ digest }) =>
+    changes.some(({ from, to }) => to.digest === digest && from.digest !== digest),
+  );
 }
 
 export function withRefusal(

@@ -2,15 +2,18 @@ import { expect, test } from 'vitest';
 import { taggedService } from '../../../../test/fixtures/rigs/taggedService.ts';
 import { findUpdates } from './imageSearch.ts';
 
-/** `images`: the digests by their references. Returns the new references of each group, and the announcements. */
-async function find(services, images, reach = 'patch') {
-  const registry = {
+/** `images`: the digests by their references. */
+function registryWith(images) {
+  return {
     tags: async (repository) =>
       Object.keys(images).flatMap((one) => (one.startsWith(`${repository}:`) ? one.split(':')[1] : [])),
-    knownDigest: async (reference) => images[reference],
     digest: async (reference) => images[reference] ?? Promise.reject(new Error(`${reference} is unknown`)),
   };
-  const { found, announcements, failures } = await findUpdates({ services }, reach, registry);
+}
+
+/** Returns the new references of each group, and the announcements. */
+async function find(services, images, reach = 'patch', majors = {}) {
+  const { found, announcements, failures } = await findUpdates({ services }, reach, registryWith(images), majors);
 
   return [
     ...found.map((changes) => changes.map(({ to }) => to.reference).join(' and ')),
@@ -56,6 +59,23 @@ test('latest does not cross into a new major', async () => {
   expect(await find(services, { ...images, 'wiki:latest': 'wiki:2.0.0' })).toEqual([
     'not wiki:latest: it has gone from the major version 1 to 2',
   ]);
+});
+
+test('a new major behind latest stays announced after the old one was rebuilt', async () => {
+  const services = [taggedService('web', 'wiki:latest', 'first build')];
+  const before = { 'wiki:1.2.3': 'first build', 'wiki:latest': 'first build' };
+  const { majors } = await findUpdates({ services }, 'patch', registryWith(before));
+
+  const images = { ...published('wiki:1.2.3', 'wiki:2.0.0'), 'wiki:latest': 'wiki:2.0.0' };
+  expect(await find(services, images, 'patch', majors)).toEqual([expect.stringContaining('major version 1 to 2')]);
+  expect(await find(services, images)).toEqual([expect.stringContaining('no tag shows that of the running image')]);
+  expect(await find(services, { ...images, 'wiki:latest': 'wiki:1.2.3' }, 'patch', majors)).toEqual(['wiki:latest']);
+});
+
+test('the number of a build counts as a patch', async () => {
+  const images = published('wiki:1.2.3-ls9', 'wiki:1.2.3-ls10', 'wiki:1.2.4-rc1');
+
+  expect(await find([taggedService('web', 'wiki:1.2.3-ls9')], images)).toEqual(['wiki:1.2.3-ls10']);
 });
 
 test('images of one maker with one version move together, and others by themselves', async () => {

@@ -4,6 +4,7 @@ import {
   imageVersionOf,
   isWithin,
   laterTags,
+  type Majors,
   type Release,
   stepBetween,
   type TaggedImage,
@@ -13,19 +14,15 @@ import {
 import { isImageDatabase } from '../../../apps/hosting/service/index.ts';
 import type { Reach } from '../../../management/autopilot/index.ts';
 import type { Announcement, ImageChange, ImageVersion } from '../../../management/httpApi/index.ts';
-import { ceilingTagsMax, versionTagsMax } from './limits.ts';
-
-/** `tags` and `digest` throw if the registry does not answer. `knownDigest` never counts as a pull. */
-export interface Registry {
-  tags(repository: string): Promise<readonly string[]>;
-  digest(reference: string): Promise<string>;
-  knownDigest(reference: string): Promise<string | undefined>;
-}
+import { ceilingTagsMax } from './limits.ts';
+import { digestIfAny, type Registry } from './registry.ts';
+import { TagMajors } from './tagMajors.ts';
 
 export interface Findings {
   /** One list for each group of services that has newer images. */
   readonly found: readonly (readonly ImageChange[])[];
   readonly announcements: readonly Announcement[];
+  readonly majors: Majors;
   /** The services about which nothing is known, and why. */
   readonly failures: readonly { readonly services: readonly string[]; readonly problem: string }[];
 }
@@ -49,14 +46,16 @@ export async function findUpdates(
   release: Pick<Release, 'services'>,
   reach: Reach,
   registry: Registry,
+  known: Majors = {},
 ): Promise<Findings> {
+  const majors = new TagMajors(registry, known);
   const found: (readonly ImageChange[])[] = [];
   const announcements: Announcement[] = [];
   const failures: Findings['failures'][number][] = [];
 
   for (const group of groupsIn(release)) {
     try {
-      const { changes, passed } = await search(group, reach, registry);
+      const { changes, passed } = await search(group, reach, registry, majors);
       if (changes.length > 0) found.push(changes);
 
       const { service, repository } = group[0];
@@ -67,7 +66,8 @@ export async function findUpdates(
     }
   }
 
-  return { found, announcements, failures };
+  const digests = release.services.flatMap((service) => imageVersionOf(service)?.digest ?? []);
+  return { found, announcements, failures, majors: majors.of(digests) };
 }
 
 /** Services move together if they have the same image, or the same exact version of images of one maker. */
@@ -91,7 +91,7 @@ function groupsIn({ services }: Pick<Release, 'services'>): readonly Group[] {
   return [...groups.values()];
 }
 
-async function search(group: Group, reach: Reach, registry: Registry) {
+async function search(group: Group, reach: Reach, registry: Registry, majors: TagMajors) {
   const [first] = group;
   const hasVersion = versionOf(first.tag) !== undefined;
   const { tag, passed } = hasVersion ? await chooseTag(group, reach, registry) : { tag: first.tag, passed: undefined };
@@ -103,7 +103,7 @@ async function search(group: Group, reach: Reach, registry: Registry) {
     if (to.reference !== from.reference || to.digest !== from.digest) changes.push({ service, from, to });
   }
 
-  const major = hasVersion || changes.length === 0 ? undefined : await majorBehind(first, changes[0]!, registry);
+  const major = hasVersion ? undefined : await majors.doubtAbout(first, first.version.digest, changes[0]?.to.digest);
   return major === undefined ? { changes, passed } : { changes: [], passed: { tag, reason: major } };
 }
 
@@ -142,33 +142,10 @@ async function tagOfLatest(
   tags: readonly string[],
   registry: Registry,
 ): Promise<string | undefined> {
-  const latest = await registry.knownDigest(`${repository}:${defaultTag}`);
+  const latest = await digestIfAny(registry, `${repository}:${defaultTag}`);
 
   for (const tag of latest === undefined ? [] : tags)
-    if ((await registry.knownDigest(`${repository}:${tag}`)) === latest) return tag;
+    if ((await digestIfAny(registry, `${repository}:${tag}`)) === latest) return tag;
 
   return undefined;
-}
-
-/** Returns a clause if a tag without a version has gone to another major, as far as the numbered tags show that. */
-async function majorBehind(
-  { repository, tag }: Member,
-  { from, to }: ImageChange,
-  registry: Registry,
-): Promise<string | undefined> {
-  const versions = (await registry.tags(repository)).flatMap((one) => {
-    const { numbers = [], suffix } = versionOf(one) ?? {};
-    return numbers.length > 1 && (suffix === '' || suffix === `-${tag}`) ? { tag: one, numbers } : [];
-  });
-  const newestFirst = versions.sort((a, b) => b.numbers.map((n, i) => n - (a.numbers[i] ?? 0)).find(Boolean) ?? 0);
-
-  const majors = new Map<string | undefined, number>();
-  for (const { tag: one, numbers } of newestFirst.slice(0, versionTagsMax)) {
-    majors.set(await registry.knownDigest(`${repository}:${one}`), numbers[0]!);
-    if (majors.has(from.digest) && majors.has(to.digest)) break;
-  }
-
-  const [before, after] = [from, to].map(({ digest }) => majors.get(digest));
-  const isMajor = before !== undefined && after !== undefined && before !== after;
-  return isMajor ? `it has gone from the major version ${before} to ${after}` : undefined;
 }

@@ -23,12 +23,12 @@ export interface ImageJob extends PullRequest {
   readonly peers: readonly (RemoteRunner & { readonly architecture: string })[];
 }
 
-/** A question to a registry. `known digest` has no answer if Docker Hub would count that as a pull. */
+/** A question to a registry. */
 export interface RegistryJob extends Omit<PullRequest, 'platform'> {
   readonly kind: 'registry';
   readonly id: string;
   readonly reference: string;
-  readonly asksFor: 'tags' | 'digest' | 'known digest';
+  readonly asksFor: 'tags' | 'digest';
 }
 
 /** Gets the images of deployments, and passes them on before any release depends on them. */
@@ -65,10 +65,8 @@ export class ImageJobs {
 
     return store.withScratch(async (scratch) => {
       const work = { machine: this.#machine, store, scratch, signal, say: () => undefined };
-      if (asksFor === 'tags') return listTags(work, reference, request);
 
-      const digest = await readDigest(work, reference, request, asksFor === 'digest');
-      return digest === undefined ? [] : [digest];
+      return asksFor === 'tags' ? listTags(work, reference, request) : [await readDigest(work, reference, request)];
     });
   }
 

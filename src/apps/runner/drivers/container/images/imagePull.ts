@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { registrySecret } from '../../../../hosting/index.ts';
 import { privateFileMode, readProcFile } from '../../../machine/index.ts';
 import { pathOf } from '../tools.ts';
-import { dockerHub, type ImageReference, isOnLoopback, loginFor, parseReference } from './imageReference.ts';
+import { type ImageReference, isOnLoopback, loginFor, parseReference } from './imageReference.ts';
 import { digestOf } from './imageStore.ts';
 import { type ImageWork, jailHomeOf, runInJail, startInJail, supervise } from './imageWork.ts';
 import { documentBytesMax, progressMs, stalledMsMax } from './limits.ts';
-import { locationOf, reachesRegistriesDirectly } from './registrySettings.ts';
+import { isAskedDirectly, locationOf } from './registrySettings.ts';
 import { digestOfTag } from './tagDigest.ts';
 
 export interface PullRequest {
@@ -77,7 +77,7 @@ export async function pullImage(work: ImageWork, text: string, request: PullRequ
 async function isUnchanged(reference: ImageReference, { origin }: Pulled): Promise<boolean> {
   if (reference.version.startsWith('@')) return reference.version === `@${origin}`;
 
-  return reachesRegistriesDirectly() && (await digestOfTag(reference)) === origin;
+  return isAskedDirectly(reference.name) && (await digestOfTag(reference)) === origin;
 }
 
 /** Returns the tags of the repository of a reference. Registries do not count that as a pull. */
@@ -92,17 +92,12 @@ export async function listTags(work: ImageWork, text: string, request: PullReque
   return (JSON.parse(String(output)) as { readonly Tags: readonly string[] | null }).Tags ?? [];
 }
 
-/** Returns the digest of a tag by HEAD. If that fails it reads the manifest, at Docker Hub only if it `mayPull`. */
-export async function readDigest(
-  work: ImageWork,
-  text: string,
-  request: PullRequest,
-  mayPull: boolean,
-): Promise<string | undefined> {
+/** Returns the digest of a tag by HEAD. If that fails it reads the manifest, which also gives the reason. */
+export async function readDigest(work: ImageWork, text: string, request: PullRequest): Promise<string> {
   const reference = parseReference(text);
   const login = loginFor(reference, request.logins);
-  const digest = reachesRegistriesDirectly() ? await digestOfTag(reference, login) : undefined;
-  if (digest !== undefined || (!mayPull && reference.registry === dockerHub)) return digest;
+  const digest = isAskedDirectly(reference.name) ? await digestOfTag(reference, login) : undefined;
+  if (digest !== undefined) return digest;
 
   const source = `docker://${reference.name}${reference.version}`;
   return digestOf(await askSkopeo(work, reference, request, ['inspect', '--raw', source]));

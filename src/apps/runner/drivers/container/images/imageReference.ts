@@ -1,4 +1,4 @@
-export const dockerHub = 'docker.io';
+const dockerHub = 'docker.io';
 
 export interface ImageReference {
   /** With its port. */

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { locationOf, reachesRegistriesDirectly } from './registrySettings.ts';
+import { isAskedDirectly, locationOf } from './registrySettings.ts';
 
 function folderWith(settings) {
   const folder = mkdtempSync(join(tmpdir(), 'selfman-registries-'));
@@ -12,15 +12,14 @@ function folderWith(settings) {
   return folder;
 }
 
-test('a machine with a proxy or a mirror asks no registry directly', () => {
-  const folder = folderWith('# [[registry]]\n');
-
-  expect(reachesRegistriesDirectly({}, [folder])).toBe(true);
-  expect(reachesRegistriesDirectly({ https_proxy: 'http://example.org' }, [folder])).toBe(false);
+test('a registry is asked directly unless a rule names it', () => {
+  const folder = folderWith('# [[registry]]\n# location = "docker.io"\n[[registry]]\nprefix = "*.example.org"');
+  expect(isAskedDirectly('docker.io/library/shop', [folder])).toBe(true);
+  expect(isAskedDirectly('images.example.org:5000/shop', [folder])).toBe(false);
 
   mkdirSync(join(folder, 'registries.conf.d'));
-  writeFileSync(join(folder, 'registries.conf.d/mirror.conf'), '[[registry]]\n');
-  expect(reachesRegistriesDirectly({}, [folder])).toBe(false);
+  writeFileSync(join(folder, 'registries.conf.d/mirror.conf'), '[[registry]]\nlocation = "docker.io"');
+  expect(isAskedDirectly('docker.io/library/shop', [folder])).toBe(false);
 });
 
 test.each([

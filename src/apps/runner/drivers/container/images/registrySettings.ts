@@ -10,30 +10,49 @@ export interface Location {
   readonly isInsecure: boolean;
 }
 
-const settingsFolders = ['/etc/containers', join(homedir(), '.config/containers')];
-
-/** Whether `skopeo` would ask a registry itself: the machine has no proxy, no mirror and no blocked registry. */
-export function reachesRegistriesDirectly(env = process.env, folders = settingsFolders): boolean {
-  if (Object.keys(env).some((name) => /^(https?_proxy|containers_registries_conf)$/i.test(name))) return false;
-
-  return readSettings(folders).every((text) => !/^\s*\[+\s*registr/m.test(text));
+interface Rule {
+  readonly prefix: string;
+  readonly location: string | undefined;
+  readonly isInsecure: boolean;
 }
 
-/** Applies the `location` with the longest `prefix` to a repository. `skopeo` does that for pulls, but not for tags. */
+const settingsFolders = ['/etc/containers', join(homedir(), '.config/containers')];
+
+/** Whether `skopeo` would ask the registry of a repository itself: the machine has no rule for it, such as a mirror. */
+export function isAskedDirectly(name: string, folders = settingsFolders): boolean {
+  const hasOldFormat = readSettings(folders).some((text) => /^\s*\[\s*registries\./m.test(text));
+
+  return !hasOldFormat && !process.env['CONTAINERS_REGISTRIES_CONF'] && ruleFor(name, folders) === undefined;
+}
+
+/** Applies the `location` of a rule to a repository. `skopeo` does that for pulls, but not for tags. */
 export function locationOf(name: string, folders = settingsFolders): Location {
+  const { prefix = '', location, isInsecure = false } = ruleFor(name, folders) ?? {};
+  const isMoved = location !== undefined && name.startsWith(prefix);
+
+  return { name: isMoved ? location + name.slice(prefix.length) : name, isInsecure };
+}
+
+/** Returns the table `[[registry]]` with the longest prefix of a repository. */
+function ruleFor(name: string, folders: readonly string[]): Rule | undefined {
   const tables = readSettings(folders).flatMap((text) => text.split(/^\s*(?=\[)/m));
-  let best = { prefix: '', location: '', isInsecure: false };
+  const rules = tables.filter((text) => /^\[\[\s*registry\s*\]\]/.test(text)).map(ruleIn);
 
-  for (const table of tables.filter((text) => /^\[\[\s*registry\s*\]\]/.test(text))) {
-    const textOf = (key: string) => new RegExp(`^\\s*${key}\\s*=\\s*["']([^"']+?)/*["']`, 'm').exec(table)?.[1];
-    const location = textOf('location');
-    const prefix = textOf('prefix') ?? location;
-    if (location === undefined || !`${name}/`.startsWith(`${prefix}/`) || prefix!.length < best.prefix.length) continue;
+  const host = name.split(/[:/]/)[0]!;
+  const applies = ({ prefix }: Rule): boolean =>
+    prefix.startsWith('*.') ? host.endsWith(prefix.slice(1)) : `${name}/`.startsWith(`${prefix}/`);
 
-    best = { prefix: prefix!, location, isInsecure: /^\s*insecure\s*=\s*true/m.test(table) };
-  }
+  return rules
+    .filter(applies)
+    .sort((a, b) => a.prefix.length - b.prefix.length)
+    .at(-1);
+}
 
-  return { name: best.location + name.slice(best.prefix.length), isInsecure: best.isInsecure };
+function ruleIn(table: string): Rule {
+  const textOf = (key: string) => new RegExp(`^\\s*${key}\\s*=\\s*["']([^"']+?)/*["']`, 'm').exec(table)?.[1];
+  const location = textOf('location');
+
+  return { prefix: textOf('prefix') ?? location ?? '', location, isInsecure: /^\s*insecure\s*=\s*true/m.test(table) };
 }
 
 /** A later text overrides an earlier one. */

@@ -1,3 +1,4 @@
+import type { Dispatcher } from 'undici';
 import { type ImageReference, isOnLoopback } from './imageReference.ts';
 import { headMsMax, tokenBytesMax } from './limits.ts';
 import { manifestType } from './manifest.ts';
@@ -8,6 +9,8 @@ const accepted = [
   'application/vnd.docker.distribution.manifest.v2+json',
   'application/vnd.docker.distribution.manifest.list.v2+json',
 ].join(', ');
+
+let proxyAgent: Dispatcher | undefined;
 
 /**
  * Asks for the digest of a tag with HEAD, which Docker Hub does not count as a pull, and which `skopeo` cannot send. `login`:
@@ -20,7 +23,8 @@ export async function digestOfTag(reference: ImageReference, login?: string): Pr
   const repository = name.slice(registry.length + 1);
   const url = `${protocol}//${host}/v2/${repository}/manifests/${version.slice(1)}`;
 
-  const limits = { redirect: 'error', signal: AbortSignal.timeout(headMsMax) } as const;
+  const proxy = protocol === 'https:' && (await proxyOption());
+  const limits = { ...proxy, redirect: 'error', signal: AbortSignal.timeout(headMsMax) } as const;
   const head = (headers = {}) => fetch(url, { ...limits, method: 'HEAD', headers: { accept: accepted, ...headers } });
 
   try {
@@ -39,6 +43,15 @@ export async function digestOfTag(reference: ImageReference, login?: string): Pr
     // `skopeo` asks next, and reports the reason.
     return undefined;
   }
+}
+
+/** `fetch` ignores the proxy of the machine, which `skopeo` uses. */
+async function proxyOption(): Promise<object | undefined> {
+  if (!process.env['https_proxy'] && !process.env['HTTPS_PROXY']) return undefined;
+
+  const { EnvHttpProxyAgent } = await import('undici');
+  proxyAgent ??= new EnvHttpProxyAgent();
+  return { dispatcher: proxyAgent };
 }
 
 /** Throws unless the response names a token service with the protocol of the registry. */

@@ -1,7 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { RegistryJob } from '../../../apps/runner/index.ts';
 import type { HostRunner } from '../runtime/index.ts';
-import type { Registry } from './imageSearch.ts';
+
+/** Both throw if the registry does not answer. */
+export interface Registry {
+  tags(repository: string): Promise<readonly string[]>;
+  digest(reference: string): Promise<string>;
+}
 
 /** Asks the registries of an application through the runner, and asks no question twice. */
 export function registryOf(
@@ -29,6 +34,14 @@ export function registryOf(
   return {
     tags: (repository) => ask('tags', repository),
     digest: async (reference) => (await ask('digest', reference))[0]!,
-    knownDigest: async (reference) => (await ask('known digest', reference))[0],
   };
+}
+
+/** Returns undefined for a listed tag whose image is gone. */
+export function digestIfAny(registry: Registry, reference: string): Promise<string | undefined> {
+  return registry.digest(reference).catch((error: Error) => {
+    if (!/manifest unknown/i.test(error.message)) throw error;
+
+    return undefined;
+  });
 }
