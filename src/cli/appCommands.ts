@@ -118,6 +118,7 @@ function addDeployCommand(program: Command, add: Add): void {
         'give databases the later major version that the file names, after a rehearsal. The application stops meanwhile',
       ).conflicts(['expires', 'dataFrom', 'withJobs']),
     )
+    .option('--accept-unknown', 'with --upgrade-postgres: also after a rehearsal that has proved nothing')
     .option('--exact-images', 'take the images that the file names, although updates have replaced or rejected them')
     .option('--drop-variables', 'go on although variables of a Compose file lose their values')
     .option('--leave-data', 'go on although a renamed service gets an empty database, folder or store')

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { databaseApp, query } from '../../bench/hosting/data/dataSystem.mjs';
@@ -127,20 +127,23 @@ test('both versions pass their test restore, and a restore uses the version of i
   await expect.poll(() => apps.data('other'), patience).toMatchObject({ state: 'ok', major: 15, problem: '' });
 });
 
-test('the manual upgrades from 15 to 18', async () => {
-  const [both, copy, onlyNew, finish] = blocksBelow('Upgrading to another major version');
-  const deployFile = (text: string) =>
-    apps.deployFiles({
-      'selfman.yaml': text.replace('server.js', 'server.cjs').replaceAll('postgres', `postgres, ${extensions}`),
-    });
+test('PG-20: one option upgrades from 15 to 18, also an application that cannot be rehearsed', async () => {
+  const file = databaseApp['selfman.yaml'].replace('postgres', `postgres, version: 18, ${extensions}`);
+  const upgrade = (text: string, ...words: string[]) => {
+    writeFileSync(join(apps.folder, 'shop/selfman.yaml'), text);
+    return apps.selfman(['deploy', join(apps.folder, 'shop'), '--upgrade-postgres', ...words]);
+  };
+  await apps.sql('create table system_user as select 1 as one');
 
-  await deployFile(both!);
-  await runLines(apps, copy!);
-  await deployFile(onlyNew!);
-  await runLines(apps, finish!);
+  expect(await upgrade(file, '--rehearse')).toMatch(/from PostgreSQL 15 to 18.*The rehearsal has passed/s);
+  expect(await psql('shop', 'show server_version')).toMatch(/^15/);
 
-  await expect.poll(() => apps.ready('shop'), patience).not.toEqual([]);
+  const open = file.replace('command:', 'isolation: none, command:');
+  await expect(upgrade(open)).rejects.toThrow('its result is unknown: web has isolation: none');
+  expect(await upgrade(open, '--accept-unknown')).toContain('db runs PostgreSQL 18');
+
   expect(await psql('shop', 'show server_version')).toMatch(/^18/);
   expect(await psql('shop', countOrders)).toBe('20000');
   expect(await psql('shop', distance)).toBe('111320');
+  expect(await psql('shop', 'drop extension amcheck')).toBe('DROP EXTENSION');
 });

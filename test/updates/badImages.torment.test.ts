@@ -73,7 +73,7 @@ test('no registry is asked until the operator wants that', async () => {
 
 test.each([
   ['crashes after it migrates', 'crash', /the migration has failed.*web.\d+ on peer . does not start/s],
-  ['fails only on the data of production', 'data', /the migration has failed.*does not start/s],
+  ['fails only on the data of production', 'data', /the migration has failed.*crashed at its first start/s],
   ['breaks a page that is in use', 'page', /\/cgi-bin\/report of web gets status 500 in place of 200/],
 ])('the rehearsal stops an image that %s, and sends no mail', async (_, FAULT, reason) => {
   await publish({ FAULT });

@@ -27,6 +27,7 @@ create table documents (id serial primary key, body text, place vector(3));
 create index on documents using hnsw (place vector_l2_ops) where id <= 1000;
 select lo_from_bytea(77, 'large');
 create database "other's db";
+alter role all set lock_timeout = '77s';
 alter system set work_mem = '9MB';`;
 
 /** Each request to `web` commits an order. */
@@ -124,6 +125,15 @@ test('a missing extension is refused while the old version serves', async () => 
   await untilRehearsalsAreGone(home);
 });
 
+test('a table that its extension does not dump is refused', async () => {
+  await sql('create table queue as select 1 as message; alter extension vector add table queue');
+
+  expect(await deploy('pgvector:18', '--upgrade-postgres')).toMatch(
+    /^Failed.*public.queue, which belongs to an extension/s,
+  );
+  await sql('alter extension vector drop table queue');
+});
+
 let beforeUpgrade: string;
 
 test('PG-20: 15 becomes 18 while a client writes, also if the peer that copies it dies', async () => {
@@ -159,6 +169,7 @@ test('PG-20: 15 becomes 18 while a client writes, also if the peer that copies i
   expect(await sql("select text, encode(lo_get(77), 'escape'), current_setting('work_mem') from drafts")).toBe(
     'kept|large|9MB',
   );
+  expect(await sql('show lock_timeout')).toBe('77s');
   expect(await sql("select count(*) from pg_database where datname like 'other_s db'")).toBe('1');
   expect(await sql('select count(*) > 0 from orders', "PGUSER=reader PGPASSWORD='of the reader'")).toBe('t');
 

@@ -10,6 +10,7 @@ export {
   baseOf,
   countOf,
   entryOf,
+  hasSameImage,
   isAsleep,
   isRollingOut,
   isUnprepared,
@@ -140,7 +141,7 @@ export {
   surveyMs,
   volumesMax,
 } from './data/limits.ts';
-export { type MajorChange, majorChangesIn, majorProblemOf } from './data/majorChange.ts';
+export { cronObstacle, type MajorChange, majorChangesIn, majorProblemOf } from './data/majorChange.ts';
 export { baseDelayMsOf, bestForBackups, ownBackupsOf, restoresCopy, sourceOfRestore } from './data/restoreRules.ts';
 export { withFailedRestore } from './data/restoreWatch.ts';
 export type { DataMember } from './data/situation.ts';
@@ -360,6 +361,7 @@ export {
   hasImages,
   imageVersionOf,
   isSameChange,
+  type Majors,
   type Notice,
   noUpdates,
   type Offer,

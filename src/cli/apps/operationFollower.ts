@@ -107,7 +107,7 @@ export async function runWorkflow(
   if (id === undefined) return;
 
   const { state, problem, isPastReturn } = await followOperation(id, subject, flags);
-  if (state !== 'done') throw new Exit(1, `${isPastReturn ? `${subject} is incomplete` : unchanged}: ${problem}.`);
+  if (state !== 'done') throw exitFor(`${problem}`, isPastReturn ? `${subject} is incomplete` : unchanged);
 }
 
 /** Returns the end of a command whose request has failed. */

@@ -41,6 +41,7 @@ interface DeployFlags extends CheckFlags {
   readonly rehearse?: boolean;
   /** Databases may get later major versions. */
   readonly upgradePostgres?: boolean;
+  readonly acceptUnknown?: boolean;
   /** Ignore what updates have decided. */
   readonly exactImages?: boolean;
 }
@@ -51,6 +52,8 @@ export async function deploy(folder: string, flags: DeployFlags): Promise<void> 
   if (flags.init) return writeAppFile(folder, appIn(folder, flags.name), flags);
   if (flags.check) return checkDeployment(folder, flags);
   if (flags.json) throw new Exit(2, '--json needs --check. Nothing was deployed.');
+  if (flags.acceptUnknown && (!flags.upgradePostgres || flags.rehearse))
+    throw new Exit(2, '--accept-unknown needs --upgrade-postgres, without --rehearse. Nothing was deployed.');
 
   const host = { shell: process.env, setupOf: (name: string) => readSetup(name, flags) };
   const app = await chosenAppIn(folder, flags, host);
@@ -157,6 +160,7 @@ function queryOf(flags: DeployFlags): URLSearchParams {
     ...(withJobs && { 'with-jobs': '' }),
     ...(flags.exactImages && { 'exact-images': '' }),
     ...(flags.upgradePostgres && { 'upgrade-postgres': '' }),
+    ...(flags.acceptUnknown && { 'accept-unknown': '' }),
     ...(flags.rehearse && { rehearse: '' }),
   });
 }

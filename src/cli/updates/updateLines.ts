@@ -1,5 +1,4 @@
 import { type AppUpdatesReport, type UpdateReport, versionsOf } from '../../management/httpApi/index.ts';
-import { asSentence } from '../apps/operationFollower.ts';
 import { table, timeText } from '../core/format.ts';
 
 export function overviewLines(reports: readonly AppUpdatesReport[]): readonly string[] {
@@ -53,7 +52,7 @@ function rehearsalLines({ changes, rehearsal }: UpdateReport): readonly string[]
   const { outcome, reason, atMs, release, startMs, output = [] } = rehearsal;
   return [
     '',
-    `Rehearsal of ${changes[0]!.service} after v${release}, ${timeText(atMs)}: ${outcome}. ${asSentence(reason)}.`,
+    `Rehearsal of ${changes[0]!.service} after v${release}, ${timeText(atMs)}: ${outcome}, because ${reason}.`,
     ...(startMs === undefined ? [] : [`The new release was ready after ${Math.round(startMs / 1_000)} s.`]),
     ...output,
   ];

@@ -3,8 +3,9 @@ import {
   noImagesText,
   textOfChanges,
   type UpdateReport,
+  unknownResult,
 } from '../../management/httpApi/index.ts';
-import { asSentence, runWorkflow } from '../apps/operationFollower.ts';
+import { runWorkflow } from '../apps/operationFollower.ts';
 import { followLines } from '../connection/deployLines.ts';
 import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
@@ -45,7 +46,7 @@ export function applyUpdates(
 
     if (!(await read())?.isRehearsed)
       await rehearse(app, service, flags).catch(async (error: Error) => {
-        const isUnknown = error instanceof Exit && error.message.startsWith(`${notPassed}: its result is unknown`);
+        const isUnknown = error instanceof Exit && error.message.startsWith(`${notPassed}: ${unknownResult}`);
         if (!isUnknown) throw error;
         if (!acceptUnknown)
           throw new Exit(1, `${error.message}\nTo update all the same: selfman updates apply ${name} --accept-unknown`);
@@ -78,7 +79,7 @@ async function forEachUpdate(
   const failures: string[] = [];
   for (const update of chosen) {
     console.log(`${app}.${serviceOf(update)}: ${textOfChanges(update.changes)}`);
-    if (update.state === 'rejected') console.log(`The loop leaves it alone. ${asSentence(update.reason)}.`);
+    if (update.state === 'rejected') console.log(`The loop leaves it alone, because ${update.reason}.`);
 
     await run(app, serviceOf(update)).catch((error: Error) => {
       if (!(error instanceof Exit) || error.code !== 1) throw error;

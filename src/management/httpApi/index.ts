@@ -158,6 +158,7 @@ export {
   type RehearsalReport,
   textOfChanges,
   type UpdateReport,
+  unknownResult,
   versionsOf,
 } from './updates.ts';
 export {

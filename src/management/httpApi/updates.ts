@@ -83,3 +83,6 @@ export function textOfChanges(changes: readonly ImageChange[]): string {
 export function noImagesText(app: string): string {
   return `${app} is no live application with an image that follows a tag. A preview, a build and a digest get no updates`;
 }
+
+/** The start of the problem of a rehearsal that has proved nothing. */
+export const unknownResult = 'its result is unknown';

@@ -34,3 +34,7 @@ export function majorProblemOf(
     ? undefined
     : `${start} unless you ask for ${to}: add --upgrade-postgres, or name version ${from}`;
 }
+
+/** PG-20: an upgrade stops only the clients. */
+export const cronObstacle =
+  'it has jobs of pg_cron, which would write while it is copied. Pause them until afterwards: update cron.job set active = false';

@@ -77,7 +77,7 @@ export const agingRows: readonly Row[] = [
     severity: 'warning',
     alert: { name: 'PostgresOld', afterMs },
     when: `the PostgreSQL of a database ${endsSoon}`,
-    nextStep: 'Copy its data to a service with a newer version, as docs/operate/databases.md shows.',
+    nextStep: 'Name a newer version in its file, and run `selfman deploy --upgrade-postgres`.',
     source: 'machine',
     *find({ aging }) {
       for (const { name, major } of aging?.databases ?? []) {

@@ -7,7 +7,14 @@ import {
   planSchema,
   valuesSchema,
 } from '../../../apps/hosting/document/index.ts';
-import { addressesIn, archivePartBytes, releaseBytesMax, releaseValuePrefix } from '../../../apps/hosting/index.ts';
+import {
+  type AppPlan,
+  addressesIn,
+  archivePartBytes,
+  releaseBytesMax,
+  releaseValuePrefix,
+} from '../../../apps/hosting/index.ts';
+import { kindOf } from '../../../apps/hosting/service/index.ts';
 import type { Output } from '../../../apps/runner/index.ts';
 import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
 import { type Changed, type DeployLine, previewSecondsMax } from '../../../management/httpApi/index.ts';
@@ -103,12 +110,13 @@ export const appOperations: readonly Operation[] = [
       'copy-data': flag,
       'exact-images': flag,
       'upgrade-postgres': flag,
+      'accept-unknown': flag,
       rehearse: flag,
     },
-    auditedInput: ['expires', 'data-from', 'exact-images', 'upgrade-postgres', 'rehearse'],
+    auditedInput: ['expires', 'data-from', 'exact-images', 'upgrade-postgres', 'accept-unknown', 'rehearse'],
     bodyBytesMax: releaseBytesMax + 1024 * 1024,
     summary:
-      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`, or until the operation that `copy-data` begins has copied that data. `exact-images` ignores what [updates](../operate/updates.md) have decided. `upgrade-postgres` begins an operation in its place if a database gets a later major version. `rehearse` only begins a rehearsal. The response has lines of JSON (type `DeployLine`)',
+      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`, or until the operation that `copy-data` begins has copied that data. `exact-images` ignores what [updates](../operate/updates.md) have decided. `upgrade-postgres` begins an operation in its place if a database gets a later major version, with `accept-unknown` also after a rehearsal that has proved nothing. `rehearse` only begins a rehearsal. The response has lines of JSON (type `DeployLine`)',
     run(peer, input, context) {
       const { expires, 'data-from': dataFrom, 'with-jobs': runsJobs, 'leave-data': mayLeaveData } = input;
       const preview = { lifeMs: expires && expires * 1_000, dataFrom, runsJobs };
@@ -126,6 +134,7 @@ export const appOperations: readonly Operation[] = [
             copiesData: input['copy-data'],
             isRehearsal: input.rehearse,
             mayUpgrade: input['upgrade-postgres'],
+            acceptsUnknown: input['accept-unknown'],
           },
           context,
         )
@@ -320,11 +329,11 @@ function valueIn(text: unknown): unknown {
 }
 
 type DeployRequest = Omit<DeployOptions, 'build'> &
-  Readonly<Record<'copiesData' | 'isRehearsal' | 'mayUpgrade', boolean>>;
+  Readonly<Record<'copiesData' | 'isRehearsal' | 'mayUpgrade' | 'acceptsUnknown', boolean>>;
 
 async function deploy(
   peer: PeerServices,
-  { copiesData, isRehearsal, mayUpgrade, ...options }: DeployRequest,
+  { copiesData, isRehearsal, mayUpgrade, acceptsUnknown, ...options }: DeployRequest,
   context: Context,
 ): Promise<Response> {
   const { apps } = peer;
@@ -352,15 +361,8 @@ async function deploy(
   const given = secretsText === undefined ? undefined : secretsIn(secretsText);
   if (given?.ok === false) return reply(`Invalid secrets: ${given.error}.`, 400);
 
-  const isOpen = parsed.data.services.some(({ isolation }) => isolation === 'none');
-  if (isOpen && !isAdmin(context)) return reply('Only an administrator may deploy services with isolation: none.', 403);
-
-  // The live release would return to the files that a failing one has written.
-  const problem = isAdmin(context) ? undefined : await apps.admin.openFolderProblem(name);
-  if (problem !== undefined) return reply(`Nothing was deployed: ${problem}.`, 403);
-
-  const taken = tokenOf(context) && (await apps.domains.takenByName(name, addressesIn(parsed.data)));
-  if (taken !== undefined) return reply(`A token may not deploy this: ${taken}.`, 403);
+  const refusal = await refusalOfPlan(peer, parsed.data, mayUpgrade, context);
+  if (refusal !== undefined) return reply(refusal, 403);
 
   const build = form?.fields.get('build') ?? '';
   const secrets = given && { values: given.value, isAdmin: isAdmin(context) };
@@ -372,7 +374,7 @@ async function deploy(
     const request = { plan: parsed.data, build, packed, values, secrets, by: requesterOf(context), ...options };
     const begun =
       (isRehearsal || mayUpgrade) &&
-      (await beginTrial(peer, name, { ...request, mayUpgrade, isRehearsal }, { print, left }));
+      (await beginTrial(peer, name, { ...request, mayUpgrade }, { isRehearsal, acceptsUnknown }, { print, left }));
     if (begun) return say(begun);
 
     const done = await apps.deploy(name, request, { print, left });
@@ -381,14 +383,38 @@ async function deploy(
   });
 }
 
+/** Returns why the client may not deploy a plan, as a sentence. */
+async function refusalOfPlan(
+  { apps }: PeerServices,
+  plan: AppPlan,
+  mayUpgrade: boolean,
+  context: Context,
+): Promise<string | undefined> {
+  const name = nameOf(context);
+
+  if (!isAdmin(context)) {
+    if (plan.services.some(({ isolation }) => isolation === 'none'))
+      return 'Only an administrator may deploy services with isolation: none.';
+
+    // PG-14: the superuser loads the dump, and so runs the functions of the application.
+    if (mayUpgrade && plan.services.some((one) => kindOf(one) === 'postgres' && one.container === undefined))
+      return 'Only an administrator may upgrade a database of store: postgres.';
+
+    // The live release would return to the files that a failing one has written.
+    const problem = await apps.admin.openFolderProblem(name);
+    if (problem !== undefined) return `Nothing was deployed: ${problem}.`;
+  }
+
+  const taken = tokenOf(context) && (await apps.domains.takenByName(name, addressesIn(plan)));
+  return taken && `A token may not deploy this: ${taken}.`;
+}
+
 /** Begins a rehearsal, or an upgrade of databases. Returns undefined if an ordinary deployment will do. */
 async function beginTrial(
   { apps, longOperations: { updates } }: PeerServices,
   app: string,
-  {
-    isRehearsal,
-    ...request
-  }: Parameters<HostedApps['draft']>[1] & { readonly by: string; readonly isRehearsal: boolean },
+  request: Parameters<HostedApps['draft']>[1] & { readonly by: string },
+  { isRehearsal, acceptsUnknown }: Pick<DeployRequest, 'isRehearsal' | 'acceptsUnknown'>,
   client: Client,
 ): Promise<DeployLine | undefined> {
   const draft = await apps.draft(app, request, client);
@@ -396,7 +422,9 @@ async function beginTrial(
 
   const content = draft.value;
   const begin = () =>
-    isRehearsal ? updates.rehearse({ app, content }, request.by) : updates.upgrade(app, content, request.by);
+    isRehearsal
+      ? updates.rehearse({ app, content }, request.by)
+      : updates.upgrade(app, content, request.by, acceptsUnknown);
   const begun = await whenFree(begin, {
     left: client.left,
     say: (text) => printLine(client, text),

@@ -13,6 +13,7 @@ import {
   withoutStop,
 } from '../../../apps/hosting/index.ts';
 import { failure, success } from '../../../foundation/base/index.ts';
+import { unknownResult } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import { whenAnswered } from '../data/index.ts';
@@ -38,6 +39,8 @@ export interface DatabaseUpgradeInput {
   readonly app: string;
   readonly content: ReleaseContent;
   readonly majors: readonly MajorChange[];
+  /** It also goes on after a rehearsal that has proved nothing. */
+  readonly acceptsUnknown?: boolean;
 }
 
 interface State extends RehearsalState {
@@ -46,6 +49,7 @@ interface State extends RehearsalState {
   readonly taken: TakenPoint;
   readonly point: number;
   readonly isProtected: boolean;
+  readonly isUnrehearsed: boolean;
 }
 
 type UpgradeStep = Step<DatabaseUpgradeInput, State>;
@@ -60,7 +64,7 @@ export function databaseUpgrade(parts: UpdateParts): Workflow<DatabaseUpgradeInp
     Promise.all(targetsOf(context).map((target) => work(new UpgradedDatabase(parts, target, context))));
 
   const steps: readonly UpgradeStep[] = [
-    ...withClaimAtEnd(parts, rehearsalSteps(parts)),
+    ...withClaimAtEnd(parts, withAcceptance(rehearsalSteps(parts))),
     { text: 'saves the old data', run: (context) => save(parts, context), commit: storePoint, undo: startAgain },
     {
       text: 'copies and verifies the databases',
@@ -92,6 +96,24 @@ export function databaseUpgrade(parts: UpdateParts): Workflow<DatabaseUpgradeInp
     canRunHere: () => parts.runner !== undefined,
     steps,
   };
+}
+
+/** After an unknown result that is accepted, the remaining steps of the rehearsal only remove its copy. */
+function withAcceptance(steps: readonly UpgradeStep[]): readonly UpgradeStep[] {
+  const accept = async (error: Error, { input, say }: Run): Promise<Partial<State>> => {
+    if (!input.acceptsUnknown || !error.message.startsWith(unknownResult)) throw error;
+
+    await say(`The rehearsal has not passed: ${error.message}.`);
+    return { isUnrehearsed: true };
+  };
+
+  return steps.map((step) => ({
+    ...step,
+    run: async (context): Promise<Partial<State>> =>
+      context.state.isUnrehearsed ? {} : ((await step.run!(context).catch((error) => accept(error, context))) ?? {}),
+    commit: async (tx, context): Promise<Partial<State>> =>
+      (await (context.state.isUnrehearsed ? steps[0]!.undo : step.commit)?.(tx, context)) ?? {},
+  }));
 }
 
 /** The transaction that ends the rehearsal stops the application. So the new images always belong to some release. */
@@ -132,7 +154,8 @@ async function stopApp({ seal }: UpdateParts, tx: RecordTransaction, context: Co
 
   const problem = obstacleOfApp(app) ?? waitProblemOf(state, 'data');
   if (problem !== undefined) throw new Error(problem);
-  if (app.live !== context.state.release) throw new Error(`${app.name} has got another release meanwhile`);
+  if (app.live !== (context.state.release ?? app.live))
+    throw new Error(`${app.name} has got another release meanwhile`);
 
   // No release goes yet, because an undo needs them all.
   const next = withNextRelease({ ...state, app }, { content: input.content, origin: { by }, allowsPoints: true }, seal);

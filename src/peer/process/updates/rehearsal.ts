@@ -1,5 +1,5 @@
 import { hasImages, noUpdates, releaseOf, withData, withRehearsal, withStop } from '../../../apps/hosting/index.ts';
-import { mustWaitFor, originOf, type WorkflowKind } from '../../../management/httpApi/index.ts';
+import { mustWaitFor, originOf, unknownResult, type WorkflowKind } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import { existing } from '../hosting/index.ts';
@@ -68,9 +68,7 @@ async function judge({ run }: RehearsalStep, context: RehearsalRun): Promise<Par
     const reason = (error as Error).message;
     const outcome = error instanceof ReleaseFault ? 'failed' : 'unknown';
     await context.save({ verdict: { outcome, reason } });
-    throw new Error(
-      outcome === 'failed' ? `the new release has failed: ${reason}` : `its result is unknown: ${reason}`,
-    );
+    throw new Error(outcome === 'failed' ? `the new release has failed: ${reason}` : `${unknownResult}: ${reason}`);
   } finally {
     ended.abort();
   }

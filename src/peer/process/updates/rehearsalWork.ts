@@ -1,7 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import {
   type App,
+  cronObstacle,
   dataNameOf,
+  hasSameImage,
+  idOfSet,
   isCircumstance,
   isFailure,
   noUpdates,
@@ -50,7 +53,7 @@ export interface RehearsalState extends Pick<RehearsalReport, 'release' | 'start
 export type RehearsalRun = RunContext<RehearsalInput, RehearsalState>;
 type Progress = Promise<Partial<RehearsalState>>;
 
-const { apps, updates } = systemRecords;
+const { apps, data, updates } = systemRecords;
 
 /** The work of the steps of a rehearsal. Each method can be repeated, and throws a clause. */
 export class RehearsalWork {
@@ -96,11 +99,9 @@ export class RehearsalWork {
     const { id, by, input, state, signal, say } = context;
     if (dataOf(await readApp(input.app, context), state.release!).length === 0) return {};
 
-    const data = (await whenAnswered(() => this.#parts.data.list(), context)).filter(({ app }) => app === input.app);
-    const shortage = await shortageFor(
-      data.filter((one) => one.state !== 'unused'),
-      context.records,
-    );
+    const all = await whenAnswered(() => this.#parts.data.list(), context);
+    const used = all.filter((one) => one.app === input.app && one.state !== 'unused');
+    const shortage = await shortageFor(used, context.records);
     if (shortage !== undefined) throw new Error(shortage);
 
     const take = () => this.#parts.points().planOfNow(input.app, rehearsalNameOf(id), by);
@@ -158,7 +159,8 @@ export class RehearsalWork {
     const { to, beganMs, sinceMs } = app.rollout!;
     const startMs = fault === undefined ? sinceMs - beganMs : undefined;
     const before = openPages<ReadPage>(this.#parts.seal, state.before);
-    const problem = fault ?? (await this.#faultAfterStart(releaseOf(app, to)!, before, context));
+    const crash = fault === undefined ? await this.#crashAtStart(app, context) : undefined;
+    const problem = fault ?? crash ?? (await this.#faultAfterStart(releaseOf(app, to)!, before, context));
 
     const output = await outputOf(this.#parts, rehearsalNameOf(id), await this.#changedIdsOf(app, context));
     await context.save({ startMs, output });
@@ -167,6 +169,8 @@ export class RehearsalWork {
 
     if (problem === undefined) return { verdict: { outcome: 'passed', reason: textOfComparison(before) } };
     if (wasDisturbed || (await this.#parts.lacksPeer())) throw new Error(`a peer was absent, and ${problem}`);
+    if (crash !== undefined && releaseOf(app, to)!.services.filter(runsCode).length > 1)
+      throw new Error(`${crash}. If it has only missed another service, name that in depends_on`);
     throw isCircumstance(problem) ? new Error(problem) : new ReleaseFault(problem);
   }
 
@@ -194,6 +198,10 @@ export class RehearsalWork {
     for (const { service, from, to } of changes) {
       const beganMs = performance.now();
       const part = { kind: 'database', name: dataNameOf(copy, service), upgradesTo: to } as const;
+      const copied = await whenAnswered(() => context.records.get(data.at(idOfSet('database', part.name))), context);
+      if (copied?.kind === 'database' && copied.restore?.outcome?.disabled?.cronJobs)
+        throw new ReleaseFault(`${service} cannot be upgraded: ${cronObstacle}`);
+
       await say(`Upgrading the copy of ${service} from PostgreSQL ${from} to ${to}.`);
 
       await new StagedPart(this.#parts, part, { ...context, say: async () => undefined })
@@ -222,6 +230,15 @@ export class RehearsalWork {
     }
   }
 
+  /** A second attempt may have started on what a failed migration has left. */
+  async #crashAtStart(copy: App, context: RehearsalRun): Promise<string | undefined> {
+    const [live, next] = copy.releases as [Release, Release];
+    const { instances } = await this.#reportOf(context);
+    const crashed = instances.find(({ service, restarts }) => restarts > 0 && !hasSameImage(service, live, next));
+
+    return crashed && `${crashed.id} has crashed at its first start`;
+  }
+
   /** A program may crash only after its start, or at a page. */
   async #faultAfterStart(
     release: Release,
@@ -248,14 +265,9 @@ export class RehearsalWork {
   /** Returns the release command, and the instances of the new release. Of those with an unchanged image there is no news. */
   async #changedIdsOf(copy: App, context: RehearsalRun): Promise<readonly string[]> {
     const [live, next] = copy.releases as [Release, Release];
-    const imageIn = ({ services }: Release, service: string) =>
-      services.find(({ name }) => name === service)?.container?.image?.digest;
-    const isSame = (service: string): boolean =>
-      imageIn(next, service) !== undefined && imageIn(next, service) === imageIn(live, service);
-
     const placed = await whenAnswered(() => context.records.get(systemRecords.placements.at(copy.name)), context);
     const instances = (placed?.instances ?? []).filter(({ release }) => release === next.number);
-    const changed = instances.filter(({ service }) => !isSame(service));
+    const changed = instances.filter(({ service }) => !hasSameImage(service, live, next));
 
     return [preparationOf(next.number), ...(changed.length > 0 ? changed : instances).map(({ id }) => id)];
   }

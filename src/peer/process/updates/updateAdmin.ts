@@ -39,9 +39,9 @@ import { findUpdates } from './imageSearch.ts';
 import { checkMsMax } from './limits.ts';
 import { majorChangesAmong } from './majorChanges.ts';
 import { pagesInUse, pagesSeenHere, sealPages } from './pageReader.ts';
+import { registryOf } from './registry.ts';
 import type { rehearsal } from './rehearsal.ts';
 import type { RehearsalInput } from './rehearsalWork.ts';
-import { registryOf } from './runnerRegistry.ts';
 import type { update } from './update.ts';
 import type { UpdateParts } from './updateParts.ts';
 
@@ -149,7 +149,12 @@ export class UpdateAdmin {
     const logins = sealed && parts.seal.canOpen(sealed) ? parts.seal.open(sealed) : '';
     const registry = registryOf(parts.runner, { app: name, logins }, AbortSignal.timeout(checkMsMax));
 
-    const { found, announcements, failures } = await findUpdates(release, settings.reach, registry);
+    const { found, announcements, failures, majors } = await findUpdates(
+      release,
+      settings.reach,
+      registry,
+      record.majors,
+    );
     const pages = sealPages(parts.seal, await pagesInUse(parts, name, release, record.pages));
     const check = { atMs: Date.now(), basis: basisOf(subject.value), problem: failures[0]?.problem };
     const isUnknown = ({ changes }: Offer): boolean =>
@@ -160,7 +165,7 @@ export class UpdateAdmin {
       const former = offersFor(app, known);
       const offers = [...withSightings(former, found, known, check.atMs), ...former.filter(isUnknown)];
 
-      tx.put(updates.at(name), { ...known, check, offers, announcements, pages });
+      tx.put(updates.at(name), { ...known, check, offers, announcements, majors, pages });
     });
     return stored.ok ? success({}) : stored;
   }
@@ -175,7 +180,12 @@ export class UpdateAdmin {
   }
 
   /** Begins to deploy a release that upgrades databases. The value is undefined if it upgrades none. */
-  async upgrade(app: string, content: ReleaseContent, by: string): Promise<Result<string | undefined, string>> {
+  async upgrade(
+    app: string,
+    content: ReleaseContent,
+    by: string,
+    acceptsUnknown = false,
+  ): Promise<Result<string | undefined, string>> {
     const { root, parts, workflows: all, definitions } = this.#init;
     if (!(await reachesLevel(root, levelFor.updates))) return failure(oldPeers);
 
@@ -191,7 +201,7 @@ export class UpdateAdmin {
     if (textOf(content) !== textOf(live))
       return failure('it also changes the domains. Deploy that first, with the old version');
 
-    return all.begin(definitions.databaseUpgrade, { app, content, majors }, by);
+    return all.begin(definitions.databaseUpgrade, { app, content, majors, acceptsUnknown }, by);
   }
 
   /** UPDATE-2: it needs a rehearsal that has passed. With `acceptsUnknown` one that has proved nothing will do. */

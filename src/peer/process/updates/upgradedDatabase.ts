@@ -7,7 +7,10 @@ import { type RunContext, waitPollMs } from '../workflows/index.ts';
 import { aftercareMsMax, onlyCopyAbsentMsMax } from './limits.ts';
 import type { UpdateParts } from './updateParts.ts';
 
-type Run = Pick<RunContext<unknown, unknown>, 'id' | 'by' | 'records' | 'requireLease' | 'signal' | 'say'>;
+type Run = Pick<
+  RunContext<{ readonly app: string }, unknown>,
+  'id' | 'input' | 'by' | 'records' | 'requireLease' | 'signal' | 'say'
+>;
 
 export interface UpgradeTarget {
   readonly name: string;
@@ -51,7 +54,7 @@ export class UpgradedDatabase {
     }
   }
 
-  /** Resolves with false after a long wait for all standbys and a backup. */
+  /** Resolves with false after a long wait for all standbys and a backup, or if the application is gone. */
   async whenProtected(): Promise<boolean> {
     const { records, signal } = this.#context;
 
@@ -60,7 +63,11 @@ export class UpgradedDatabase {
       performance.now() < endMs;
       await pause(waitPollMs, undefined, { signal })
     ) {
-      const { id, copies, primary, archiver, lineage } = await this.#read();
+      const database = await whenAnswered(() => records.get(this.#record), this.#context);
+      const app = await whenAnswered(() => records.get(systemRecords.apps.at(this.#context.input.app)), this.#context);
+      if (database?.kind !== 'database' || app === undefined) return false;
+
+      const { id, copies, primary, archiver, lineage } = database;
       const reports = await whenAnswered(() => records.list(systemRecords.dataStates), this.#context);
       const stateOn = (peer: string) => reports.get(peer)?.databases[id];
 

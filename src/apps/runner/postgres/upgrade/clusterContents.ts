@@ -6,10 +6,12 @@ import type { Sessions } from './sourceCluster.ts';
 /** By descriptions such as `the rows of public.orders in shop`. */
 export type Contents = ReadonlyMap<string, string>;
 
-/** The tables of an extension come from its new version. */
-const relationsQuery = `select oid::regclass::text as name, relkind = 'S' as "isSequence" from pg_class
-  where relkind in ('r', 'S') and relpersistence <> 't' and relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema')
-    and not exists (select from pg_depend where classid = 'pg_class'::regclass and objid = pg_class.oid and deptype = 'e')`;
+/** Each version quotes other names, so only `name` can be compared. */
+const relationsQuery = `select nspname || '.' || relname as name, one.oid::regclass::text as quoted, relkind = 'S' as "isSequence",
+    relpersistence = 'u' as "isUnlogged",
+    exists (select from pg_depend where classid = 'pg_class'::regclass and objid = one.oid and deptype = 'e') as "isOfExtension"
+  from pg_class one join pg_namespace on pg_namespace.oid = relnamespace
+  where relkind in ('r', 'S') and relpersistence <> 't' and nspname not in ('pg_catalog', 'information_schema')`;
 
 const rolesQuery = `select rolname as name,
     md5(row(rolsuper, rolcreaterole, rolcreatedb, rolcanlogin, rolreplication, rolbypassrls, rolpassword)::text) as value
@@ -26,6 +28,7 @@ export async function contentsOf(
   const contents = new Map<string, string>(
     roles.map(({ name, value }) => [`the rights and the password of ${name}`, value]),
   );
+  contents.set('the number of roles', String(roles.length));
 
   for (const database of databases)
     for (const [subject, value] of await sessions(database, factsIn)) contents.set(`${subject} in ${database}`, value);
@@ -37,11 +40,21 @@ async function factsIn(client: Client): Promise<Contents> {
   const read = async (query: string): Promise<string> => (await client.query(query)).rows[0].value;
   const facts = new Map([['the large objects', await read(largeObjectsQuery)]]);
 
-  // The names are quoted by the server.
-  for (const { name, isSequence } of (await client.query(relationsQuery)).rows)
-    if (isSequence)
-      facts.set(`the sequence ${name}`, await read(`select row(last_value, is_called)::text as value from ${name}`));
-    else facts.set(`the rows of ${name}`, await read(`select count(*)::text as value from only ${name}`));
+  for (const { name, quoted, isSequence, isUnlogged, isOfExtension } of (await client.query(relationsQuery)).rows) {
+    if (!isOfExtension) {
+      const value = isSequence ? 'row(last_value, is_called)' : 'count(*)';
+      facts.set(
+        `the ${isSequence ? 'sequence' : 'rows of'} ${name}`,
+        await read(`select ${value}::text as value from only ${quoted}`),
+      );
+      continue;
+    }
+
+    // The new version of an extension fills its own tables. A dump omits those that it has made later, such as queues.
+    const hasRows =
+      !isSequence && !isUnlogged && (await client.query(`select from only ${quoted} limit 1`)).rowCount === 1;
+    if (hasRows) facts.set(`the table ${name}, which belongs to an extension,`, 'some rows');
+  }
 
   return facts;
 }

@@ -26,6 +26,19 @@ const loadSettings = {
   ...{ max_worker_processes: 0, max_parallel_workers: 0, wal_keep_size: 0, max_wal_size: '256MB' },
 } as const;
 
+/** A query for the source, and the statement that gives each of its rows to the copy. */
+type Omission = Readonly<Record<'read' | 'write', string>>;
+
+const extensionOwners: Omission = {
+  read: 'select extname, pg_get_userbyid(extowner) from pg_extension',
+  write: 'update pg_extension set extowner = (select oid from pg_roles where rolname = $2) where extname = $1',
+};
+
+const commonSettings: Omission = {
+  read: 'select setconfig from pg_db_role_setting where setdatabase = 0 and setrole = 0',
+  write: 'insert into pg_db_role_setting values (0, 0, $1)',
+};
+
 /** `pg_restore` works from here, because it drops and creates each of the others. */
 const helperDatabase = `${superuser}_upgrade`;
 
@@ -89,6 +102,7 @@ class MajorCopy {
     await this.#withServer(async (sessions) => {
       await this.#copyRoles(source);
       await this.#copyDatabases(source, sessions);
+      await this.#copyOmitted(source, sessions);
       await this.#verify(source, sessions);
     });
   }
@@ -125,7 +139,7 @@ class MajorCopy {
     const output = new PassThrough();
     const dumped = readText(output);
     await this.#dump(
-      ['pg_dumpall', '--roles-only', '--quote-all-identifiers', `--database=${this.#maintenance}`],
+      ['pg_dumpall', '--roles-only', '--quote-all-identifiers', '--encoding=UTF8', `--database=${this.#maintenance}`],
       this.#maintenance,
       output,
       this.#signal,
@@ -169,6 +183,17 @@ class MajorCopy {
 
     await execute(`drop database ${helperDatabase}`);
     if (!databases.includes('postgres')) await execute('drop database if exists postgres');
+  }
+
+  /** A dump omits the owners of extensions, and the settings for all roles. No statement changes the former. */
+  async #copyOmitted({ databases }: SourceCluster, sessions: Sessions): Promise<void> {
+    const copy = async (database: string, { read, write }: Omission): Promise<void> => {
+      const { rows } = await this.#ofSource(database, (client) => client.query({ text: read, rowMode: 'array' }));
+      for (const row of rows) await sessions(database, (client) => client.query(write, row));
+    };
+
+    for (const database of databases) await copy(database, extensionOwners);
+    await copy(this.#maintenance, commonSettings);
   }
 
   /** A dump has no statistics, without which the first queries would get bad plans. */

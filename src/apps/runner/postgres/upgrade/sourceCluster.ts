@@ -1,5 +1,6 @@
 /** What an upgrade must know of the running cluster. */
 import type { Client } from 'pg';
+import { cronObstacle } from '../../../hosting/index.ts';
 import type { Gate } from '../gate/gate.ts';
 import { type Settings, sessionOptions, superuser } from '../settings.ts';
 
@@ -85,8 +86,14 @@ export async function surveySource(sessions: Sessions, maintenance: string): Pro
     throw new Error(`its database ${closed.name} allows no connections, so it cannot be copied`);
 
   const extensions = new Set<string>();
-  for (const { name } of databases)
-    for (const { extname } of await rowsOf('select extname from pg_extension', name)) extensions.add(extname);
+  for (const { name } of databases) {
+    const own = (await rowsOf('select extname from pg_extension', name)).map(({ extname }) => extname);
+    for (const extension of own) extensions.add(extension);
+
+    const hasJobs = own.includes('pg_cron') && (await rowsOf('select from cron.job where active', name)).length > 0;
+    if (hasJobs) throw new Error(cronObstacle);
+  }
+
   if (extensions.has('timescaledb'))
     throw new Error('the catalog of timescaledb needs the procedure of its makers, with a second service');
 
