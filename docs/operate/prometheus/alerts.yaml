@@ -777,4 +777,20 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.subject }}: the PostgreSQL of a database has less than 120 days of security updates left."
-          description: selfman status has the cause. Copy its data to a service with a newer version, as docs/operate/databases.md shows.
+          description: selfman status has the cause. Name a newer version in its file, and run selfman deploy --upgrade-postgres.
+      - alert: SelfmanUpdateOverdue
+        expr: (max by (job, subject, app) (selfman_condition{kind="update-overdue"} or (ALERTS{alertname="SelfmanUpdateOverdue", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="update-overdue"} or (ALERTS{alertname="SelfmanUpdateOverdue", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanUpdateOverdue", alertstate="firing"})
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: updates.mode is act, and an update that was not rejected has been due for 15 days."
+          description: selfman status has the cause. Remove the obstacle, or run selfman updates apply {{ $labels.app }}.
+      - alert: SelfmanRegistryUnreadable
+        expr: (max by (job, subject, app) (selfman_condition{kind="registry"} or (ALERTS{alertname="SelfmanRegistryUnreadable", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="registry"} or (ALERTS{alertname="SelfmanRegistryUnreadable", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanRegistryUnreadable", alertstate="firing"})
+        for: 86400s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the last question to a registry of an application has failed, so its updates are not known."
+          description: selfman status has the cause. Correct the image or the login, and run selfman updates check {{ $labels.app }}.
