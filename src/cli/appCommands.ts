@@ -2,7 +2,7 @@ import { type Command, type CommandOptions, Option } from 'commander';
 import { Exit } from './core/exit.ts';
 import { wholeNumber } from './core/wholeNumber.ts';
 import { addPointCommands } from './points/pointCommands.ts';
-import { addUpdateCommands } from './updates/updateCommands.ts';
+import { addUpdateCommands, addUpdateOptions } from './updates/updateCommands.ts';
 
 /** The options that select a peer. */
 type OfPeers = readonly [http: Option, data: Option];
@@ -63,7 +63,7 @@ function addDeployCommand(program: Command, add: Add): void {
   const repeated = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
   const ofCompose = ['compose', 'file', 'profile', 'envFile'];
 
-  add(program, 'deploy', 'Run what is in a folder on the peers, or replace it by a new release.')
+  const deploy = add(program, 'deploy', 'Run what is in a folder on the peers, or replace it by a new release.')
     .argument('[folder]', 'folder of the application', '.')
     .option('--name <name>', 'name of the application (default: that of its file or folder)')
     .addOption(
@@ -106,23 +106,11 @@ function addDeployCommand(program: Command, add: Add): void {
     )
     .option('--with-jobs', 'let the jobs of such a copy run from now on')
     .option('--expires <time>', 'make a preview, which is deleted with its data this long from now, such as 3d')
-    .addOption(
-      new Option(
-        '--rehearse',
-        'try the release on a copy of the application and its data, and deploy nothing',
-      ).conflicts(['check', 'init', 'expires', 'dataFrom', 'withJobs']),
-    )
-    .addOption(
-      new Option(
-        '--upgrade-postgres',
-        'give databases the later major version that the file names, after a rehearsal. The application stops meanwhile',
-      ).conflicts(['expires', 'dataFrom', 'withJobs']),
-    )
-    .option('--accept-unknown', 'with --upgrade-postgres: also after a rehearsal that has proved nothing')
-    .option('--exact-images', 'take the images that the file names, although updates have replaced or rejected them')
     .option('--drop-variables', 'go on although variables of a Compose file lose their values')
     .option('--leave-data', 'go on although a renamed service gets an empty database, folder or store')
     .action(async (folder, options) => (await import('./deploy/deploy.ts')).deploy(folder, options));
+
+  addUpdateOptions(deploy);
 }
 
 function addAccessCommands(program: Command, add: Add): void {

@@ -3,7 +3,7 @@ import { beforeAll, expect, test, vi } from 'vitest';
 import { reportOf, writeFiles } from '../fixtures/containers/projects.ts';
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { bundledProgram } from '../fixtures/testBed/bundledProgram.ts';
-import { eventually, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
+import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
 import { OutsideServer } from './outsideServer.ts';
 import { outputOf, setPolicy, untilRehearsalsAreGone } from './updatedSystem.ts';
@@ -53,7 +53,6 @@ beforeAll(async () => {
   );
   await deploy('');
 
-  await untilCopiesFollow(bed.first, commandMsMax);
   await bed.first.selfman('backups now', commandMsMax);
   await bed.first.request('shop', '/orders/17?secret=abc');
 }, testMsMax);

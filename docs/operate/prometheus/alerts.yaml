@@ -788,7 +788,7 @@ groups:
           description: selfman status has the cause. Remove the obstacle, or run selfman updates apply {{ $labels.app }}.
       - alert: SelfmanRegistryUnreadable
         expr: (max by (job, subject, app) (selfman_condition{kind="registry"} or (ALERTS{alertname="SelfmanRegistryUnreadable", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="registry"} or (ALERTS{alertname="SelfmanRegistryUnreadable", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanRegistryUnreadable", alertstate="firing"})
-        for: 86400s
+        for: 3000s
         labels:
           severity: warning
         annotations:

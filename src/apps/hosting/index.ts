@@ -355,7 +355,6 @@ export {
   versionOf,
 } from './updates/imageTags.ts';
 export { withKeptImages, withUpdatedTags } from './updates/keptImages.ts';
-export { checkOverdueMs, updateOverdueMs } from './updates/limits.ts';
 export {
   type AppUpdates,
   hasImages,

@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 
 type Add = (parent: Command, usage: string, description: string) => Command;
 
@@ -16,4 +16,22 @@ export function addUpdateCommands(program: Command, add: Add): void {
   add(updates, 'apply <name>', 'rehearse the newer images of APP or APP.SERVICE, and apply those that pass now')
     .option('--accept-unknown', 'also after a rehearsal that has proved nothing. A failed start is still undone')
     .action(async (name, options) => (await import('./updates.ts')).applyUpdates(name, options));
+}
+
+export function addUpdateOptions(deploy: Command): void {
+  deploy
+    .addOption(
+      new Option(
+        '--rehearse',
+        'try the release on a copy of the application and its data, and deploy nothing',
+      ).conflicts(['check', 'init', 'expires', 'dataFrom', 'withJobs']),
+    )
+    .addOption(
+      new Option(
+        '--upgrade-postgres',
+        'give databases the later major version that the file names, after a rehearsal. The application stops meanwhile',
+      ).conflicts(['expires', 'dataFrom', 'withJobs']),
+    )
+    .option('--accept-unknown', 'with --upgrade-postgres: also after a rehearsal that has proved nothing')
+    .option('--exact-images', 'take the images that the file names, although updates have replaced or rejected them');
 }

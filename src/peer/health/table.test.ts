@@ -24,6 +24,11 @@ const aging = (server: object, more = {}) => {
 const fillingWith = (gigabytes: number) => ({
   machine: { diskSamples: Array.from({ length: 72 }, (_, hour) => (gigabytes + 3 - hour / 24) * 2 ** 30) },
 });
+const updateDueFor = (days: number) => {
+  const changes = [{ service: 'web', from: { reference: 'shop:1.0' }, to: { reference: 'shop:1.1' } }];
+  const update = { changes, state: 'blocked', reason: 'a peer is absent', dueMs: nowMs - days * dayMs };
+  return { sources: { updates: [{ app: 'shop', mode: 'act', updates: [update] }] } };
+};
 const token = (daysLeft: number, days = 90) => ({
   sources: {
     tokens: [{ name: 'ci', createdMs: nowMs + (daysLeft - days) * dayMs, expiresMs: nowMs + daysLeft * dayMs }],
@@ -236,6 +241,13 @@ const cases: [string, string, Fault][] = [
   ],
   ['old-node/b', 'end in 2028-04', aging({ nodeVersion: '24.22.0' })],
   ['old-postgres/shop.db', 'have ended in 2027-11', aging({}, { databases: [{ name: 'shop.db', major: 15 }] })],
+  ['update-overdue/shop.web', 'from shop:1.0 to shop:1.1: a peer is absent', updateDueFor(16)],
+  [
+    'registry/shop',
+    'are not known: denied',
+    { sources: { updates: [{ app: 'shop', mode: 'act', updates: [], problem: 'denied' }] } },
+  ],
+  ['new-image/shop.web', 'a peer is absent', updateDueFor(14)],
 ];
 
 /** Returns a function that observes a fault for some seconds, and returns the ids of the alerts that fire then. */

@@ -127,11 +127,7 @@ export class Peer {
     this.#peerKey = parts.peerKey && new PeerKeyService(parts, parts.peerKey, () => this.#systemId);
     if (runtime.runner !== undefined) runtime.runner.clearance = this.#peerKey?.registration;
 
-    const { repository } = this.#repository;
-    this.#data = new HostedData(
-      { name: this.name, root, runtime, policy: this.#policy, network: parts.network.peers, repository },
-      parts.startupStatus.joined,
-    );
+    this.#data = this.#createData();
     this.#apps = new HostedApps(runtime, root, manager, log, this.#data);
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
     this.#longOperations = this.#createLongOperations(manager);
@@ -405,6 +401,16 @@ export class Peer {
     if (options.holds) all.start(manager);
     if (runtime.runner !== undefined) runtime.runner.beginGuardWork = (app) => all.guardWork.begin(app);
     return all;
+  }
+
+  #createData(): HostedData {
+    const { root, runtime, network, startupStatus } = this.#parts;
+    const { repository } = this.#repository;
+
+    return new HostedData(
+      { name: this.name, root, runtime, policy: this.#policy, network: network.peers, repository },
+      startupStatus.joined,
+    );
   }
 
   #createUpdateLoop(manager: MaintenanceTerm): UpdateLoop {

@@ -40,7 +40,8 @@ test('any two tags have no order, or opposite ones', () => {
   let ordered = 0;
 
   for (let i = 0; i < 20_000; i++) {
-    const [a, b] = [draw(), draw()];
+    const a = draw();
+    const b = draw();
     const order = compareTags(a, b);
     if (order !== undefined) ordered++;
 

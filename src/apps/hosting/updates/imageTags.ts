@@ -36,7 +36,7 @@ export function versionOf(tag: string): Version | undefined {
 
 /** Returns a positive number if `a` is later. Undefined if they have different forms, as a test build or a variant has. */
 export function compareTags(a: string, b: string): number | undefined {
-  const [first, second] = [versionOf(a), versionOf(b)];
+  const [first, second] = [a, b].map(versionOf);
   if (first === undefined || second === undefined) return undefined;
 
   const formOf = ({ prefix, numbers, suffix }: Version): string =>

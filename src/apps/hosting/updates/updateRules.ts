@@ -4,7 +4,7 @@ import type { UpdateSettings } from '../../../management/autopilot/index.ts';
 import type { AppUpdatesReport, ImageChange, UpdateReport } from '../../../management/httpApi/index.ts';
 import { type App, isRollingOut } from '../app.ts';
 import { isSettling } from '../points/guard.ts';
-import { checkEveryMs, rehearsalValidMs, retryAfterMs, waitingPeriodsMax } from './limits.ts';
+import { checkAgainMs, checkEveryMs, rehearsalValidMs, retryAfterMs, waitingPeriodsMax } from './limits.ts';
 import {
   type AppUpdates,
   imageVersionOf,
@@ -75,8 +75,9 @@ function isWithin(durationMs: number, sinceMs: number, nowMs: number): boolean {
 
 function isCheckDue(subject: UpdateSubject, nowMs: number): boolean {
   const { check } = subject.record;
+  const pauseMs = check?.problem === undefined ? checkEveryMs : checkAgainMs;
 
-  return check?.basis !== basisOf(subject) || !isWithin(checkEveryMs, check.atMs, nowMs);
+  return check?.basis !== basisOf(subject) || !isWithin(pauseMs, check.atMs, nowMs);
 }
 
 function dueMsOf({ seenMs, behindSinceMs }: Offer, { waitMs }: UpdateSettings, nowMs: number): number {

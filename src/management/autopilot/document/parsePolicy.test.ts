@@ -172,6 +172,7 @@ test('the template sets nothing, and is valid when every line is used', () => {
     dnsNames: 'example.org, *.apps.example.org',
     dnsAddresses: 'a=203.0.113.7',
     dnsTtlMs: 60_000,
+    updateExceptions: 'shop=off, wiki=minor',
     alertEmail: 'smtp://USER:PASSWORD@mail.example.org:587?to=ops@example.org&from=selfman@example.org',
     ...urls,
   });

@@ -1,7 +1,11 @@
-import { checkOverdueMs, updateOverdueMs } from '../../../apps/hosting/index.ts';
 import { type AppUpdatesReport, textOfChanges, type UpdateReport } from '../../../management/httpApi/index.ts';
 import { dayMs } from '../limits.ts';
 import { type Occurrence, type Row, row } from '../row.ts';
+
+/** A registry that fails for this long causes an alert. By then it has been asked twice. */
+const checkOverdueMs = 50 * 60_000;
+/** An update that has been due for this long causes an alert. */
+const updateOverdueMs = 15 * dayMs;
 
 export const updateRows: readonly Row[] = [
   row({
@@ -27,7 +31,7 @@ export const updateRows: readonly Row[] = [
     },
   }),
   row({
-    id: 'update/APP.NAME',
+    id: 'new-image/APP.NAME',
     severity: 'info',
     when: 'a service has a newer image, which waits, was rejected, or is left to an operator',
     nextStep: '`selfman updates APP` shows its rehearsal.',

@@ -1,5 +1,6 @@
 import { devNull } from 'node:os';
 import { join } from 'node:path';
+import type { AppPlan } from '../../../apps/hosting/index.ts';
 import { AssertionError, success } from '../../../foundation/base/index.ts';
 import { System } from '../../../foundation/component/index.ts';
 import type { World } from '../../../foundation/world/index.ts';
@@ -63,6 +64,18 @@ const withoutRunner: ConstructorParameters<typeof AppRuntime>[0] = {
 
 const fromSavedSystem = { streams: { restore: withVideo }, security: undefined, openSource: async () => savedSystem };
 
+function entryOf({ machine, world }: SimulatedPeerInit) {
+  return { status: async () => statusOf(machine, world), fetch: peerFetchOf(machine, world), onWait: ignore };
+}
+
+function updateSourcesOf(policy: SystemPolicy) {
+  return {
+    pullImages: async (_name: string, { services }: Pick<AppPlan, 'services'>) =>
+      success(services.map(withPulledImage)),
+    settings: () => effectiveSettings(policy.lastValues ?? {}, {}).settings,
+  };
+}
+
 /** Must be called in the process of the peer. */
 export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
   const { machine, process, program, runner, world: backend } = init;
@@ -78,11 +91,7 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
   setInterval(() => void policy.read(policyMs), policyMs);
 
   const manager = new MaintenanceTerm(root, name);
-  const entry = {
-    status: async () => statusOf(machine, backend),
-    fetch: peerFetchOf(machine, backend),
-    onWait: ignore,
-  };
+  const entry = entryOf(init);
   const backups = startBackups(init, { root, seal, policy, manager, entry, log: world.log });
   const { repository, recovery, storeBackups } = backups;
 
@@ -102,12 +111,7 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
     backups: storeBackups,
     runner,
     recovery: { policy, recovery, ...fromSavedSystem },
-    updates: {
-      ...entry,
-      runner,
-      pullImages: async (_name, { services }) => success(services.map(withPulledImage)),
-      settings: () => effectiveSettings(policy.lastValues ?? {}, {}).settings,
-    },
+    updates: { ...entry, runner, ...updateSourcesOf(policy) },
   });
   operations.start(manager);
   runner.beginGuardWork = (app) => operations.guardWork.begin(app);

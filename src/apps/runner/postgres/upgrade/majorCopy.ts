@@ -22,8 +22,14 @@ export interface MajorCopyRequest {
 
 /** The files are synced at the end. No worker of an extension may run its jobs on the copy. */
 const loadSettings = {
-  ...{ fsync: 'off', full_page_writes: 'off', synchronous_commit: 'off', autovacuum: 'off' },
-  ...{ max_worker_processes: 0, max_parallel_workers: 0, wal_keep_size: 0, max_wal_size: '256MB' },
+  fsync: 'off',
+  full_page_writes: 'off',
+  synchronous_commit: 'off',
+  autovacuum: 'off',
+  max_worker_processes: 0,
+  max_parallel_workers: 0,
+  wal_keep_size: 0,
+  max_wal_size: '256MB',
 } as const;
 
 /** A query for the source, and the statement that gives each of its rows to the copy. */
