@@ -106,8 +106,11 @@ test('the unit of an earlier version is safe, and reported until it is installed
 }, async () => {
   const status = () => server.run('selfman status');
 
-  await server.run(`sed -i /TasksMax/d /etc/systemd/system/${unit}; systemctl daemon-reload`);
+  await server.run(
+    `sed -i /TasksMax/d /etc/systemd/system/${unit}; systemctl daemon-reload; systemctl restart ${unit}`,
+  );
   await retried(async () => expect(await status()).toContain('The systemd unit of peer a needs installing again'));
+  await apps.expectAllServe();
   await expectThreadsBounded('container');
 
   await server.run('selfman service --install');
