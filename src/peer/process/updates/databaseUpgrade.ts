@@ -12,11 +12,9 @@ import {
   withGuard,
   withoutStop,
 } from '../../../apps/hosting/index.ts';
-import { failure, success } from '../../../foundation/base/index.ts';
 import { unknownResult } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
-import { whenAnswered } from '../data/index.ts';
 import { existing, withNextRelease } from '../hosting/index.ts';
 import { addPoint, dropPoint, PointTaker, restoreCommandOf, type TakenPoint, whenAtRest } from '../points/index.ts';
 import {
@@ -27,8 +25,8 @@ import {
   type Step,
   type Workflow,
   waitProblemOf,
-  whenFree,
 } from '../workflows/index.ts';
+import { whenUnclaimed } from './freeApp.ts';
 import { rehearsalBreakMsMax } from './limits.ts';
 import { otherUpdateProblem, rehearsalSteps } from './rehearsal.ts';
 import type { RehearsalState } from './rehearsalWork.ts';
@@ -133,18 +131,6 @@ function withClaimAtEnd(parts: UpdateParts, steps: readonly UpgradeStep[]): read
   };
 
   return [...steps.slice(0, -1), { ...last, run, commit }];
-}
-
-async function whenUnclaimed(context: Run): Promise<void> {
-  const { input, records, signal, say } = context;
-  const attempt = async () => {
-    const state = await whenAnswered(() => records.transact((tx) => readAppState(tx, input.app)), context);
-    const problem = waitProblemOf(state, 'data');
-
-    return problem === undefined ? success(undefined) : failure(problem);
-  };
-
-  await whenFree(attempt, { left: signal, say, mayWait: () => true });
 }
 
 async function stopApp({ seal }: UpdateParts, tx: RecordTransaction, context: Commit): Promise<Partial<State>> {

@@ -47,5 +47,7 @@ export const lineLengthMax = 200;
 
 /** The only peer with an upgraded database may be absent this long, before its old data is restored and upgraded again. */
 export const onlyCopyAbsentMsMax = minuteMs;
+/** How long its application stays stopped until a standby follows. */
+export const firstStandbyMsMax = 10 * minuteMs;
 /** How long an upgrade waits for the other standbys and for the first backup. */
 export const aftercareMsMax = 6 * hourMs;

@@ -35,6 +35,7 @@ import {
   waitPollMs,
   waitProblemOf,
 } from '../workflows/index.ts';
+import { whenUnclaimed } from './freeApp.ts';
 import { admissionSettleMs, migrationFactor, migrationMarginMs, silentMigrationMsMax, stopMsMax } from './limits.ts';
 import { readApp, releaseWith } from './newImages.ts';
 import { damageOf, openPages, pagesInUse, readPages, sealPages } from './pageReader.ts';
@@ -114,6 +115,7 @@ async function prepare(parts: UpdateParts, context: Run): Promise<Partial<State>
     ? pages.map((page) => ({ ...page, reply: { url: page.url, status: 200 } }))
     : await readPages(parts, { app: app.name, release, pages, signal, isSettled: (reply) => !isFailure(reply) }, false);
 
+  await whenUnclaimed(context);
   return { content, before: sealPages(parts.seal, before) };
 }
 

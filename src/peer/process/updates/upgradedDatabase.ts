@@ -4,7 +4,7 @@ import { systemRecords } from '../../../store/records/index.ts';
 import { whenAnswered } from '../data/index.ts';
 import { StagedPart } from '../points/index.ts';
 import { type RunContext, waitPollMs } from '../workflows/index.ts';
-import { aftercareMsMax, onlyCopyAbsentMsMax } from './limits.ts';
+import { aftercareMsMax, firstStandbyMsMax, onlyCopyAbsentMsMax } from './limits.ts';
 import type { UpdateParts } from './updateParts.ts';
 
 type Run = Pick<
@@ -88,17 +88,21 @@ export class UpgradedDatabase {
   /** Returns false if the only peer with the new files stays absent. */
   async #whenReplicated(): Promise<boolean> {
     const { signal } = this.#context;
+    const endMs = performance.now() + firstStandbyMsMax;
 
     for (let seenMs = performance.now(); ; await pause(waitPollMs / 2, undefined, { signal })) {
       const database = await this.#read();
-      if (hasNamedStandby(database) || database.copies.length === 1) return true;
+      if (hasNamedStandby(database)) return true;
 
-      const isPresent = (await this.#parts.status()).peers.some(
-        ({ name, status }) => name === database.primary && status === 'alive',
+      const { peers } = await this.#parts.status();
+      const present = database.copies.filter((peer) =>
+        peers.some(({ name, status }) => name === peer && status === 'alive'),
       );
-      if (isPresent && database.isAlone) return true;
-      if (isPresent) seenMs = performance.now();
-      else if (performance.now() - seenMs > onlyCopyAbsentMsMax) return false;
+
+      if (present.includes(database.primary)) {
+        if (present.length === 1 || performance.now() > endMs) return true;
+        seenMs = performance.now();
+      } else if (database.copies.length > 1 && performance.now() - seenMs > onlyCopyAbsentMsMax) return false;
     }
   }
 
