@@ -63,10 +63,10 @@ test('UPDATE-1: a release and its command get the data of production, and reach 
   const output = await deploy('--rehearse', { migration: 'delete from orders' });
 
   expect(output).toMatch(
-    /prepare@v3 \| DELETE 3.*The rehearsal has passed.* 2 pages reply as before.*Nothing was deployed/s,
+    /prepare@v3 \| \S+ DELETE 3.*The rehearsal has passed.* 2 pages reply as before.*Nothing was deployed/s,
   );
   for (const line of ['reached: nothing', 'datagram: false', 'own store: true'])
-    expect(output.match(new RegExp(`\\| ${line}`, 'g')), line).toHaveLength(2);
+    expect(output.match(new RegExp(`Z ${line}`, 'g')), line).toHaveLength(2);
 
   expect(outside.mails.filter((mail) => !mail.startsWith('shop '))).toEqual([]);
   expect(await psql('select count(*) from orders')).toBe('3');

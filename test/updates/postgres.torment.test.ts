@@ -54,13 +54,12 @@ while (1) {
 function deploy(image, options = '') {
   const compose = `services:
   web:
-    image: pgvector:15
+    image: shop
     entrypoint: [/app/server]
     ports: ["80"]
     volumes: ["./app:/app:ro"]
     depends_on: [db]
     environment: { PGHOST: db, PGUSER: shop, PGPASSWORD: secret }
-    x-selfman: { store: false }
   db:
     image: ${image}
     volumes: ["./schema.sql:/docker-entrypoint-initdb.d/schema.sql:ro"]
@@ -92,6 +91,7 @@ async function whileOrdering(first, work) {
 
 beforeAll(async () => {
   await startWithImages(bed, {
+    shop: 'pgvector:15',
     'pgvector:15': 'pgvector:15',
     'pgvector:18': 'pgvector:18',
     'postgres:18': 'pgvector:none',

@@ -3,6 +3,8 @@ import { databaseName, previewName, volumeName, wikiDataName } from '../applicat
 import type { HostingWorld } from '../hostingWorld.ts';
 import { watchRecord } from './recordChanges.ts';
 
+const replacingKinds: readonly string[] = ['app-restore', 'database-upgrade'];
+
 /** Checks how databases and the folder are replaced. */
 export class DataChecks {
   readonly #world: HostingWorld;
@@ -87,7 +89,7 @@ export class DataChecks {
     if (restore?.lineage !== lineage) return log.violate('OPS-1: the database was replaced without a restore');
     const isCopy =
       restore.workflow !== undefined &&
-      !this.#world.workflows().some(({ id, kind }) => id === restore.workflow && kind === 'app-restore');
+      !this.#world.workflows().some(({ id, kind }) => id === restore.workflow && replacingKinds.includes(kind));
     if (isProduction && isCopy) log.violate(`OPS-11: the copy of data has replaced ${name}`);
     if (name === databaseName) this.#switches.push({ restore, ended: before.lineage });
 

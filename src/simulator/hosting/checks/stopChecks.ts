@@ -11,7 +11,7 @@ export function checkStops(world: HostingWorld, starts: StartCommands): void {
 
 function checkStopsOf(name: string, world: HostingWorld, starts: StartCommands): void {
   const { log } = world;
-  const hasWorkflow = (): boolean => world.workflows().some(({ app }) => app === name);
+  const hasWorkflow = (): boolean => world.workflows().some(({ app, step }) => app === name && !step.hasNoClaim);
   let hadWorkflow = false;
 
   const mayEnd = (owner: string): boolean =>

@@ -156,8 +156,9 @@ export class StoreChecks {
   }
 }
 
-/** Returns undefined for the restore of an application that leaves out the store. */
+/** Returns undefined for a workflow that leaves out the store. */
 function targetOf(record: WorkflowRecord): { readonly atMs: number; readonly version?: number } | undefined {
+  if (record.kind === 'update' || record.kind === 'database-upgrade') return undefined;
   if (record.kind !== 'app-restore') return record.input as { readonly atMs: number };
 
   return inputOfRestore(record).plan.parts.find((part) => part.kind === 'store');

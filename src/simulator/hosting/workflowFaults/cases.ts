@@ -157,6 +157,10 @@ export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) 
     await deployShop(world, volumePlan({ image: 1, migrates: true }));
     await new Commands(world, quietMsMax).findUpdate();
 
+    // The cancelled rehearsal has asked for a point.
+    await pause(storeWriteMs);
+    await world.until(() => world.workflows().length === 0);
+
     const kinds = ['folder', 'database', 'store'] as const;
     const hasMigration = (kind: (typeof kinds)[number]): boolean =>
       presentWrites(world, kind).some(({ author }) => author.task?.release === 2);
@@ -176,7 +180,7 @@ export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) 
     const plan = shopPlan({ schema: 1, isFaulty: false });
     const later = { postgres: { version: postgresMajor + 1 } };
     const services = plan.services.map((service) => (service.engine ? { ...service, ...later } : service));
-    const before = world.ledger.lastOf(world.database(databaseName)!.lineage)!.log;
+    const formerLineage = world.database(databaseName)!.lineage;
 
     return {
       begin: (commands) => commands.rehearse({ ...plan, services }, true),
@@ -184,7 +188,11 @@ export const workflowCases: Readonly<Record<WorkflowKind, (world: HostingWorld) 
         const { major, lineage } = world.database(databaseName)!;
         const { live, releases } = world.app(appName)!;
         const { log } = world.ledger.lastOf(lineage)!;
-        if (hasRehearsalLeft(world) || !before.every((entry, i) => log[i] === entry)) return 'partial';
+
+        // After the last point only the system's own sessions commit.
+        const former = world.ledger.lastOf(formerLineage)!.log;
+        const acknowledged = former.slice(0, former.findLastIndex((entry) => world.ledger.marks.has(entry)) + 1);
+        if (hasRehearsalLeft(world) || !acknowledged.every((entry, i) => log[i] === entry)) return 'partial';
 
         return effectOf(major > postgresMajor && live === 2, major === postgresMajor && releases.length === 1);
       },
