@@ -113,6 +113,6 @@ test('the unit of an earlier version is safe, and reported until it is installed
   await apps.expectAllServe();
   await expectThreadsBounded('container');
 
-  await server.run('selfman service --install');
+  await server.run(`selfman service --install && systemctl restart ${unit}`);
   await retried(async () => expect(await status()).not.toContain('systemd unit'));
 });

@@ -137,7 +137,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.subject }}: the systemd unit of a peer has a low limit for threads, as those of earlier versions have."
-          description: "selfman status has the cause. Run selfman service --install on that machine again, with the same options. Remove a TasksMax of your own: systemctl cat shows it."
+          description: "selfman status has the cause. Run selfman service --install on that machine again, with the same options, and restart the unit. Remove a TasksMax of your own: systemctl cat shows it."
       - alert: SelfmanClockWrong
         expr: (max by (job, subject, app) (selfman_condition{kind="clock"}) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="clock"}) and on (job, subject, instance) ALERTS{alertname="SelfmanClockWrong", alertstate="firing"})
         for: 0s

@@ -91,7 +91,7 @@ export const machineRows: readonly Row[] = [
     alert: { name: 'UnitOutdated', afterMs: 30 * minuteMs },
     when: 'the systemd unit of a peer has a low limit for threads, as those of earlier versions have',
     nextStep:
-      'Run `selfman service --install` on that machine again, with the same options. Remove a `TasksMax` of your own: `systemctl cat` shows it.',
+      'Run `selfman service --install` on that machine again, with the same options, and restart the unit. Remove a `TasksMax` of your own: `systemctl cat` shows it.',
     source: 'machine',
     *find({ peer, unitTasksMax }) {
       if (unitTasksMax === undefined) return;
