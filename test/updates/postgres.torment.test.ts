@@ -1,5 +1,7 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { startWithImages } from '../fixtures/containers/containerBed.ts';
 import { reportOf, runIn, writeFiles } from '../fixtures/containers/projects.ts';
 import { pause } from '../fixtures/peers/processes.ts';
@@ -17,6 +19,10 @@ const bed = bedForFile();
 /** Each has about a kilobyte. */
 const documents = sized({ small: 5_000, large: 1_900_000 });
 let home = bed.first;
+
+/** The data folder of one peer is a file system whose size the test sets. */
+const smallDisk = join(bed.machines[2].home, 'a');
+const wholeSize = 'size=16g';
 
 const schema = `create extension vector;
 create role reader login password 'of the reader';
@@ -90,6 +96,9 @@ async function whileOrdering(first, work) {
 }
 
 beforeAll(async () => {
+  mkdirSync(smallDisk, { recursive: true });
+  execFileSync('mount', ['-t', 'tmpfs', '-o', `${wholeSize},mode=700`, 'tmpfs', smallDisk]);
+
   await startWithImages(bed, {
     shop: 'pgvector:15',
     'pgvector:15': 'pgvector:15',
@@ -109,6 +118,10 @@ beforeAll(async () => {
   await home.selfman('backups now', operationMsMax);
   console.log(await sql("select pg_size_pretty(pg_database_size('shop'))"));
 }, 3 * testMsMax);
+
+afterAll(() => {
+  execFileSync('umount', ['--lazy', smallDisk]);
+});
 
 test('a later version needs the option', async () => {
   expect(await deploy('pgvector:18')).toMatch(/^Failed.*unless you ask for 18: add --upgrade-postgres/s);
@@ -132,6 +145,23 @@ test('a table that its extension does not dump is refused', async () => {
     /^Failed.*public.queue, which belongs to an extension/s,
   );
   await sql('alter extension vector drop table queue');
+});
+
+test('too little room is refused while the old version serves', async () => {
+  await untilRehearsalsAreGone(home);
+
+  const { blocks, bfree, bsize } = statfsSync(smallDisk);
+  execFileSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + 1_400 * 2 ** 20}`, smallDisk]);
+  onTestFinished(() => {
+    execFileSync('mount', ['-o', `remount,${wholeSize}`, smallDisk]);
+  });
+
+  await whileOrdering(50_000, async () => {
+    const output = await deploy('pgvector:18', '--upgrade-postgres');
+
+    expect(output).toMatch(/^Failed.*Nothing was deployed.*the disk of c\b/s);
+    expect(output).not.toContain('Stopping');
+  });
 });
 
 let beforeUpgrade: string;

@@ -233,7 +233,11 @@ export class DataAdmin {
     const begin: Change = (set, snapshot) => {
       if (set.kind !== 'database') return failure(`${name} is a folder. Use --folder`);
 
-      return isBegunBy(set, requester) ? success(set) : beginRestore(set, { ...request, ...known }, snapshot);
+      // A workflow may upgrade what it has restored.
+      const isNextStep = request.upgradesTo !== undefined && set.restore?.upgradesTo === undefined;
+      if (isBegunBy(set, requester) && !isNextStep) return success(set);
+
+      return beginRestore(set, { ...request, ...known }, snapshot);
     };
 
     return this.#change(name, begin, { claimant: requester });

@@ -47,7 +47,7 @@ export class UpgradedDatabase {
 
       if (isReturning) {
         await new StagedPart(this.#parts, { kind: 'database', name, atMs: saved.atMs, point }, this.#context).replace();
-        await this.#disown();
+        await this.#upgrade.replace();
       } else if (present !== major) await this.#upgrade.replace();
       else if (await this.#whenReplicated()) return;
       else await this.#beginReturn();
