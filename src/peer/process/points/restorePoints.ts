@@ -96,7 +96,8 @@ export class RestorePoints {
     const before = await readPlanInput(root.records, input.app);
     if (!before.ok) return success(undefined);
 
-    const begun = await this.take(input, by);
+    let begun = await this.take(input, by);
+    if (!begun.ok && begun.error.startsWith(outcomeIsOpen)) begun = await this.take(input, by);
     if (!begun.ok) return begun.error.startsWith(mustWaitFor) ? begun : success(undefined);
 
     await poll(async () => {

@@ -14,8 +14,9 @@ export {
   incompleteStopOf,
   noteUnfinished,
   StoreRestore,
+  type StoreRestoreInput,
   type StoreRestoreParts,
   storeRestore,
 } from './storeRestore.ts';
-export { StoreSpace } from './storeSpace.ts';
+export { FenceLost, StoreSpace } from './storeSpace.ts';
 export { appOfStore } from './storeUser.ts';

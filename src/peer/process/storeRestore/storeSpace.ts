@@ -22,6 +22,13 @@ type Fence = Work['checks'];
 
 const fenceExpiry = { kind: 'after', afterMs: fenceKeptMs } as const;
 
+/** The fence of a restore has changed or is gone: by another owner, or by an attempt whose answer was lost. */
+export class FenceLost extends Error {
+  constructor(store: string) {
+    super(`another peer has written to ${store} for this restore`);
+  }
+}
+
 /** The keys of one store in all Redis databases: `APP.SERVICE`, or `local` for those of no application. */
 export class StoreSpace {
   readonly name: string;
@@ -105,13 +112,9 @@ export class StoreSpace {
     const limits = { rowsMax: 1, bytesMax: deletedBytesMax, isDown: false, withValues: true };
     const answer = await this.askStored({ kind: 'range', from: key, to: keyAfter(key), ...limits });
     const [row] = answer.kind === 'rows' ? answer.rows : [];
-    if (row === undefined || !proof.equals(row.value)) throw new Error(this.#takenText);
+    if (row === undefined || !proof.equals(row.value)) throw new FenceLost(this.name);
 
     this.#fence = [{ key, version: row.version }];
-  }
-
-  get #takenText(): string {
-    return `another peer has written to ${this.name} for this restore`;
   }
 
   /** Executes commands with stored keys in one transaction. They must be safe to repeat. */
@@ -122,7 +125,7 @@ export class StoreSpace {
   }
 
   #requireExecuted(answer: Answer): void {
-    if (answer.kind !== 'executed') throw new Error(this.#takenText);
+    if (answer.kind !== 'executed') throw new FenceLost(this.name);
 
     const refusal = answer.answers.find((one) => one.kind === 'error');
     if (refusal?.kind === 'error') throw new Error(refusal.text);

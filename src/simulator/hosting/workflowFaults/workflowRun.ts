@@ -71,8 +71,7 @@ class WorkflowRun {
       });
 
       records.intercept = (message) => (this.#isOwnRecordWrite(message) ? this.#onWrite(message) : undefined);
-      keys.intercept = (message) =>
-        message.caller.instance === undefined && !isMark(message.command) ? this.#onWrite(message) : undefined;
+      keys.intercept = (message) => (this.#isOwnKeyWrite(message) ? this.#onWrite(message) : undefined);
 
       const outcome = await begin(new Commands(world, quietMsMax));
       await world.until(() => world.workflows().length === 0);
@@ -103,6 +102,11 @@ class WorkflowRun {
     if (expected !== undefined && end !== expected) log.violate(`OPS-6: its end is ${end} in place of ${expected}`);
     if (outcome !== 'open' && (outcome === 'done') !== isDone)
       log.violate(`OPS-2: its end is ${end}, and its command was ${outcome}`);
+  }
+
+  /** After its end, a loop deletes the keys of a copy. */
+  #isOwnKeyWrite({ caller, command }: Message): boolean {
+    return caller.instance === undefined && !isMark(command) && this.#end === undefined;
   }
 
   /** Whether it begins the workflow, or its owner writes a key or a value that has its id. */
