@@ -22,7 +22,7 @@ async function nextUpload(): Promise<void> {
     return parts.find(({ kind, isContinuous }) => kind === 'store' && isContinuous)?.savedMs;
   };
 
-  for (const before = await savedMs(); (await savedMs()) === before; ) await pause(500);
+  for (const before = await savedMs(); (await savedMs()) === before;) await pause(500);
 }
 
 /** Returns the puts a second until then. Each value is new, so restic must store them all. */

@@ -83,7 +83,7 @@ export class Requests {
 
   async #run(ingress, perSecond, app) {
     const beganMs = performance.now();
-    for (let sent = 0; !this.#isOver; ) {
+    for (let sent = 0; !this.#isOver;) {
       const due = Math.floor(((performance.now() - beganMs) / 1_000) * perSecond);
       for (; sent < due; sent++) this.#send(ingress, app, sent % 4 === 0 ? 'POST' : 'GET');
       await pause(5);

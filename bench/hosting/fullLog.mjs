@@ -17,7 +17,7 @@ export const experiment = {
       const du = `du -sb ${apps.peer(primary).data}/stores/*/own/*/pg_wal 2>/dev/null; true`;
       await apps.crash(away, true);
       let mostBytes = 0;
-      for (const end = (await position()) + 3 * gigabyte; (await position()) < end; ) {
+      for (const end = (await position()) + 3 * gigabyte; (await position()) < end;) {
         await query(url, batch);
         mostBytes = Math.max(mostBytes, Number.parseInt(execFileSync('sh', ['-c', du]), 10));
       }

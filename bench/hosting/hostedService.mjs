@@ -118,7 +118,7 @@ export class HostedService {
   #arrivals(perSecond) {
     const found = [];
     if (perSecond === 0) return found;
-    for (let ms = 0; ; ) {
+    for (let ms = 0; ;) {
       ms += (-Math.log(1 - this.#random.fraction()) * secondMs) / perSecond;
       if (ms >= secondMs) return found;
       found.push(ms);

@@ -39,7 +39,7 @@ async function countDuring({ machines, first, folder }: TestBed, work: Promise<u
   let peak = machines.map(() => 0);
   let disk = peak;
 
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     isLast = await Promise.race([isDone, pause(sampleMs).then(() => false)]);
     disk = await Promise.all(machines.map((machine) => bytesIn(machine, 'a')));
     peak = disk.map((bytes, i) => Math.max(bytes, peak[i]!));

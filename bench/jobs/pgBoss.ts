@@ -15,7 +15,7 @@ export async function runPgBoss(server: Server, jobs: number): Promise<Phases> {
   });
 
   const working = await measure(server, jobs, async () => {
-    for (let completed = 0; completed < jobs; ) {
+    for (let completed = 0; completed < jobs;) {
       const ids = (await boss.fetch(name, { batchSize: concurrency })).map(({ id }) => id);
       await boss.deleteJob(name, ids);
       completed += ids.length;

@@ -91,7 +91,7 @@ async function run({ work, options = {}, callers, perSecond, durationMs, ...job 
 async function open(one, { lines, perSecond, endMs, tally }) {
   const begin = performance.now();
   const waiting = new Set();
-  for (let n = 0; performance.now() < endMs; ) {
+  for (let n = 0; performance.now() < endMs;) {
     for (const due = (performance.now() - begin) * (perSecond / 1_000); n < due; n++) {
       const dueMs = begin + (n * 1_000) / perSecond;
       const done = one(lines[n % lines.length], n % 1_024, n).then((isDone) => {

@@ -155,7 +155,7 @@ export class Lab {
   async #untilAtRest() {
     const clusters = [...this.#running.values()];
     const deadlineMs = performance.now() + restWaitMaxMs;
-    for (let isAtRest = false; !isAtRest && performance.now() < deadlineMs; ) {
+    for (let isAtRest = false; !isAtRest && performance.now() < deadlineMs;) {
       const before = clusters.map((cluster) => cluster.cpuSeconds());
       await new Promise((resolve) => setTimeout(resolve, restWindowMs));
       const coresOf = (cluster, i) => ((cluster.cpuSeconds() - before[i]) * 1_000) / restWindowMs;

@@ -18,8 +18,7 @@ interface Place {
   readonly successor?: Contact;
 }
 type Said =
-  | { readonly kind: 'ready'; readonly address: string }
-  | { readonly kind: 'places'; readonly places: readonly Place[] };
+  { readonly kind: 'ready'; readonly address: string } | { readonly kind: 'places'; readonly places: readonly Place[] };
 
 const folder = mkdtempSync(join(tmpdir(), 'selfman-sockets-'));
 const children: ChildProcess[] = [];

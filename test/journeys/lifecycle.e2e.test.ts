@@ -6,6 +6,7 @@ import { recoverFromTotalLoss, setUpBackups } from '../fixtures/containers/conta
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
+import { startNpmMirror } from '../fixtures/testBed/mirror.ts';
 import { packNext } from '../fixtures/testBed/nextVersion.ts';
 import { deployNotes } from '../fixtures/testBed/systemCheck.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
@@ -38,6 +39,7 @@ async function expectNotesAt(machine: Machine): Promise<void> {
 }
 
 test('the last release is installed, and runs an application', options, async () => {
+  await startNpmMirror(bed);
   await bed.installSystem(builtCommit(lastRelease.commit));
   await deployNotes(bed);
   await untilCopiesFollow(first, settleMsMax);
@@ -50,7 +52,7 @@ test('an upgrade that fails on the second machine takes the first one back', opt
   const beforeStart = "if (process.cwd().endsWith('/c')) throw new Error('a bug')";
   const broken = await packNext(bed.folder, { version: '9.0.0', beforeStart });
 
-  await expect(first.selfman(`upgrade ${broken}`, upgradeMsMax)).rejects.toThrow(/failed on peer c/);
+  await expect(first.selfman(`upgrade ${broken} --fetch`, upgradeMsMax)).rejects.toThrow(/failed on peer c/);
 
   await expectVersion(bed, lastRelease.version);
   expect(bed.machine('b').log.match(/restarts with another version/g)).toHaveLength(2);
@@ -62,7 +64,7 @@ test('the system is upgraded to this version', options, async () => {
   const tarball = await bed.pack();
   await first.selfman('status --wait', commandMsMax);
 
-  await first.selfman(`upgrade ${tarball.path}`, upgradeMsMax);
+  await first.selfman(`upgrade ${tarball.path} --fetch`, upgradeMsMax);
 
   await expectVersion(bed, version);
   await eventually(async () => expect((await first.status()).featureLevel).toBe(featureLevel), settleMsMax);

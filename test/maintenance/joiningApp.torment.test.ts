@@ -116,7 +116,7 @@ test('no address of a machine with applications gets the key, not even while its
   const { processId } = (await b.status()).self;
   process.kill(processId, 'SIGSTOP');
   const verdicts = new Set();
-  for (const endMs = Date.now() + 40_000; Date.now() < endMs; ) verdicts.add(await verdictOf(b.host, a));
+  for (const endMs = Date.now() + 40_000; Date.now() < endMs;) verdicts.add(await verdictOf(b.host, a));
   process.kill(processId, 'SIGCONT');
   expect([...verdicts]).toEqual(['refused']);
 

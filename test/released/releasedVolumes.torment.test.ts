@@ -11,6 +11,7 @@ import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
 import { Load } from '../fixtures/testBed/load.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
+import { startNpmMirror } from '../fixtures/testBed/mirror.ts';
 import { packNext } from '../fixtures/testBed/nextVersion.ts';
 import { deployNotes } from '../fixtures/testBed/systemCheck.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
@@ -61,6 +62,7 @@ test('the data of commit 51815f45 outlasts a reverted upgrade and a complete one
   const registry = await new Registry(bed).start();
   for (const name of ['postgres:15', 'client']) await registry.push(await testImage('postgres'), name);
 
+  await startNpmMirror(bed);
   await bed.startSystem(builtCommit('51815f45'));
   await setUpBackups(bed);
   await deployNotes(bed);
@@ -94,12 +96,12 @@ test('the data of commit 51815f45 outlasts a reverted upgrade and a complete one
   // Peer a restarts last, so the new peers have all primaries when it fails.
   const beforeStart = "if (process.cwd().endsWith('/a')) throw new Error('a bug')";
   const broken = await packNext(bed.folder, { version: '9.0.0', beforeStart });
-  await expect(first.selfman(`upgrade ${broken}`, upgradeMsMax)).rejects.toThrow(/failed on peer a/);
+  await expect(first.selfman(`upgrade ${broken} --fetch`, upgradeMsMax)).rejects.toThrow(/failed on peer a/);
   await expectVersion(bed, '0.6.0');
   expect(await eventually(() => addFile(first, 2), settleMsMax)).toBe('1 2');
 
   await first.selfman('status --wait', commandMsMax);
-  await first.selfman(`upgrade ${await packNext(bed.folder, { version })}`, upgradeMsMax);
+  await first.selfman(`upgrade ${await packNext(bed.folder, { version })} --fetch`, upgradeMsMax);
   await expectVersion(bed, version);
   await eventually(async () => expect((await first.status()).featureLevel).toBe(featureLevel), settleMsMax);
   await expectNothingLost(bed, load);

@@ -51,7 +51,7 @@ export class SteppingClock {
 
   /** Calls `tick` after each step. A fault that is shorter than a step lasts for one. */
   run(lengthMs: number, stepMs: number, tick: () => void): void {
-    for (const endMs = this.elapsedMs + lengthMs; this.elapsedMs < endMs; ) {
+    for (const endMs = this.elapsedMs + lengthMs; this.elapsedMs < endMs;) {
       const beforeMs = this.elapsedMs;
       this.elapsedMs += stepMs;
 

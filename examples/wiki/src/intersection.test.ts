@@ -19,7 +19,7 @@ async function search(lists: string[][], limit: number): Promise<{ found: string
   );
 
   const found: string[] = [];
-  for (let after: string | undefined = ''; after !== undefined; ) {
+  for (let after: string | undefined = ''; after !== undefined;) {
     const { titles, next } = await intersection(readers, after, limit);
     assert.ok(titles.length <= limit);
     found.push(...titles);

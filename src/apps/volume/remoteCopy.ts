@@ -6,8 +6,7 @@ import { Repair, type RepairSource } from './repair.ts';
 import type { RequestQueue } from './requestQueue.ts';
 
 type Phase =
-  | { readonly kind: 'connecting' | 'waiting' | 'whole' }
-  | { readonly kind: 'repairing'; readonly repair: Repair };
+  { readonly kind: 'connecting' | 'waiting' | 'whole' } | { readonly kind: 'repairing'; readonly repair: Repair };
 
 /** Flushes are numbered from 1. */
 export const noFlush = 0;

@@ -67,7 +67,7 @@ async function awake(first: AppReport, flags: PeerFlags): Promise<AppReport> {
   let report = first;
   if (report.sleep === 'asleep') await change(`/apps/${report.name}/start`, flags);
 
-  for (const endMs = performance.now() + wakeMsMax; report.sleep !== undefined && performance.now() < endMs; ) {
+  for (const endMs = performance.now() + wakeMsMax; report.sleep !== undefined && performance.now() < endMs;) {
     await pause(deployPollMs);
     report = await appNamed(report.name, flags);
   }

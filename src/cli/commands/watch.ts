@@ -18,7 +18,7 @@ export async function watch(prefix: string | undefined, flags: WatchFlags): Prom
   const urls = candidates(flags.http, flags.data);
   const path = `/watch?prefix=${encodeURIComponent(prefix ?? '')}${flags.locks ? '&locks=1' : ''}`;
   let last = flags.resume;
-  for (let failures = 0; failures < urls.length; ) {
+  for (let failures = 0; failures < urls.length;) {
     const url = urls[failures]!;
     const response = await open(url, path, last);
     if (response === undefined) {

@@ -47,7 +47,7 @@ export class FileSource {
   /** The whole file, from the start. `isLast`: it is not read again after this. */
   async *chunks(isLast = false): AsyncGenerator<Buffer> {
     if (this.#input instanceof PipeBuffer) return yield* this.#input.chunks(isLast);
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const chunk = await this.#read(this.#input, at);
       if (chunk.length === 0) return;
       yield chunk;

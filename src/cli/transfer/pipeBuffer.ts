@@ -34,7 +34,7 @@ export class PipeBuffer {
   /** The whole input. With `isLast` what is still in the pipe is not kept, and cannot be read again. */
   async *chunks(isLast: boolean): AsyncGenerator<Buffer> {
     yield* [...this.#memory];
-    for (let at = 0; at < this.#fileBytes; ) {
+    for (let at = 0; at < this.#fileBytes;) {
       const { buffer, bytesRead } = await this.#file!.read(Buffer.allocUnsafe(chunkBytes), 0, chunkBytes, at);
       yield buffer.subarray(0, bytesRead);
       at += bytesRead;

@@ -267,7 +267,7 @@ export class RedisSource {
 
   /** Pages grow or shrink to about 1 MiB. */
   async *#pagesOf(key: Buffer, of: BasicCollectionKind): AsyncGenerator<Elements> {
-    for (let cursor = '0', count = 16; ; ) {
+    for (let cursor = '0', count = 16; ;) {
       const request =
         of === 'list'
           ? ['LRANGE', key, cursor, String(Number(cursor) + count - 1)]

@@ -51,7 +51,7 @@ export async function* streamPages(key: Buffer, ask: Ask): AsyncGenerator<Stream
 
 /** The pages of a command whose reply is a list of lists that each begin with an id. */
 async function* pagesOf(commandFrom: (id: string) => Words, ask: Ask): AsyncGenerator<(readonly RedisReply[])[]> {
-  for (let from: StreamId | undefined = idIn(undefined); from !== undefined; ) {
+  for (let from: StreamId | undefined = idIn(undefined); from !== undefined;) {
     const page: (readonly RedisReply[])[] = itemsOf(await ask(commandFrom(textOfId(from)))).map(itemsOf);
     if (page.length === 0) return;
     yield page;

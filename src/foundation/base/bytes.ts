@@ -116,7 +116,7 @@ function decoded(bytes: Bytes): string {
   const slice = new Uint16Array(Math.min(bytes.length, sliceLength) + 1);
   let text = '';
   let length = 0;
-  for (let i = 0; i < bytes.length; ) {
+  for (let i = 0; i < bytes.length;) {
     const lead = bytes[i]!;
     if (lead < 0x80) {
       slice[length++] = lead;

@@ -45,8 +45,7 @@ export type RequestPayload<P> = P extends Correlated ? Omit<P, 'correlation'> : 
 
 /** Why there is no answer: it did not arrive in time, or too many questions were open to send this one. */
 export type RequestError =
-  | { readonly kind: 'timeout'; readonly waitedMs: number }
-  | { readonly kind: 'refused'; readonly open: number };
+  { readonly kind: 'timeout'; readonly waitedMs: number } | { readonly kind: 'refused'; readonly open: number };
 
 /** The timeout of answers, and the number of questions that may be open. */
 export interface AskOptions {

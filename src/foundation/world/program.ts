@@ -34,8 +34,7 @@ export interface ProgramInit<View = unknown> {
  * neither can be a component without `init`.
  */
 export type Program<Call, Answer, View = unknown> =
-  | ProgramWith<Call, Answer, ProgramInit<View>>
-  | ProgramWith<Call, Answer, void>;
+  ProgramWith<Call, Answer, ProgramInit<View>> | ProgramWith<Call, Answer, void>;
 
 /** A program whose setup receives a value of type `Init`, or nothing if that is void. */
 export type ProgramWith<Call, Answer, Init> = Definition<

@@ -33,7 +33,7 @@ export function ancestorsAt(
   let systems = [system];
 
   // Its first snapshots may be pruned, and those of a repository that has moved are older than `openedMs`.
-  for (let beganMs = Math.min(openedMs, writerOf(snapshots, system).fromMs); atMs < beganMs; ) {
+  for (let beganMs = Math.min(openedMs, writerOf(snapshots, system).fromMs); atMs < beganMs;) {
     const earlier = lastWriters(snapshots, beganMs - 1);
     if (earlier[0] === undefined) break;
 

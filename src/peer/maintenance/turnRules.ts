@@ -16,8 +16,7 @@ import { upgradedPeers } from './upgradeRecord.ts';
 
 /** The state of the program that changes a machine during a turn. `none`: it has not begun, or was interrupted. */
 export type JobState =
-  | { readonly kind: 'none' | 'running' | 'done' }
-  | { readonly kind: 'failed'; readonly reason: string };
+  { readonly kind: 'none' | 'running' | 'done' } | { readonly kind: 'failed'; readonly reason: string };
 
 /** The outcome of a recent search for updates, which also downloads them. */
 export type Preparation =

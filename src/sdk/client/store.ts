@@ -157,7 +157,7 @@ export class Store<K, V> {
    */
   async *members(key: K): AsyncGenerator<Result<V, StoreError>> {
     const encoded = this.#keys.encode(key);
-    for (let from: number | undefined = 0; from !== undefined; ) {
+    for (let from: number | undefined = 0; from !== undefined;) {
       const answer: Result<Answer, StoreError> = await ask(this.#bridge, pageOf(encoded, from, pageRowsMax));
       if (!answer.ok) {
         yield answer;

@@ -93,7 +93,7 @@ export class Watch<K, V> implements AsyncIterable<Result<Change<K, V>, StoreErro
     if (isEmpty) return failure(invalid('malformed', 'the range to watch is empty. Check its bounds'));
 
     const known: Piece[] = [];
-    for (let rest: Range | undefined = range; rest !== undefined; ) {
+    for (let rest: Range | undefined = range; rest !== undefined;) {
       const answer: Result<ChangesAnswer, StoreError> = await askChanges(parts, rest, undefined);
       if (!answer.ok) return answer;
       const { from, to, next } = answer.value;

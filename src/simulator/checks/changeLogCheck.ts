@@ -93,7 +93,7 @@ export class ChangeLogCheck {
   #join(): void {
     for (const log of this.#logs) log.flush();
 
-    for (let count = Infinity; count > 0; ) {
+    for (let count = Infinity; count > 0;) {
       count = 0;
       for (const chunk of this.#waiting) count += this.#take(chunk);
     }

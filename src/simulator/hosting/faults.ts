@@ -43,7 +43,7 @@ export async function injectFaults(world: HostingWorld, endMs: number): Promise<
   const begun: Promise<void>[] = [];
   setTroubled(world, true);
 
-  for (await pause(random.below(faultPauseMsMax)); performance.now() < endMs; ) {
+  for (await pause(random.below(faultPauseMsMax)); performance.now() < endMs;) {
     const [name, inject] = random.pick(Object.entries(faults));
     const victims = random.chance(0.1) ? world.machines : [random.pick(world.machines)];
     const ms = random.below(faultMsMax);

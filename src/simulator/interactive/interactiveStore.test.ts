@@ -7,7 +7,7 @@ function ringOf(run: InteractiveStore): string[] {
   const next = new Map(peers.map(({ name, successor }) => [name, successor]));
   const first = peers.find(({ isUp }) => isUp)!.name;
   const ring = [first];
-  for (let name = next.get(first); name !== undefined && name !== first && ring.length <= peers.length; ) {
+  for (let name = next.get(first); name !== undefined && name !== first && ring.length <= peers.length;) {
     ring.push(name);
     name = next.get(name);
   }

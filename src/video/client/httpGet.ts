@@ -55,7 +55,7 @@ async function readRange(
   const body = new Uint8Array(length);
   const reader = response.body!.getReader();
 
-  for (let received = 0; ; ) {
+  for (let received = 0; ;) {
     allow(bodyPauseMs);
     const { value: chunk } = await reader.read();
     if (chunk === undefined) return body.subarray(0, received);

@@ -50,7 +50,7 @@ export class Forest {
   /** Assigns parents, and tells the viewers whose parent has changed. Without `isShared` all use the origin. */
   round(originSlots: number, isShared: boolean, memberOf: (id: string) => Member | undefined): void {
     // From the origin downwards, so that each delay is known and bounds the depth.
-    for (let claims = this.#claims.splice(0), before = 0; claims.length !== before; ) {
+    for (let claims = this.#claims.splice(0), before = 0; claims.length !== before;) {
       before = claims.length;
       claims = claims.filter((row) => !this.#adopt(row, memberOf));
     }

@@ -143,7 +143,7 @@ export class Comparison {
 function* pipelinesOf(family: Family, seed: number, count: number): Iterable<string[]> {
   const random = new Random(seed);
   const next = family(random);
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const length = Math.min(left, random.pick(pipelineLengths));
     yield Array.from({ length }, next).flatMap((request) => request.split('\n'));
     left -= length;

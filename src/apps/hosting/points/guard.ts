@@ -7,16 +7,7 @@ import type { App, Rollout } from '../app.ts';
  * `undoing`: the restore is due; or `ending` and `keeping`: the failed instances end, and the point after that is due.
  */
 export type GuardStage =
-  | 'new'
-  | 'saving'
-  | 'beside'
-  | 'stopping'
-  | 'saving-last'
-  | 'started'
-  | 'undoing'
-  | 'ending'
-  | 'keeping'
-  | 'over';
+  'new' | 'saving' | 'beside' | 'stopping' | 'saving-last' | 'started' | 'undoing' | 'ending' | 'keeping' | 'over';
 
 export interface Guard {
   readonly stage: GuardStage;

@@ -224,9 +224,7 @@ function comparison(snapshot: AppSnapshot, traffic: TrafficHistory): { readonly 
 }
 
 type CanaryVerdict =
-  | { readonly kind: 'undecided' }
-  | { readonly kind: 'passed' }
-  | { readonly kind: 'failed'; readonly fault: string };
+  { readonly kind: 'undecided' } | { readonly kind: 'passed' } | { readonly kind: 'failed'; readonly fault: string };
 
 function analyseCanary(snapshot: AppSnapshot, traffic: TrafficHistory, slow: SlowPasses): CanaryVerdict {
   const { app, nowMs } = snapshot;

@@ -34,7 +34,7 @@ function randomArchive(random: Random) {
 function scan(archive: Buffer, random: Random, onLoss = expect.unreachable) {
   const scanner = new AttributeScanner(onLoss);
 
-  for (let at = 0; at < archive.length; ) {
+  for (let at = 0; at < archive.length;) {
     const end = at + 1 + random.below(2_000);
     scanner.add(archive.subarray(at, end));
     at = end;

@@ -42,7 +42,7 @@ export class AttributeScanner {
   }
 
   add(chunk: Buffer): void {
-    for (let at = 0; at < chunk.length && this.#expected !== 'nothing'; ) {
+    for (let at = 0; at < chunk.length && this.#expected !== 'nothing';) {
       const skipped = Math.min(this.#skippedBytes, chunk.length - at);
       this.#skippedBytes -= skipped;
       at += skipped;

@@ -96,7 +96,7 @@ export function readMessage<T>(descriptor: number): { readonly value: T; readonl
 
 function readExactly(descriptor: number, length: number): Buffer | undefined {
   const bytes = newBuffer(length);
-  for (let at = 0; at < length; ) {
+  for (let at = 0; at < length;) {
     const read = readSync(descriptor, bytes, at, length - at, null);
     if (read === 0) return undefined;
     at += read;
@@ -105,7 +105,7 @@ function readExactly(descriptor: number, length: number): Buffer | undefined {
 }
 
 export function writeAll(descriptor: number, bytes: Buffer, position?: number): void {
-  for (let at = 0; at < bytes.length; )
+  for (let at = 0; at < bytes.length;)
     at += writeSync(descriptor, bytes, at, bytes.length - at, position === undefined ? null : position + at);
 }
 

@@ -35,7 +35,7 @@ export class CopyLink {
   }
 
   async #supervise(): Promise<void> {
-    for (let failures = 0; !this.#isOver; ) {
+    for (let failures = 0; !this.#isOver;) {
       const link = await this.#host.dial();
       if (link === undefined || this.#isOver) {
         link?.destroy();

@@ -128,7 +128,7 @@ export class KeptFolder implements ClaimedFolder {
   /** Waits up to `waitMs` until the connected copies have everything. */
   async stop(waitMs = 0): Promise<void> {
     this.onRelease();
-    for (const endMs = performance.now() + waitMs; this.#senders.isBehind && performance.now() < endMs; )
+    for (const endMs = performance.now() + waitMs; this.#senders.isBehind && performance.now() < endMs;)
       await pause(linkPollMs);
 
     this.#isOver = true;

@@ -16,9 +16,7 @@ const end: End = { part: undefined };
 
 /** A possible continuation: an expected event, an action, or the end. */
 export type Branch =
-  | { readonly part: Expectation; readonly rest: Place | End }
-  | { readonly part: Act; readonly rest: Place | End }
-  | End;
+  { readonly part: Expectation; readonly rest: Place | End } | { readonly part: Act; readonly rest: Place | End } | End;
 
 /**
  * Matches events against a story. It keeps all positions that are possible after the events so far, like a regular

@@ -232,7 +232,7 @@ test('a large batch is applied completely, and in order with the others', async 
   const rows = Array.from({ length: 50_000 }, (_, i) => ({ key: `row ${i}`, value: new Uint8Array(100) as Bytes }));
   storage.commit({ clear: [], rows });
   storage.commit({ clear: [{ from: 'row 2', to: 'row 3' }], rows: [{ key: 'row 25', value: bytesOfText('new') }] });
-  for (let told = 0; told < 2; ) {
+  for (let told = 0; told < 2;) {
     await pause(1);
     const tickets = reports.filter((report) => report.kind === 'committed').length;
     if (tickets === told) continue;

@@ -7,9 +7,7 @@ export interface GivenSettings extends Partial<Omit<Settings, 'authority'>> {
 
 /** The place of a single value in the settings. */
 export type SettingPath =
-  | Exclude<keyof Settings, 'authority' | 'backup'>
-  | `authority.${Axis}`
-  | `backup.${keyof BackupPolicy}`;
+  Exclude<keyof Settings, 'authority' | 'backup'> | `authority.${Axis}` | `backup.${keyof BackupPolicy}`;
 
 export type SettingValue = number | string;
 

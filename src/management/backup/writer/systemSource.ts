@@ -57,7 +57,7 @@ async function untilOpen<T extends object>(
   open: (report: StatusReport) => Promise<T | string>,
 ): Promise<T | string> {
   const beganMs = performance.now();
-  for (let told = ''; ; ) {
+  for (let told = ''; ;) {
     const opened = await open(await entry.status());
     const waitedMs = performance.now() - beganMs;
     if (typeof opened !== 'string' || waitedMs > cellOpenMsMax) return opened;

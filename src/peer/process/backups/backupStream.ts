@@ -44,7 +44,7 @@ function* pagesOf(
   read: 'readElements' | 'readRows',
   row: Pick<PinnedRow, 'key' | 'kind' | 'hasExpiryRows'>,
 ): Generator<readonly Field[], void> {
-  for (let last: string | undefined, more = true; more; ) {
+  for (let last: string | undefined, more = true; more;) {
     const page = pinnedSnapshot[read](row, last, { rowsMax: backupElementsMax, bytesMax: pieceBytesGoal });
     if (typeof page === 'string')
       throw new Error(`cell ${pinnedSnapshot.at.cell} cannot be read to its end: it is ${page}`);
@@ -62,7 +62,7 @@ function* piecesOf(pinnedSnapshot: PinnedSnapshot, isBase: boolean): Generator<B
   if (place !== undefined) yield { kind: 'logPlace', place };
 
   let keys = 0;
-  for (let last: string | undefined, more = true; more; ) {
+  for (let last: string | undefined, more = true; more;) {
     const page = pinnedSnapshot.read(last, { rowsMax: backupRowsMax, bytesMax: pieceBytesGoal });
     // The error aborts the stream. If the cell is damaged, the log of this peer says so.
     if (typeof page === 'string') throw new Error(`cell ${cell} cannot be read to its end: it is ${page}`);

@@ -91,7 +91,7 @@ function lastRecordAt(message: Buffer): number | undefined {
 
 /** A name ends with an empty label, or with a pointer of two bytes. */
 function afterName(message: Buffer, from: number): number {
-  for (let at = from; ; ) {
+  for (let at = from; ;) {
     const length = message.readUInt8(at);
     if (length >= 0xc0) return at + 2;
 

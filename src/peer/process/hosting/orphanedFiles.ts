@@ -46,7 +46,7 @@ export class OrphanedFiles {
     const limits = { rowsMax: orphanPageRows, bytesMax: namePageBytesMax, isDown: false, withValues: false };
     const { to } = files.range;
 
-    for (let { from } = files.range; ; ) {
+    for (let { from } = files.range; ;) {
       const rows = await new Promise<readonly { key: string; version: number }[] | undefined>((done) =>
         this.#records.call({ kind: 'range', from, to, ...limits }, (answer) =>
           done(answer?.kind === 'rows' ? answer.rows : undefined),

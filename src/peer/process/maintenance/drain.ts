@@ -23,8 +23,7 @@ export interface DrainHost {
 
 /** `refused`: nothing has moved. `undone`: the hand-over has failed, and the peer accepts work again. */
 export type DrainOutcome =
-  | { readonly kind: 'drained' }
-  | { readonly kind: 'refused' | 'undone'; readonly reason: string };
+  { readonly kind: 'drained' } | { readonly kind: 'refused' | 'undone'; readonly reason: string };
 
 /** Hands the work of this peer to others. It keeps its copies and votes. Nothing is stored, so a restart undoes it. */
 export class Drain {

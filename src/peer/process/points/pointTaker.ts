@@ -117,7 +117,7 @@ export class PointTaker {
     const { app: name, comparesWith } = this.#request;
     const hold: Hold = { id, phase: 'preparing', comparesWith };
 
-    for (let leftMs = this.#patience * readyMsMax; ; ) {
+    for (let leftMs = this.#patience * readyMsMax; ;) {
       const beganMs = performance.now();
       const reports = await this.#readReports();
       const { isDelayed, ...members } = await this.#transact((tx) => this.#survey(tx, name, hold, reports));

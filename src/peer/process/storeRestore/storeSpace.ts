@@ -162,7 +162,7 @@ export class StoreSpace {
   async delete({ from, to }: Range, selects: (stored: Key) => boolean = () => true): Promise<void> {
     const limits = { rowsMax: deletedKeysMax, bytesMax: deletedBytesMax };
 
-    for (let next: Key | undefined = from; next !== undefined; ) {
+    for (let next: Key | undefined = from; next !== undefined;) {
       const page = await this.askStored({ kind: 'range', from: next, to, ...limits, isDown: false, withValues: false });
       const found = page.kind === 'rows' ? page.rows.map(({ key }) => key) : [];
       const keys = found.filter(selects);

@@ -93,7 +93,7 @@ function outcome(cells: readonly LoggedState[], place: ChangePosition): string {
     command: transaction,
     renderReply: () => undefined,
   });
-  for (let command: Command | undefined = plan.command; ; ) {
+  for (let command: Command | undefined = plan.command; ;) {
     const last = answer(cells, command);
     command = plan.next!(last);
     if (command === undefined) return last.kind;

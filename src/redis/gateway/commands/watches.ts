@@ -70,7 +70,7 @@ function* compare(places: ReadonlyMap<Key, ChangePosition>, transaction: Command
   for (const [key, end] of yield* placesOfNow([...places.keys()])) {
     // A cell that was merged meanwhile first returns older changes again. Only the position says how far an answer
     // goes.
-    for (let place = places.get(key)!; isBefore(place, end); ) {
+    for (let place = places.get(key)!; isBefore(place, end);) {
       const answer = changesIn(yield changesCommand({ from: key, to: keyAfter(key) }, place));
       // A deletion needs no check. Either a write came before it, or the key had expired already when WATCH did not
       // find it: an expiry is reported later than it takes effect.

@@ -70,7 +70,7 @@ function* whole(kind: 'count' | 'clear', client: Client, database: number): Gene
 
 /** Returns the answer that `count` or `clear` would give for a range. */
 export function* pageByPage(kind: 'count' | 'clear', range: Range): Generator<SimpleCommand, SimpleAnswer, Answer> {
-  for (let from = range.from, sum = 0; ; ) {
+  for (let from = range.from, sum = 0; ;) {
     const page = yield keysOf({ from, to: range.to }, rangeRowsMax);
     const keys = page.kind === 'rows' ? page.rows.map(({ key }) => key) : [];
     sum += keys.length;

@@ -61,7 +61,7 @@ export function fetchScripts(space: Key, shas: readonly string[], context: Comma
 
 export function deleteScripts(space: Key, context: CommandContext, done: Done): void {
   function* steps(): Steps {
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const page = yield keysOf(prefixRange(keyOf(space, '')), loadedScriptsMax);
       if (page.kind !== 'rows' || page.rows.length === 0) return;
       yield { kind: 'delete', keys: page.rows.map(({ key }) => key) };

@@ -83,7 +83,7 @@ function pack(...given: Value[]): string {
   const args = [...given, undefined];
   const out = new TextBuilder();
 
-  for (let at = 1; layout.next(); ) {
+  for (let at = 1; layout.next();) {
     const { letter, size } = layout;
     out.add('\0'.repeat(layout.padding(out.length)));
     if (letter === 'x') out.addByte(0);

@@ -136,7 +136,7 @@ export class Lexer {
 
   private quoted(quote: string): Token {
     let value = '';
-    for (this.at++; ; ) {
+    for (this.at++; ;) {
       value += this.take(plainText);
       const char = this.source[this.at++];
       if (char === quote) return this.token('<string>', quote + value + quote, value);

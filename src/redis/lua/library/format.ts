@@ -81,7 +81,7 @@ function addDirective(out: TextBuilder, directive: Directive, args: Arguments, a
 export function format(...args: Value[]): string {
   const template = textAt(args, 0);
   const out = new TextBuilder();
-  for (let from = 0, argument = 0; ; ) {
+  for (let from = 0, argument = 0; ;) {
     const at = template.indexOf('%', from);
     out.add(template.slice(from, at < 0 ? undefined : at));
     if (at < 0) return out.text();

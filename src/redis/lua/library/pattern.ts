@@ -93,7 +93,7 @@ export class Matcher {
   private matchItems(start: number, from: number): number {
     const { pattern, subject } = this;
     let s = start;
-    for (let p = from; s >= 0; ) {
+    for (let p = from; s >= 0;) {
       charge(10);
       if (p >= pattern.length) return s;
 

@@ -134,7 +134,7 @@ function gmatch(...args: Value[]): Value {
 }
 
 function addExpanded(out: TextBuilder, template: string, matcher: Matcher, whole: string, start: number): void {
-  for (let from = 0; from < template.length; ) {
+  for (let from = 0; from < template.length;) {
     const at = template.indexOf('%', from);
     out.add(template.slice(from, at < 0 ? undefined : at));
     if (at < 0) return;
@@ -168,7 +168,7 @@ function gsub(...args: Value[]): Results {
   const out = new TextBuilder();
   let count = 0;
   let copied = 0;
-  for (let start = 0; count < countMax && start <= text.length; ) {
+  for (let start = 0; count < countMax && start <= text.length;) {
     const end = matcher.matchAt(start);
     if (end >= 0) {
       count++;

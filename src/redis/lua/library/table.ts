@@ -61,7 +61,7 @@ class Sorter {
   }
 
   sort(from: number, to: number): void {
-    for (let low = from, high = to; low < high; ) {
+    for (let low = from, high = to; low < high;) {
       this.order(low, high);
       if (high - low === 1) return;
 

@@ -43,12 +43,12 @@ export function parseNumber(text: string): number | undefined {
   if (at > 0 && at === text.length) return whole;
 
   charge(50);
-  for (at = 0; isSpace(text.charCodeAt(at)); ) at++;
+  for (at = 0; isSpace(text.charCodeAt(at));) at++;
 
   const read = readNumber(text.slice(at));
   if (read === undefined) return undefined;
 
-  for (at += read[1]; isSpace(text.charCodeAt(at)); ) at++;
+  for (at += read[1]; isSpace(text.charCodeAt(at));) at++;
   return at === text.length || text[at] === '\0' ? read[0] : undefined;
 }
 

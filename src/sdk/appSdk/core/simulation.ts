@@ -37,7 +37,7 @@ export function simulateLoops({ loops, durationMs, seed = 1, advance, measure }:
   });
 
   const decisions: LoopDecision[] = [];
-  for (let beforeMs = 0, atMs = 0; atMs < durationMs; ) {
+  for (let beforeMs = 0, atMs = 0; atMs < durationMs;) {
     const context = { atMs, values, random };
     advance?.(atMs - beforeMs, context);
     for (const loop of running) {

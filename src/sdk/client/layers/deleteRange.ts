@@ -19,7 +19,7 @@ export async function deleteRange<K, V>(
   const all = store.as(bytesKey, bytes);
   let count = 0;
 
-  for (let rest: RangeQuery<Bytes> = whole; ; ) {
+  for (let rest: RangeQuery<Bytes> = whole; ;) {
     // A page ends early if its values are long, but a transaction reads the whole slice.
     const page = await all.range({ ...rest, limit: deletedPerTransaction });
     if (!page.ok) return page;

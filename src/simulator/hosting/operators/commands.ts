@@ -38,8 +38,7 @@ import type { SimulatedPeer } from '../peer/simulatedPeer.ts';
 
 /** `open`: the operator has pressed Ctrl-C, or lost contact. `refused`: a peer has answered the request with an error. */
 export type Outcome =
-  | { readonly kind: 'done' | 'open' }
-  | { readonly kind: 'refused' | 'failed'; readonly reason: string };
+  { readonly kind: 'done' | 'open' } | { readonly kind: 'refused' | 'failed'; readonly reason: string };
 
 const by = 'an operator';
 

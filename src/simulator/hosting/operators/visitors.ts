@@ -35,7 +35,7 @@ export const visitors: Readonly<Record<VisitorKind, (world: HostingWorld) => Pro
   async customer(world) {
     const { random } = world;
 
-    for (const endMs = performance.now() + visitMs; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + visitMs; performance.now() < endMs;) {
       await sendRequest(world, { client: 'customer', url: random.pick(['/', checkoutPath, loginPath]) });
       await pause(random.below(visitPauseMsMax));
     }
@@ -55,7 +55,7 @@ export const visitors: Readonly<Record<VisitorKind, (world: HostingWorld) => Pro
   /** It comes in the moment in which the application falls asleep. */
   async latecomer(world) {
     const isClosing = (): boolean => world.app(appName)?.sleep?.phase === 'closing';
-    for (const endMs = performance.now() + closingWaitMsMax; performance.now() < endMs && !isClosing(); )
+    for (const endMs = performance.now() + closingWaitMsMax; performance.now() < endMs && !isClosing();)
       await pause(stepMs / 4);
 
     await pause(world.random.below(2 * stepMs));

@@ -151,7 +151,7 @@ export class Route {
 
   /** A write and the open writes that it must follow. */
   *dependencies(sequence: number): Iterable<number> {
-    for (let at = sequence; at > 0; ) {
+    for (let at = sequence; at > 0;) {
       const pending = this.writes.get(at);
       if (pending === undefined) return;
       yield at;

@@ -62,7 +62,7 @@ export function* changesIn(body: Bytes): Generator<RowChange> {
 export function chunkAfter(chunk: ChangeChunk, index: number): ChangeChunk | undefined {
   if (index === chunk.after.index) return chunk;
 
-  for (const reader = new Reader(chunk.body); reader.remaining > 0; ) {
+  for (const reader = new Reader(chunk.body); reader.remaining > 0;) {
     const change = rowChange.read(reader);
     if (change.kind === 'entryEnd' && change.index === index)
       return { ...chunk, after: { index, version: change.version }, body: chunk.body.subarray(reader.at) };

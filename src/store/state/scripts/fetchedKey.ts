@@ -53,7 +53,7 @@ export class FetchedKey {
     isDown: boolean,
     rowsMax: number,
   ): { rows: (readonly [Key, Bytes])[]; more: boolean } | ReadStored {
-    for (let rest = range; ; ) {
+    for (let rest = range; ;) {
       const known = this.#known.find((one) => (isDown ? holdsEnd(one, rest) : contains(one, rest.from)));
       if (known === undefined) return this.#pageAt(rest, isDown);
 

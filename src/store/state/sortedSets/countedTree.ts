@@ -44,7 +44,7 @@ export class CountedTree {
 
   /** The keys from rank `from` (included) to `to` (excluded). Change nothing during the iteration. */
   *keys(from: number, to: number, isDown = false): IterableIterator<Key> {
-    for (let left = to - from; left > 0; ) {
+    for (let left = to - from; left > 0;) {
       const path = this.#pathTo(isDown ? from + left - 1 : to - left);
       if (path === undefined) return;
 
@@ -70,7 +70,7 @@ export class CountedTree {
 
   /** Removes the keys from rank `from` (included) to `to` (excluded). */
   remove(from: number, to: number): void {
-    for (let left = to - from; left > 0; ) {
+    for (let left = to - from; left > 0;) {
       const path = this.#pathTo(from);
       if (path === undefined) return;
 

@@ -153,7 +153,7 @@ export class TreeNode {
     const offsets = this.#offsets;
     const fixedBytes = this.isLeaf ? 1 : 1 + idBytes + countBytes;
     let index = from;
-    for (let at = offsets[index]!; at < end; ) {
+    for (let at = offsets[index]!; at < end;) {
       at += fixedBytes + bytes[at]!;
       offsets[++index] = at;
     }

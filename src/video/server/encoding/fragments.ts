@@ -59,7 +59,7 @@ async function* boxesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
 /** Returns the bodies of the boxes of one type in a sequence of boxes. */
 function childrenOf(boxes: Buffer, type: string): Buffer[] {
   const found: Buffer[] = [];
-  for (let at = 0; at + headerBytes <= boxes.length; ) {
+  for (let at = 0; at + headerBytes <= boxes.length;) {
     const end = at + Math.max(headerBytes, boxes.readUInt32BE(at));
     if (boxes.toString('latin1', at + 4, at + headerBytes) === type) found.push(boxes.subarray(at + headerBytes, end));
     at = end;

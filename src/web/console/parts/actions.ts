@@ -37,7 +37,7 @@ export async function askUntilDone(
   first: Question,
   change: (values: readonly string[]) => Promise<string>,
 ): Promise<void> {
-  for (let question = first; ; ) {
+  for (let question = first; ;) {
     const values = await ask(question);
     if (values === undefined) return;
 

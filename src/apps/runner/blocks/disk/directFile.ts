@@ -96,7 +96,7 @@ export class DirectFile {
         length += piece.length;
       }
 
-      for (let at = 0; at < length; )
+      for (let at = 0; at < length;)
         at += (await writeAt(descriptor, buffer, at, length - at, offset + at)).bytesWritten;
     });
   }

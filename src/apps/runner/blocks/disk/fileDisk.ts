@@ -26,9 +26,7 @@ interface Read {
 
 /** These may run side by side. */
 type Transfer =
-  | { readonly kind: 'write'; readonly range: Change }
-  | Read
-  | { readonly kind: 'callback'; readonly done: () => void };
+  { readonly kind: 'write'; readonly range: Change } | Read | { readonly kind: 'callback'; readonly done: () => void };
 
 type Call = Transfer | { readonly kind: 'exclusive'; readonly run: () => Promise<void>; readonly isSync?: boolean };
 

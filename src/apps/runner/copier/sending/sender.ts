@@ -99,7 +99,7 @@ export class Sender {
   complete(): number {
     this.mark();
 
-    for (let idleRounds = 0; ; ) {
+    for (let idleRounds = 0; ;) {
       const { isComplete, isBusy } = this.round();
       if (isComplete) return this.#swept.bytes;
       if (isBusy) continue;

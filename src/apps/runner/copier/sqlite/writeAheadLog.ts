@@ -69,7 +69,7 @@ export function* commitsAfter(descriptor: number, from: LogEnd): Generator<Commi
   let { offset, checksum } = from;
   let pages: number[] = [];
 
-  for (const lastOffset = claimedEndOf(descriptor, from); offset < lastOffset; ) {
+  for (const lastOffset = claimedEndOf(descriptor, from); offset < lastOffset;) {
     const frame = bytesAt(descriptor, offset, frameBytes);
     if (frame.length < frameBytes || !hasSalt(frame, header)) return;
 

@@ -19,7 +19,7 @@ export function resolveIn(root: string, path: string): string | undefined {
   const pending = path.split('/');
   let resolved = '/';
 
-  for (let links = 0; pending.length > 0; ) {
+  for (let links = 0; pending.length > 0;) {
     const next = join(resolved, pending.shift()!);
     const stats = attempt(() => lstatSync(join(root, next)));
     if (stats === undefined || links > linksMax) return undefined;

@@ -21,7 +21,7 @@ export async function tryDumps(files: string, users: () => readonly VolumeUser[]
   const clusters = (await findEngines(files, true, [])).filter(({ engine }) => engine === 'PostgreSQL');
 
   const hasAllServers = (): boolean => [...pendingDumps(files).keys()].every((volume) => serverOf(volume, users()));
-  for (const endMs = performance.now() + trialServerMsMax; !hasAllServers() && performance.now() < endMs; )
+  for (const endMs = performance.now() + trialServerMsMax; !hasAllServers() && performance.now() < endMs;)
     await pause(engineSearchMs, undefined, { signal });
 
   await trySqlDumps(files, users(), signal);

@@ -8,8 +8,7 @@ import { verdictsMax } from './limits.ts';
 
 /** `limited`: its client has guessed too often. `busy`: too many checks wait. */
 export type Verdict =
-  | { readonly kind: 'valid' | 'invalid' | 'busy' }
-  | { readonly kind: 'limited'; readonly waitMs: number };
+  { readonly kind: 'valid' | 'invalid' | 'busy' } | { readonly kind: 'limited'; readonly waitMs: number };
 
 const keyBytes = 32;
 

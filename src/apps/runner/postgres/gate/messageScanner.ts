@@ -27,7 +27,7 @@ export class MessageScanner {
    * it began in an earlier chunk. Returns false if the stream is invalid.
    */
   scan(chunk: Buffer, onMessage: (type: string, body: Buffer, start: number, end: number) => void): boolean {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const start = this.#headerLength === 0 ? at : -1;
       if (this.#headerLength < headerBytes) {
         while (this.#headerLength < headerBytes && at < chunk.length) this.#header[this.#headerLength++] = chunk[at++]!;

@@ -35,7 +35,7 @@ export function countOnes(bytes: Bytes, from: number, to: number): number {
 /** Returns the first position of a bit in [from, to), or -1. */
 export function findBit(bytes: Bytes, bit: number, from: number, to: number): number {
   const without = bit === 1 ? 0 : 0xff;
-  for (let position = from; position < to; ) {
+  for (let position = from; position < to;) {
     if (bytes[position >>> 3] === without) position = (position | 7) + 1;
     else if (bitAt(bytes, position) === bit) return position;
     else position++;

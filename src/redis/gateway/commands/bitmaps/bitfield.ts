@@ -49,7 +49,7 @@ export function planBitfield(request: Request): Plan {
 
 function parseOperations(request: Request): Operation[] | Failure {
   const operations: Operation[] = [];
-  for (let at = 2, overflow = 'wrap'; at < request.count; ) {
+  for (let at = 2, overflow = 'wrap'; at < request.count;) {
     const kind = request.word(at);
     const next = at + (kind === 'overflow' ? 2 : kind === 'get' ? 3 : 4);
     if (next > request.count) return syntaxError;

@@ -11,7 +11,7 @@ test('HSCAN returns a shorter page if the values are large, and the next page co
   }
   client.replies();
   const pages: number[] = [];
-  for (let cursor: string | undefined = '0'; cursor !== undefined; ) {
+  for (let cursor: string | undefined = '0'; cursor !== undefined;) {
     client.send(`HSCAN h ${cursor}\r\n`);
     const [, next, words] =
       /^\*2\r\n\$\d+\r\n(\d+)\r\n\*(\d+)\r\n/.exec(textOfBytes(client.replyBytes().subarray(0, 50))) ?? [];

@@ -92,7 +92,7 @@ function countedNamesAt(request: Request, at: number): Key[] | Failure {
 export function parseFieldOptions(request: Request, use: 'get' | 'put'): FieldOptions | Failure {
   const options: FieldOptions = { first: 0, end: 0, expiry: undefined, when: 'always' };
 
-  for (let at = 2; at < request.count; ) {
+  for (let at = 2; at < request.count;) {
     const next = parseOption(request, at, use, options);
     if (typeof next !== 'number') return next;
     at = next;

@@ -25,8 +25,7 @@ import { rowsOfStream } from './streamValue.ts';
 
 /** The value of a key, with rows as in `contents` and `replace`. */
 export type Value =
-  | { readonly of: 'plain'; readonly value: Bytes }
-  | { readonly of: CollectionKind; readonly rows: readonly Element[] };
+  { readonly of: 'plain'; readonly value: Bytes } | { readonly of: CollectionKind; readonly rows: readonly Element[] };
 
 /** The types of Valkey are those of Redis up to this one. */
 const sharedTypeMax = 21;

@@ -123,7 +123,7 @@ export class RdbReader {
 function expandLzf(input: Bytes, length: number): Bytes {
   const output = new Uint8Array(length);
   let end = 0;
-  for (let at = 0; at < input.length; ) {
+  for (let at = 0; at < input.length;) {
     const control = input[at++]!;
     if (control < 0x20) {
       check(at + control < input.length && end + control < length);

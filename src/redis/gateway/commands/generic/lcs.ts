@@ -62,7 +62,7 @@ function matchesOf(store: ProcedureStore, first: Bytes, second: Bytes): Match[] 
   const lengths = lengthTable(store, first, second);
   const width = second.length + 1;
   const matches: Match[] = [];
-  for (let i = first.length, j = second.length; i > 0 && j > 0; ) {
+  for (let i = first.length, j = second.length; i > 0 && j > 0;) {
     if (first[i - 1] === second[j - 1]) {
       const open = matches.at(-1);
       const continues = open?.inFirst === i && open.inSecond === j;

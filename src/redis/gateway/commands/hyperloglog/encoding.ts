@@ -86,7 +86,7 @@ function encodeDense(registers: Registers): Bytes {
 function encodeSparse(registers: Registers): Bytes | undefined {
   const value = new Uint8Array(sparseBytesMax);
   let at = headerBytes;
-  for (let index = 0; index < registerCount; ) {
+  for (let index = 0; index < registerCount;) {
     const rank = registers[index]!;
     const first = index;
     const end = rank === 0 ? registerCount : Math.min(registerCount, first + 4);

@@ -26,7 +26,7 @@ export class StringPatch {
   /** Writes the last bytes first, so that a string which would be too long is refused before any change. */
   write(store: ProcedureStore, key: Key): void {
     const places = Uint32Array.from(this.#bytes.keys()).sort();
-    for (let last = places.length - 1; last >= 0; ) {
+    for (let last = places.length - 1; last >= 0;) {
       let first = last;
       while (first > 0 && places[first]! - places[first - 1]! <= patchGapBytesMax) first--;
 

@@ -18,12 +18,7 @@ import { counterAt, noGroupText, planQuery, subcommandError, withErrors } from '
 
 /** A value of a description: text, an integer, nil, a list, a map, or a function that writes it. */
 type Value =
-  | string
-  | number
-  | undefined
-  | ((reply: ReplyWriter) => void)
-  | Value[]
-  | { readonly [name: string]: Value };
+  string | number | undefined | ((reply: ReplyWriter) => void) | Value[] | { readonly [name: string]: Value };
 type Info = Parameters<Parameters<typeof rendererOf<'streamInfo'>>[1]>[1];
 
 const subcommands = new Map<string, Subcommand>([

@@ -77,7 +77,7 @@ export async function hasPassphrase({ packet }: Handshake, passphrase: string): 
 }
 
 function keyMaterialIn(packet: Buffer): Buffer {
-  for (let start = at.extensions; start + 4 <= packet.length; ) {
+  for (let start = at.extensions; start + 4 <= packet.length;) {
     const end = start + 4 + 4 * packet.readUInt16BE(start + 2);
     if (packet.readUInt16BE(start) === keyExtension) return packet.subarray(start + 4, end);
     start = end;
