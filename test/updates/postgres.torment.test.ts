@@ -168,7 +168,9 @@ let beforeUpgrade: string;
 
 test('PG-20: 15 becomes 18 while a client writes, also if the peer that copies it dies', async () => {
   await sql('insert into orders (number) values (-1)');
-  await pause(1_000);
+
+  // The image of `web` has a volume, whose backups limit the times.
+  await home.selfman('backups now', operationMsMax);
   beforeUpgrade = new Date().toISOString();
   await pause(1_000);
 
