@@ -59,7 +59,7 @@ test('a machine that does not qualify stops the command before any machine chang
   await expectRefusal('root@c.example.org', /root@c.example.org: Its host key differs .* ssh-keygen -f /);
 
   const plan = await laptop.run(`selfman machine add root@a.example.org --check`);
-  expect(plan).toMatch(/install Node 24\.\d+\.\d+ from nodejs.org/);
+  expect(plan).toMatch(/install Node 26\.\d+\.\d+ from nodejs.org/);
   expect(plan).toContain('create a system');
 
   const traces = ['opt/selfman', 'var/lib/selfman', 'var/log/selfman-machine.log', 'usr/bin/curl'];

@@ -41,7 +41,11 @@ test('a broken runc, a Node that does not start and a machine that never returns
     return names.filter((_, i) => versions[i].includes('+update'));
   };
 
-  await laptop.run(`selfman machine add ${targets} ${mirrorOptions}`, addMsMax);
+  const earlier = await nodeSite('nodejs=24');
+  symlinkSync(earlier, join(mirror.folder, 'earlier'));
+  const withEarlierNode = `--node-mirror ${mirror.url}/earlier --node-checksums ${earlier}/SHASUMS256.txt`;
+
+  await laptop.run(`selfman machine add ${targets} ${withEarlierNode}`, addMsMax);
   await setMaintenance({ timeout: '100 s' });
 
   await publishUpdate(
@@ -76,10 +80,8 @@ test('a broken runc, a Node that does not start and a machine that never returns
   expect(await onAll('/opt/selfman/node/bin/node --version')).toEqual(names.map(() => version));
   await laptop.run('selfman status --wait');
 
-  const site = await nodeSite('nodejs=26');
-  symlinkSync(site, join(mirror.folder, 'next'));
-  const next = `--node-mirror ${mirror.url}/next --node-checksums ${site}/SHASUMS256.txt`;
-  expect((await laptop.run(`selfman machine update ${next}`, addMsMax)).match(/Debian 13 +26\./g)).toHaveLength(3);
+  const changed = await laptop.run(`selfman machine update ${mirrorOptions}`, addMsMax);
+  expect(changed.match(/Debian 13 +26\./g)).toHaveLength(3);
 
   for (const name of names) server(name).returns = false;
   await publishUpdate(

@@ -23,9 +23,9 @@ createServer({ cert: readFileSync('site.pem'), key: readFileSync('site.key') }, 
 
 /** Stands in for nodejs.org, with two releases. Returns the files that lead a server there, and the older checksums. */
 async function startNodeSite({ clients, network }: TestBed) {
-  const [older, latest] = [await nodeSite('nodejs=24.4'), await nodeSite()];
+  const [older, latest] = [await nodeSite('nodejs=26.2'), await nodeSite()];
   mkdirSync(join(clients.home, 'dist'));
-  symlinkSync(latest, join(clients.home, 'dist/latest-v24.x'));
+  symlinkSync(latest, join(clients.home, 'dist/latest-v26.x'));
   for (const folder of [older, latest]) {
     const version = readdirSync(folder).find((name) => name.startsWith('v'))!;
     symlinkSync(join(folder, version), join(clients.home, 'dist', version));
@@ -69,8 +69,8 @@ test('servers behind the NAT of two providers form a system, follow Node, and ke
 
   await deployLedger(laptop);
   const updated = await laptop.run('selfman machine update', addMsMax);
-  expect(updated.match(/changes to Node 24\.\d\d/g)).toHaveLength(3);
-  expect(updated.match(/Debian 13 +24\.\d\d/g)).toHaveLength(3);
+  expect(updated.match(/changes to Node 26\.\d\d/g)).toHaveLength(3);
+  expect(updated.match(/Debian 13 +26\.\d\d/g)).toHaveLength(3);
 
   // Ubuntu has these two programs, and lets the first one restart services by itself.
   symlinkSync(await debianRepository(['needrestart', 'apparmor'], 'trixie'), join(mirror.folder, 'more'));

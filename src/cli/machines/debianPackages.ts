@@ -4,6 +4,7 @@ export const defaultPostgres = 'postgresql';
 /** The packages that a machine gets, by their use. */
 const packagesByUse = {
   downloads: ['ca-certificates', 'curl'],
+  node: ['libatomic1'],
   jails: ['bubblewrap', 'nftables'],
   containers: ['skopeo', 'umoci', 'buildah', 'runc', 'slirp4netns', 'catatonit', 'iproute2'],
   volumes: ['e2fsprogs', 'mount'],

@@ -6,8 +6,8 @@ export const officialMirror = 'https://nodejs.org/dist';
 
 /** The release that machines get, with the lines of its SHASUMS256.txt. */
 export const pinnedChecksums = `
-b7e7991d5407815adfa74a2a9cd4db683552c8ce32ff4a295c22e972849c3f5d  node-v24.22.0-linux-arm64.tar.gz
-28ea0a438de9a13bd7891fd758eee6c7819ee8af5442dfd8d45bd65e56d4228c  node-v24.22.0-linux-x64.tar.gz
+445cbe20f8dd106dabd470c81bcb0f7758684dac81dc2b68dffcb8af6de927b5  node-v26.15.1-linux-arm64.tar.gz
+1866b4e5a0116e006cdffd40c32980429760613406df18fa5e8900efd0a662cd  node-v26.15.1-linux-x64.tar.gz
 `;
 
 /** As `engines` in package.json. */
