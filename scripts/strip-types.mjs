@@ -1,4 +1,4 @@
-// Lets Node 20 run TypeScript: node --import ./scripts/strip-types.mjs FILE.ts
+// Lets Node 20 run TypeScript, as later versions do: node --import ./scripts/strip-types.mjs FILE.ts
 import { readFileSync } from 'node:fs';
 import { register } from 'node:module';
 import { fileURLToPath } from 'node:url';
@@ -16,4 +16,4 @@ export async function load(url, context, nextLoad) {
 }
 
 // Node loads this file again in the thread of the hooks.
-if (isMainThread) register(import.meta.url);
+if (isMainThread && !process.features.typescript) register(import.meta.url);

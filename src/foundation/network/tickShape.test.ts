@@ -17,6 +17,6 @@ test('ticks stay on the fast path of V8 after collections of an idle thread', ()
   const flags = ['--expose-gc', '--allow-natives-syntax', '--input-type=module'];
   const printed = execFileSync(process.execPath, [...flags, '-e', program], { encoding: 'utf8' });
 
-  const cacheStates = printed.match(/(?<=PropertyInLiteral )[A-Z]+MORPHIC/g);
+  const cacheStates = printed.match(/(?<=slot #\d+ \w+ )[A-Z]+MORPHIC/g);
   expect(new Set(cacheStates)).toEqual(new Set(['MONOMORPHIC']));
 });
